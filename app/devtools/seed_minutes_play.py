@@ -7,8 +7,11 @@ from app.kernel import counters
 from app.meetings import services as meetings
 from app.meetings.domain import MeetingEvent, MeetingFacts
 from app.meetings.models import AgendaItem, Meeting
-from app.minutes import queries, services
+from app.meetings.services import agenda, annexes
+from app.minutes import queries
 from app.minutes.domain.terms import Capacity, ChangeKind, counter_name, series_of
+from app.minutes.queries import writing as writing_queries
+from app.minutes.services import attendance, changes, session, writing
 
 
 def plan(cast: Cast) -> Meeting:
@@ -27,7 +30,7 @@ def plan(cast: Cast) -> Meeting:
     for paragraph in seed.PARAGRAPHS:
         if not paragraph.fixed and not paragraph.late:
             _add_item(cast, meeting, paragraph)
-    items = {item.heading: item for item in queries.agenda(cast.session, meeting.id)}
+    items = {item.heading: item for item in writing_queries.agenda(cast.session, meeting.id)}
     for paragraph in seed.PARAGRAPHS:
         if paragraph.fixed:
             _add_annex(cast, meeting, paragraph, items[paragraph.heading])
@@ -42,7 +45,7 @@ def add_late_items(cast: Cast, meeting: Meeting) -> None:
 
 
 def _add_item(cast: Cast, meeting: Meeting, paragraph: SeedParagraph) -> None:
-    item = meetings.add_item(
+    item = agenda.add_item(
         **cast.on(meeting),
         heading=paragraph.heading,
         kind=paragraph.kind,
@@ -57,7 +60,7 @@ def _add_item(cast: Cast, meeting: Meeting, paragraph: SeedParagraph) -> None:
 def _add_annex(cast: Cast, meeting: Meeting, paragraph: SeedParagraph, item: AgendaItem) -> None:
     if paragraph.annex is None:
         return
-    meetings.add_annex(
+    annexes.add_annex(
         **cast.on(meeting),
         item_id=item.id,
         filename=paragraph.annex.filename,
@@ -76,10 +79,10 @@ def mark_summoned(cast: Cast, meeting: Meeting) -> None:
 
 def hold(cast: Cast, meeting: Meeting) -> None:
     """Open the meeting, mark attendance, write every § and close."""
-    services.open_meeting(**cast.on(meeting))
+    session.open_meeting(**cast.on(meeting))
     mark_attendance(cast, meeting)
     write(cast, meeting)
-    services.close_meeting(**cast.on(meeting), closed_at=seed.ENDS_AT)
+    session.close_meeting(**cast.on(meeting), closed_at=seed.ENDS_AT)
 
 
 def mark_attendance(cast: Cast, meeting: Meeting) -> None:
@@ -88,7 +91,7 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
     rows = queries.paragraphs_of(cast.session, meeting.id)
     at = {number: row.id for number, row in enumerate(rows, seed.CONTINUE_FROM + 1)}
     for guest in (one for one in seed.ATTENDANCE if one.key not in known):
-        services.add_person(
+        attendance.add_person(
             **which,
             capacity=Capacity.PRESENTER if guest.only_at else Capacity.OFFICIAL,
             person_id=cast.people[guest.key].id,
@@ -96,24 +99,24 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
         )
     ids = cast.attendance(meeting)
     marks = [
-        services.RosterMark(
+        attendance.RosterMark(
             ids[person.key],
             present=person.present and person.only_at is None,
             replaces_id=ids[person.serves_for] if person.serves_for else None,
         )
         for person in seed.ATTENDANCE
     ]
-    services.set_attendance(**which, marks=marks)
+    attendance.set_attendance(**which, marks=marks)
     for person in seed.ATTENDANCE:
         if person.arrives_before:
-            services.add_change(
+            changes.add_change(
                 **which,
                 attendance_id=ids[person.key],
                 kind=ChangeKind.ARRIVED,
                 from_paragraph_id=at[person.arrives_before],
                 at=person.clock,
             )
-    services.set_duties(
+    session.set_duties(
         **which,
         chair_id=ids["ingrid"],
         secretary_id=ids["helena"],
@@ -128,7 +131,7 @@ def write(cast: Cast, meeting: Meeting) -> None:
     """Write what every § says."""
     rows = queries.paragraphs_of(cast.session, meeting.id)
     for row, paragraph in zip(rows, seed.PARAGRAPHS, strict=True):
-        services.save_paragraph(
+        writing.save_paragraph(
             **cast.on(meeting),
             paragraph_id=row.id,
             version=row.version_id,

@@ -16,9 +16,11 @@ from app.devtools.seed_files import read, row_of
 from app.devtools.seed_minutes import SeedAnnex
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel.actor import Actor
-from app.meetings import queries, services
+from app.meetings import services
 from app.meetings.domain import ItemKind
 from app.meetings.models import Meeting
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda, annexes
 from app.registry import services as registry
 
 HELD_ON = date(2017, 2, 24)
@@ -79,14 +81,14 @@ def plan(
                 session, actor=actor, heading=item.case, counterpart=item.counterpart
             )
             case_id = case.id
-        services.add_item(**which, **_texts(item), case_id=case_id)
-    rows = {row.heading: row for row in queries.agenda(session, meeting.id)}
+        agenda.add_item(**which, **_texts(item), case_id=case_id)
+    rows = {row.heading: row for row in agenda_queries.agenda(session, meeting.id)}
     for item in (one for one in ITEMS if one.fixed and one.background):
         row = rows[item.heading]
-        services.edit_item(**which, **_texts(item), item_id=row.id, version=row.version)
+        agenda.edit_item(**which, **_texts(item), item_id=row.id, version=row.version)
     for item in ITEMS:
         for paper in item.papers:
-            services.add_annex(
+            annexes.add_annex(
                 **which,
                 item_id=rows[item.heading].id,
                 filename=paper.filename,

@@ -5,8 +5,9 @@ from flask import Flask
 from app.association.services import seat_used
 from app.documents.services import register_renderer
 from app.kernel import errors, hooks, menu, worker
-from app.meetings import domain, policies, queries, routes, services
-from app.meetings.queries.meetings import own_cases
+from app.meetings import domain, policies, routes
+from app.meetings.queries import sending
+from app.meetings.queries.meetings import MovedMeeting, own_cases
 from app.meetings.routes import agenda, by_link, planning, summons, tasks, workspace  # add pages
 from app.meetings.services import replying, summoning, waiting
 from app.registry import services as registry
@@ -19,15 +20,15 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(by_link.pages)
     app.add_template_global(routes.tabs_of, "meeting_tabs")
-    app.register_error_handler(queries.MovedMeeting, routes.lead_on)
-    register_renderer("kallelse", services.render_summons)
+    app.register_error_handler(MovedMeeting, routes.lead_on)
+    register_renderer("kallelse", summoning.render_summons)
     registry.case_panels.subscribe(workspace.meeting_panel)
     registry.meeting_cases.subscribe(own_cases)
     registry.meetings_ahead.subscribe(waiting.ahead)
     registry.matter_meetings.subscribe(waiting.meetings_of)
     registry.matter_placed.subscribe(waiting.place)
     registry.matter_taken_off.subscribe(waiting.take_off)
-    seat_used.subscribe(queries.called_by_seat)
+    seat_used.subscribe(sending.called_by_seat)
     hooks.tasks.subscribe(tasks.summons_tasks)
     hooks.tasks.subscribe(agenda.author_tasks)
     hooks.tasks.subscribe(tasks.reply_tasks)

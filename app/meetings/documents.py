@@ -13,11 +13,12 @@ from sqlalchemy.orm import Session
 from app.association import queries as association_queries
 from app.association.domain import BodyKind, in_text, letterhead, whose
 from app.kernel import clock
-from app.meetings import queries
 from app.meetings.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.models import Meeting, Summons
-from app.meetings.queries import AnnexRow, Convened, Convenee, ItemRow
-from app.meetings.queries.sent import time_and_place
+from app.meetings.queries import AnnexRow, ItemRow, sending
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.queries.meetings import Convened, Convenee
+from app.meetings.queries.sent import sent_data, time_and_place
 
 if TYPE_CHECKING:
     from app.association.models import Association
@@ -40,7 +41,7 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
     body = meeting.body
     if body.kind is not BodyKind.BOARD:
         charter = charter.spoken_by(body.name)
-    papers = queries.annexes(session, meeting.id)
+    papers = agenda_queries.annexes(session, meeting.id)
     today = clock.today().isoformat()
     context: Context = {
         "forbund": letterhead(association),
@@ -53,9 +54,9 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
         "andringar": [],
         "tid": time_and_place(meeting),
         "sammankallande": _convener(session, meeting, association),
-        **_called(queries.convened(session, meeting)),
+        **_called(sending.convened(session, meeting)),
         "arenden": _items(
-            queries.agenda(session, meeting.id, papers),
+            agenda_queries.agenda(session, meeting.id, papers),
             charter.proposal_words.strip().rstrip(":"),
             meeting.starts_at,
         ),
@@ -124,7 +125,7 @@ def since_sent(
     """
     if meeting.state is not MeetingState.SUMMONED:
         return SinceSent({}, ())
-    data = data or queries.sent_data(session, meeting.id)
+    data = data or sent_data(session, meeting.id)
     return _since(data, tuple(items), meeting.starts_at) if data else SinceSent({}, ())
 
 

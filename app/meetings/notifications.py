@@ -15,7 +15,7 @@ from app.kernel import clock, occasion
 from app.kernel.outbox import OutboxMessage, attachment, queue_mail
 from app.meetings.domain import SUMMONS_WORDS, MeetingState, SummonsKind, day_in_words
 from app.meetings.models import Meeting, Summons
-from app.meetings.queries import Convenee
+from app.meetings.queries.meetings import Convenee
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion

@@ -7,9 +7,11 @@ from app.documents.services import register_renderer
 from app.kernel import audit, errors, menu
 from app.kernel.hooks import tasks
 from app.meetings.services import may_read_annex, previous_changed, put_back_other, workspace_panels
-from app.minutes import cli, queries, routes, services
+from app.minutes import cli, routes, services
 from app.minutes.domain import SENTENCES
 from app.minutes.policies import READ_DECISIONS
+from app.minutes.queries import frozen
+from app.minutes.queries import writing as writing_queries
 from app.minutes.routes import attendance, panel, reading, room  # they bring the others along
 from app.minutes.routes.immediate import immediate_links
 from app.minutes.services import access, attestation, freezing, outcomes, writing
@@ -22,11 +24,11 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.add_template_global(routes.inside, "inside_meeting")
     cli.init_app(app)
-    register_renderer("protokoll", services.render_minutes)
-    register_renderer("protokollsutdrag", services.render_extract)
-    put_back_other.subscribe(services.put_back)
+    register_renderer("protokoll", freezing.render_minutes)
+    register_renderer("protokollsutdrag", attestation.render_extract)
+    put_back_other.subscribe(writing.put_back)
     previous_changed.subscribe(writing.follow)
-    may_read_annex.subscribe(queries.signs_with_annex)
+    may_read_annex.subscribe(frozen.signs_with_annex)
     workspace_panels.subscribe(panel.minutes_panel)
     workspace_panels.subscribe(immediate_links)
     case_panels.subscribe(panel.treatment_panel)
@@ -36,9 +38,9 @@ def init_app(app: Flask) -> None:
     services.attested_immediately.subscribe(freezing.bring_back_immediate)
     services.attested_immediately.subscribe(outcomes.bring_back)
     services.paragraph_leaving.subscribe(access.leave)
-    numbers_given.subscribe(queries.numbers_given)
+    numbers_given.subscribe(writing_queries.numbers_given)
     number_series.subscribe(freezing.paragraph_series)
-    seat_used.subscribe(queries.attended_by_seat)
+    seat_used.subscribe(writing_queries.attended_by_seat)
     tasks.subscribe(panel.minutes_tasks)
     audit.verifications.subscribe(attestation.verify_minutes)
     menu.add_place(

@@ -15,8 +15,9 @@ from app.devtools.demo.people import load_association
 from app.devtools.demo.play import Player
 from app.kernel import clock as kernel_clock
 from app.meetings.models import Meeting
-from app.minutes import queries, services
+from app.minutes import queries
 from app.minutes.domain.facts import MinutesFacts
+from app.minutes.services import access
 from tests.browser.acts import House, Visitor
 
 DAY = "2017-02-24"
@@ -47,7 +48,7 @@ def play(session: Session, *, opened: bool) -> None:
         with kernel_clock.stopped_at(kernel_clock.now()):
             player.open(meeting)
         fifth = queries.minutes_whole(session, meeting.id).at(5).id
-        services.go_to(session, actor=cast.director, meeting=meeting, paragraph_id=fifth)
+        access.go_to(session, actor=cast.director, meeting=meeting, paragraph_id=fifth)
 
 
 def stored(app: Any) -> MinutesFacts:

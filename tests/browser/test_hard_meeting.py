@@ -18,10 +18,11 @@ from sqlalchemy.orm import Session
 from app.accounts.models import Person
 from app.kernel import db
 from app.kernel.outbox import OutboxMessage
-from app.meetings import services as meetings
 from app.meetings.queries import meeting_on
-from app.minutes import exchange, queries, services
+from app.meetings.services import summoning
+from app.minutes import exchange, queries
 from app.minutes.domain.terms import MotionKind
+from app.minutes.services.session import open_meeting
 from tests.browser import hard_play
 from tests.browser.acts import SAVED, House, Look, Visitor
 from tests.browser.keys import Keys
@@ -36,8 +37,8 @@ MORNING = f"{DAY}T09:00"
 def opened(session: Session) -> None:
     """Load the meeting when it has just been opened."""
     play = hard_meeting.planned(session, create_world(session))
-    play.do(meetings.send_summons, after_version=0, late_accepted=True)
-    play.do(services.open_meeting)
+    play.do(summoning.send_summons, after_version=0, late_accepted=True)
+    play.do(open_meeting)
 
 
 def login(app: Flask, name: str) -> Any:

@@ -11,7 +11,8 @@ from sqlalchemy.orm import Session
 
 from app.accounts.models import Person
 from app.devtools import seed_minutes_play
-from app.minutes import queries, services
+from app.minutes import queries
+from app.minutes.services import session as session_services
 from tests.browser.acts import SAVED
 
 PAGE = "/sammantraden/2016-11-18"
@@ -26,7 +27,7 @@ def open_meeting(session: Session) -> None:
     meeting = seed_minutes_play.plan(cast)
     seed_minutes_play.mark_summoned(cast, meeting)
     seed_minutes_play.add_late_items(cast, meeting)
-    services.open_meeting(session, actor=cast.director, meeting=meeting)
+    session_services.open_meeting(session, actor=cast.director, meeting=meeting)
     seed_minutes_play.mark_attendance(cast, meeting)
 
 

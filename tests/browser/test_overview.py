@@ -14,7 +14,7 @@ from app.commissions.models import Commission
 from app.kernel import signs
 from app.kernel.actor import Role
 from app.kernel.health import Condition, State
-from app.minutes import services as minutes
+from app.minutes.services import freezing
 from tests.browser.looks import Looks
 from tests.factories import cycle
 from tests.factories.people import create_world
@@ -38,7 +38,7 @@ def late_commissions(session: Session) -> None:
     first = cycle.facts(session, meeting).paragraphs[-1]
     given = {"what": "ta fram en plan", "to_words": "kansliet", "due_on": date(2017, 1, 31)}
     services.give(session, actor=actor, meeting=meeting, paragraph_id=first.id, **given)
-    version = minutes.freeze(session, actor=actor, meeting=meeting)
+    version = freezing.freeze(session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     session.flush()

@@ -14,7 +14,10 @@ from sqlalchemy.orm import Session
 from app.accounts.models import Person
 from app.association.models import Seat
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.meetings import queries, services
+from app.meetings import queries
+from app.meetings.queries import sending
+from app.meetings.queries.agenda import items
+from app.meetings.services import agenda, annexes, summoning
 from app.reading.models import PrivateNote
 from tests.browser import acts
 from tests.factories import meetings as make
@@ -50,7 +53,7 @@ def board_with_papers(session: Session) -> None:
     actor = make.director(world)
     meeting = make.create_meeting(session, world, held_on=HELD, starts_at=time(9))
     for number in range(1, 9):
-        item = services.add_item(
+        item = agenda.add_item(
             session,
             actor=actor,
             meeting=meeting,
@@ -60,7 +63,7 @@ def board_with_papers(session: Session) -> None:
         )
         if number <= len(PAPERS):
             name, content = PAPERS[number - 1]
-            services.add_annex(
+            annexes.add_annex(
                 session,
                 actor=actor,
                 meeting=meeting,
@@ -90,12 +93,12 @@ def change(app: Any, **values: Any) -> None:
     """Change the first item of the meeting's own, and send the summons again."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         meeting = queries.meeting_on(session, HELD)
-        item = next(i for i in queries.items(session, meeting.id) if "samverkan 1" in i.heading)
+        item = next(i for i in items(session, meeting.id) if "samverkan 1" in i.heading)
         for name, value in values.items():
             setattr(item, name, value)
         session.flush()
-        newest = queries.last_summons(session, meeting.id)
-        services.send_summons(
+        newest = sending.last_summons(session, meeting.id)
+        summoning.send_summons(
             session, actor=None, meeting=meeting, after_version=newest.version, late_accepted=True
         )
         session.commit()

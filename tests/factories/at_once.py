@@ -12,6 +12,7 @@ from app.minutes import services
 from app.minutes.domain.facts import ParagraphFacts
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import MinutesVersion
+from app.minutes.services import freezing
 from tests.factories import cycle
 from tests.factories.people import World
 from tests.support.kept import kept
@@ -29,7 +30,7 @@ def the_paragraph(session: Session, meeting: Meeting) -> ParagraphFacts:
 def declared(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
     """Hold the meeting and declare its § attested at once."""
     meeting = cycle.drafted(session, world)
-    services.declare_immediate(
+    freezing.declare_immediate(
         session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -42,7 +43,7 @@ def declared(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
 def frozen(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
     """Freeze it by itself."""
     meeting, one = declared(session, world)
-    version = services.freeze_immediate(
+    version = freezing.freeze_immediate(
         session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
     )
     return meeting, version

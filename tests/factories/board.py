@@ -15,7 +15,7 @@ from app.applications.queries import deciding as queries
 from app.applications.services import deciding, proposing
 from app.applications.services.deciding import Stated
 from app.meetings.models import Meeting
-from app.minutes import services as minutes
+from app.minutes.services.session import close_meeting, open_meeting, set_duties
 from tests.factories import cycle
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting, send_summons
@@ -72,9 +72,9 @@ def opened(session: Session, world: World, meeting: Meeting) -> Meeting:
     """Send the summons and open the meeting with chair, secretary and an attester."""
     actor = cycle.office(world)
     send_summons(session, world, meeting)
-    minutes.open_meeting(session, actor=actor, meeting=meeting)
+    open_meeting(session, actor=actor, meeting=meeting)
     rows = {one.person_id: one.id for one in cycle.facts(session, meeting).attendees}
-    minutes.set_duties(
+    set_duties(
         session,
         actor=actor,
         meeting=meeting,
@@ -110,7 +110,7 @@ def attested(session: Session, world: World, meeting: Meeting) -> None:
     """Read every decision, close the meeting, freeze the minutes and let everybody sign."""
     actor = cycle.office(world)
     cycle.read_every_decision(session, world, meeting)
-    minutes.close_meeting(session, actor=actor, meeting=meeting, closed_at=time(14))
+    close_meeting(session, actor=actor, meeting=meeting, closed_at=time(14))
     cycle.freeze_and_sign(session, world, meeting)
 
 

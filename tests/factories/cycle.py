@@ -11,9 +11,12 @@ from app.kernel.actor import Actor, Role
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind
 from app.meetings.models import Meeting
-from app.minutes import queries, services
+from app.meetings.services import agenda, summoning
+from app.minutes import queries
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.models import MinutesVersion
+from app.minutes.services import freezing, writing
+from app.minutes.services.session import close_meeting, open_meeting, set_duties
 from app.publication.models import BoardWatch
 from app.registry import services as registry
 from app.signing import services as signing
@@ -44,7 +47,7 @@ def summoned(session: Session, world: World, held_on: date = HELD) -> Meeting:
         place="Norrsele kommunhus, lokal Björnen",
     )
     case = registry.open_case(session, actor=actor, heading="Förlängning av tre insatser")
-    meetings.add_item(
+    agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,
@@ -53,14 +56,14 @@ def summoned(session: Session, world: World, held_on: date = HELD) -> Meeting:
         case_id=case.id,
         clauses=["förlänga insatsen Aktivitetscoach till och med den 31 mars 2017"],
     )
-    meetings.add_item(
+    agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,
         heading="Förstudie om psykisk hälsa",
         kind=ItemKind.INFORMATION,
     )
-    meetings.send_summons(
+    summoning.send_summons(
         session, actor=actor, meeting=meeting, after_version=0, late_accepted=True
     )
     return meeting
@@ -75,9 +78,9 @@ def drafted(session: Session, world: World, held_on: date = HELD) -> Meeting:
 def hold(session: Session, world: World, meeting: Meeting) -> Meeting:
     """Open a meeting that has been summoned, read every decision, close it at 14.00."""
     actor, held_on = office(world), meeting.held_on
-    services.open_meeting(session, actor=actor, meeting=meeting)
+    open_meeting(session, actor=actor, meeting=meeting)
     rows = {p.person_id: p.id for p in facts(session, meeting).attendees}
-    services.set_duties(
+    set_duties(
         session,
         actor=actor,
         meeting=meeting,
@@ -89,7 +92,7 @@ def hold(session: Session, world: World, meeting: Meeting) -> Meeting:
         attestation_time=time(13),
     )
     read_every_decision(session, world, meeting)
-    services.close_meeting(session, actor=actor, meeting=meeting, closed_at=time(14))
+    close_meeting(session, actor=actor, meeting=meeting, closed_at=time(14))
     return meeting
 
 
@@ -97,7 +100,7 @@ def read_every_decision(session: Session, world: World, meeting: Meeting) -> Non
     """Press save in every §, with a decision where one is asked for."""
     for one in facts(session, meeting).paragraphs:
         wanted = one.kind in {ItemKind.DECISION, ItemKind.ELECTION}
-        services.save_paragraph(
+        writing.save_paragraph(
             session,
             actor=office(world),
             meeting=meeting,
@@ -120,7 +123,7 @@ def facts(session: Session, meeting: Meeting) -> MinutesFacts:
 def frozen(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
     """Freeze the minutes."""
     meeting = drafted(session, world, held_on)
-    return meeting, services.freeze(session, actor=office(world), meeting=meeting)
+    return meeting, freezing.freeze(session, actor=office(world), meeting=meeting)
 
 
 def signers(world: World) -> list[User]:
@@ -150,7 +153,7 @@ def sign_all(session: Session, world: World, meeting: Meeting, version: MinutesV
 @kept
 def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> MinutesVersion:
     """Take the minutes of a closed meeting to their attestation."""
-    version = services.freeze(session, actor=office(world), meeting=meeting)
+    version = freezing.freeze(session, actor=office(world), meeting=meeting)
     for user in signers(world):
         sign(session, meeting, version, user)
     session.flush()

@@ -19,7 +19,8 @@ from app.kernel.actor import Actor
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind
 from app.meetings.models import Meeting
-from app.minutes import queries, services
+from app.meetings.services import agenda, summoning
+from app.minutes import queries
 from app.minutes.domain.facts import (
     BallotFacts,
     CandidateFacts,
@@ -40,7 +41,9 @@ from app.minutes.domain.terms import (
     Ruling,
     StatementKind,
 )
-from app.minutes.services import ModeMark, RosterMark
+from app.minutes.services import attendance, changes, deliberating, freezing, outcomes, writing
+from app.minutes.services.attendance import ModeMark, RosterMark
+from app.minutes.services.session import adjourn, close_meeting, open_meeting, set_duties
 from tests.factories.cycle import office
 from tests.factories.people import World
 from tests.support.kept import kept
@@ -113,13 +116,13 @@ class Play:
 def played(session: Session, world: World) -> Play:
     """Plan, summon, hold and close the meeting."""
     play = planned(session, world)
-    play.do(meetings.send_summons, after_version=0, late_accepted=True)
-    play.do(services.open_meeting)
+    play.do(summoning.send_summons, after_version=0, late_accepted=True)
+    play.do(open_meeting)
     play.rows = {one.name.partition(" ")[0]: one.id for one in play.facts.attendees}
     attend(play)
     for part in (extension, budget, application, election, opinion, premises):
         part(play)
-    play.do(services.close_meeting, closed_at=time(14, 30))
+    play.do(close_meeting, closed_at=time(14, 30))
     motivate(play)
     return play
 
@@ -144,7 +147,7 @@ def planned(session: Session, world: World) -> Play:
         place="Kansliet, Storgatan 1, Älvby",
     )
     for heading, kind, clauses in ITEMS:
-        meetings.add_item(
+        agenda.add_item(
             session, actor=actor, meeting=meeting, heading=heading, kind=kind, clauses=clauses
         )
     return Play(session, world, meeting, actor)
@@ -154,7 +157,7 @@ def attend(play: Play) -> None:
     """Seats, a vacant one, distance, duties, and who comes and goes."""
     rows = play.rows
     play.do(
-        services.set_attendance,
+        attendance.set_attendance,
         marks=[
             RosterMark(rows["Kent"], present=True),
             RosterMark(rows["Rut"], present=True),
@@ -165,7 +168,7 @@ def attend(play: Play) -> None:
         ],
     )
     play.do(
-        services.set_distance,
+        attendance.set_distance,
         basis="styrelsens beslut den 18 november 2016, § 62",
         marks=[
             ModeMark(rows["Mats"], Mode.VIDEO),
@@ -173,7 +176,7 @@ def attend(play: Play) -> None:
         ],
     )
     play.do(
-        services.set_duties,
+        set_duties,
         chair_id=rows["Bo"],
         secretary_id=rows["Maj"],
         attester_ids=[rows["Ann"], rows["Kent"]],
@@ -188,14 +191,14 @@ def extension(play: Play) -> None:
     here, rows = play.at(ITEMS[0][0]), play.rows
     span = {"from_paragraph_id": here, "to_paragraph_id": here}
     play.do(
-        services.recuse,
+        changes.recuse,
         attendance_id=rows["Kent"],
         ground_kind=RecusalGround.REPRESENTS,
         substitute_id=rows["Hans"],
         **span,
     )
     play.do(
-        services.recuse,
+        changes.recuse,
         attendance_id=rows["Mia"],
         ruling=Ruling.RECUSED,
         ground_kind=RecusalGround.PARTY,
@@ -204,7 +207,7 @@ def extension(play: Play) -> None:
         **span,
     )
     play.do(
-        services.recuse,
+        changes.recuse,
         attendance_id=rows["Mats"],
         ruling=Ruling.NOT_RECUSED,
         ground_kind=RecusalGround.OTHER,
@@ -218,7 +221,7 @@ def decide(play: Play, paragraph_id: int, clauses: tuple[str, ...]) -> None:
     """Write the decision of a §."""
     here = next(one for one in play.facts.paragraphs if one.id == paragraph_id)
     play.do(
-        services.save_paragraph,
+        writing.save_paragraph,
         paragraph_id=paragraph_id,
         version=here.version,
         heading=here.heading,
@@ -234,7 +237,7 @@ def budget(play: Play) -> None:
     """A substitute in the vacant seat for this § only; equal votes, decided by the chair."""
     here, rows = play.at(ITEMS[1][0]), play.rows
     play.do(
-        services.add_change,
+        changes.add_change,
         attendance_id=rows["Rut"],
         kind=ChangeKind.SERVING,
         from_paragraph_id=here,
@@ -247,7 +250,7 @@ def budget(play: Play) -> None:
         MotionFacts(0, MotionKind.AMENDMENT, (rows["Ann"],), "beloppet är 100 000 kr", True),
     ]
     for motion in motions:
-        play.do(services.save_motion, paragraph_id=here, motion=motion)
+        play.do(deliberating.save_motion, paragraph_id=here, motion=motion)
     put(play, here, "bifall respektive avslag", "styrelsen bifaller förslaget")
     votes = {"Bo": YES, "Kent": YES, "Mia": YES, "Ann": NO, "Mats": NO, "Rut": NO}
     vote(play, here, votes, yes="bifall till förslaget", no="avslag på förslaget", casting=YES)
@@ -260,18 +263,18 @@ def budget(play: Play) -> None:
         if motion.kind is MotionKind.REJECTION
     )
     play.do(
-        services.save_dissent,
+        deliberating.save_dissent,
         paragraph_id=here,
         dissent=DissentFacts(0, rows["Mats"], time(14, 20), motion_id=against),
     )
     adjourned = {"starts_at": time(11, 30), "ends_at": time(12, 30)}
-    play.do(services.adjourn, paragraph_id=here, **adjourned)
+    play.do(adjourn, paragraph_id=here, **adjourned)
 
 
 def put(play: Play, paragraph_id: int, asked: str, found: str) -> None:
     """Let the chair put a question."""
     proposition = PropositionFacts(0, asked, found)
-    play.do(services.save_proposition, paragraph_id=paragraph_id, proposition=proposition)
+    play.do(deliberating.save_proposition, paragraph_id=paragraph_id, proposition=proposition)
 
 
 def vote(
@@ -291,7 +294,7 @@ def vote(
         votes=tuple((play.rows[name], choice) for name, choice in votes.items()),
         casting=casting,
     )
-    play.do(services.save_ballot, paragraph_id=paragraph_id, ballot=ballot)
+    play.do(deliberating.save_ballot, paragraph_id=paragraph_id, ballot=ballot)
 
 
 def application(play: Play) -> None:
@@ -303,10 +306,10 @@ def application(play: Play) -> None:
         (rows["Ann"],),
         "ärendet återremitteras för att budgeten ska förtydligas",
     )
-    play.do(services.save_motion, paragraph_id=here, motion=back)
+    play.do(deliberating.save_motion, paragraph_id=here, motion=back)
     rejection = MotionFacts(0, MotionKind.REJECTION, (rows["Kent"],))
-    play.do(services.save_motion, paragraph_id=here, motion=rejection)
-    play.do(services.set_not_taking_part, paragraph_id=here, attendance_ids=[rows["Mia"]])
+    play.do(deliberating.save_motion, paragraph_id=here, motion=rejection)
+    play.do(deliberating.set_not_taking_part, paragraph_id=here, attendance_ids=[rows["Mia"]])
     put(play, here, "återremiss mot avgörande i dag", "ärendet ska avgöras i dag")
     first = {"Bo": YES, "Kent": YES, "Mats": YES, "Ann": NO}
     vote(play, here, first, yes="att ärendet avgörs i dag", no="att ärendet återremitteras")
@@ -321,7 +324,7 @@ def application(play: Play) -> None:
         "Jag hade velat se en fördjupad beredning innan styrelsen tog ställning.",
         rows["Ann"],
     )
-    play.do(services.save_statement, paragraph_id=here, statement=statement)
+    play.do(deliberating.save_statement, paragraph_id=here, statement=statement)
 
 
 def election(play: Play) -> None:
@@ -335,7 +338,7 @@ def election(play: Play) -> None:
         candidates=(CandidateFacts("Kent Arvidsson", 2), CandidateFacts("Mia Brolin", 2)),
         lot_fell_on="Mia Brolin",
     )
-    play.do(services.save_ballot, paragraph_id=here, ballot=ballot)
+    play.do(deliberating.save_ballot, paragraph_id=here, ballot=ballot)
     decide(play, here, ("välja Mia Brolin till representant i länsnätverket för 2017",))
 
 
@@ -343,17 +346,17 @@ def opinion(play: Play) -> None:
     """Another chair and another secretary for one §, behind closed doors, attested at once."""
     here, rows = play.at(ITEMS[4][0]), play.rows
     span = {"from_paragraph_id": here, "to_paragraph_id": here}
-    play.do(services.add_change, attendance_id=rows["Ann"], kind=ChangeKind.CHAIRING, **span)
-    play.do(services.set_closed_doors, paragraph_id=here, closed=True)
+    play.do(changes.add_change, attendance_id=rows["Ann"], kind=ChangeKind.CHAIRING, **span)
+    play.do(outcomes.set_closed_doors, paragraph_id=here, closed=True)
     decide(play, here, ITEMS[4][2])
-    play.do(services.declare_immediate, paragraph_id=here)
+    play.do(freezing.declare_immediate, paragraph_id=here)
 
 
 def premises(play: Play) -> None:
     """The matter is tabled until the meeting in June."""
     here = play.at(ITEMS[5][0])
     play.do(
-        services.set_outcome,
+        outcomes.set_outcome,
         paragraph_id=here,
         outcome=Outcome.TABLED,
         until=date(2017, 6, 16),
@@ -366,9 +369,9 @@ def motivate(play: Play) -> None:
     paragraph = next(one for one in play.facts.paragraphs if one.id == here)
     dissent = paragraph.deliberation.dissents[0]
     play.do(
-        services.save_dissent,
+        deliberating.save_dissent,
         paragraph_id=here,
-        version=services.seen_version(dissent),
+        version=deliberating.seen_version(dissent),
         dissent=DissentFacts(
             dissent.id,
             dissent.attendee_id,

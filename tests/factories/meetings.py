@@ -10,9 +10,11 @@ from sqlalchemy.orm import Session
 from app.accounts.models import Person
 from app.devtools import seed_summons
 from app.kernel.actor import Actor, Role
-from app.meetings import queries, services
+from app.meetings import services
 from app.meetings.domain import InviteePart
 from app.meetings.models import Meeting, Summons
+from app.meetings.queries import sending
+from app.meetings.services import summoning
 from tests.factories.people import World, create_person
 from tests.support.kept import kept
 
@@ -58,10 +60,10 @@ def create_seed_meeting(session: Session, world: World) -> Meeting:
 @kept
 def send_summons(session: Session, world: World, meeting: Meeting, **values: Any) -> Summons:
     """Send the summons, also when it is late."""
-    newest = queries.last_summons(session, meeting.id)
+    newest = sending.last_summons(session, meeting.id)
     defaults: dict[str, Any] = {
         "actor": director(world),
         "after_version": newest.version if newest else 0,
         "late_accepted": True,
     }
-    return services.send_summons(session, meeting=meeting, **{**defaults, **values})
+    return summoning.send_summons(session, meeting=meeting, **{**defaults, **values})

@@ -12,10 +12,13 @@ from app.devtools import seed_minutes, seed_minutes_play
 from app.devtools.demo.people import Cast, load_association
 from app.kernel.actor import Actor
 from app.meetings.models import Meeting
-from app.minutes import queries, services
+from app.minutes import queries
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.terms import ChangeKind
-from app.minutes.services import RosterMark
+from app.minutes.queries import writing
+from app.minutes.services import attendance, changes
+from app.minutes.services.attendance import RosterMark
+from app.minutes.services.session import open_meeting
 from tests.support.kept import kept
 
 
@@ -47,7 +50,7 @@ class SeedMeeting:
         """Return the id on the roster of one of the seed's people."""
         wanted, rows = (
             self.cast.people[key].id,
-            queries.attendances_of(self.session, self.meeting.id),
+            writing.attendances_of(self.session, self.meeting.id),
         )
         return next(one.id for one in rows if one.person_id == wanted)
 
@@ -61,7 +64,7 @@ class SeedMeeting:
 def seed_minutes_opened(session: Session) -> SeedMeeting:
     """Play the meeting up to its opening: roster and §§ as they come from seats and agenda."""
     made = seed_minutes_summoned(session)
-    services.open_meeting(session, actor=made.actor, meeting=made.meeting)
+    open_meeting(session, actor=made.actor, meeting=made.meeting)
     session.commit()
     return made
 
@@ -89,14 +92,14 @@ def seed_minutes_closed(session: Session) -> SeedMeeting:
 def mark_present(made: SeedMeeting, key: str, **values: Any) -> None:
     """Mark one person of the roster."""
     marks = [RosterMark(made.attendee(key), **values)]
-    services.set_attendance(made.session, actor=made.actor, meeting=made.meeting, marks=marks)
+    attendance.set_attendance(made.session, actor=made.actor, meeting=made.meeting, marks=marks)
 
 
 def add_change(made: SeedMeeting, key: str, kind: ChangeKind, first: int, **values: Any) -> None:
     """Add an exception from a § number."""
     if "last" in values:
         values["to_paragraph_id"] = made.paragraph(values.pop("last"))
-    services.add_change(
+    changes.add_change(
         made.session,
         actor=made.actor,
         meeting=made.meeting,

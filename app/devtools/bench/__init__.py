@@ -18,6 +18,8 @@ from app.devtools import seed_people
 from app.devtools.demo.people import load_association
 from app.kernel import db, schema
 from app.meetings import services as meetings
+from app.meetings.services.agenda import add_item
+from app.meetings.services.annexes import add_annex
 
 LARGE_MEETING = date(2027, 3, 12)
 DOCUMENT_BUDGET = 3.0
@@ -93,7 +95,7 @@ def large_meeting(
         place="Kansliet",
     )
     agenda = [
-        meetings.add_item(
+        add_item(
             **cast.on(meeting),
             heading=f"Ärende {number} om samverkan kring rehabilitering",
             background="Bakgrunden till ärendet beskrivs i några meningar. " * 6,
@@ -102,9 +104,7 @@ def large_meeting(
         for number in range(1, items + 1)
     ]
     for item, filename, content in annexes:
-        meetings.add_annex(
-            **cast.on(meeting), item_id=agenda[item].id, filename=filename, content=content
-        )
+        add_annex(**cast.on(meeting), item_id=agenda[item].id, filename=filename, content=content)
 
 
 def signed_in(app: Flask) -> FlaskClient:

@@ -29,8 +29,8 @@ from app.documents import services as documents
 from app.documents.domain import PDF
 from app.kernel import db
 from app.kernel.storage import storage
-from app.meetings import queries
 from app.meetings.models import Meeting
+from app.meetings.queries import agenda
 from app.packets import services as packets
 from app.packets.models import Packet, PdfCopy
 from app.packets.services.making import make_next
@@ -109,7 +109,7 @@ def _append() -> None:
     with db.new_session(read_only=True) as session:
         meeting = session.scalars(select(Meeting)).one()
         copies = {row.source_sha256: row.pdf_sha256 for row in session.scalars(select(PdfCopy))}
-        for paper in queries.annexes(session, meeting.id):
+        for paper in agenda.annexes(session, meeting.id):
             as_it_is = paper.media_type == PDF
             kept = documents.content(paper) if as_it_is else storage().get(copies[paper.sha256])
             writer.append(BytesIO(kept))

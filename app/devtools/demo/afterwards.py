@@ -27,8 +27,8 @@ from app.kernel.actor import Role
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.minutes import queries as minutes
-from app.minutes import services as minutes_services
 from app.minutes.models import Paragraph
+from app.minutes.services import freezing
 from app.review import services as review
 
 _S = MeetingState
@@ -201,8 +201,8 @@ def _attest_at_once(player: Player) -> None:
     )
     with at(meeting.held_on, 14):
         about: dict[str, Any] = {**player.cast.on(meeting), "paragraph_id": paragraph.id}
-        minutes_services.declare_immediate(**about)
-        version = minutes_services.freeze_immediate(**about)
+        freezing.declare_immediate(**about)
+        version = freezing.freeze_immediate(**about)
         for signer in version.signers:
             player.sign(version, signer.person_id)
     with at(meeting.held_on + timedelta(days=1)):

@@ -12,7 +12,8 @@ from app.kernel.actor import Role
 from app.meetings import queries, services
 from app.meetings.domain import ItemDetails, ItemKind, MeetingState, ReplyAnswer, WaitingReason
 from app.meetings.models import Meeting
-from app.meetings.services import replying
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda, replying, waiting
 from app.planning import services as planning
 from app.planning.domain import DutyKind
 from app.reading import services as reading
@@ -75,15 +76,15 @@ def _decide(cast: Cast, day: date) -> None:
 
 def _write(cast: Cast, meeting: Meeting) -> None:
     """Plan how long an item takes, let somebody else write it with the office, add an election."""
-    own = next(row for row in queries.agenda(cast.session, meeting.id) if row.annexes)
-    services.edit_item(
+    own = next(row for row in agenda_queries.agenda(cast.session, meeting.id) if row.annexes)
+    agenda.edit_item(
         **cast.on(meeting),
         item_id=own.id,
         version=own.version,
         details=ItemDetails(planned_minutes=45),
     )
-    services.set_authors(**cast.on(meeting), item_id=own.id, person_ids=[cast.people["mikael"].id])
-    services.add_item(
+    waiting.set_authors(**cast.on(meeting), item_id=own.id, person_ids=[cast.people["mikael"].id])
+    agenda.add_item(
         **cast.on(meeting),
         heading="Val av ersättare i utvecklingsgruppen",
         kind=ItemKind.ELECTION,
@@ -106,7 +107,7 @@ def _answer(cast: Cast, meeting: Meeting) -> None:
                 answer=answer,
                 comment=comment,
             )
-    item = next(row for row in queries.agenda(session, meeting.id) if row.annexes)
+    item = next(row for row in agenda_queries.agenda(session, meeting.id) if row.annexes)
     karin = acting(cast.people["karin"], Role.REGULAR)
     reading.save_note(session, actor=karin, meeting=meeting, item_id=item.id, text=_NOTE, version=0)
 

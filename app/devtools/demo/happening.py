@@ -7,10 +7,11 @@ from app.commissions import services as commissions
 from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import ITEMS
 from app.meetings.models import Meeting
-from app.minutes import queries, services
+from app.minutes import queries
 from app.minutes.domain.facts import BallotFacts, DissentFacts, MotionFacts, PropositionFacts
 from app.minutes.domain.terms import Choice, MotionKind
 from app.minutes.models import Paragraph
+from app.minutes.services import deliberating
 
 _VOTED = -215
 _COMMISSIONED = {  # at which item, what, and the days until it is due
@@ -52,16 +53,16 @@ def _vote(cast: Cast, meeting: Meeting) -> None:
     common: dict[str, Any] = {**cast.on(meeting), "paragraph_id": here.id}
     approval = MotionFacts(0, MotionKind.APPROVAL, (karin,))
     rejection = MotionFacts(0, MotionKind.REJECTION, (goran,))
-    services.save_motion(motion=approval, **common)
-    against = services.save_motion(motion=rejection, **common)
+    deliberating.save_motion(motion=approval, **common)
+    against = deliberating.save_motion(motion=rejection, **common)
     asked = PropositionFacts(0, "bifall respektive avslag", "styrelsen bifaller förslaget")
-    services.save_proposition(proposition=asked, **common)
+    deliberating.save_proposition(proposition=asked, **common)
     yes, no = Choice.YES, Choice.NO
     votes = ((ingrid, yes), (osten, Choice.ABSTAINS), (karin, yes), (goran, no), (anneli, yes))
     ballot = BallotFacts(
         0, yes_means="bifall till förslaget", no_means="avslag på förslaget", votes=votes
     )
-    services.save_ballot(ballot=ballot, **common)
+    deliberating.save_ballot(ballot=ballot, **common)
     why = "Pengarna gör större nytta i de insatser som redan pågår."
     dissent = DissentFacts(0, goran, time(12, 30), against.id, why)
-    services.save_dissent(dissent=dissent, **common)
+    deliberating.save_dissent(dissent=dissent, **common)

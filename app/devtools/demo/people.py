@@ -18,7 +18,7 @@ from app.devtools.seed_people import SeedPerson
 from app.kernel import clock, db
 from app.kernel.actor import Actor, Role
 from app.meetings.models import Meeting
-from app.minutes import queries as minutes
+from app.minutes.queries import writing
 
 NAME = "Samordningsförbundet Skellefteälven"
 FIRST_TERM, TERM_YEARS = 2015, 4
@@ -62,7 +62,7 @@ class Cast:
 
     def attendance(self, meeting: Meeting) -> dict[str, int]:
         """Return the id of each one's row in a meeting's attendance, by key."""
-        rows = {row.person_id: row.id for row in minutes.attendances_of(self.session, meeting.id)}
+        rows = {row.person_id: row.id for row in writing.attendances_of(self.session, meeting.id)}
         return {key: rows[one.id] for key, one in self.people.items() if one.id in rows}
 
 

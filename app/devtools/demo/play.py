@@ -19,11 +19,12 @@ from app.kernel.outbox import OutboxMessage
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind, MeetingState
 from app.meetings.models import Meeting
+from app.meetings.services import agenda, annexes, summoning
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import MinutesVersion, Paragraph
-from app.minutes.services import Proof
+from app.minutes.services import Proof, freezing, session, writing
 from app.publication import queries as publication_queries
 from app.publication import services as publication
 from app.registry import services as registry
@@ -52,7 +53,7 @@ class Player:
             meeting = self.plan(day, demo.place, demo.digital_link)
         if demo.upto is _S.CANCELLED:
             reason = "För få ärenden är färdiga. De tas upp vid nästa sammanträde."
-            meetings.cancel_meeting(**self.cast.on(meeting), reason=reason)
+            summoning.cancel_meeting(**self.cast.on(meeting), reason=reason)
             return
         # On the way to each state: so many days after the meeting, at an hour, this is done.
         stages: list[tuple[MeetingState, int, int, Callable[[Meeting], object]]] = [
@@ -108,7 +109,7 @@ class Player:
                 self._item(meeting, item)
 
     def _item(self, meeting: Meeting, item: DemoItem) -> None:
-        added = meetings.add_item(
+        added = agenda.add_item(
             **self.cast.on(meeting),
             heading=item.heading,
             kind=item.kind,
@@ -117,7 +118,7 @@ class Player:
             clauses=item.proposal,
             case_id=self._case(item),
         )
-        meetings.add_annex(
+        annexes.add_annex(
             **self.cast.on(meeting),
             item_id=added.id,
             filename=f"{item.heading.replace(' ', '-').replace(',', '').lower()}.pdf",
@@ -146,7 +147,7 @@ class Player:
 
     def summon(self, meeting: Meeting) -> None:
         """Send the summons; its mails count as sent, for the addresses are invented."""
-        meetings.send_summons(**self.cast.on(meeting), after_version=0, late_accepted=True)
+        summoning.send_summons(**self.cast.on(meeting), after_version=0, late_accepted=True)
         self.mail_has_left()
 
     def mail_has_left(self) -> None:
@@ -159,9 +160,9 @@ class Player:
 
     def open(self, meeting: Meeting) -> None:
         """Open the meeting and elect the attester."""
-        minutes.open_meeting(**self.cast.on(meeting))
+        session.open_meeting(**self.cast.on(meeting))
         rows = self.cast.attendance(meeting)
-        minutes.set_duties(
+        session.set_duties(
             **self.cast.on(meeting),
             chair_id=rows["ingrid"],
             secretary_id=rows["helena"],
@@ -184,7 +185,7 @@ class Player:
         ``sent`` are the recipients of extracts by heading, a line each.
         """
         for row in minutes_queries.paragraphs_of(self.session, meeting.id):
-            minutes.save_paragraph(
+            writing.save_paragraph(
                 **self.cast.on(meeting),
                 paragraph_id=row.id,
                 version=row.version_id,
@@ -194,11 +195,11 @@ class Player:
                 dispatch_to=(sent or {}).get(row.heading, ""),
                 confirmed=True,
             )
-        minutes.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
+        session.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
 
     def freeze(self, meeting: Meeting) -> None:
         """Freeze the minutes."""
-        minutes.freeze(**self.cast.on(meeting))
+        freezing.freeze(**self.cast.on(meeting))
 
     def version(self, meeting: Meeting) -> MinutesVersion:
         """Return the frozen minutes."""

@@ -17,7 +17,8 @@ from app.meetings import queries
 from app.meetings.domain import NOT_OVER, UNSENT, MeetingState
 from app.meetings.models import Meeting
 from app.meetings.policies import READ_AGENDA, READ_MEETINGS
-from app.meetings.queries import MovedMeeting
+from app.meetings.queries import sending
+from app.meetings.queries.meetings import MovedMeeting
 
 pages = Blueprint("meetings", __name__, url_prefix="/sammantraden")
 
@@ -72,7 +73,7 @@ def lead_on(moved: MovedMeeting) -> Answer:
 def _finds(actor: Actor | None, meeting: Meeting) -> bool:
     """Say whether somebody may know where a meeting has gone: its readers, and those called."""
     return READ_MEETINGS.allows(actor, meeting) or (
-        actor is not None and queries.was_called(db.session(), meeting.id, actor.person_id)
+        actor is not None and sending.was_called(db.session(), meeting.id, actor.person_id)
     )
 
 

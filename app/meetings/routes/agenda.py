@@ -21,8 +21,10 @@ from app.meetings.domain.agenda import KIND_WORDS, ItemAccess, planned_beyond, s
 from app.meetings.models import AgendaItem, Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.queries import AnnexRow, ItemRow
+from app.meetings.queries import agenda as agenda_queries
 from app.meetings.routes import parts, planning
-from app.meetings.services import waiting
+from app.meetings.services import agenda as agenda_services
+from app.meetings.services import annexes, waiting
 from app.registry import services as registry
 
 _AGENDA = "/<day:day>/dagordning"
@@ -92,14 +94,14 @@ def order(day: date) -> Answer:
     with db.transaction() as session:
         if dragged:
             wanted = [int(part) for part in dragged.split(",") if part.isdigit()]
-            services.order_items(session, actor=acting(), meeting=meeting, order=wanted)
+            agenda_services.order_items(session, actor=acting(), meeting=meeting, order=wanted)
         elif act in {"up", "down"} and number.isdigit():
             step = -1 if act == "up" else 1
-            services.move_item(
+            agenda_services.move_item(
                 session, actor=acting(), meeting=meeting, item_id=int(number), step=step
             )
     if web.wants_json():
-        rows = queries.agenda(db.session(), meeting.id)
+        rows = agenda_queries.agenda(db.session(), meeting.id)
         notes = _notes(meeting, rows)
         return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
     return web.see_other("meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None)
@@ -112,15 +114,15 @@ def new_item(day: date) -> Answer:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     once = request.form.get("once", "")
     # Sent before when it is there already, but the answer never came.
-    return _edit(meeting, queries.item_of_form(db.session(), meeting, once))
+    return _edit(meeting, agenda_queries.item_of_form(db.session(), meeting, once))
 
 
 def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) -> Answer:
     session = db.session()
-    items = queries.agenda(session, meeting.id)
+    items = agenda_queries.agenda(session, meeting.id)
     at = next((n for n, row in enumerate(items) if item and row.id == item.id), None)
-    ids = queries.author_ids(session, item.id) if item else ()
-    known = queries.possible_authors(session) if ids else {}
+    ids = agenda_queries.author_ids(session, item.id) if item else ()
+    known = agenda_queries.possible_authors(session) if ids else {}
     return form.rendered(
         "meetings/item.html",
         meeting=meeting,
@@ -130,7 +132,7 @@ def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) 
         lead=association_queries.charter(session).proposal_words,
         authors=[name for person_id, name in known.items() if person_id in ids],
         notified=queries.matters_of_item(session, item.id) if item else (),
-        entries=queries.item_events(session, item) if item else (),
+        entries=agenda_queries.item_events(session, item) if item else (),
         beside=registry.beside(session, item.case_id if item else None, acting()),
     )
 
@@ -140,7 +142,7 @@ def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) 
 def item(day: date, item_id: int) -> Answer:
     """Change one item; answers autosave with the version that the next save builds on."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
+    found = agenda_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
     if meeting.state not in domain.AGENDA_OPEN and request.method == "GET":
         raise NotFound
     return _edit(meeting, found)
@@ -167,9 +169,11 @@ def _store(
 ) -> AgendaItem:
     at: dict[str, Any] = {"actor": acting(), "meeting": meeting}
     if found is None:
-        return services.add_item(session, **at, once=form.once.data or "", **form.to_values())
+        return agenda_services.add_item(
+            session, **at, once=form.once.data or "", **form.to_values()
+        )
     version, by_itself = form.version.data or 0, web.wants_json()
-    return services.edit_item(
+    return agenda_services.edit_item(
         session, **at, item_id=found.id, version=version, autosaved=by_itself, **form.to_values()
     )
 
@@ -193,7 +197,7 @@ def remove_item(day: date, item_id: int) -> Answer:
     found = _row(meeting, item_id)
     if request.method == "POST":
         with db.transaction() as session:
-            services.remove_item(session, actor=acting(), meeting=meeting, item_id=item_id)
+            agenda_services.remove_item(session, actor=acting(), meeting=meeting, item_id=item_id)
         return web.see_done(
             f"Ärendet ”{found.heading}” är borttaget från dagordningen.", "meetings.agenda", day=day
         )
@@ -202,7 +206,7 @@ def remove_item(day: date, item_id: int) -> Answer:
 
 
 def _row(meeting: Meeting, item_id: int) -> ItemRow:
-    rows = queries.agenda(db.session(), meeting.id)
+    rows = agenda_queries.agenda(db.session(), meeting.id)
     return db.required(next((row for row in rows if row.id == item_id), None))
 
 
@@ -229,7 +233,7 @@ def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
     title = (form.title.data or "") if len(form.file.data) == 1 else ""
     with form.refusals(), db.transaction() as session:
         for file in form.file.data:
-            services.add_annex(
+            annexes.add_annex(
                 session,
                 actor=acting(),
                 meeting=meeting,
@@ -252,14 +256,16 @@ def annex(day: date, number: int) -> Answer:
 
 
 def _numbered(meeting: Meeting, number: int) -> AnnexRow:
-    return db.required(queries.numbered(queries.annexes(db.session(), meeting.id), number))
+    return db.required(
+        agenda_queries.numbered(agenda_queries.annexes(db.session(), meeting.id), number)
+    )
 
 
 def _readable(day: date, number: int, version: int | None) -> AnnexRow:
     """Return an annex; whoever signs the minutes reads it although the seat has ended since."""
     session = db.session()
     meeting = queries.meeting_on(session, day)
-    found = queries.numbered(queries.annexes(session, meeting.id), number)
+    found = agenda_queries.numbered(agenda_queries.annexes(session, meeting.id), number)
     if version or found is None or not any(services.may_read_annex(session, acting(), found)):
         written = acting().may(PLAN_MEETINGS, routes.meeting_for(day, READ_AGENDA))
         found = queries.annex_read(session, meeting, number, written=written, version=version)
@@ -275,7 +281,7 @@ def edit_annex(day: date, number: int) -> Answer:
     found = _numbered(meeting, number)
     form = forms.RenameForm(obj=found)
     back: dict[str, Any] = {"day": day, "item_id": found.item_id}
-    if form.submits(services.edit_annex, meeting=meeting, number=number):
+    if form.submits(annexes.edit_annex, meeting=meeting, number=number):
         return web.see_done("Bilagan är ändrad.", "meetings.item_annexes", **back)
     href = url_for("meetings.item_annexes", **back)
     return form.rendered("meetings/rename_annex.html", meeting=meeting, annex=found, back=href)
@@ -289,7 +295,7 @@ def remove_annex(day: date, number: int) -> Answer:
     found = _numbered(meeting, number)
     if request.method == "POST":
         with db.transaction() as session:
-            services.remove_annex(session, actor=acting(), meeting=meeting, number=number)
+            annexes.remove_annex(session, actor=acting(), meeting=meeting, number=number)
         words = f"Bilagan ”{found.title}” är borttagen."
         return web.see_done(words, "meetings.item_annexes", day=day, item_id=found.item_id)
     back = url_for("meetings.item_annexes", day=day, item_id=found.item_id)
@@ -302,12 +308,12 @@ def authors(day: date, item_id: int) -> Answer:
     """Name those who may write the item with the office."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
-    item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    form = forms.AuthorsForm(data={"people": queries.author_ids(session, item.id)})
-    known = queries.possible_authors(session)
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    form = forms.AuthorsForm(data={"people": agenda_queries.author_ids(session, item.id)})
+    known = agenda_queries.possible_authors(session)
     form.people.choices = {str(person_id): name for person_id, name in known.items()}
     if form.validate_on_submit() and form.does(
-        services.set_authors,
+        waiting.set_authors,
         actor=acting(),
         meeting=meeting,
         item_id=item_id,
@@ -321,8 +327,8 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
     """Return an item for one who may write it; for everybody else it does not exist."""
     session = db.session()
     meeting = queries.meeting_on(session, day)
-    item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    access = ItemAccess(frozenset(queries.author_ids(session, item.id)))
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    access = ItemAccess(frozenset(agenda_queries.author_ids(session, item.id)))
     if meeting.state not in domain.AGENDA_OPEN or not acting().may(WRITE_ITEM, access):
         raise NotFound
     return meeting, item
@@ -336,7 +342,7 @@ def write_item(day: date, item_id: int) -> Answer:
     form = forms.AuthorForm(data=forms.typed(item))
     rows_changed = form.is_submitted() and form.act_on_rows(request.form.get("do", ""))
     if not rows_changed and form.submits(
-        services.edit_item,
+        agenda_services.edit_item,
         meeting=meeting,
         item_id=item_id,
         clauses=form.clause_texts,
@@ -354,8 +360,8 @@ def write_item(day: date, item_id: int) -> Answer:
         meeting=meeting,
         item=item,
         lead=association_queries.charter(session).proposal_words,
-        annexes=[p for p in queries.annexes(session, meeting.id) if p.item_id == item.id],
-        entries=queries.item_events(session, item),
+        annexes=[p for p in agenda_queries.annexes(session, meeting.id) if p.item_id == item.id],
+        entries=agenda_queries.item_events(session, item),
     )
 
 
@@ -388,16 +394,16 @@ def copy_item(day: date) -> Answer:
     """Choose another meeting, and one of its items to copy to this agenda."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
-    others = queries.meetings_to_copy_from(session, meeting)
+    others = agenda_queries.meetings_to_copy_from(session, meeting)
     wanted = request.args.get("fran", "")
     source = next((one for one in others if one.day.address == wanted), None)
     source = source or next((one for one in others if one.held_on < day), None)
     source = source or next(iter(others), None)
     form = forms.CopyForm()
-    rows = queries.agenda(session, source.id) if source else ()
+    rows = agenda_queries.agenda(session, source.id) if source else ()
     form.item_id.choices = {str(row.id): f"{row.label}. {row.heading}" for row in rows}
     if form.validate_on_submit() and (
-        made := form.makes(services.copy_item, actor=acting(), meeting=meeting, **form.given)
+        made := form.makes(waiting.copy_item, actor=acting(), meeting=meeting, **form.given)
     ):
         words = f"Ärendet ”{made.heading}” är kopierat. Läs igenom det."
         return web.see_done(words, "meetings.item", day=day, item_id=made.id)
@@ -409,7 +415,7 @@ def copy_item(day: date) -> Answer:
 def copy_agenda(day: date) -> Answer:
     """Begin the agenda with that of the last meeting; every item is ticked."""
     meeting, session = routes.meeting_for(day, PLAN_MEETINGS), db.session()
-    others = queries.meetings_to_copy_from(session, meeting)
+    others = agenda_queries.meetings_to_copy_from(session, meeting)
     held = (one for one in others if one.state is not MeetingState.CANCELLED)
     source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
     if source is None:
@@ -446,5 +452,5 @@ def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             ),
             mine=True,
         )
-        for item in queries.items_written_by(session, actor.person_id, today)
+        for item in agenda_queries.items_written_by(session, actor.person_id, today)
     ]

@@ -8,15 +8,15 @@ from app.documents.domain import JPEG, PDF, PNG
 from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.web import Answer, download_stored, in_place
-from app.meetings import queries, services
+from app.meetings import queries
 from app.meetings.domain import MeetingState
 from app.meetings.domain.by_link import LASTS, Withheld, without
 from app.meetings.models import Meeting, Summons
-from app.meetings.queries import AnnexRow
+from app.meetings.queries import AnnexRow, agenda
 from app.meetings.queries.by_link import last_day, withheld
-from app.meetings.queries.sent import is_moved
+from app.meetings.queries.sent import is_moved, sent_papers
 from app.meetings.routes.replying import way_to_answer
-from app.meetings.services import by_link
+from app.meetings.services import by_link, summoning
 
 pages = Blueprint("by_link", __name__, url_prefix="/handlingar/<int:meeting_id>/<token>")
 
@@ -57,7 +57,7 @@ def _behind(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
 def _parted(meeting: Meeting, sent: Summons) -> tuple[Withheld, list[AnnexRow]]:
     """Return what is read after logging in, and the annexes that are left."""
     closed = withheld(db.session(), meeting, sent.data)
-    papers = db.required(queries.sent_papers(db.session(), meeting, sent.version))
+    papers = db.required(sent_papers(db.session(), meeting, sent.version))
     return closed, [one for one in papers.annexes if one.sha256 not in closed.files]
 
 
@@ -89,8 +89,8 @@ def papers(meeting_id: int, token: str) -> Answer:
 def annex(meeting_id: int, token: str, number: int) -> Answer:
     """Give an annex as it was sent; one that may be secret is not there."""
     meeting, sent, person_id = _behind(meeting_id, token)
-    found = db.required(queries.numbered(_parted(meeting, sent)[1], number))
+    found = db.required(agenda.numbered(_parted(meeting, sent)[1], number))
     # Not at the page itself, which mail scanners open.
-    services.remember_opening(db.session(), summons_id=sent.id, person_id=person_id)
+    summoning.remember_opening(db.session(), summons_id=sent.id, person_id=person_id)
     answer = download_stored(found)
     return in_place(answer) if found.media_type in {PDF, PNG, JPEG} else answer

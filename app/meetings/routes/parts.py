@@ -15,13 +15,22 @@ from markupsafe import Markup
 from app.association import queries as association_queries
 from app.kernel import clock, db, mail_states, ui
 from app.kernel.words import counted
-from app.meetings import domain, queries
+from app.meetings import domain
 from app.meetings.documents import SinceSent, since_sent
 from app.meetings.domain import MeetingState, PanelLack, ReplyAnswer, agenda, journey, replying
 from app.meetings.domain.agenda import KIND_WORDS
 from app.meetings.domain.journey import AgendaFacts, ItemFacts, Lack
 from app.meetings.models import Meeting
-from app.meetings.queries import ItemRow, MeetingRow, MeetingWhole, RecipientRow
+from app.meetings.queries import ItemRow
+from app.meetings.queries.meetings import (
+    Convened,
+    Convenee,
+    MeetingRow,
+    MeetingWhole,
+    RecipientRow,
+    StoryRow,
+    SummonsRow,
+)
 
 # What in the log means that the summons no longer says what the agenda does.
 AGENDA_ACTS = (
@@ -195,7 +204,7 @@ def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:
 
 @lru_cache(maxsize=REMEMBERED)
 def people_part(
-    called: queries.Convened, answers: tuple[tuple[int, ReplyAnswer | None], ...] = ()
+    called: Convened, answers: tuple[tuple[int, ReplyAnswer | None], ...] = ()
 ) -> Markup:
     """Return who is called, with what each has answered."""
     said = dict(answers)
@@ -206,7 +215,7 @@ def people_part(
     return _part("people")(groups)
 
 
-def _person(called: queries.Convenee, said: Mapping[int, ReplyAnswer | None]) -> dict[str, str]:
+def _person(called: Convenee, said: Mapping[int, ReplyAnswer | None]) -> dict[str, str]:
     note = ", ".join(filter(None, (called.role, called.organisation)))
     person = {"name": called.name, "note": note}
     if called.person_id in said:
@@ -215,7 +224,7 @@ def _person(called: queries.Convenee, said: Mapping[int, ReplyAnswer | None]) ->
 
 
 @lru_cache(maxsize=REMEMBERED)
-def sendings_part(summonses: tuple[queries.SummonsRow, ...], day: date) -> Markup:
+def sendings_part(summonses: tuple[SummonsRow, ...], day: date) -> Markup:
     """Return what has been sent, and how far each mail has come."""
     return _part("sendings")([_sending(sent) for sent in summonses], day)
 
@@ -225,7 +234,7 @@ def _recipient(one: RecipientRow) -> dict[str, str]:
     return {"name": one.name, "note": one.email, "kind": mark, "state": word}
 
 
-def _sending(sent: queries.SummonsRow) -> dict[str, Any]:
+def _sending(sent: SummonsRow) -> dict[str, Any]:
     return {
         "word": domain.SUMMONS_WORDS[sent.kind],
         "version": sent.version,
@@ -240,7 +249,7 @@ def _sending(sent: queries.SummonsRow) -> dict[str, Any]:
 
 
 @lru_cache(maxsize=REMEMBERED)
-def events_part(events: tuple[queries.StoryRow, ...], *, everything: bool) -> Markup:
+def events_part(events: tuple[StoryRow, ...], *, everything: bool) -> Markup:
     """Return what has happened; what was done to a draft only to those who may read it."""
     shown = [e for e in events if everything or e.action.startswith("meeting.")]
     rows = [

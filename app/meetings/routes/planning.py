@@ -20,7 +20,11 @@ from app.meetings.domain import InviteePart, ItemKind, MeetingState, WaitingReas
 from app.meetings.forms import PART_WORDS, CancelForm, DropForm, MeetingForm, WishForm
 from app.meetings.models import Meeting, WaitingMatter
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.queries import sending
+from app.meetings.queries.meetings import latest_meeting, year_and_next, years
 from app.meetings.routes.parts import listed, listed_meetings
+from app.meetings.services import planning, summoning, waiting
 from app.registry import services as registry
 
 _ONE = "/<day:day>"
@@ -35,7 +39,7 @@ def index() -> Answer:
     year = request.args.get("ar", today.year, type=int)
     year = min(max(year, 1), 9998)  # the years that have a plan
     may = partial(acting().may, READ_MEETINGS)  # each sees the meetings of the own bodies
-    rows, upcoming = queries.year_and_next(session, year, today)
+    rows, upcoming = year_and_next(session, year, today)
     upcoming = upcoming if upcoming and year == today.year and may(upcoming) else None
     others = [row for row in rows if row != upcoming and may(row)]
     earlier = [one for answer in services.held_earlier(session, acting()) for one in answer]
@@ -43,7 +47,7 @@ def index() -> Answer:
     return render_template(
         "meetings/index.html",
         year=year,
-        years=tuple(sorted({*queries.years(session), *other_years}, reverse=True)),
+        years=tuple(sorted({*years(session), *other_years}, reverse=True)),
         earlier=tuple(link for held_in, link in earlier if held_in == year),
         upcoming=listed(upcoming) if upcoming else None,
         is_today=upcoming is not None and upcoming.held_on <= today,
@@ -62,7 +66,7 @@ def new() -> Answer:
     form = MeetingForm.for_meeting(None, accounts_queries.people(session), bodies)
     board = association_queries.board(session)
     if not form.is_submitted():
-        form.suggest(acting().person_id, queries.latest_meeting(session, body_id=board.id))
+        form.suggest(acting().person_id, latest_meeting(session, body_id=board.id))
     values = {"body_id": board.id} | form.given
     del values["version"]
     if form.validate_on_submit() and (
@@ -89,7 +93,7 @@ def edit(day: date) -> Answer:
     """Change when and where the meeting is held."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     form = MeetingForm.for_meeting(meeting, accounts_queries.people(db.session()))
-    if form.submits(services.edit_meeting, meeting=meeting):
+    if form.submits(planning.edit_meeting, meeting=meeting):
         flash("Ändringen är sparad.", "success")
         if meeting.state is MeetingState.SUMMONED:
             flash("De kallade får veta det när du skickar en reviderad kallelse.", "warning")
@@ -105,9 +109,9 @@ def cancel(day: date) -> Answer:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     form = CancelForm()
     link = settings.full_address(url_for("meetings.workspace", day=day))
-    if form.submits(services.cancel_meeting, meeting=meeting, link=link):
+    if form.submits(summoning.cancel_meeting, meeting=meeting, link=link):
         return see_done("Sammanträdet är inställt.", "meetings.workspace", day=day)
-    newest = queries.last_summons(db.session(), meeting.id)
+    newest = sending.last_summons(db.session(), meeting.id)
     told = len(newest.recipients) if newest else 0
     return form.rendered("meetings/cancel.html", meeting=meeting, told=told)
 
@@ -118,7 +122,7 @@ def reinstate(day: date) -> Answer:
     """Let a cancelled meeting be held after all."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     with db.transaction() as session:
-        gone = services.reinstate_meeting(session, actor=acting(), meeting=meeting)
+        gone = planning.reinstate_meeting(session, actor=acting(), meeting=meeting)
     words = "Sammanträdet hålls."
     if gone:
         words += f" Det här har tagits upp på annat håll och är borttaget: {', '.join(gone)}."
@@ -133,13 +137,13 @@ def invitees(day: date) -> Answer:
     session = db.session()
     if request.method == "POST":
         with db.transaction() as session:
-            services.set_invitees(
+            planning.set_invitees(
                 session, actor=acting(), meeting=meeting, invited=_chosen(session)
             )
         return see_done("Vilka som kallas är sparat.", "meetings.workspace", day=day)
-    convened = queries.convened(session, meeting)
+    convened = sending.convened(session, meeting)
     seated = {p.person_id for p in (*convened.regulars, *convened.substitutes)}
-    chosen = {row.person_id: row.part for row in queries.invitees(session, meeting)}
+    chosen = {row.person_id: row.part for row in sending.invitees(session, meeting)}
     people = [p for p in accounts_queries.people(session) if p.id not in seated]
     return render_template(
         "meetings/invitees.html",
@@ -217,7 +221,7 @@ def take_up(day: date) -> Answer:
         raise NotFound
     with db.transaction() as session:
         if act == "take":
-            services.take_up(session, actor=acting(), meeting=meeting, waiting_id=int(number))
+            waiting.take_up(session, actor=acting(), meeting=meeting, waiting_id=int(number))
         elif not any(registry.matter_called(session, acting(), int(number), meeting.id)):
             raise NotFound
     return see_done("Ärendet står nu på dagordningen.", "meetings.agenda", day=day)
@@ -228,7 +232,7 @@ def take_up(day: date) -> Answer:
 def drop_matter(day: date, waiting_id: int) -> Answer:
     """Strike a waiting matter, with the reason."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = queries.waiting_matter(db.session(), waiting_id)
+    found = agenda_queries.waiting_matter(db.session(), waiting_id)
     if found.body_id != meeting.body_id:
         raise NotFound
     form = DropForm()
@@ -266,15 +270,15 @@ def removed(day: date) -> Answer:
     rows = [
         {
             "id": entry.id,
-            "heading": queries.heading_of(entry),
-            "what": "Paragraf" if entry.action == queries.PARAGRAPH_REMOVED else "Ärende",
+            "heading": agenda_queries.heading_of(entry),
+            "what": "Paragraf" if entry.action == agenda_queries.PARAGRAPH_REMOVED else "Ärende",
             "at": entry.at,
             "by": entry.actor_name,
             "texts": [entry.details.get(key) for key in ("background", "notes", "dispatch_to")],
             "clauses": entry.details.get("clauses", ()),
             "annexes": entry.details.get("annexes", ()),
         }
-        for entry in queries.removed(db.session(), meeting.id)
+        for entry in agenda_queries.removed(db.session(), meeting.id)
     ]
     return render_template("meetings/removed.html", meeting=meeting, rows=rows)
 
@@ -286,7 +290,7 @@ def put_back(day: date, entry_id: int) -> Answer:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     try:
         with db.transaction() as session:
-            name = services.put_back(session, actor=acting(), meeting=meeting, entry_id=entry_id)
+            name = waiting.put_back(session, actor=acting(), meeting=meeting, entry_id=entry_id)
     except DomainError as error:
         flash(" ".join(sentences(error)), "error")
     else:

@@ -21,7 +21,8 @@ from app.meetings.domain.replying import Forecast, answer_words, forecast, may_a
 from app.meetings.forms import ReplyForm
 from app.meetings.models import Meeting, Reply
 from app.meetings.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body
-from app.meetings.queries import Convened, Convenee, MeetingWhole, ReplyRow
+from app.meetings.queries import ReplyRow, sending
+from app.meetings.queries.meetings import Convened, Convenee, MeetingWhole
 from app.meetings.queries.replies import called_by_column, is_called, reply_of
 from app.meetings.services import replying
 
@@ -229,7 +230,7 @@ def replies(day: date) -> Answer:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     rows = queries.replies(session, meeting.id)
-    convened = queries.convened(session, meeting)
+    convened = sending.convened(session, meeting)
     return render_template(
         "meetings/replies.html",
         meeting=meeting,

@@ -20,8 +20,10 @@ from app.meetings.domain import PanelLack, PaperPanel, changes, journey, replyin
 from app.meetings.forms import SendForm
 from app.meetings.models import Meeting, Summons
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA
-from app.meetings.queries import Convenee, RecipientRow, sending
+from app.meetings.queries import sending
 from app.meetings.queries.by_link import can_log_in, readers
+from app.meetings.queries.meetings import Convenee, RecipientRow
+from app.meetings.queries.sent import sent_papers
 from app.meetings.routes import meeting_for, pages, parts
 from app.meetings.services import by_link, summoning
 from app.meetings.services.replying import reply_link
@@ -33,7 +35,7 @@ _VERSION = f"{_SUMMONS}/<int:version>"
 
 def opened(sent_id: int) -> None:
     """Note that the one who reads has opened this sending."""
-    services.remember_opening(db.session(), summons_id=sent_id, person_id=acting().person_id)
+    summoning.remember_opening(db.session(), summons_id=sent_id, person_id=acting().person_id)
 
 
 Marked = tuple[str, str, str]
@@ -113,15 +115,15 @@ def summons(day: date) -> Answer:
 
 def _preview(meeting: Meeting, form: SendForm) -> Answer:
     session = db.session()
-    newest = queries.last_summons(session, meeting.id)
+    newest = sending.last_summons(session, meeting.id)
     before = queries.last_document(session, meeting.id)
     context = papers.summons_context(session, meeting, before)
     changed = before is None or bool(context["andringar"])
     days = association_queries.charter(session).summons_days
-    whole = queries.meeting_whole(session, meeting)
+    whole = sending.meeting_whole(session, meeting)
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0
-    who = services.whom_it_concerns(whole.convened.everybody, newest, context)
+    who = summoning.whom_it_concerns(whole.convened.everybody, newest, context)
     rows = _recipients(meeting, newest) if newest else []
     opened = sum(row["opened"][0] == "done" for row in rows)
     inside = release.undecided(session, journey.finds_in_summons(context))
@@ -193,7 +195,7 @@ def send(day: date) -> Answer:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     form, link = SendForm(), full_address(url_for("meetings.workspace", day=day))
-    if form.submits(services.send_summons, meeting=meeting, link=link, reply_link=reply_link):
+    if form.submits(summoning.send_summons, meeting=meeting, link=link, reply_link=reply_link):
         words = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
             words = "Kallelsen är registrerad. Breven ligger som filer: ingen e-post är inställd."
@@ -218,14 +220,14 @@ def summons_draft(day: date) -> Answer:
 def sent_summons(day: date, version: int) -> Answer:
     """Show one sending as it was frozen."""
     meeting = meeting_for(day, READ_AGENDA)
-    found = queries.summons(db.session(), meeting_id=meeting.id, version=version)
+    found = sending.summons(db.session(), meeting_id=meeting.id, version=version)
     return _read(meeting, found)
 
 
 def _read(meeting: Meeting, found: Summons) -> Answer:
     newest = queries.last_document(db.session(), meeting.id)
     newest_version = newest.version if newest else found.version
-    sent = queries.sent_papers(db.session(), meeting, found.version)
+    sent = sent_papers(db.session(), meeting, found.version)
     # Where the number by itself means another annex: to the office, and in the minutes.
     apart = acting().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
     person_id = acting().person_id
@@ -242,7 +244,7 @@ def _read(meeting: Meeting, found: Summons) -> Answer:
         newest=newest_version,
         annexes=sent.annexes if sent else (),
         sending=found.version if apart or found.version != newest_version else None,
-        sendings=parts.sendings_part(queries.summonses(db.session(), meeting.id), meeting.day),
+        sendings=parts.sendings_part(sending.summonses(db.session(), meeting.id), meeting.day),
     )
 
 
@@ -251,6 +253,6 @@ def _read(meeting: Meeting, found: Summons) -> Answer:
 def summons_file(day: date, version: int) -> Answer:
     """Give the Word document of one sending, byte by byte as it was sent."""
     meeting = meeting_for(day, READ_AGENDA)
-    found = queries.summons(db.session(), meeting_id=meeting.id, version=version)
+    found = sending.summons(db.session(), meeting_id=meeting.id, version=version)
     opened(found.id)
     return download_stored(db.required(found.file_version))

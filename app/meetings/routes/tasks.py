@@ -15,6 +15,7 @@ from app.kernel.hooks import Task
 from app.meetings import queries, services
 from app.meetings.domain import MeetingState, last_summons_day, replying
 from app.meetings.policies import PLAN_MEETINGS
+from app.meetings.queries.meetings import meetings_to_summon
 from app.meetings.queries.replies import AheadRow, called_by_seats, replies_ahead
 
 AHEAD = timedelta(days=30)  # how long before its last day a summons is something to do
@@ -27,7 +28,7 @@ def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     days = association_queries.charter(session).summons_days
     until = today + AHEAD + timedelta(days=days)
     found = []
-    for row in queries.meetings_to_summon(session, today, until):
+    for row in meetings_to_summon(session, today, until):
         day = ui.short_date(row.held_on)
         text, due = f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, days)
         rule = f"{days} dagar före sammanträdet enligt arbetsordningen"

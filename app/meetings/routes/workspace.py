@@ -21,7 +21,8 @@ from app.meetings import domain, policies, queries, services
 from app.meetings.domain import MeetingState, Panel, PanelLack, journey
 from app.meetings.models import Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
-from app.meetings.queries import MeetingWhole, StoryRow
+from app.meetings.queries import sending
+from app.meetings.queries.meetings import MeetingWhole, StoryRow, meeting_of_case
 from app.meetings.routes import may_open, meeting_for, pages, parts
 from app.meetings.routes.replying import replies_part, way_to_answer
 from app.meetings.routes.summons import opened
@@ -55,14 +56,14 @@ def workspace(day: date) -> Answer:
     """Show everything about one meeting; letters lead here, also when a seat has ended since."""
     session, actor = db.session(), acting()
     meeting = queries.meeting_on(session, day)
-    if not actor.may(READ_MEETINGS, meeting) and queries.was_called(
+    if not actor.may(READ_MEETINGS, meeting) and sending.was_called(
         session, meeting.id, actor.person_id
     ):
         return _called(session, meeting, actor)
     authorize(READ_MEETINGS, meeting)
     office = actor.may(PLAN_MEETINGS, meeting)
     reads = actor.may(READ_AGENDA, meeting)
-    whole = queries.meeting_whole(session, meeting, written=office)
+    whole = sending.meeting_whole(session, meeting, written=office)
     days = (
         association_queries.charter(session).summons_days
         if meeting.state in domain.UNSENT
@@ -140,7 +141,7 @@ def after(day: date) -> Answer:
 def events(day: date) -> Answer:
     """Show everything that has happened, the newest first."""
     meeting, actor = meeting_for(day, READ_MEETINGS), acting()
-    whole = queries.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
+    whole = sending.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
     part = parts.events_part(_story(whole), everything=actor.may(READ_AGENDA, meeting))
     return render_template("meetings/events.html", meeting=meeting, events=part)
 
@@ -203,7 +204,7 @@ def _unreached(whole: MeetingWhole) -> list[PanelLack]:
 
 def meeting_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the way to the meeting whose summons and minutes are kept in the case."""
-    meeting = queries.meeting_of_case(session, case.id)
+    meeting = meeting_of_case(session, case.id)
     if meeting is None or not actor.may(READ_MEETINGS, meeting):
         return CasePanel()
     link = PanelLink(

@@ -1,4 +1,4 @@
-"""Everything that can be done with meetings, agendas and summonses."""
+"""What other capabilities may do with meetings, agendas and summonses."""
 
 from sqlalchemy.orm import Session
 
@@ -9,42 +9,10 @@ from app.meetings.domain import Panel, PaperPanel
 from app.meetings.models import Meeting
 from app.meetings.notifications import calendar_event
 from app.meetings.queries import AnnexRow
-from app.meetings.services.agenda import (
-    add_item,
-    case_left,
-    edit_item,
-    move_item,
-    order_items,
-    previous_changed,
-    remove_item,
-    step,
-    wait_again,
-)
-from app.meetings.services.annexes import add_annex, edit_annex, remove_annex
-from app.meetings.services.planning import (
-    create_meeting,
-    edit_meeting,
-    reinstate_meeting,
-    set_invitees,
-)
-from app.meetings.services.summoning import (
-    cancel_meeting,
-    draft_summons,
-    remember_opening,
-    render_summons,
-    send_summons,
-    summons_data,
-    whom_it_concerns,
-)
-from app.meetings.services.waiting import (
-    copy_item,
-    drop,
-    put_back,
-    put_back_other,
-    set_authors,
-    take_up,
-    wait,
-)
+from app.meetings.services.agenda import case_left, previous_changed, step, wait_again
+from app.meetings.services.planning import create_meeting
+from app.meetings.services.summoning import draft_summons, summons_data
+from app.meetings.services.waiting import drop, put_back_other, wait
 
 own_notes: Hook[[Session, int, int], list[tuple[int | None, str]]] = Hook("meetings.own_notes")
 """Answers with a person's own notes on a meeting: the agenda item's id, and the text."""

@@ -22,6 +22,8 @@ from app.kernel.texts import att_clauses
 from app.meetings import domain, models, queries
 from app.meetings.domain import agenda
 from app.meetings.domain.agenda import StandingItem
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.queries.meetings import meetings_of_body
 from app.registry import services as registry
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook(
@@ -53,7 +55,7 @@ def following(session: Session, *, actor: Actor | None, body_id: int) -> Iterato
 
 def previous(session: Session, body_id: int) -> dict[models.Meeting, str]:
     """Return the body's meetings in order, each with the name of the one before ("" for none)."""
-    meetings = queries.meetings_of_body(session, body_id)
+    meetings = meetings_of_body(session, body_id)
     names = agenda.named([(one.held_on, one.starts_at) for one in meetings])
     return dict(zip(meetings, ("", *names), strict=False))
 
@@ -61,7 +63,7 @@ def previous(session: Session, body_id: int) -> dict[models.Meeting, str]:
 def _follow(
     session: Session, actor: Actor | None, meeting: models.Meeting, anew: Callable[[str], str]
 ) -> None:
-    for item in queries.items(session, meeting.id):
+    for item in agenda_queries.items(session, meeting.id):
         wrong = [one for one in item.clauses if anew(one.text) != one.text]
         if item.standing is not domain.StandingPart.PREVIOUS_MINUTES or not wrong:
             continue
@@ -75,7 +77,7 @@ def _follow(
 
 def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting, now: str) -> None:
     """Lay the previous minutes to the files at what was planned as a committee's first meeting."""
-    items = queries.items(session, meeting.id)
+    items = agenda_queries.items(session, meeting.id)
     charter = association_queries.charter(session)
     fixed = agenda.standing_items(charter.fixed_items, now)
     place = next(
@@ -112,7 +114,7 @@ def renumber(session: Session, meeting: models.Meeting) -> None:
     if meeting.state not in domain.UNSENT:
         return
     session.flush()
-    papers = queries.annex_entities(session, meeting.id)
+    papers = agenda_queries.annex_entities(session, meeting.id)
     wanted = {paper.id: number for number, paper in enumerate(papers, start=1)}
     wrong = [paper for paper in papers if paper.number != wanted[paper.id]]
     for sign in (-1, 1):  # by way of negative numbers, since each number is taken only once
@@ -127,7 +129,7 @@ def renumber(session: Session, meeting: models.Meeting) -> None:
 def next_number(session: Session, meeting: models.Meeting) -> int:
     """Return the number of an annex that is added now; a number that was sent is not used again."""
     queries.lock_meeting(session, meeting.id)
-    present = [paper.number for paper in queries.annex_entities(session, meeting.id)]
+    present = [paper.number for paper in agenda_queries.annex_entities(session, meeting.id)]
     sent = queries.last_document(session, meeting.id)
     items = sent.data.get("arenden", ()) if sent else ()
     frozen = [int(paper["nr"]) for item in items for paper in item["bilagor"]]
@@ -147,7 +149,7 @@ def case_left(
     session.flush()
     if case_id is not None and not any(
         item.meeting.state in _MAY_DECIDE and item.meeting_id != but_for
-        for item in queries.items_about(session, case_id)
+        for item in agenda_queries.items_about(session, case_id)
     ):
         registry.matter_lost(session, actor, case_id)
 
@@ -264,7 +266,7 @@ def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
 def _place(
     session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool
 ) -> None:
-    present = list(queries.items(session, meeting.id))
+    present = list(agenda_queries.items(session, meeting.id))
     charter = association_queries.charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
     at = len(present) if last else agenda.place_of_new([i.heading for i in present], closing)
@@ -325,7 +327,7 @@ def edit_item(
             details.
         EditConflict: with both texts, when somebody else saved other ones since ``version``.
     """
-    item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     wanted = _kept({**{name: getattr(item, name) for name in _FIELDS}, **values})
     open_agenda(session, actor, meeting)
     before = {name: getattr(item, name) for name in wanted}
@@ -378,7 +380,7 @@ def move_item(
     session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int, step: int
 ) -> None:
     """Move an item ``step`` places (-1 up, 1 down); at the end it stays where it is."""
-    order = [item.id for item in queries.items(session, meeting.id)]
+    order = [item.id for item in agenda_queries.items(session, meeting.id)]
     if item_id not in order:
         raise DomainError("agenda.item_unknown")
     order_items(session, actor=actor, meeting=meeting, order=agenda.moved(order, item_id, step))
@@ -393,7 +395,7 @@ def order_items(
         DomainError: ``agenda.order_unknown`` unless ``order`` names every item exactly once.
     """
     open_agenda(session, actor, meeting)
-    present = [item.id for item in queries.items(session, meeting.id)]
+    present = [item.id for item in agenda_queries.items(session, meeting.id)]
     if sorted(order) != sorted(present):
         raise DomainError("agenda.order_unknown")
     if list(order) == present:
@@ -417,9 +419,9 @@ def remove_item(
     session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int
 ) -> None:
     """Take an item with its proposal and annexes off the agenda; its words stay in the log."""
-    item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     open_agenda(session, actor, meeting)
-    papers = queries.papers_of(session, item)
+    papers = agenda_queries.papers_of(session, item)
     matters = queries.matters_of_item(session, item.id)
     _note(
         session,

@@ -11,6 +11,7 @@ from app.kernel import history
 from app.kernel.actor import Actor
 from app.meetings import queries
 from app.meetings.models import Annex, Meeting
+from app.meetings.queries import agenda
 from app.meetings.services.agenda import next_number, open_agenda, renumber
 
 _note = history.Noting("agenda")
@@ -35,7 +36,7 @@ def add_annex(
     """
     open_agenda(session, actor, meeting)
     if item_id is not None:
-        queries.item(session, meeting_id=meeting.id, item_id=item_id)
+        agenda.item(session, meeting_id=meeting.id, item_id=item_id)
     media_type = documents.check_upload(filename, content)
     stem = PurePath(filename).stem.replace("_", " ")
     named = annex_title(title) or annex_title(stem) or "Bilaga"
@@ -103,7 +104,7 @@ def edit_annex(
     An empty title changes nothing; an empty provision takes the mark away.
     """
     open_agenda(session, actor, meeting)
-    annex = queries.annex(session, meeting_id=meeting.id, number=number)
+    annex = agenda.annex(session, meeting_id=meeting.id, number=number)
     before = annex.title
     if annex_title(title) not in {"", before}:
         annex.title = annex_title(title)
@@ -118,7 +119,7 @@ def edit_annex(
 def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, number: int) -> None:
     """Take an annex away from the meeting; a file that has been sent stays in the register."""
     open_agenda(session, actor, meeting)
-    annex = queries.annex(session, meeting_id=meeting.id, number=number)
+    annex = agenda.annex(session, meeting_id=meeting.id, number=number)
     session.delete(annex)
     renumber(session, meeting)
     _note(session, actor, meeting, "annex_removed", f"tog bort bilagan ”{annex.title}”")

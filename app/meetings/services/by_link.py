@@ -18,7 +18,7 @@ from app.kernel.settings import full_address, settings
 from app.meetings import notifications, queries
 from app.meetings.domain.by_link import LARGEST_PACKET
 from app.meetings.models import Meeting
-from app.meetings.queries import by_link
+from app.meetings.queries import agenda, by_link
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -61,7 +61,7 @@ def obstacle(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> 
     """Return why the packet cannot go with a summons that is about to be sent, or None."""
     if by_link.withheld(session, meeting, context):
         return DomainError("summons.packet_secret")
-    size = sum(one.size for one in queries.annexes(session, meeting.id))
+    size = sum(one.size for one in agenda.annexes(session, meeting.id))
     if size > LARGEST_PACKET:
         return DomainError("summons.packet_large", size=size_words(size))
     return None

@@ -18,6 +18,7 @@ from app.kernel.words import listed
 from app.meetings import domain, queries
 from app.meetings.domain import Hours, InviteePart, MeetingEvent, MeetingState
 from app.meetings.models import Invitee, Meeting, WaitingMatter
+from app.meetings.queries import agenda, sending
 from app.meetings.queries.replies import reply_rows
 from app.meetings.services.agenda import add_standing_items, following, remove_item, step
 from app.registry import services as registry
@@ -161,7 +162,7 @@ def edit_meeting(
             _rename_case(session, actor, meeting, day)
             meeting.day = day
     if later:
-        for case_id in queries.cases_on_agenda(session, meeting.id):
+        for case_id in agenda.cases_on_agenda(session, meeting.id):
             registry.matter_moved(session, case_id, meeting.held_on)
     what = listed([word for name, (_, word) in _NAMES.items() if name in changed])
     _note(session, actor, meeting, "edited", f"ändrade {what}", **noted)
@@ -195,7 +196,7 @@ def set_invitees(
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.started")
     wanted = dict(invited)
-    rows = {row.person_id: row for row in queries.invitee_rows(session, meeting.id)}
+    rows = {row.person_id: row for row in sending.invitee_rows(session, meeting.id)}
     if {person_id: row.part for person_id, row in rows.items()} == wanted:
         return
     for person_id, row in rows.items():
@@ -234,12 +235,12 @@ def _take_back(session: Session, actor: Actor | None, meeting: Meeting) -> list[
     gone = _matters_elsewhere(session, meeting)
     lost = {
         case_id
-        for case_id in queries.cases_on_agenda(session, meeting.id)
+        for case_id in agenda.cases_on_agenda(session, meeting.id)
         if not all(registry.matter_regained(session, actor, case_id, meeting.held_on))
     }
     elsewhere = [
         item
-        for item in queries.items(session, meeting.id)
+        for item in agenda.items(session, meeting.id)
         if item.id in gone or item.case_id in lost
     ]
     headings = [item.heading for item in elsewhere]

@@ -22,7 +22,7 @@ from app.meetings import queries
 from app.meetings.domain import ANSWER_WORDS, ReplyAnswer
 from app.meetings.domain.replying import may_answer, shift
 from app.meetings.models import Meeting, Reply
-from app.meetings.queries import Convened
+from app.meetings.queries.meetings import Convened, moves
 from app.meetings.queries.replies import (
     called_by_seats,
     is_called,
@@ -283,7 +283,7 @@ def reply_behind(session: Session, *, token: str, address: str) -> Reply:
 
 def _before_the_move(session: Session, token: str) -> Reply | None:
     """Return the reply behind a link from before a move: it asks about the new day."""
-    for meeting_id, day in queries.moves(session):
+    for meeting_id, day in moves(session):
         if queries.meeting(session, meeting_id).held_on < clock.today():
             continue
         for row in reply_rows(session, meeting_id):

@@ -32,7 +32,8 @@ from app.meetings.domain.changes import only_called_changed
 from app.meetings.domain.journey import annex_files, finds_in_summons
 from app.meetings.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.notifications import ABOUT, Letter
-from app.meetings.queries import Convenee, RecipientRow, sending
+from app.meetings.queries import agenda, sending
+from app.meetings.queries.meetings import Convenee, RecipientRow
 from app.meetings.queries.sent import is_moved
 from app.meetings.services import by_link
 from app.meetings.services.agenda import begin_agenda, case_left, following, step, wait_again
@@ -132,7 +133,7 @@ def send_summons(
             meeting's machine says no to; why the packet cannot go with it.
     """
     queries.lock_meeting(session, meeting.id)
-    newest = queries.last_summons(session, meeting.id)
+    newest = sending.last_summons(session, meeting.id)
     if newest is not None and newest.version > after_version:
         return newest
     late = _check_late(session, meeting, accepted=late_accepted)
@@ -140,7 +141,7 @@ def send_summons(
     context = papers.summons_context(session, meeting, before)
     if before and not context["andringar"]:
         raise DomainError("summons.nothing_changed")
-    called = queries.convened(session, meeting)
+    called = sending.convened(session, meeting)
     who = whom_it_concerns(called.everybody, newest, context)
     version = (newest.version if newest else 0) + 1
     _advance(session, actor, meeting, context, who, late=late)
@@ -186,7 +187,7 @@ def _stays_inside(
 ) -> bool:
     """Say whether the summons is read after logging in; annexes always are (rules O3, GDPR)."""
     mailed = list(finds_in_summons(context))
-    annexes = release_queries.in_files(session, annex_files(queries.annexes(session, meeting.id)))
+    annexes = release_queries.in_files(session, annex_files(agenda.annexes(session, meeting.id)))
     left = release.still_inside(session, actor=actor, finds=[*mailed, *annexes], reason=reason)
     return any(one in mailed for one in left)
 
@@ -258,7 +259,7 @@ def _record(
     )
     session.add(sent)
     session.flush()
-    annexes = [paper.file_version_id for paper in queries.annexes(session, meeting.id)]
+    annexes = [paper.file_version_id for paper in agenda.annexes(session, meeting.id)]
     registry.register_record(
         session,
         actor=actor,
@@ -276,7 +277,7 @@ def _letter(
 ) -> Letter:
     association = association_queries.get_association(session)
     # The organiser stays through all versions, or calendars take a later one for another's.
-    known = notifications.organiser_of(queries.last_invitation(session, meeting.id))
+    known = notifications.organiser_of(sending.last_invitation(session, meeting.id))
     called_by = meeting.convener.email if meeting.convener else ""
     organiser = known or association.email or called_by or "kansliet@klubba.invalid"
     return Letter(kind, association.name, organiser, link, before.data if before else {})
@@ -360,10 +361,10 @@ def cancel_meeting(
             matters=[[matter.id, matter.agenda_item_id] for matter in matters],
         )
     meeting.cancelled_because = reason.strip()
-    for case_id in queries.cases_on_agenda(session, meeting.id):
+    for case_id in agenda.cases_on_agenda(session, meeting.id):
         case_left(session, actor=actor, case_id=case_id)
     wait_again(session, matters)
-    newest = queries.last_summons(session, meeting.id)
+    newest = sending.last_summons(session, meeting.id)
     if newest is None:
         return
     kind = SummonsKind.CANCELLATION
@@ -428,7 +429,7 @@ def _unopened(
         message.recipient
         for message in messages_about(session, subject_type=ABOUT, subject_id=meeting.id)
     }
-    convened = queries.convened(session, meeting)
+    convened = sending.convened(session, meeting)
     expected = (*convened.regulars, *convened.substitutes, *convened.others)
     waiting = {row.person_id for row in rows if row.opened_at is None}
     for person in expected:

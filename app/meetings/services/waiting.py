@@ -19,6 +19,7 @@ from app.meetings import domain, queries
 from app.meetings.domain import ItemDetails, ItemKind, MeetingState, StandingPart, WaitingReason
 from app.meetings.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.queries import ItemRow
+from app.meetings.queries import agenda as agenda_queries
 from app.meetings.queries.agenda import ITEM_REMOVED, heading_of
 from app.meetings.services import agenda, annexes
 from app.meetings.services.agenda import ItemValues
@@ -74,7 +75,7 @@ def take_off(session: Session, actor: Actor, case_id: int) -> bool:
     """Take a case off every agenda that can still be written; say whether it stood on any."""
     open_items = [
         item
-        for item in queries.items_about(session, case_id)
+        for item in agenda_queries.items_about(session, case_id)
         if item.meeting.state in domain.AGENDA_OPEN
     ]
     for item in open_items:
@@ -96,14 +97,14 @@ def set_authors(
         NotFound: when the item is not on this meeting's agenda.
         DomainError: ``agenda.author_without_login`` on ``people``; ``meeting.agenda_closed``.
     """
-    item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
-    known = queries.possible_authors(session)
+    known = agenda_queries.possible_authors(session)
     wanted = set(person_ids)
     if wanted - known.keys():
         raise DomainError("agenda.author_without_login", field="people")
-    present = set(queries.author_ids(session, item.id))
+    present = set(agenda_queries.author_ids(session, item.id))
     if wanted == present:
         return
     session.execute(delete(ItemAuthor).where(ItemAuthor.agenda_item_id == item.id))
@@ -131,9 +132,9 @@ def copy_item(
         NotFound: when there is no such item in the meetings of the body.
         DomainError: ``meeting.agenda_closed``.
     """
-    source = queries.item_of_body(session, body_id=meeting.body_id, item_id=item_id)
+    source = agenda_queries.item_of_body(session, body_id=meeting.body_id, item_id=item_id)
     clauses = [clause.text for clause in source.clauses]
-    papers = queries.papers_of(session, source) if with_annexes else ()
+    papers = agenda_queries.papers_of(session, source) if with_annexes else ()
     return _made_of(session, actor, meeting, source, clauses, agenda.details_of(source), papers)
 
 
@@ -244,7 +245,7 @@ def take_up(
     else:
         earlier = matter.earlier_item
         details = agenda.details_of(earlier) if earlier else ItemDetails()
-        papers = queries.papers_of(session, earlier) if earlier else ()
+        papers = agenda_queries.papers_of(session, earlier) if earlier else ()
         item = _made_of(session, actor, meeting, matter, matter.clauses, details, papers)
     matter.agenda_item_id = item.id
     day = meeting.day.text
@@ -273,7 +274,7 @@ def _notify_in_one(
             background=point,
             clauses=NOTIFY_CLAUSES,
         )
-    item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     return agenda.edit_item(
         session,
         actor=actor,
@@ -304,7 +305,7 @@ def drop(session: Session, *, actor: Actor | None, waiting_id: int, reason: str)
 
 
 def _still_waiting(session: Session, waiting_id: int) -> WaitingMatter:
-    matter = queries.waiting_matter(session, waiting_id)
+    matter = agenda_queries.waiting_matter(session, waiting_id)
     if not matter.waits:
         raise DomainError("waiting.gone")
     return matter
@@ -321,7 +322,7 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
         NotFound: it was not removed from this meeting, or has been put back.
         DomainError: the agenda, or the minutes, can no longer be written.
     """
-    rows = queries.removed(session, meeting.id)
+    rows = agenda_queries.removed(session, meeting.id)
     found = db.required(next((row for row in rows if row.id == entry_id), None))
     if found.action == ITEM_REMOVED:
         _item(session, actor, meeting, found)
@@ -376,13 +377,13 @@ def _same(row: ItemRow, present: Collection[AgendaItem]) -> int | None:
 
 def missing(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow]:
     """Return the items of the ``source`` that the meeting's agenda does not have."""
-    present = queries.items(session, meeting.id)
-    return [row for row in queries.agenda(session, source.id) if _same(row, present) is None]
+    present = agenda_queries.items(session, meeting.id)
+    return [row for row in agenda_queries.agenda(session, source.id) if _same(row, present) is None]
 
 
 def missing_from_earlier(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
     """Return the day of the last moved-in minutes, and by § the headings that the agenda lacks."""
-    there = {one.heading.casefold() for one in queries.items(session, meeting.id)}
+    there = {one.heading.casefold() for one in agenda_queries.items(session, meeting.id)}
     found = filter(None, earlier_headings(session, meeting.body_id, meeting.held_on))
     held_on, headings = next(found, (None, {}))
     return held_on, {
@@ -417,9 +418,9 @@ def copy_agenda(
         DomainError: ``meeting.agenda_closed``.
     """
     queries.lock_meeting(session, meeting.id)
-    present = queries.items(session, meeting.id)
+    present = agenda_queries.items(session, meeting.id)
     order, at = [one.id for one in present], 0
-    for row in queries.agenda(session, source.id):
+    for row in agenda_queries.agenda(session, source.id):
         if same := _same(row, present):
             at = order.index(same) + 1
         elif row.id in items:

@@ -17,7 +17,7 @@ from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
 from app.minutes.forms import NOBODY, named
-from app.minutes.services import OUTSIDE, ModeMark, RosterMark
+from app.minutes.services.attendance import OUTSIDE, ModeMark, RosterMark
 
 _TO_THE_END = -1
 _VACANT = -1

@@ -30,7 +30,7 @@ from app.minutes.domain.facts import (
 )
 from app.minutes.domain.motions import MOTION_WORDS, may_move, motion_sentence, offered
 from app.minutes.forms import NOBODY, named
-from app.minutes.services import seen_version
+from app.minutes.services.deliberating import seen_version
 
 _OWN = "egen"
 

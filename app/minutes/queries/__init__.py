@@ -1,48 +1,12 @@
-"""Every question about minutes, with a deterministic order."""
+"""What other capabilities may ask about minutes."""
 
 from app.minutes.queries.frozen import (
-    DecisionRow,
-    SigningRow,
-    VersionBehind,
-    WaitingRow,
     attestation,
     current_version,
-    decision_years,
-    decisions,
-    extracts,
-    has_immediate_version,
-    immediate_facts,
     immediate_versions,
-    items_left_out,
-    over_on,
-    signing,
-    signs_with_annex,
-    unnumbered,
     version,
     version_behind,
-    versions,
-    versions_behind,
     voided_versions,
-    waiting_signatures,
 )
-from app.minutes.queries.whole import happened_at, minutes_of, minutes_whole, named_in_deliberations
-from app.minutes.queries.writing import (
-    TreatmentRow,
-    adjournments,
-    agenda,
-    attendances_of,
-    attended_by_seat,
-    changes_of,
-    earlier_distance_basis,
-    invited_guests,
-    numbers_given,
-    numbers_in,
-    open_paragraphs_about,
-    paragraph,
-    paragraphs_of,
-    treatments,
-    unfinished,
-    unfinished_before,
-    unlisted_numbers,
-    unsaved,
-)
+from app.minutes.queries.whole import minutes_whole
+from app.minutes.queries.writing import numbers_in, paragraph, paragraphs_of, unsaved

@@ -13,7 +13,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.kernel.words import listed
 from app.meetings.domain import MeetingState
-from app.minutes import queries, routes, services
+from app.minutes import queries, routes
 from app.minutes.domain.attending import roster_problems
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, offered, returned
@@ -23,7 +23,11 @@ from app.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
 from app.minutes.domain.wall import undecided
 from app.minutes.forms import attendance as forms
 from app.minutes.policies import WRITE_MINUTES
+from app.minutes.queries import writing
 from app.minutes.routes.outcomes import substitute_words
+from app.minutes.services import attendance as attendance_services
+from app.minutes.services import changes
+from app.minutes.services import session as session_services
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -43,7 +47,7 @@ def attendance(day: date) -> Answer:
         return _opening(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
     _, facts = routes.being_written(day)
     form = forms.RosterForm.of(facts)
-    if form.submits(services.set_attendance, meeting=meeting):
+    if form.submits(attendance_services.set_attendance, meeting=meeting):
         return see_done("Närvaron är sparad.", "minutes.attendance", day=day)
     return _roster_page(meeting, facts, form)
 
@@ -127,7 +131,7 @@ def open_meeting(day: date) -> Answer:
     form = forms.OpenForm()
     if not form.validate_on_submit():
         return _opening(meeting, form)
-    routes.do(services.open_meeting, meeting, opened_at=form.opened_at.data)
+    routes.do(session_services.open_meeting, meeting, opened_at=form.opened_at.data)
     return see_done(
         "Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.attendance", day=day
     )
@@ -145,8 +149,8 @@ def close_meeting(day: date) -> Answer:
     form = forms.CloseForm(data={"closed_at": hours.ends_at, "closed_on": closed_on})
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
-            services.close_meeting(session, actor=acting(), meeting=meeting, **form.given)
-            services.refuse_ahead(session, meeting=meeting)
+            session_services.close_meeting(session, actor=acting(), meeting=meeting, **form.given)
+            session_services.refuse_ahead(session, meeting=meeting)
         if not form.summary_errors:
             return see_done(
                 "Sammanträdet är avslutat. Protokollet kan skrivas klart.", "minutes.edit", day=day
@@ -165,7 +169,7 @@ def add_person(day: date) -> Answer:
     asked = facts.paragraph(request.args.get("paragraf", type=int) or 0)
     if asked is not None and not form.is_submitted():
         form.from_paragraph.data = asked.id
-    if form.submits(services.add_person, meeting=meeting):
+    if form.submits(attendance_services.add_person, meeting=meeting):
         return see_done("Personen är med i närvaron.", "minutes.attendance", day=day)
     return form.rendered("minutes/attendance_guest.html", meeting=meeting)
 
@@ -178,9 +182,9 @@ def duties(day: date) -> Answer:
     form = forms.DutiesForm.of(facts)
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
-            services.set_duties(session, actor=acting(), meeting=meeting, **form.duties())
-            services.set_times(session, actor=acting(), meeting=meeting, **form.times())
-            services.refuse_ahead(session, meeting=meeting)
+            session_services.set_duties(session, actor=acting(), meeting=meeting, **form.duties())
+            session_services.set_times(session, actor=acting(), meeting=meeting, **form.times())
+            session_services.refuse_ahead(session, meeting=meeting)
         if not form.summary_errors:
             back = (
                 "minutes.lead" if routes.origin() == routes.FROM_LEADING else "minutes.attendance"
@@ -196,7 +200,7 @@ def exceptions(day: date, attendance_id: int) -> Answer:
     meeting, facts = routes.opened(day)
     person = db.required(facts.attendee(attendance_id))
     form = _exception_form(facts, person)
-    if form.submits(services.add_change, meeting=meeting, attendance_id=attendance_id):
+    if form.submits(changes.add_change, meeting=meeting, attendance_id=attendance_id):
         return _to_person(f"Närvaron för {person.name} är ändrad.", day, attendance_id)
     return _person_page(meeting, facts, person, form, forms.DetailsForm.of(person))
 
@@ -227,7 +231,7 @@ def _person_page(
         form=form,
         about=about,
         role=person.role,
-        removable=person.capacity in services.OUTSIDE and not person.takes_minutes,
+        removable=person.capacity in attendance_services.OUTSIDE and not person.takes_minutes,
         changes=[(change.id, change_words(facts, change)) for change in person.changes],
     )
     return page, 422 if form.summary_errors or about.summary_errors else 200
@@ -240,7 +244,7 @@ def details(day: date, attendance_id: int) -> Answer:
     meeting, facts = routes.opened(day)
     person = db.required(facts.attendee(attendance_id))
     form = forms.DetailsForm.of(person)
-    if form.submits(services.edit_person, meeting=meeting, attendance_id=attendance_id):
+    if form.submits(attendance_services.edit_person, meeting=meeting, attendance_id=attendance_id):
         return _to_person(f"Uppgifterna om {person.name} är sparade.", day, attendance_id)
     return _person_page(meeting, facts, person, _exception_form(facts, person), form)
 
@@ -250,7 +254,7 @@ def details(day: date, attendance_id: int) -> Answer:
 def remove_person(day: date, attendance_id: int) -> Answer:
     """Take somebody from outside off the roster."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
-    routes.do(services.remove_person, meeting, attendance_id=attendance_id)
+    routes.do(attendance_services.remove_person, meeting, attendance_id=attendance_id)
     return see_done("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
 
 
@@ -259,7 +263,7 @@ def remove_person(day: date, attendance_id: int) -> Answer:
 def remove_change(day: date, attendance_id: int, change_id: int) -> Answer:
     """Remove an exception."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
-    routes.do(services.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
+    routes.do(changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
     return _to_person("Undantaget är borttaget.", day, attendance_id)
 
 
@@ -272,9 +276,9 @@ def _to_person(sentence: str, day: date, attendance_id: int) -> Answer:
 def distance(day: date) -> Answer:
     """Show and save the decision and everybody's way of taking part."""
     meeting, facts = routes.being_written(day)
-    suggestion = "" if facts.distance_basis else queries.earlier_distance_basis(db.session(), facts)
+    suggestion = "" if facts.distance_basis else writing.earlier_distance_basis(db.session(), facts)
     form = forms.DistanceForm.of(facts, suggestion)
-    if form.submits(services.set_distance, meeting=meeting):
+    if form.submits(attendance_services.set_distance, meeting=meeting):
         return see_done("Deltagandet på distans är sparat.", "minutes.attendance", day=day)
     return form.rendered(
         "minutes/distance.html",
@@ -324,9 +328,16 @@ def _answered(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at:
     """Write down the answer, then ask who serves or go on to the next."""
     person, answer = people[at], request.form.get("do", "")
     if answer in _ANSWERS:
-        routes.do(services.answer_call, meeting, attendance_id=person.id, **_ANSWERS[answer])
+        routes.do(
+            attendance_services.answer_call, meeting, attendance_id=person.id, **_ANSWERS[answer]
+        )
     elif answer.isdecimal():
-        routes.do(services.call_in, meeting, absent_id=person.id, substitute_id=int(answer) or None)
+        routes.do(
+            attendance_services.call_in,
+            meeting,
+            absent_id=person.id,
+            substitute_id=int(answer) or None,
+        )
     if answer == "away" and person.seated and _substitutes(facts, person):
         return see_other(
             "minutes.call", day=meeting.day, attendance_id=person.id, _anchor="ersattare"

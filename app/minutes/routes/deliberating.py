@@ -14,7 +14,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
 from app.kernel.web import BOTH, Answer, View, see_done, see_other
-from app.minutes import queries, routes, services
+from app.minutes import queries, routes
 from app.minutes.domain.acts import (
     ACT_WORDS,
     Act,
@@ -36,6 +36,7 @@ from app.minutes.domain.motions import meanings
 from app.minutes.domain.terms import BallotKind, Weight
 from app.minutes.forms import deliberating as forms
 from app.minutes.policies import WRITE_MINUTES
+from app.minutes.services import deliberating
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -148,7 +149,7 @@ def _write_in(
 @requires(WRITE_MINUTES)
 def motion(day: date, place: int, row_id: int) -> Answer:
     """Write in who moves what."""
-    at, form, save = here(day, place), forms.MotionForm, services.save_motion
+    at, form, save = here(day, place), forms.MotionForm, deliberating.save_motion
     return _write_in(at, ActKind.MOTION, row_id, form, save, "Yrkandet är sparat.")
 
 
@@ -156,7 +157,7 @@ def motion(day: date, place: int, row_id: int) -> Answer:
 @requires(WRITE_MINUTES)
 def proposition(day: date, place: int, row_id: int) -> Answer:
     """Write in how the chair put the question, and what the chair found."""
-    at, form, save = here(day, place), forms.PropositionForm, services.save_proposition
+    at, form, save = here(day, place), forms.PropositionForm, deliberating.save_proposition
     return _write_in(at, ActKind.PROPOSITION, row_id, form, save, "Propositionen är sparad.")
 
 
@@ -164,7 +165,7 @@ def proposition(day: date, place: int, row_id: int) -> Answer:
 @requires(WRITE_MINUTES)
 def dissent(day: date, place: int, row_id: int) -> Answer:
     """Write in who dissents from the decision, and why."""
-    at, form, save = here(day, place), forms.DissentForm, services.save_dissent
+    at, form, save = here(day, place), forms.DissentForm, deliberating.save_dissent
     return _write_in(at, ActKind.DISSENT, row_id, form, save, "Reservationen är sparad.")
 
 
@@ -172,7 +173,7 @@ def dissent(day: date, place: int, row_id: int) -> Answer:
 @requires(WRITE_MINUTES)
 def statement(day: date, place: int, row_id: int) -> Answer:
     """Write in a särskilt yttrande or a note for the minutes."""
-    at, form, save = here(day, place), forms.StatementForm, services.save_statement
+    at, form, save = here(day, place), forms.StatementForm, deliberating.save_statement
     return _write_in(at, ActKind.STATEMENT, row_id, form, save, "Yttrandet är sparat.")
 
 
@@ -183,7 +184,7 @@ def not_taking_part(day: date, place: int) -> Answer:
     at = here(day, place)
     form = forms.NotTakingPartForm.of(at.facts, at.one)
     if form.validate_on_submit() and form.does(
-        services.set_not_taking_part,
+        deliberating.set_not_taking_part,
         actor=acting(),
         meeting=at.meeting,
         paragraph_id=at.one.id,
@@ -201,7 +202,7 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Remove something; what it said stays in the log, where it can be read."""
     at = here(day, place)
     routes.do(
-        services.remove_from_paragraph,
+        deliberating.remove_from_paragraph,
         at.meeting,
         paragraph_id=at.one.id,
         part=_PARTS[path],
@@ -218,7 +219,7 @@ def move_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Move something one place up or down among its kind."""
     at = here(day, place)
     routes.do(
-        services.move_in_paragraph,
+        deliberating.move_in_paragraph,
         at.meeting,
         paragraph_id=at.one.id,
         part=_PARTS[path],
@@ -286,7 +287,7 @@ def ballot(day: date, place: int, row_id: int) -> Answer:
         form.all_yes() if act == "all_yes" else form.add_candidates()
         return _page(at, stored, form, form.to_fact(row_id))
     if form.validate_on_submit() and (
-        made := at.written(form, services.save_ballot, ballot=form.to_fact(row_id))
+        made := at.written(form, deliberating.save_ballot, ballot=form.to_fact(row_id))
     ):
         return _saved(at, made.id)
     return _page(at, stored, form, form.to_fact(row_id) if form.is_submitted() else shown)

@@ -15,7 +15,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import EditConflict
 from app.kernel.web import BOTH, Answer, saved, see_done, see_other, unsaved, wants_json
 from app.meetings.domain import MeetingState, StandingPart
-from app.minutes import documents, queries, routes, services
+from app.minutes import documents, queries, routes
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, Service, recused, tried
 from app.minutes.domain.sentences import additions, agenda_clause
@@ -25,6 +25,7 @@ from app.minutes.forms import NewParagraphForm, ParagraphForm
 from app.minutes.models import Paragraph
 from app.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
 from app.minutes.routes import deliberating, immediate, outcomes
+from app.minutes.services import freezing, writing
 from app.registry import services as registry
 
 if TYPE_CHECKING:
@@ -48,7 +49,7 @@ def save_typed(
     if form.validate_on_submit():
         try:
             with form.refusals(), db.transaction() as session:
-                row = services.save_paragraph(
+                row = writing.save_paragraph(
                     session,
                     actor=acting(),
                     meeting=meeting,
@@ -56,9 +57,9 @@ def save_typed(
                     confirmed=confirmed,
                     **form.given,
                 )
-                services.forget_unsaved(session, actor=acting(), paragraph_id=paragraph.id)
+                writing.forget_unsaved(session, actor=acting(), paragraph_id=paragraph.id)
                 if form.left:
-                    services.keep_unsaved(
+                    writing.keep_unsaved(
                         session, actor=acting(), paragraph_id=paragraph.id, text=typed
                     )
                 also(session)
@@ -73,7 +74,7 @@ def save_typed(
 
 def _keep_unsaved(paragraph: ParagraphFacts, typed: str) -> None:
     with db.transaction() as session:
-        services.keep_unsaved(session, actor=acting(), paragraph_id=paragraph.id, text=typed)
+        writing.keep_unsaved(session, actor=acting(), paragraph_id=paragraph.id, text=typed)
 
 
 COURSE = "arendets-gang"  # the section of the matter's course on the page of the §
@@ -199,7 +200,7 @@ def _page(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
 ) -> Answer:
     items = _items(facts, paragraph)
-    problems = services.missing(db.session(), facts)
+    problems = freezing.missing(db.session(), facts)
     beside = registry.beside(db.session(), paragraph.case_id, acting())
     return form.rendered(
         "minutes/editor.html",
@@ -334,7 +335,7 @@ def add_paragraph(day: date) -> Answer:
     form = NewParagraphForm.of(facts, after)
     if form.validate_on_submit() and (
         made := form.makes(
-            services.add_paragraph,
+            writing.add_paragraph,
             actor=acting(),
             meeting=meeting,
             heading=form.heading.data or "",
@@ -352,7 +353,7 @@ def name_additions(day: date) -> Answer:
     """Let the decision on the agenda name what was added at the meeting."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     row = routes.do(
-        services.name_additions,
+        writing.name_additions,
         meeting,
     )
     sentence = "Tilläggen är inskrivna i beslutet om dagordningen."
@@ -366,7 +367,7 @@ def move_paragraph(day: date, place: int) -> Answer:
     meeting, facts = routes.opened(day)
     paragraph = routes.paragraph_at(facts, place)
     step = -1 if request.form.get("do") == "up" else 1
-    routes.do(services.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
+    routes.do(writing.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
     now = queries.minutes_whole(db.session(), meeting.id).paragraph(paragraph.id)
     return see_other("minutes.edit", day=day, place=now.place if now else place)
 
@@ -378,7 +379,7 @@ def remove_paragraph(day: date, place: int) -> Answer:
     meeting, facts = routes.opened(day)
     paragraph = routes.paragraph_at(facts, place)
     if request.method == "POST":
-        routes.do(services.remove_paragraph, meeting, paragraph_id=paragraph.id)
+        routes.do(writing.remove_paragraph, meeting, paragraph_id=paragraph.id)
         sentence = f"Paragrafen ”{paragraph.heading}” är borttagen."
         return see_done(sentence, "minutes.edit", day=day, place=max(1, place - 1))
     return render_template("minutes/editor_remove.html", meeting=meeting, paragraph=paragraph)

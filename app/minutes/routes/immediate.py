@@ -30,8 +30,9 @@ from app.minutes.domain.immediate import immediate_problems, signers_at
 from app.minutes.domain.terms import SIGNER_WORDS, Place, Problem, label
 from app.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.minutes.models import MinutesVersion
-from app.minutes.queries import WaitingRow
+from app.minutes.queries.frozen import WaitingRow
 from app.minutes.routes import pages
+from app.minutes.services import access, freezing
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -164,7 +165,7 @@ def immediate(day: date, number: int) -> Answer:
 def immediate_word(day: date, number: int) -> Answer:
     """Give the Word document: signed, or as it was frozen."""
     *_, version = _found(day, number)
-    return _file(services.file_to_read(db.session(), db.required(version)))
+    return _file(access.file_to_read(db.session(), db.required(version)))
 
 
 @pages.post(_PAGE)
@@ -175,7 +176,7 @@ def freeze_at_once(day: date, number: int) -> Answer:
     authorize(policies.FREEZE_MINUTES, meeting)
     form = FreezeForm()
     if form.validate_on_submit() and form.does(
-        services.freeze_immediate,
+        freezing.freeze_immediate,
         actor=acting(),
         meeting=meeting,
         paragraph_id=one.id,
@@ -243,9 +244,9 @@ def _draft(
     meeting: Meeting, facts: MinutesFacts, one: ParagraphFacts, wrong: Form | None
 ) -> dict[str, Any]:
     """Return the § as it would be frozen now, with what stops it."""
-    context = services.immediate_context(db.session(), facts, one)
+    context = freezing.immediate_context(db.session(), facts, one)
     form = FreezeForm.or_empty(wrong)
-    form.version.data = services.fingerprint_of(context)
+    form.version.data = freezing.fingerprint_of(context)
     found = stops(immediate_problems(facts, one))
     return {
         "d": context,

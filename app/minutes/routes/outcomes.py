@@ -25,6 +25,8 @@ from app.minutes.domain.terms import Ruling
 from app.minutes.forms.attendance import LONG_GROUND, RecusalForm
 from app.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.minutes.policies import WRITE_MINUTES
+from app.minutes.services import changes, freezing, outcomes
+from app.minutes.services import session as session_services
 from app.registry import services as registry
 from app.registry.domain import RecusalHint
 
@@ -61,7 +63,7 @@ def outcome(day: date, place: int) -> Answer:
     quorum = facts.table.quorum(one.place)
     chosen = request.args.get("utfall", "")  # what the chair has just found
     form = OutcomeForm.of(one, _coming(meeting), quorum=quorum.reached, chosen=chosen)
-    if form.submits(services.set_outcome, meeting=meeting, paragraph_id=one.id):
+    if form.submits(outcomes.set_outcome, meeting=meeting, paragraph_id=one.id):
         sentence = f"Utfallet av {one.label} är angivet. Läs igenom beslutet."
         return routes.back_to_paragraph(sentence, day, one.place)
     return form.rendered(
@@ -91,7 +93,7 @@ def adjourn(day: date, place: int) -> Answer:
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     form = AdjournmentForm(paragraph=one.id)
-    if form.submits(services.adjourn, meeting=meeting, paragraph_id=one.id):
+    if form.submits(session_services.adjourn, meeting=meeting, paragraph_id=one.id):
         return routes.back_to_paragraph("Ajourneringen är antecknad.", day, one.place)
     back = routes.paragraph_address(day, one.place)
     return form.rendered("minutes/adjournment.html", meeting=meeting, paragraph=one, back=back)
@@ -102,7 +104,7 @@ def adjourn(day: date, place: int) -> Answer:
 def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
     """Take an adjournment out of the minutes."""
     meeting, facts = routes.opened(day)
-    routes.do(services.remove_adjournment, meeting, adjournment_id=adjournment_id)
+    routes.do(session_services.remove_adjournment, meeting, adjournment_id=adjournment_id)
     return routes.back_to_paragraph("Ajourneringen är borttagen.", day, _chosen(facts, place).place)
 
 
@@ -113,7 +115,7 @@ def closed_doors(day: date, place: int) -> Answer:
     meeting, facts = routes.opened(day)
     one = _chosen(facts, place)
     closed = request.form.get("do") == "close"
-    routes.do(services.set_closed_doors, meeting, paragraph_id=one.id, closed=closed)
+    routes.do(outcomes.set_closed_doors, meeting, paragraph_id=one.id, closed=closed)
     return routes.back_to_paragraph(
         f"{one.label} behandlas inom {'stängda' if closed else 'öppna'} dörrar.", day, one.place
     )
@@ -126,7 +128,7 @@ def at_once(day: date, place: int) -> Answer:
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     if request.method == "POST":
-        act = services.declare_immediate if not one.at_once else services.revoke_immediate
+        act = freezing.declare_immediate if not one.at_once else freezing.revoke_immediate
         routes.do(act, meeting, paragraph_id=one.id)
         word = "med de andra" if one.at_once else "omedelbart"
         return routes.back_to_paragraph(f"{one.label} justeras {word}.", day, one.place)
@@ -170,7 +172,7 @@ def recusal(day: date) -> Answer:
         ground=request.args.get("grund", "")[:LONG_GROUND],
     )
     if form.validate_on_submit() and (
-        made := form.makes(services.recuse, actor=acting(), meeting=meeting, **form.given)
+        made := form.makes(changes.recuse, actor=acting(), meeting=meeting, **form.given)
     ):
         return _recused(meeting, form, made.question)
     return _page(meeting, facts, paragraph, form)

@@ -19,7 +19,15 @@ from app.meetings.policies import READ_AGENDA
 from app.minutes import policies, queries
 from app.minutes.domain.freezing import AttestationDates, attestation_dates
 from app.minutes.domain.terms import ATTESTED, anchor, label
-from app.minutes.queries import SigningRow, TreatmentRow, VersionBehind
+from app.minutes.queries import writing
+from app.minutes.queries.frozen import (
+    SigningRow,
+    VersionBehind,
+    signing,
+    versions_behind,
+    waiting_signatures,
+)
+from app.minutes.queries.writing import TreatmentRow
 from app.minutes.routes.immediate import immediate_tasks
 from app.registry.domain import CasePanel, DecisionCited
 
@@ -37,7 +45,7 @@ def minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     if meeting.state is MeetingState.IN_SESSION:
         return _in_session(meeting, writes=actor.may(policies.WRITE_MINUTES, meeting))
     frozen = meeting.state is MeetingState.FROZEN
-    rows = queries.signing(session, meeting.id) if frozen else []
+    rows = signing(session, meeting.id) if frozen else []
     if meeting.state not in _WRITTEN or not actor.may(policies.READ_MINUTES, meeting):
         if not _signs(rows, actor):
             return Panel()
@@ -119,9 +127,9 @@ def _next_text(rows: Sequence[SigningRow], actor: Actor) -> str:
 
 def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return what a person has to sign, and what the office has to write and see to (rule K7)."""
-    rows = queries.waiting_signatures(session)
+    rows = waiting_signatures(session)
     office = actor.may(policies.FREEZE_MINUTES)
-    days = queries.unfinished(session, None if office else actor.person_id)
+    days = writing.unfinished(session, None if office else actor.person_id)
     charter = association.charter(session) if rows or days else Charter()
     found = [_write(day, attestation_dates(over, charter)) for day, over in days.items()]
     for row in rows:
@@ -163,8 +171,7 @@ def decision_places(
 ) -> dict[DecisionCited, str]:
     """Return where somebody reads decided §§, of those whose minutes she may read (rule O5)."""
     behind = {
-        row.record_id: row
-        for row in queries.versions_behind(session, {one.record_id for one in cited})
+        row.record_id: row for row in versions_behind(session, {one.record_id for one in cited})
     }
     return {
         one: place
@@ -187,7 +194,7 @@ def _place(behind: VersionBehind, name: str, actor: Actor) -> str:
 def treatment_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the meetings that treat the case, as far as the person may read them (rule O5)."""
     rows = [
-        row for row in queries.treatments(session, case.id) if actor.may(READ_AGENDA, row.meeting)
+        row for row in writing.treatments(session, case.id) if actor.may(READ_AGENDA, row.meeting)
     ]
     if not rows:
         return CasePanel()

@@ -28,8 +28,11 @@ from app.minutes.domain import outcomes, terms
 from app.minutes.domain.freezing import UnlistedNumber, gaps, signers
 from app.minutes.domain.terms import ParagraphNote, Weight, label
 from app.minutes.forms import ExtractForm, FreezeForm
-from app.minutes.queries import DecisionRow
+from app.minutes.queries import frozen, writing
+from app.minutes.queries.frozen import DecisionRow
 from app.minutes.routes import editor
+from app.minutes.services import access, attestation, freezing
+from app.minutes.services.writing import dismiss
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -47,7 +50,7 @@ def read(day: date) -> Answer:
     session, actor = db.session(), acting()
     version = queries.current_version(session, meeting.id)
     if version is None:
-        context = services.whole_context(session, queries.minutes_whole(session, meeting.id))
+        context = access.whole_context(session, queries.minutes_whole(session, meeting.id))
     else:
         context = signed_context(version)
     return render_template(
@@ -73,7 +76,7 @@ def _notes(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
     numbers = {row.id: row.number or 0 for row in queries.paragraphs_of(session, meeting.id)}
     return {
         numbers[paragraph_id]: notes
-        for paragraph_id, notes in services.notes_of(session, list(numbers)).items()
+        for paragraph_id, notes in access.notes_of(session, list(numbers)).items()
     }
 
 
@@ -92,9 +95,9 @@ def word(day: date) -> Answer:
     meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
     session = db.session()
     if version := queries.current_version(session, meeting.id):
-        file = services.file_to_read(session, version)
+        file = access.file_to_read(session, version)
         return download(documents.content(file), filename=file.filename, media_type=domain.DOCX)
-    made = services.render_minutes(session, meeting.day, None)
+    made = freezing.render_minutes(session, meeting.day, None)
     return download(made.rendered.content, filename=made.filename, media_type=domain.DOCX)
 
 
@@ -102,7 +105,7 @@ def word(day: date) -> Answer:
 @requires(policies.READ_DECISIONS)
 def latest_decisions() -> Answer:
     """Show the list of the newest year that has decisions."""
-    years = queries.decision_years(db.session(), attested_only=_attested_only())
+    years = frozen.decision_years(db.session(), attested_only=_attested_only())
     return decisions(max(years, default=clock.today().year))
 
 
@@ -114,9 +117,9 @@ def decisions(year: int) -> Answer:
         raise NotFound
     session, attested_only = db.session(), _attested_only()
     may = partial(acting().may, READ_MEETINGS)  # of a committee's, its own members read
-    rows = [*filter(may, queries.decisions(session, year=year, attested_only=attested_only))]
-    missing = queries.unlisted_numbers(session, year=year, attested_only=attested_only)
-    years = queries.decision_years(session, attested_only=attested_only)
+    rows = [*filter(may, frozen.decisions(session, year=year, attested_only=attested_only))]
+    missing = writing.unlisted_numbers(session, year=year, attested_only=attested_only)
+    years = frozen.decision_years(session, attested_only=attested_only)
     whole = bool(way("registry.index"))
     before = (
         [*filter(may, earlier.decisions(session, year, whole=whole))] if years.get(year) else []
@@ -138,7 +141,7 @@ def _listed(
     year: int,
 ) -> list[Markup]:
     """Return the rows of the list with the gaps among them, each where its number would stand."""
-    notes = services.notes_of(db.session(), [row.paragraph_id for row in rows])
+    notes = access.notes_of(db.session(), [row.paragraph_id for row in rows])
     several = len({row.body_id for row in rows} | {row.body_id for row in before}) > 1
     how = {"several": several, "register": bool(way("registry.index"))}
     places = []
@@ -228,7 +231,7 @@ def do_freeze(day: date) -> Answer:
     """Freeze the minutes; a second click finds them frozen and changes nothing."""
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     form = FreezeForm()
-    if form.submits(services.freeze, meeting=meeting):
+    if form.submits(freezing.freeze, meeting=meeting):
         return see_done("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
     return _page(meeting, form)
 
@@ -238,15 +241,15 @@ def do_freeze(day: date) -> Answer:
 def dismiss_unsaved(day: date, number: int) -> Answer:
     """Take away a text that was never saved and that nobody needs."""
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
-    routes.do(services.dismiss, meeting, unsaved_id=number)
+    routes.do(dismiss, meeting, unsaved_id=number)
     return see_done("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
 
 
 def _page(meeting: Meeting, form: FreezeForm) -> Answer:
     session = db.session()
     facts = queries.minutes_whole(session, meeting.id)
-    problems = [*services.to_freeze_first(session, facts), *services.missing(session, facts)]
-    form.version.data = services.fingerprint(session, facts)
+    problems = [*freezing.to_freeze_first(session, facts), *freezing.missing(session, facts)]
+    form.version.data = freezing.fingerprint(session, facts)
     return form.rendered(
         "minutes/freeze.html",
         meeting=meeting,
@@ -254,7 +257,7 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
         errors=editor.listed(meeting.day, problems, Weight.ERROR),
         warnings=editor.listed(meeting.day, problems, Weight.WARNING),
         unsaved=queries.unsaved(session, meeting.id),
-        left_out=services.not_in_word(session, facts),
+        left_out=freezing.not_in_word(session, facts),
         closed=meeting.state is MeetingState.MINUTES_DRAFTING,
         signers=[
             {"name": one.name, "note": terms.SIGNER_WORDS[one.role]} for one in signers(facts)
@@ -305,20 +308,20 @@ def make_extract(day: date) -> Answer:
 def extract_file(day: date, extract_id: int) -> Answer:
     """Give an extract that has been taken."""
     meeting = _attested(day)
-    taken = {one.id: one.file_version for one in queries.extracts(db.session(), meeting.id)}
+    taken = {one.id: one.file_version for one in frozen.extracts(db.session(), meeting.id)}
     return download_stored(db.required(taken.get(extract_id)))
 
 
 def _attested(day: date) -> Meeting:
     """Return the meeting with attested minutes, or a § attested at once; 404 before (rule O5)."""
     meeting = routes.meeting_with_minutes(day, policies.TAKE_EXTRACTS)
-    if not services.extractable(db.session(), meeting):
+    if not attestation.extractable(db.session(), meeting):
         raise NotFound
     return meeting
 
 
 def _paragraphs(meeting: Meeting) -> list[dict[str, Any]]:
-    versions = services.extractable(db.session(), meeting)
+    versions = attestation.extractable(db.session(), meeting)
     return [row for one in versions for row in one.data["paragrafer"]]
 
 
@@ -330,5 +333,5 @@ def _extract_form(meeting: Meeting) -> ExtractForm:
 
 def _extracts_page(meeting: Meeting, form: ExtractForm) -> Answer:
     return form.rendered(
-        "minutes/extracts.html", meeting=meeting, taken=queries.extracts(db.session(), meeting.id)
+        "minutes/extracts.html", meeting=meeting, taken=frozen.extracts(db.session(), meeting.id)
     )

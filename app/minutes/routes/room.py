@@ -18,7 +18,7 @@ from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, MeetingState, StandingPart
 from app.meetings.policies import READ_MEETINGS
 from app.meetings.services import own_notes
-from app.minutes import documents, queries, routes, services
+from app.minutes import documents, queries, routes
 from app.minutes.domain.acts import acts
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.leading import Consequence, Side, may_undo, next_words, unwritten_amendment
@@ -26,8 +26,10 @@ from app.minutes.domain.terms import Outcome
 from app.minutes.domain.wall import Wall, mark_of, recused_at, undecided, wall_of
 from app.minutes.forms import ParagraphForm
 from app.minutes.policies import WRITE_MINUTES
+from app.minutes.queries import whole
 from app.minutes.queries.writing import planned_minutes, room_of, wall_stamp
 from app.minutes.routes import editor, immediate
+from app.minutes.services import access
 from app.minutes.services.outcomes import AtParagraph
 
 if TYPE_CHECKING:
@@ -159,7 +161,7 @@ def room_save(day: date) -> Answer:
 
     def go(session: Session) -> None:
         if target:
-            services.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
+            access.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
 
     if paragraph.immediate_version is not None and not wants_json():  # nothing to save (rule IMM)
         with db.transaction() as session:
@@ -192,7 +194,7 @@ def room_go(day: date) -> Answer:
     """Take up a §; a script gets it back as it stands now, with the list of §§."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     wanted = request.form.get("paragraph", 0, type=int)
-    routes.do(services.go_to, meeting, paragraph_id=wanted)
+    routes.do(access.go_to, meeting, paragraph_id=wanted)
     if not wants_json():
         return see_other("minutes.room", day=day)
     here = Room(meeting)
@@ -284,7 +286,7 @@ def lead_on(day: date) -> Answer:
             elif act in {Outcome.NOTED, Outcome.DECIDED}:
                 at.set_outcome(Outcome(act))
             elif target := _target_of(facts, paragraph, act):
-                services.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
+                access.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
     except DomainError as error:
         flash(sentence(error), "error")
     if not follows.by_hand:
@@ -367,7 +369,7 @@ def _shown(meeting: Meeting) -> dict[str, Any]:
 def _ended(meeting: Meeting) -> str:
     if meeting.state is MeetingState.CANCELLED:
         return "Sammanträdet är inställt"
-    minutes = queries.minutes_of(db.session(), meeting.id)
+    minutes = whole.minutes_of(db.session(), meeting.id)
     at = minutes.closed_at if minutes else None
     return f"Sammanträdet avslutades kl. {clock_words(at)}" if at else "Sammanträdet är avslutat"
 

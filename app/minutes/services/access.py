@@ -19,6 +19,8 @@ from app.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFact
 from app.minutes.domain.immediate import differences
 from app.minutes.domain.terms import ParagraphNote, ParagraphPanel
 from app.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, Room
+from app.minutes.queries import whole
+from app.minutes.queries.frozen import has_immediate_version, immediate_facts
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -38,7 +40,7 @@ def writable(session: Session, meeting: Meeting) -> Minutes:
         DomainError: ``minutes.not_open``.
     """
     session.refresh(meeting, ["state", "version_id"], with_for_update={"read": True})
-    minutes = queries.minutes_of(session, meeting.id)
+    minutes = whole.minutes_of(session, meeting.id)
     if minutes is None or meeting.state not in WRITING_STATES:
         raise DomainError("minutes.not_open")
     return minutes
@@ -152,7 +154,7 @@ def open_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Par
         NotFound: for another meeting's §.
     """
     found = own_paragraph(session, meeting, paragraph_id)
-    if queries.has_immediate_version(session, found.id):
+    if has_immediate_version(session, found.id):
         facts = queries.minutes_whole(session, meeting.id)
         raise locked(facts.by_id(found.id))
     return found
@@ -183,7 +185,7 @@ def note_roster(
         DomainError: ``immediate.would_change``.
     """
     session.flush()
-    if queries.immediate_facts(session, meeting.id):
+    if immediate_facts(session, meeting.id):
         facts = queries.minutes_whole(session, meeting.id)
         for key, words in differing(session, facts).items():
             if words:

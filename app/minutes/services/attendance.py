@@ -15,9 +15,9 @@ from app.kernel.errors import DomainError
 from app.kernel.words import counted
 from app.meetings.domain import ReplyAnswer
 from app.meetings.queries import ReplyRow
-from app.minutes import queries
 from app.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
 from app.minutes.models import Attendance
+from app.minutes.queries import whole, writing
 from app.minutes.services.access import note_roster, own_attendance, writable
 from app.minutes.services.changes import new_change
 
@@ -50,7 +50,7 @@ def set_distance(
         DomainError: ``minutes.not_open``.
     """
     minutes = writable(session, meeting)
-    rows = {row.id: row for row in queries.attendances_of(session, meeting.id)}
+    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
     known = [mark for mark in marks if mark.attendance_id in rows]
     changed = [one for one in known if set_mode(rows[one.attendance_id], one.mode, one.reason)]
     if minutes.distance_basis == basis.strip() and not changed:
@@ -88,7 +88,7 @@ def set_attendance(
             ``minutes.not_open``.
     """
     writable(session, meeting)
-    rows = {row.id: row for row in queries.attendances_of(session, meeting.id)}
+    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
     known = [mark for mark in marks if mark.attendance_id in rows]
     _check_seats(rows, _all_marks(rows, known))
     changed = [mark for mark in known if _apply(rows[mark.attendance_id], mark)]
@@ -172,7 +172,7 @@ def add_person(
         person = accounts.create_person(session, actor=actor, facts=facts)
     else:
         raise DomainError("attendance.name_missing", field="family_name")
-    rows = queries.attendances_of(session, meeting.id)
+    rows = writing.attendances_of(session, meeting.id)
     if any(row.person_id == person.id for row in rows):
         raise DomainError("attendance.already_there", field="person", name=person.name)
     made = Attendance(
@@ -248,9 +248,9 @@ def remove_person(
     if row.capacity not in OUTSIDE or row.takes_minutes:
         raise DomainError("attendance.cannot_remove")
     name = row.person.name
-    if queries.named_in_deliberations(session, row.id):
+    if whole.named_in_deliberations(session, row.id):
         raise DomainError("attendance.named_in_paragraphs", name=name)
-    if any(change.raised_by_id == row.id for change in queries.changes_of(session, meeting.id)):
+    if any(change.raised_by_id == row.id for change in writing.changes_of(session, meeting.id)):
         raise DomainError("attendance.raised_recusal", name=name)
     session.delete(row)
     note_roster(session, actor, meeting, "person_removed", f"tog bort {name} ur närvaron")
@@ -300,7 +300,7 @@ def answer_call(
     """
     writable(session, meeting)
     row = own_attendance(session, meeting, attendance_id)
-    rows = queries.attendances_of(session, meeting.id)
+    rows = writing.attendances_of(session, meeting.id)
     freed = [one for one in rows if present and one.replaces_id == row.id]
     for one in freed:
         one.replaces_id = None
@@ -338,7 +338,7 @@ def call_in(
     absent = own_attendance(session, meeting, absent_id)
     marks = [
         RosterMark(one.id, present=one.present)
-        for one in queries.attendances_of(session, meeting.id)
+        for one in writing.attendances_of(session, meeting.id)
         if one.replaces_id == absent.id and one.id != substitute_id
     ]
     if substitute_id is not None:

@@ -38,6 +38,8 @@ from app.minutes.domain.immediate import (
 from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.domain.terms import Problem, counter_name, label, series_of
 from app.minutes.models import MinutesVersion, Paragraph, Signer
+from app.minutes.queries import writing
+from app.minutes.queries.frozen import items_left_out, unnumbered, versions
 from app.minutes.services import access, attestation, outcomes
 from app.registry import services as registry
 
@@ -47,7 +49,7 @@ if TYPE_CHECKING:
 
 def missing(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return everything that is missing before the minutes can be frozen (rule K6)."""
-    left_out = queries.items_left_out(session, facts.meeting_id)
+    left_out = items_left_out(session, facts.meeting_id)
     immediate = whole_problems(facts, access.differing(session, facts))
     return [*freezing.freezing_problems(facts, left_out), *immediate]
 
@@ -56,7 +58,7 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return the earlier meetings to see to first, unless these minutes have their numbers."""
     if all(one.numbered for one in facts.paragraphs):
         return []
-    earlier = queries.unfinished_before(session, facts.body_id, facts.held_on, facts.starts_at)
+    earlier = writing.unfinished_before(session, facts.body_id, facts.held_on, facts.starts_at)
     return freezing.out_of_order(earlier)
 
 
@@ -158,7 +160,7 @@ def _give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None 
     ``upto`` is the last § that gets one; None numbers them all. The meeting is locked by the
     caller.
     """
-    rows = queries.unnumbered(session, meeting.id)
+    rows = unnumbered(session, meeting.id)
     if upto is not None:
         rows = [row for row in rows if (row.position, row.id) <= (upto.position, upto.id)]
     if not rows:
@@ -185,7 +187,7 @@ def _add_version(
     paragraph_id: int | None = None,
 ) -> MinutesVersion:
     """Make the document to sign, as the next version of the whole minutes or of one §."""
-    earlier = queries.versions(session, meeting_id, paragraph_id)
+    earlier = versions(session, meeting_id, paragraph_id)
     after = earlier[-1].file_version if earlier else None
     file_version = documents.make(
         session, kind, context, actor=actor, filename=filename, after=after

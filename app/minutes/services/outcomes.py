@@ -23,6 +23,7 @@ from app.minutes.domain.leading import Consequence, Side
 from app.minutes.domain.outcomes import Ending, Returning
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
+from app.minutes.queries import writing
 from app.minutes.services.access import note, open_paragraph, writable
 from app.minutes.services.deliberating import remove_from_paragraph, save_proposition
 from app.minutes.services.writing import decide
@@ -243,7 +244,7 @@ def word_decision(session: Session, actor: Actor, case_id: int, clauses: Sequenc
     Raises:
         DomainError: ``minutes.proposal_fell``.
     """
-    rows = queries.open_paragraphs_about(session, case_id)
+    rows = writing.open_paragraphs_about(session, case_id)
     for row in rows:
         facts = queries.minutes_whole(session, row.meeting_id)
         one = facts.by_id(row.id)

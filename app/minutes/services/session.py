@@ -23,6 +23,7 @@ from app.minutes.domain import outcomes, sentences
 from app.minutes.domain.facts import Break
 from app.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
+from app.minutes.queries import frozen, writing
 from app.minutes.services.access import note, note_roster, open_paragraph, writable
 from app.minutes.services.attendance import begin_from_replies
 from app.minutes.services.writing import write_clauses
@@ -75,7 +76,7 @@ def _roster(session: Session, meeting: Meeting) -> list[Attendance]:
         found.setdefault(seat.person_id, _seated(seat))
     for seat in association_queries.office_at(session, meeting.held_on):
         found.setdefault(seat.person_id, _official(seat))
-    for person in queries.invited_guests(session, meeting.id):
+    for person in writing.invited_guests(session, meeting.id):
         guest = Attendance(person_id=person.id, capacity=Capacity.GUEST, present=False)
         guest.title, guest.organisation = person.title, person.organisation
         found.setdefault(person.id, guest)
@@ -124,7 +125,7 @@ def _rank(person: Attendance) -> tuple[bool, int]:
 def _paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
     """Make the §§: one for each item; information under another item becomes part of its text."""
     made: list[Paragraph] = []
-    for item in queries.agenda(session, meeting.id):
+    for item in writing.agenda(session, meeting.id):
         if made and _belongs_above(item):
             above = made[-1]
             text = f"# {item.heading}\n{item.background}".strip()
@@ -238,7 +239,7 @@ def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
 
 def _rewrite_closing(session: Session, meeting: Meeting, told: str, now: str) -> None:
     for row in queries.paragraphs_of(session, meeting.id):
-        if told in f"{row.background}\n{row.notes}" and not queries.has_immediate_version(
+        if told in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(
             session, row.id
         ):
             row.background = row.background.replace(told, now)
@@ -306,7 +307,7 @@ def adjourn(
 
 
 def _check(session: Session, meeting: Meeting, minutes: Minutes, made: Adjournment) -> None:
-    present = queries.adjournments(session, minutes.meeting_id)
+    present = writing.adjournments(session, minutes.meeting_id)
     fault = outcomes.break_fault(
         meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on),
         _break(made),
@@ -372,7 +373,7 @@ def set_duties(
         DomainError: on ``chair``, ``secretary`` or ``attesters`` (rule ATT: nobody signs twice).
     """
     minutes = writable(session, meeting)
-    rows = {row.id: row for row in queries.attendances_of(session, meeting.id)}
+    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
     attesters = [rows[key] for key in dict.fromkeys(attester_ids) if key in rows]
     chair, secretary = rows.get(chair_id or 0), rows.get(secretary_id or 0)
     _check_duties(chair, secretary, attesters)
@@ -434,7 +435,7 @@ def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: 
         if (
             row.standing is StandingPart.ATTESTERS
             and own
-            and not queries.has_immediate_version(session, row.id)
+            and not frozen.has_immediate_version(session, row.id)
         ):
             if clauses != [now.clause]:
                 write_clauses(row, [now.clause])

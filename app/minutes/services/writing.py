@@ -25,6 +25,7 @@ from app.meetings.domain.agenda import clean_heading, moved
 from app.minutes import queries
 from app.minutes.domain.sentences import APPROVE_AGENDA, additions, agenda_clause
 from app.minutes.models import DecisionClause, Paragraph, UnsavedText
+from app.minutes.queries import whole, writing
 from app.minutes.services.access import note, open_paragraph, paragraph_leaving, writable
 
 if TYPE_CHECKING:
@@ -259,7 +260,7 @@ def _write_order(session: Session, order: Sequence[int]) -> None:
 
 
 def _check_spans(session: Session, meeting: Meeting, order: Sequence[int]) -> None:
-    for change in queries.changes_of(session, meeting.id):
+    for change in writing.changes_of(session, meeting.id):
         last = change.to_paragraph_id
         if last is not None and order.index(last) < order.index(change.from_paragraph_id):
             raise DomainError("minutes.breaks_attendance")
@@ -278,12 +279,12 @@ def remove_paragraph(
     paragraph = open_paragraph(session, meeting, paragraph_id)
     if paragraph.number is not None:
         raise DomainError("minutes.numbered")
-    changes = queries.changes_of(session, meeting.id)
+    changes = writing.changes_of(session, meeting.id)
     if any(paragraph.id in {c.from_paragraph_id, c.to_paragraph_id} for c in changes):
         raise DomainError("minutes.used_in_attendance")
-    if any(one.paragraph_id == paragraph.id for one in queries.adjournments(session, meeting.id)):
+    if any(one.paragraph_id == paragraph.id for one in writing.adjournments(session, meeting.id)):
         raise DomainError("minutes.has_break")
-    if queries.happened_at(session, paragraph.id):
+    if whole.happened_at(session, paragraph.id):
         raise DomainError("minutes.used_in_deliberations")
     paragraph_leaving(session, paragraph.id)
     text = _Text.of(paragraph)
@@ -325,7 +326,7 @@ def put_back(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry
     made.notes_marked_up = kept.get("notes_marked_up", False)
     made.case_id = kept.get("case_id")
     taken = {row.agenda_item_id for row in queries.paragraphs_of(session, meeting.id)}
-    on_agenda = {item.id for item in queries.agenda(session, meeting.id)}
+    on_agenda = {item.id for item in writing.agenda(session, meeting.id)}
     if kept.get("agenda_item_id") in on_agenda - taken:
         made.agenda_item_id = kept["agenda_item_id"]
     session.flush()

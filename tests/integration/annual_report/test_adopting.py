@@ -15,8 +15,9 @@ from app.budget import services as drafting
 from app.budget.domain.plan import Item
 from app.kernel import clock as kernel_clock
 from app.meetings import queries as meeting_queries
-from app.meetings import services as meetings
 from app.meetings.domain import MeetingState
+from app.meetings.queries.agenda import papers_of
+from app.meetings.services import agenda
 from app.planning import queries as planning
 from app.planning.domain import DutyKind
 from app.registry import services as registry
@@ -37,7 +38,7 @@ def proposal(db_session, world):
 def annexes(session, found):
     (meeting,) = meeting_queries.meetings_about(session, found.case_id)
     item = meeting_queries.item_about(session, meeting_id=meeting.id, case_id=found.case_id)
-    return [one.file_version_id for one in meeting_queries.papers_of(session, item)]
+    return [one.file_version_id for one in papers_of(session, item)]
 
 
 def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, director, clock, outbox):
@@ -93,7 +94,7 @@ def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposa
     registry.matter_moved(db_session, proposal.case_id, date(2017, 3, 1))
     assert proposal.meeting_on == date(2017, 3, 1)
     item = meeting_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
-    meetings.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
+    agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     registry.matter_moved(db_session, proposal.case_id, date(2017, 3, 2))
     assert proposal.meeting_on is None
     assert refusal(adopting.place, proposal, meeting_id=999) == "no_meeting"

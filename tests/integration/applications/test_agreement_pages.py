@@ -12,7 +12,7 @@ from app.applications.domain import AgreementState, ApplicationState, DecisionKi
 from app.applications.queries import deciding as queries
 from app.applications.services.agreeing import usual_terms
 from app.followup.models import Initiative
-from app.minutes import services as minutes
+from app.minutes.services import writing
 from tests.factories import board, cycle
 from tests.factories.meetings import PDF
 from tests.factories.people import create_person, create_world
@@ -213,7 +213,7 @@ def test_the_boards_conditions_stand_in_the_agreement_however_they_were_written(
         for one in cycle.facts(db_session, meeting).paragraphs
         if one.case_id == application.case_id
     ]
-    minutes.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,

@@ -15,8 +15,9 @@ from app.applications.queries import deciding as queries
 from app.applications.services import deciding, proposing
 from app.kernel.errors import DomainError, EditConflict
 from app.meetings import queries as meeting_queries
-from app.meetings import services as meeting_services
-from app.minutes import services as minutes
+from app.meetings.queries import agenda
+from app.meetings.services import planning
+from app.minutes.services import freezing, session, writing
 from app.registry import services as registry
 from app.registry.domain import DecisionRecorded, Direction
 from tests.factories import board, cycle
@@ -52,7 +53,7 @@ def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(
     assert application.state is ApplicationState.ON_AGENDA
     assert [clause.text for clause in item.clauses] == [GRANTED]
     assert item.heading == "Ansökan om medfinansiering, Vägen vidare"
-    papers = meeting_queries.annexes(db_session, meeting.id)
+    papers = agenda.annexes(db_session, meeting.id)
     assert [paper.title for paper in papers if paper.item_id == item.id] == [
         "Ansökan, Vägen vidare"
     ]
@@ -65,7 +66,7 @@ def test_putting_it_there_again_writes_the_same_item_anew(db_session, world, app
     meeting = board.placed(db_session, world, application)
     board.propose(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
     board.placed(db_session, world, application, meeting)
-    rows = [i for i in meeting_queries.agenda(db_session, meeting.id) if i.case_id]
+    rows = [i for i in agenda.agenda(db_session, meeting.id) if i.case_id]
     assert len(rows) == 1
     assert rows[0].clauses[0].endswith("och i övrigt avslå den")
     assert len(rows[0].annexes) == 1
@@ -75,7 +76,7 @@ def test_the_day_that_it_comes_up_follows_the_meeting(db_session, world, applica
     board.propose(db_session, world, application)
     meeting = board.placed(db_session, world, application)
     later = meeting.held_on + timedelta(days=7)
-    meeting_services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -159,10 +160,10 @@ def test_rule_dec_frozen_minutes_without_every_signature_decide_nothing(
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
     board.state(db_session, world, application)
     cycle.read_every_decision(db_session, world, meeting)
-    minutes.close_meeting(
+    session.close_meeting(
         db_session, actor=cycle.office(world), meeting=meeting, closed_at=cycle.time(14)
     )
-    version = minutes.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world)[:-1]:
         cycle.sign(db_session, meeting, version, user)
     assert application.state is ApplicationState.ON_AGENDA
@@ -224,7 +225,7 @@ def test_a_paragraph_worded_otherwise_than_stated_waits_for_the_office(
         for one in cycle.facts(db_session, meeting).paragraphs
         if one.case_id == application.case_id
     )
-    minutes.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,

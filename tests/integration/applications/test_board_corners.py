@@ -17,7 +17,7 @@ from app.applications.services import agreeing, calls, lettering, proposing
 from app.applications.services.agreeing import terms_of
 from app.documents import services as documents
 from app.kernel.errors import DomainError, EditConflict, NotFound
-from app.meetings import queries as meeting_queries
+from app.meetings.queries import agenda
 from app.registry import services as registry
 from app.registry.domain import MatterPaper
 from tests.factories import board, cycle
@@ -248,7 +248,7 @@ def test_a_newer_version_of_a_paper_takes_the_place_of_the_older(db_session, wor
             meeting_id=meeting.id,
             papers=[MatterPaper("Underlag", file.id)],
         )
-    (annex,) = meeting_queries.annexes(db_session, meeting.id)
+    (annex,) = agenda.annexes(db_session, meeting.id)
     assert annex.file_version_id == file.id
 
 

@@ -11,8 +11,8 @@ from app.applications.queries import deciding as queries
 from app.applications.services import proposing
 from app.kernel.errors import DomainError
 from app.meetings import queries as meeting_queries
-from app.meetings import services as meeting_services
-from app.minutes import services as minutes
+from app.meetings.services import agenda, planning, summoning
+from app.minutes.services import writing
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
@@ -35,14 +35,12 @@ def _take_off(session, world, application, _meeting):
 
 def _remove_item(session, world, application, meeting):
     item = meeting_queries.item_about(session, meeting_id=meeting.id, case_id=application.case_id)
-    meeting_services.remove_item(
-        session, actor=cycle.office(world), meeting=meeting, item_id=item.id
-    )
+    agenda.remove_item(session, actor=cycle.office(world), meeting=meeting, item_id=item.id)
 
 
 def _point_elsewhere(session, world, application, meeting):
     item = meeting_queries.item_about(session, meeting_id=meeting.id, case_id=application.case_id)
-    meeting_services.edit_item(
+    agenda.edit_item(
         session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -55,16 +53,14 @@ def _point_elsewhere(session, world, application, meeting):
 
 
 def _cancel(session, world, _application, meeting):
-    meeting_services.cancel_meeting(
-        session, actor=cycle.office(world), meeting=meeting, reason="Sjukdom"
-    )
+    summoning.cancel_meeting(session, actor=cycle.office(world), meeting=meeting, reason="Sjukdom")
 
 
 def _remove_paragraph(session, world, application, meeting):
     board.opened(session, world, meeting)
     facts = cycle.facts(session, meeting)
     row = next(one for one in facts.paragraphs if one.case_id == application.case_id)
-    minutes.remove_paragraph(
+    writing.remove_paragraph(
         session, actor=cycle.office(world), meeting=meeting, paragraph_id=row.id
     )
 
@@ -73,7 +69,7 @@ def _attest_without_decision(session, world, application, meeting):
     board.opened(session, world, meeting)
     facts = cycle.facts(session, meeting)
     row = next(one for one in facts.paragraphs if one.case_id == application.case_id)
-    minutes.save_paragraph(
+    writing.save_paragraph(
         session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -119,7 +115,7 @@ def test_once_the_meeting_has_begun_only_the_minutes_can_let_the_case_go(
 def test_a_case_that_another_agenda_still_has_stays_on_the_agenda(db_session, world, application):
     meeting = board.placed(db_session, world, application)
     other = create_meeting(db_session, world, held_on=date(2017, 4, 28))
-    meeting_services.add_item(
+    agenda.add_item(
         db_session,
         actor=cycle.office(world),
         meeting=other,
@@ -138,7 +134,7 @@ def test_a_cancelled_meeting_that_is_held_after_all_has_its_cases_back(
     meeting = board.placed(db_session, world, application)
     _cancel(db_session, world, application, meeting)
 
-    meeting_services.reinstate_meeting(db_session, actor=cycle.office(world), meeting=meeting)
+    planning.reinstate_meeting(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert application.state is ApplicationState.ON_AGENDA
     assert queries.proposal(db_session, application.id).meeting_on == meeting.held_on
@@ -150,7 +146,7 @@ def test_a_case_that_another_meeting_has_taken_up_stays_there(db_session, world,
     other = create_meeting(db_session, world, held_on=date(2017, 3, 24))
     board.placed(db_session, world, application, other)
 
-    meeting_services.reinstate_meeting(db_session, actor=cycle.office(world), meeting=meeting)
+    planning.reinstate_meeting(db_session, actor=cycle.office(world), meeting=meeting)
 
     standing = proposing.standing_on(db_session, application)
     assert [one.meeting_id for one in standing] == [other.id]

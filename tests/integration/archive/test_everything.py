@@ -17,6 +17,7 @@ from app.kernel import clock as kernel_clock
 from app.kernel.actor import Role
 from app.minutes import services as minutes
 from app.minutes.domain.terms import AttestationMethod
+from app.minutes.services import freezing
 from app.per_capsulam import services as per_capsulam
 from app.per_capsulam.domain import FormAnswer, MatterAnswer
 from app.per_capsulam.services import QuestionFacts
@@ -99,7 +100,7 @@ def decide_per_capsulam(session, world):
 @pytest.fixture
 def year(db_session, world):
     meeting, _ = at_once.attested(db_session, world)
-    version = minutes.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     on_paper(db_session, world, meeting, version)
     correct(db_session, world, meeting)
     decide_per_capsulam(db_session, world)

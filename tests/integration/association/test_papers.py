@@ -14,8 +14,8 @@ from app.association.queries import get_association
 from app.documents import services as documents
 from app.documents.kinds import PROTOKOLL
 from app.documents.pdf import to_archival_pdf
-from app.meetings.services import render_summons
-from app.minutes.services import render_minutes
+from app.meetings.services.summoning import render_summons
+from app.minutes.services.freezing import render_minutes
 from tests.factories import cycle
 from tests.factories.people import create_world
 from tests.support import letterheads as made

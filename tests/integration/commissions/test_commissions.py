@@ -19,8 +19,9 @@ from app.kernel.errors import DomainError, NotFound
 from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
 from app.meetings.models import WaitingMatter
-from app.minutes import services as minutes
+from app.meetings.services import waiting
 from app.minutes.domain.terms import Outcome
+from app.minutes.services import outcomes, writing
 from app.registry.models import Record
 from tests.factories import cycle
 
@@ -117,7 +118,7 @@ def test_a_commission_that_lacks_something_is_refused(given, values, code, field
 
 def test_a_matter_that_is_tabled_gives_no_commission(given):
     given.give()
-    minutes.set_outcome(
+    outcomes.set_outcome(
         given.session,
         actor=given.actor,
         meeting=given.meeting,
@@ -145,14 +146,14 @@ def test_a_paragraph_that_gives_a_commission_is_not_removed(given):
     given.give()
     values = {"actor": given.actor, "meeting": given.meeting}
     with pytest.raises(DomainError) as refused:
-        minutes.remove_paragraph(given.session, paragraph_id=given.paragraph.id, **values)
+        writing.remove_paragraph(given.session, paragraph_id=given.paragraph.id, **values)
     assert refused.value.code == "commission.given_here"
     other = next(
         one
         for one in cycle.facts(given.session, given.meeting).paragraphs
         if one.heading.startswith("Förstudie")
     )
-    minutes.remove_paragraph(given.session, paragraph_id=other.id, **values)
+    writing.remove_paragraph(given.session, paragraph_id=other.id, **values)
 
 
 def test_a_report_stands_once_and_comes_up_at_the_next_meeting(given, later):
@@ -256,7 +257,7 @@ def test_what_came_up_when_due_is_reported_once_that_meeting_is_attested(
     services.bring_up_due(given.session)
     meeting = cycle.summoned(given.session, world, date(2017, 1, 31))
     [due] = queue(given.session)
-    meeting_services.take_up(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
+    waiting.take_up(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
     later("2017-02-01T12:00")
     given.meeting = cycle.hold(given.session, world, meeting)
     treated = next(
@@ -265,7 +266,7 @@ def test_what_came_up_when_due_is_reported_once_that_meeting_is_attested(
         if one.heading == "Redovisning av uppdrag: Ta fram en plan"
     )
     if tabled:
-        minutes.set_outcome(
+        outcomes.set_outcome(
             given.session,
             actor=given.actor,
             meeting=meeting,
@@ -297,7 +298,7 @@ def test_a_report_comes_up_again_after_it_was_due_at_a_meeting(given, later, wor
         ends_at=time(15),
         place="Norrsele",
     )
-    meeting_services.take_up(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
+    waiting.take_up(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
     given.report(made)
     _, told = queue(given.session)
     assert due.dropped_at is None

@@ -10,7 +10,7 @@ import pytest
 
 from app.commissions import queries
 from app.kernel import clock as kernel_clock
-from app.minutes import services as minutes
+from app.minutes.services import freezing
 from tests.factories import cycle
 from tests.factories.people import create_login, create_person
 
@@ -36,7 +36,7 @@ def give(browser, place, **values):
 
 
 def attest(session, world, meeting):
-    version = minutes.freeze(session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze(session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     session.commit()

@@ -7,8 +7,8 @@ import re
 import pytest
 from sqlalchemy import select
 
-from app.minutes import services as minutes_services
 from app.minutes.models import Paragraph
+from app.minutes.services import access
 from tests.factories import at_once, cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import strong
@@ -148,5 +148,5 @@ def test_rule_unl_of_a_paragraph_attested_at_once_the_rattelse_leads_to_its_own_
     shown = chair.get(f"{DAY}/rattelser/1")
     assert f"{DAY}/paragraf/{one.number}/omedelbar" in shown.text
     assert chair.get(f"{DAY}/paragraf/{one.number + 1}/ratta").status_code == 404
-    told = minutes_services.notes_of(db_session, [one.id])
+    told = access.notes_of(db_session, [one.id])
     assert told[one.id][0].title == "Rättelse 1"

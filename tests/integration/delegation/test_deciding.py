@@ -14,6 +14,7 @@ from app.kernel.errors import DomainError
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
+from app.meetings.services import waiting as waiting_services
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import DecisionClause, Paragraph
 from app.registry import queries as register
@@ -98,7 +99,7 @@ def test_a_registered_decision_is_never_changed(db_session, decide):
 
 def take_up(db_session, director, meeting, decision):
     matter = meetings.matter_from(db_session, f"delegated_decision:{decision.id}")
-    return meeting_services.take_up(
+    return waiting_services.take_up(
         db_session, actor=director, meeting=meeting, waiting_id=matter.id
     )
 
@@ -119,7 +120,7 @@ def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
         heading="Annat",
     )
     wished = meetings.waiting(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
-    meeting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
+    waiting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.opened(db_session, world, meeting)
     assert len(queries.unreported(db_session)) == 3
 
@@ -165,7 +166,7 @@ def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world,
         source="committee:1",
     )
     meeting = make.create_meeting(db_session, world)
-    item = meeting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=told.id)
+    item = waiting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=told.id)
     board.opened(db_session, world, meeting)
     (paragraph,) = db_session.query(Paragraph).filter_by(agenda_item_id=item.id)
     paragraph.outcome = outcome

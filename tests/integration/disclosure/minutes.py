@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.disclosure import services as disclosure
 from app.kernel.errors import DomainError
 from app.meetings.models import Meeting
-from app.minutes import services
+from app.minutes.services import outcomes, writing
 from tests.factories import cycle
 from tests.factories.people import World
 from tests.support.kept import kept
@@ -29,11 +29,11 @@ def written_with(
     one = cycle.facts(session, meeting).paragraphs[PLACE]
     actor = cycle.office(world)
     if doors:
-        services.set_closed_doors(
+        outcomes.set_closed_doors(
             session, actor=actor, meeting=meeting, paragraph_id=one.id, closed=True
         )
         one = cycle.facts(session, meeting).paragraphs[PLACE]
-    services.save_paragraph(
+    writing.save_paragraph(
         session,
         actor=actor,
         meeting=meeting,

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.kernel.outbox import OutboxMessage
-from app.minutes import services as minutes_services
+from app.minutes.services import freezing, writing
 from tests.factories import cycle
 from tests.factories.people import create_person, create_world
 from tests.support.kept import kept
@@ -29,7 +29,7 @@ def going(session, world, places):
     meeting = cycle.drafted(session, world)
     for one in cycle.facts(session, meeting).paragraphs:
         if one.place in places:
-            minutes_services.save_paragraph(
+            writing.save_paragraph(
                 session,
                 actor=cycle.office(world),
                 meeting=meeting,
@@ -42,7 +42,7 @@ def going(session, world, places):
                 dispatch_to=places[one.place],
                 confirmed=True,
             )
-    return meeting, minutes_services.freeze(session, actor=cycle.office(world), meeting=meeting)
+    return meeting, freezing.freeze(session, actor=cycle.office(world), meeting=meeting)
 
 
 @pytest.fixture

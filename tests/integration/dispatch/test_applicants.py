@@ -11,7 +11,7 @@ from app.applications.services import lettering
 from app.dispatch import queries, services
 from app.dispatch.domain import Way
 from app.dispatch.services import Choice
-from app.minutes import services as minutes_services
+from app.minutes.services import freezing, session, writing
 from tests.factories import board, cycle
 from tests.factories.people import create_world
 
@@ -33,7 +33,7 @@ def rejected(db_session, world, clock):
     cycle.read_every_decision(db_session, world, meeting)
     for one in cycle.facts(db_session, meeting).paragraphs:
         if one.case_id == application.case_id:
-            minutes_services.save_paragraph(
+            writing.save_paragraph(
                 db_session,
                 actor=actor,
                 meeting=meeting,
@@ -46,8 +46,8 @@ def rejected(db_session, world, clock):
                 dispatch_to=f"Sökanden\n{application.organisation}\nLSG",
                 confirmed=True,
             )
-    minutes_services.close_meeting(db_session, actor=actor, meeting=meeting, closed_at=time(14))
-    version = minutes_services.freeze(db_session, actor=actor, meeting=meeting)
+    session.close_meeting(db_session, actor=actor, meeting=meeting, closed_at=time(14))
+    version = freezing.freeze(db_session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
     db_session.flush()

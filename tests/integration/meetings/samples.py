@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from app.meetings import queries
+from app.meetings.queries import agenda
 
 DAY = "/sammantraden/2017-02-24"
 NEW = {
@@ -19,4 +19,4 @@ ITEM = {"heading": "Budget 2018", "kind": "decision", "background": "Text", "cla
 
 def item_id(db_session, meeting, label):
     """Return the id of the item with this number."""
-    return next(i.id for i in queries.agenda(db_session, meeting.id) if i.label == label)
+    return next(i.id for i in agenda.agenda(db_session, meeting.id) if i.label == label)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from app.meetings import services
+from app.meetings.services import agenda
 from tests.integration.meetings.samples import DAY
 
 ONLY_FIXED = "Dagordningen har bara de fasta ärendena"
@@ -10,12 +10,12 @@ ONLY_FIXED = "Dagordningen har bara de fasta ärendena"
 
 def test_an_item_with_only_a_heading_is_an_item(office, db_session, director, meeting):
     assert ONLY_FIXED in office.get(DAY).words
-    services.add_item(db_session, actor=director, meeting=meeting, heading="Besök av revisorn")
+    agenda.add_item(db_session, actor=director, meeting=meeting, heading="Besök av revisorn")
     assert ONLY_FIXED not in office.get(DAY).words
 
 
 def test_a_personnummer_in_a_heading_is_pointed_out(office, db_session, director, meeting):
-    services.add_item(
+    agenda.add_item(
         db_session, actor=director, meeting=meeting, heading="Begäran från 19121212-1212"
     )
     assert "ser ut att ha ett personnummer i rubriken" in office.get(DAY).words

@@ -7,8 +7,10 @@ from io import BytesIO
 import pytest
 from werkzeug.datastructures import MultiDict
 
-from app.meetings import queries, services
+from app.meetings import services
 from app.meetings.domain import MeetingEvent
+from app.meetings.queries import agenda
+from app.meetings.services.agenda import add_item
 from app.registry import services as registry
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY, ITEM, item_id
@@ -23,7 +25,7 @@ class TestAgenda:
         )
 
         assert answer.status_code == 303
-        (item,) = [i for i in queries.agenda(db_session, meeting.id) if i.heading == "Budget 2018"]
+        (item,) = [i for i in agenda.agenda(db_session, meeting.id) if i.heading == "Budget 2018"]
         assert item.clauses == ("anslå", "godkänna")
         assert "5 Budget 2018" in office.get(f"{DAY}/dagordning").words
 
@@ -49,14 +51,14 @@ class TestAgenda:
         page = office.post(path, data=office.get(path).form() | {"do": "add"})
 
         assert page.value("clauses-1") == ""
-        assert len(queries.agenda(db_session, seed.id)[5].clauses) == 1
+        assert len(agenda.agenda(db_session, seed.id)[5].clauses) == 1
 
     def test_twenty_six_att_satser_are_all_kept(self, office, db_session, meeting):
         rows = {f"clauses-{n}": f"punkt {n}" for n in range(26)}
 
         office.post(f"{DAY}/dagordning/nytt", data=ITEM | rows)
 
-        assert queries.agenda(db_session, meeting.id)[4].clauses == tuple(rows.values())
+        assert agenda.agenda(db_session, meeting.id)[4].clauses == tuple(rows.values())
 
     def test_an_act_on_a_row_that_is_not_there_saves_nothing_strange(
         self, office, db_session, meeting
@@ -64,7 +66,7 @@ class TestAgenda:
         answer = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"do": "remove:99"})
 
         assert answer.status_code == 303
-        assert queries.agenda(db_session, meeting.id)[4].clauses == ("anslå",)
+        assert agenda.agenda(db_session, meeting.id)[4].clauses == ("anslå",)
 
     def test_a_matter_under_other_questions_comes_ready_ticked(self, office, meeting):
         page = office.get(f"{DAY}/dagordning/nytt?under=ovriga")
@@ -79,7 +81,7 @@ class TestAgenda:
     def test_an_item_can_point_at_open_matters_but_not_at_a_meetings_own_case(
         self, office, db_session, director, seed
     ):
-        sixth = queries.agenda(db_session, seed.id)[5]
+        sixth = agenda.agenda(db_session, seed.id)[5]
         registry.close_case(db_session, actor=director, case_id=sixth.case_id)
         path = f"{DAY}/dagordning"
 
@@ -111,7 +113,7 @@ class TestAgenda:
 
         assert (first.status_code, second.status_code) == (200, 200)
         assert first.json["saved_at"] == "12.00"
-        assert queries.agenda(db_session, seed.id)[5].background == "Två"
+        assert agenda.agenda(db_session, seed.id)[5].background == "Två"
 
     def test_autosave_of_a_stale_page_is_a_conflict(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
@@ -135,14 +137,14 @@ class TestAgenda:
             ("heading", "Rubrik"),
             ("planned_minutes", "Beräknad tid i minuter"),
         ]
-        item = queries.agenda(db_session, seed.id)[5]
+        item = agenda.agenda(db_session, seed.id)[5]
         assert (item.background, item.presenter) == ("Ett", "Ada")
         assert item.heading
 
     def test_a_new_item_is_made_once_by_autosave(self, office, db_session, seed):
         path, json = f"{DAY}/dagordning/nytt", {"Accept": "application/json"}
         form = office.get(path).form() | {"background": "Varför"}
-        before = len(queries.agenda(db_session, seed.id))
+        before = len(agenda.agenda(db_session, seed.id))
 
         nameless = office.post(path, data=form, headers=json)
         form |= {"heading": "Ny lokal"}
@@ -153,7 +155,7 @@ class TestAgenda:
         assert nameless.status_code == 422
         assert nameless.json["wrong"][0]["text"] == "Fyll i ärendets rubrik."
         assert first.json["address"] == again.json["address"]
-        items = queries.agenda(db_session, seed.id)
+        items = agenda.agenda(db_session, seed.id)
         assert len(items) == before + 1
         assert [row.background for row in items if row.heading == "Ny lokal"] == ["Därför"]
 
@@ -171,7 +173,7 @@ class TestAgenda:
         assert "Kollegans text" in page.words
         assert "Inga Stolt" in page.words
         office.post(path, data=page.form(path))
-        item = queries.agenda(db_session, seed.id)[5]
+        item = agenda.agenda(db_session, seed.id)[5]
         assert item.background == "Min text"
         assert "600\u00a0000\u00a0kr" in item.clauses[0]
         assert item.case_number == "2017/0003"
@@ -195,7 +197,7 @@ class TestAgenda:
 
     def test_items_are_moved_by_buttons_and_by_dragging(self, office, db_session, meeting):
         path = f"{DAY}/dagordning"
-        order = [item.id for item in queries.items(db_session, meeting.id)]
+        order = [item.id for item in agenda.items(db_session, meeting.id)]
 
         moved = office.post(path, data={"do": f"down:{order[0]}"})
         assert moved.status_code == 303
@@ -204,14 +206,14 @@ class TestAgenda:
 
         assert answer.json["rows"][str(order[-1])] == {"number": "1", "note": ""}
         assert answer.json["rows"][str(order[1])] == {"number": "5", "note": "1 att-sats"}
-        assert [item.id for item in queries.items(db_session, meeting.id)] == order[::-1]
+        assert [item.id for item in agenda.items(db_session, meeting.id)] == order[::-1]
 
     @pytest.mark.parametrize("do", ["", "up", "up:x", "sideways:1"])
     def test_a_strange_move_changes_nothing(self, office, db_session, meeting, do):
-        before = [item.id for item in queries.items(db_session, meeting.id)]
+        before = [item.id for item in agenda.items(db_session, meeting.id)]
 
         assert office.post(f"{DAY}/dagordning", data={"do": do}).status_code == 303
-        assert [item.id for item in queries.items(db_session, meeting.id)] == before
+        assert [item.id for item in agenda.items(db_session, meeting.id)] == before
 
     def test_an_item_is_removed_after_a_question(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '5')}/ta-bort"
@@ -219,7 +221,7 @@ class TestAgenda:
 
         office.post(path)
 
-        headings = [item.heading for item in queries.agenda(db_session, seed.id)]
+        headings = [item.heading for item in agenda.agenda(db_session, seed.id)]
         assert "Årsredovisning och bokslut 2016" not in headings
         assert len(headings) == 12
 
@@ -244,7 +246,7 @@ class TestAgenda:
 
 class TestAnnexes:
     def test_files_are_added_read_renamed_and_removed(self, office, db_session, meeting, world):
-        budget = services.add_item(db_session, actor=None, meeting=meeting, heading="Budget").id
+        budget = add_item(db_session, actor=None, meeting=meeting, heading="Budget").id
         path = f"{DAY}/dagordning/{budget}/bilagor"
 
         office.post(path, data={"file": (BytesIO(make.PDF), "budget.pdf"), "title": "Budget"})
@@ -303,7 +305,7 @@ class TestAnnexes:
         assert page.status_code == 422
         assert sentence in page.words
         assert page.value("title") == "Min titel"
-        assert len(queries.annexes(db_session, seed.id)) == 8, "nothing is half saved"
+        assert len(agenda.annexes(db_session, seed.id)) == 8, "nothing is half saved"
 
     def test_no_file_at_all_is_a_sentence(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '9')}/bilagor"

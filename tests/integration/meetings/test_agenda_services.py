@@ -8,17 +8,18 @@ from sqlalchemy import select
 from app.kernel import history
 from app.kernel.errors import DomainError, EditConflict, NotFound
 from app.kernel.history import AuditEntry
-from app.meetings import queries, services
+from app.meetings import services
 from app.meetings.domain import ItemKind, MeetingEvent, MeetingState
+from app.meetings.queries import agenda, sending
+from app.meetings.services import annexes
+from app.meetings.services.agenda import add_item, edit_item, move_item, order_items, remove_item
 from tests.factories import meetings as make
 
 
 @pytest.fixture
 def add(db_session, director, meeting):
     def do(heading, **values):
-        return services.add_item(
-            db_session, actor=director, meeting=meeting, heading=heading, **values
-        )
+        return add_item(db_session, actor=director, meeting=meeting, heading=heading, **values)
 
     return do
 
@@ -27,7 +28,7 @@ def add(db_session, director, meeting):
 def edit(db_session, director, meeting):
     def do(item, **values):
         defaults = {"version": item.version_id, "heading": item.heading, "kind": item.kind}
-        return services.edit_item(
+        return edit_item(
             db_session, actor=director, meeting=meeting, item_id=item.id, **{**defaults, **values}
         )
 
@@ -35,7 +36,7 @@ def edit(db_session, director, meeting):
 
 
 def headings(db_session, meeting):
-    return [f"{i.label} {i.heading}" for i in queries.agenda(db_session, meeting.id)]
+    return [f"{i.label} {i.heading}" for i in agenda.agenda(db_session, meeting.id)]
 
 
 def test_a_new_item_goes_before_the_fixed_ones_at_the_end(db_session, meeting, add):
@@ -67,7 +68,7 @@ def test_the_first_act_on_the_agenda_takes_the_meeting_a_step_on(db_session, mee
     assert meeting.state is MeetingState.DRAFTING
 
     add("Ansökan")
-    assert list(queries.story(db_session, meeting).taken) == [MeetingEvent.BEGIN_AGENDA]
+    assert list(sending.story(db_session, meeting).taken) == [MeetingEvent.BEGIN_AGENDA]
 
 
 def test_an_item_keeps_its_proposal_without_att_and_without_empty_rows(db_session, meeting, add):
@@ -138,7 +139,7 @@ def test_two_who_save_the_same_item_are_shown_both_texts(db_session, director, a
 
 
 def test_a_conflict_with_somebody_unknown_still_shows_the_texts(db_session, meeting, edit):
-    item = queries.items(db_session, meeting.id)[0]
+    item = agenda.items(db_session, meeting.id)[0]
 
     with pytest.raises(EditConflict) as conflict:
         edit(item, version=item.version_id + 5, background="Min")
@@ -148,12 +149,12 @@ def test_a_conflict_with_somebody_unknown_still_shows_the_texts(db_session, meet
 
 def test_what_is_saved_while_writing_stays_out_of_the_events(db_session, meeting, add, edit):
     item = add("Budget")
-    events = len(queries.story(db_session, meeting).events)
+    events = len(sending.story(db_session, meeting).events)
 
     edit(item, background="Halvvägs", autosaved=True)
 
-    assert len(queries.story(db_session, meeting).events) == events
-    assert next(iter(history.events(db_session, item))).action == queries.AUTOSAVED
+    assert len(sending.story(db_session, meeting).events) == events
+    assert next(iter(history.events(db_session, item))).action == agenda.AUTOSAVED
 
 
 def test_an_item_of_another_meeting_is_not_there(db_session, world, meeting, edit):
@@ -162,14 +163,14 @@ def test_an_item_of_another_meeting_is_not_there(db_session, world, meeting, edi
     other = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
 
     with pytest.raises(NotFound):
-        edit(queries.items(db_session, other.id)[0], background="X")
+        edit(agenda.items(db_session, other.id)[0], background="X")
 
 
 def test_moving_changes_the_order_but_no_version(db_session, director, meeting, add):
     item = add("Budget")
     version = item.version_id
 
-    services.move_item(db_session, actor=director, meeting=meeting, item_id=item.id, step=-1)
+    move_item(db_session, actor=director, meeting=meeting, item_id=item.id, step=-1)
 
     assert headings(db_session, meeting)[3:5] == ["4 Budget", "5 Val av justerare"]
     db_session.refresh(item)
@@ -178,41 +179,41 @@ def test_moving_changes_the_order_but_no_version(db_session, director, meeting, 
 
 def test_moving_the_first_item_up_changes_nothing(db_session, director, meeting, add):
     add("Budget")
-    first = queries.items(db_session, meeting.id)[0]
-    before = queries.story(db_session, meeting)
+    first = agenda.items(db_session, meeting.id)[0]
+    before = sending.story(db_session, meeting)
 
-    services.move_item(db_session, actor=director, meeting=meeting, item_id=first.id, step=-1)
+    move_item(db_session, actor=director, meeting=meeting, item_id=first.id, step=-1)
 
-    assert queries.story(db_session, meeting) == before
+    assert sending.story(db_session, meeting) == before
 
 
 def test_an_unknown_item_cannot_be_moved(db_session, director, meeting):
     with pytest.raises(DomainError) as refusal:
-        services.move_item(db_session, actor=director, meeting=meeting, item_id=999, step=1)
+        move_item(db_session, actor=director, meeting=meeting, item_id=999, step=1)
 
     assert refusal.value.code == "agenda.item_unknown"
 
 
 def test_an_order_that_leaves_out_an_item_is_refused(db_session, director, meeting):
-    order = [item.id for item in queries.items(db_session, meeting.id)]
+    order = [item.id for item in agenda.items(db_session, meeting.id)]
 
     with pytest.raises(DomainError) as refusal:
-        services.order_items(db_session, actor=director, meeting=meeting, order=order[1:])
+        order_items(db_session, actor=director, meeting=meeting, order=order[1:])
 
     assert refusal.value.code == "agenda.order_unknown"
 
 
 def test_a_dragged_order_is_kept(db_session, director, meeting):
-    order = [item.id for item in queries.items(db_session, meeting.id)]
+    order = [item.id for item in agenda.items(db_session, meeting.id)]
 
-    services.order_items(db_session, actor=director, meeting=meeting, order=order[::-1])
+    order_items(db_session, actor=director, meeting=meeting, order=order[::-1])
 
-    assert [item.id for item in queries.items(db_session, meeting.id)] == order[::-1]
+    assert [item.id for item in agenda.items(db_session, meeting.id)] == order[::-1]
 
 
 def test_a_removed_item_leaves_its_words_in_the_log(db_session, director, meeting, add):
     item = add("Budget", background="Text", clauses=["fastställa"])
-    services.add_annex(
+    annexes.add_annex(
         db_session,
         actor=director,
         meeting=meeting,
@@ -221,7 +222,7 @@ def test_a_removed_item_leaves_its_words_in_the_log(db_session, director, meetin
         content=make.PDF,
     )
 
-    services.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
+    remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
 
     entry = db_session.scalars(
         select(AuditEntry).where(AuditEntry.action == "agenda.item_removed")
@@ -234,7 +235,7 @@ def test_a_removed_item_leaves_its_words_in_the_log(db_session, director, meetin
             "annexes": ["budget"],
         }.items()
     )
-    assert queries.annexes(db_session, meeting.id) == ()
+    assert agenda.annexes(db_session, meeting.id) == ()
     assert "Budget" not in " ".join(headings(db_session, meeting))
 
 

@@ -5,15 +5,18 @@ from __future__ import annotations
 import pytest
 
 from app.kernel.errors import DomainError, NotFound
-from app.meetings import queries, services
+from app.meetings import services
 from app.meetings.domain import MeetingEvent
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.queries import sending
+from app.meetings.services import agenda, annexes
 from tests.factories import meetings as make
 
 
 @pytest.fixture
 def items(db_session, director, meeting):
     return [
-        services.add_item(db_session, actor=director, meeting=meeting, heading=heading)
+        agenda.add_item(db_session, actor=director, meeting=meeting, heading=heading)
         for heading in ("Budget", "Ansökan")
     ]
 
@@ -21,7 +24,7 @@ def items(db_session, director, meeting):
 @pytest.fixture
 def attach(db_session, director, meeting):
     def do(item, filename="underlag.pdf", content=make.PDF, **values):
-        return services.add_annex(
+        return annexes.add_annex(
             db_session,
             actor=director,
             meeting=meeting,
@@ -35,7 +38,7 @@ def attach(db_session, director, meeting):
 
 
 def numbered(db_session, meeting):
-    return [f"{a.number} {a.title}" for a in queries.annexes(db_session, meeting.id)]
+    return [f"{a.number} {a.title}" for a in agenda_queries.annexes(db_session, meeting.id)]
 
 
 def test_annexes_are_numbered_in_the_order_of_the_agenda(db_session, meeting, items, attach):
@@ -53,7 +56,7 @@ def test_the_numbers_follow_when_the_agenda_is_reordered(
     attach(items[0], title="Budget")
     attach(items[1], title="Ansökan")
 
-    services.move_item(db_session, actor=director, meeting=meeting, item_id=items[1].id, step=-1)
+    agenda.move_item(db_session, actor=director, meeting=meeting, item_id=items[1].id, step=-1)
 
     assert numbered(db_session, meeting) == ["1 Ansökan", "2 Budget"]
 
@@ -65,8 +68,8 @@ def test_after_the_summons_numbers_stand_and_are_not_used_again(
     attach(items[1], title="Ansökan")
     make.send_summons(db_session, world, meeting)
 
-    services.remove_annex(db_session, actor=director, meeting=meeting, number=2)
-    services.move_item(db_session, actor=director, meeting=meeting, item_id=items[1].id, step=-1)
+    annexes.remove_annex(db_session, actor=director, meeting=meeting, number=2)
+    agenda.move_item(db_session, actor=director, meeting=meeting, item_id=items[1].id, step=-1)
     attach(items[1], title="Ny ansökan")
 
     assert numbered(db_session, meeting) == ["1 Budget", "3 Ny ansökan"]
@@ -78,7 +81,7 @@ def test_a_removed_annex_closes_the_gap_before_the_summons(
     attach(items[0], title="Budget")
     attach(items[1], title="Ansökan")
 
-    services.remove_annex(db_session, actor=director, meeting=meeting, number=1)
+    annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1)
 
     assert numbered(db_session, meeting) == ["1 Ansökan"]
 
@@ -95,10 +98,10 @@ def test_an_annex_can_get_another_title(db_session, director, meeting, items, at
     attach(items[0], title="Budget")
 
     for title in ("Budget 2018", " ", "Budget 2018"):
-        services.edit_annex(db_session, actor=director, meeting=meeting, number=1, title=title)
+        annexes.edit_annex(db_session, actor=director, meeting=meeting, number=1, title=title)
 
     assert numbered(db_session, meeting) == ["1 Budget 2018"]
-    renamed = [e for e in queries.story(db_session, meeting).events if "döpte om" in e.sentence]
+    renamed = [e for e in sending.story(db_session, meeting).events if "döpte om" in e.sentence]
     assert len(renamed) == 1
 
 
@@ -118,7 +121,7 @@ def test_a_file_that_is_not_what_it_says_is_refused(
         attach(items[0], filename, content)
 
     assert refusal.value.field == "file"
-    assert queries.annexes(db_session, meeting.id) == ()
+    assert agenda_queries.annexes(db_session, meeting.id) == ()
 
 
 def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director, meeting, attach):
@@ -127,11 +130,11 @@ def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director
 
     with pytest.raises(NotFound):
         attach(Unknown)
-    for act in (services.remove_annex,):
+    for act in (annexes.remove_annex,):
         with pytest.raises(NotFound):
             act(db_session, actor=director, meeting=meeting, number=7)
     with pytest.raises(NotFound):
-        queries.annex(db_session, meeting_id=meeting.id, number=7)
+        agenda_queries.annex(db_session, meeting_id=meeting.id, number=7)
 
 
 def test_when_the_meeting_has_begun_annexes_stand(
@@ -145,8 +148,8 @@ def test_when_the_meeting_has_begun_annexes_stand(
 
     for act in (
         lambda: attach(items[0]),
-        lambda: services.remove_annex(db_session, actor=director, meeting=meeting, number=1),
-        lambda: services.edit_annex(
+        lambda: annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1),
+        lambda: annexes.edit_annex(
             db_session, actor=director, meeting=meeting, number=1, title="X"
         ),
     ):

@@ -10,8 +10,10 @@ from sqlalchemy import func, select
 
 from app.kernel import db
 from app.kernel.outbox import OutboxMessage
-from app.meetings import queries, services
+from app.meetings import queries
 from app.meetings.models import Summons
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda, annexes, summoning
 from tests.factories import meetings as make
 
 pytestmark = pytest.mark.both_databases
@@ -39,12 +41,12 @@ def at_once(app, act, times=3):
 
 
 def test_three_clicks_at_once_send_one_summons(app, db_session, world, director, meeting):
-    services.add_item(db_session, actor=director, meeting=meeting, heading="Budget")
+    agenda.add_item(db_session, actor=director, meeting=meeting, heading="Budget")
     number = meeting.id
     db_session.commit()
 
     def send(session):
-        services.send_summons(
+        summoning.send_summons(
             session,
             actor=director,
             meeting=queries.meeting(session, number),
@@ -60,13 +62,13 @@ def test_three_clicks_at_once_send_one_summons(app, db_session, world, director,
 
 
 def test_annexes_that_arrive_at_once_get_a_number_each(app, db_session, world, director, meeting):
-    item = services.add_item(db_session, actor=director, meeting=meeting, heading="Budget").id
+    item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Budget").id
     make.send_summons(db_session, world, meeting)
     number = meeting.id
     db_session.commit()
 
     def attach(session):
-        services.add_annex(
+        annexes.add_annex(
             session,
             actor=director,
             meeting=queries.meeting(session, number),
@@ -78,7 +80,7 @@ def test_annexes_that_arrive_at_once_get_a_number_each(app, db_session, world, d
     errors = at_once(app, attach)
 
     assert errors == []
-    assert [a.number for a in queries.annexes(db_session, number)] == [1, 2, 3]
+    assert [a.number for a in agenda_queries.annexes(db_session, number)] == [1, 2, 3]
 
 
 def test_two_meetings_planned_at_once_on_the_same_day_become_one(app, db_session, world):

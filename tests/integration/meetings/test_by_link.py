@@ -18,10 +18,10 @@ from app.association.services import change_settings
 from app.documents import services as documents
 from app.kernel import clock as time
 from app.kernel import outbox as letters
-from app.meetings import queries, services
 from app.meetings.domain import ItemDetails
 from app.meetings.domain.by_link import LARGEST_PACKET
-from app.meetings.services import by_link, summoning
+from app.meetings.queries import sending
+from app.meetings.services import agenda, annexes, by_link, summoning
 from app.packets import services as packets
 from app.packets.models import Packet
 from app.packets.services import making
@@ -48,11 +48,11 @@ def add(db_session, director, meeting):
     def one(name, *, item="", annex="", content=b"", case_id=None):
         own = {"actor": director, "meeting": meeting}
         details = ItemDetails(secrecy=item)
-        made = services.add_item(
+        made = agenda.add_item(
             db_session, heading=f"Om {name}", details=details, case_id=case_id, **own
         )
         file = {"filename": f"{name}.pdf", "content": content or drawn(name), "secrecy": annex}
-        return services.add_annex(db_session, item_id=made.id, **file, **own)
+        return annexes.add_annex(db_session, item_id=made.id, **file, **own)
 
     return one
 
@@ -255,7 +255,7 @@ def test_the_letters_go_without_a_packet_that_cannot_be_had(
     make.send_summons(db_session, world, meeting, with_packet=True)
     first = outbox()
     if since == "cancelled":
-        services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
+        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
     elif since == "never made":
         clock.move(minutes=15)
     else:
@@ -266,5 +266,5 @@ def test_the_letters_go_without_a_packet_that_cannot_be_had(
             db_session, actor=None, media_type="application/pdf", content=content, **names
         )
         by_link.attach(db_session, meeting, file)
-        assert "utan handlingspaketet" in queries.story(db_session, meeting).events[0].sentence
+        assert "utan handlingspaketet" in sending.story(db_session, meeting).events[0].sentence
     assert {(one.next_try_at <= time.now(), len(one.attachments)) for one in first} == {(True, 1)}

@@ -14,7 +14,7 @@ from sqlalchemy import text
 
 from app.kernel.mail.letters import compose
 from app.kernel.storage import storage
-from app.meetings import services
+from app.meetings.services import planning, summoning
 from tests.factories import meetings as make
 
 STOCKHOLM = ZoneInfo("Europe/Stockholm")
@@ -82,7 +82,7 @@ def test_an_update_moves_the_same_event_and_a_cancellation_takes_it_away(
     db_session, world, director, seed, letters, clock
 ):
     make.send_summons(db_session, world, seed)
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=seed,
@@ -98,7 +98,7 @@ def test_an_update_moves_the_same_event_and_a_cancellation_takes_it_away(
     clock.move(days=1)
     make.send_summons(db_session, world, seed)
     clock.move(days=1)
-    services.cancel_meeting(db_session, actor=director, meeting=seed, reason="För få kan komma")
+    summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="För få kan komma")
     first, moved, cancelled = letters()
     diary = Diary()
 
@@ -177,7 +177,7 @@ def test_a_later_version_comes_from_whom_the_calendars_know(
     for message in outbox():
         message.calendar = message.calendar.replace(world.association.email, earlier)
     first = len(outbox())
-    services.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+    summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
     organisers = {str(event_of(c)["organizer"]) for c in calendars(outbox()[first:])}
     assert organisers == {f"mailto:{earlier}"}

@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy import select
 
 from app.association.models import Seat
-from app.meetings import services
+from app.meetings.services import planning
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
 
@@ -33,7 +33,7 @@ def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
     assert "Svara om du kommer" not in page.words
     assert "Förslag till beslut" not in page.words
     assert former.get(f"{DAY}/las-handlingar").status_code == 403
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=seed,

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from datetime import date
 
-from app.meetings import queries, services
 from app.meetings.domain import ItemDetails
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda
 from tests.factories import meetings as make
 
 PAGE = "/sammantraden/2017-04-21/dagordning/som-forra"
@@ -16,7 +17,7 @@ def test_the_items_come_in_their_order_once_and_without_what_belonged_to_the_day
 ):
     own = {"actor": director, "meeting": seed}
     details = ItemDetails(secrecy="39 kap. 2 § OSL")
-    services.add_item(db_session, heading="Personal", subordinate=True, details=details, **own)
+    agenda.add_item(db_session, heading="Personal", subordinate=True, details=details, **own)
     coming = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     ticked = [
         one.get("value")
@@ -25,7 +26,7 @@ def test_the_items_come_in_their_order_once_and_without_what_belonged_to_the_day
     ]
     assert office.post(PAGE, data={"items": ticked}).status_code == 303
 
-    before, now = (queries.agenda(db_session, one.id) for one in (seed, coming))
+    before, now = (agenda_queries.agenda(db_session, one.id) for one in (seed, coming))
     assert [(one.label, one.heading) for one in now] == [(one.label, one.heading) for one in before]
     copied = [one for one in now if one.standing == "none"]
     assert not any(one.case_number or one.annexes or one.clauses for one in copied)
@@ -37,10 +38,14 @@ def test_the_items_come_in_their_order_once_and_without_what_belonged_to_the_day
 def test_texts_come_along_when_asked_for(db_session, world, seed, office):
     coming = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     wanted = next(
-        one for one in queries.agenda(db_session, seed.id) if one.clauses and one.standing == "none"
+        one
+        for one in agenda_queries.agenda(db_session, seed.id)
+        if one.clauses and one.standing == "none"
     )
     office.post(PAGE, data={"items": [wanted.id], "with_texts": "y"})
-    copied = [one for one in queries.agenda(db_session, coming.id) if one.heading == wanted.heading]
+    copied = [
+        one for one in agenda_queries.agenda(db_session, coming.id) if one.heading == wanted.heading
+    ]
     assert [(one.clauses, one.background) for one in copied] == [
         (wanted.clauses, wanted.background)
     ]

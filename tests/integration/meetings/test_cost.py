@@ -7,7 +7,7 @@ from datetime import date, timedelta
 import pytest
 
 from app.kernel.hooks import tasks
-from app.meetings import services
+from app.meetings.services import agenda, annexes
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
@@ -27,7 +27,7 @@ def statements(browser, counting, path):
 def large(db_session, director, meeting):
     """Twenty items, a hundred att-satser, sixty annexes."""
     for number in range(14):
-        item = services.add_item(
+        item = agenda.add_item(
             db_session,
             actor=director,
             meeting=meeting,
@@ -36,7 +36,7 @@ def large(db_session, director, meeting):
             clauses=[f"punkt {n}" for n in range(7)],
         )
         for n in range(4):
-            services.add_annex(
+            annexes.add_annex(
                 db_session,
                 actor=director,
                 meeting=meeting,

@@ -7,8 +7,11 @@ from datetime import date
 import pytest
 
 from app.association.domain import BodyKind
-from app.meetings import queries, services
+from app.meetings import queries
 from app.meetings.domain import StandingPart
+from app.meetings.queries import agenda
+from app.meetings.services import planning, summoning
+from app.meetings.services.agenda import add_item, edit_item
 from app.minutes import queries as minutes
 from tests.factories import cycle
 from tests.factories import meetings as make
@@ -26,12 +29,12 @@ def autumn(db_session, world, meeting):
 
 
 def said(db_session, meeting):
-    rows = queries.agenda(db_session, meeting.id)
+    rows = agenda.agenda(db_session, meeting.id)
     return next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES).clauses[0]
 
 
 def move(db_session, director, meeting, day):
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
@@ -56,7 +59,7 @@ def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
     assert "från den 25 augusti 2017" in said(db_session, autumn)
 
     for day in (AUGUST, date(2017, 6, 9)):
-        services.cancel_meeting(
+        summoning.cancel_meeting(
             db_session,
             actor=director,
             meeting=queries.meeting_on(db_session, day),
@@ -66,10 +69,10 @@ def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
 
 
 def test_what_somebody_has_written_otherwise_stays(db_session, world, director, autumn):
-    rows = queries.agenda(db_session, autumn.id)
+    rows = agenda.agenda(db_session, autumn.id)
     item = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
     chosen = "lägga protokollet från den 24 februari 2017 till handlingarna"
-    services.edit_item(
+    edit_item(
         db_session,
         actor=director,
         meeting=autumn,
@@ -90,7 +93,7 @@ def test_a_summons_that_is_sent_already_asks_for_a_revised_one(
 ):
     january = make.create_meeting(db_session, world, held_on=date(2017, 2, 17))
     make.send_summons(db_session, world, meeting)
-    services.cancel_meeting(db_session, actor=director, meeting=january, reason="Sjukdom")
+    summoning.cancel_meeting(db_session, actor=director, meeting=january, reason="Sjukdom")
 
     assert "Skicka en reviderad kallelse" in office.get(DAY).words
 
@@ -105,7 +108,7 @@ def test_the_minutes_that_are_being_written_follow_too(db_session, world):
         return one.clauses[0].text
 
     assert decided() == "lägga protokollet från den 7 oktober 2016 till handlingarna"
-    services.cancel_meeting(db_session, actor=None, meeting=before, reason="Hölls aldrig")
+    summoning.cancel_meeting(db_session, actor=None, meeting=before, reason="Hölls aldrig")
     assert "7 oktober" not in decided()
 
 
@@ -118,7 +121,7 @@ def test_what_was_a_committees_first_meeting_lays_the_minutes_of_a_newer_first_o
         return make.create_meeting(db_session, world, held_on=day, body_id=committee.id)
 
     def headings(meeting):
-        return [row.heading for row in queries.agenda(db_session, meeting.id)]
+        return [row.heading for row in agenda.agenda(db_session, meeting.id)]
 
     september = planned(SEPTEMBER)
     assert "Föregående protokoll" not in headings(september)
@@ -135,9 +138,9 @@ def test_a_committee_gets_no_second_item_on_the_previous_minutes(db_session, wor
     body = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     later = make.create_meeting(db_session, world, body_id=body.id, held_on=SEPTEMBER)
     own = StandingPart.PREVIOUS_MINUTES
-    services.add_item(db_session, actor=director, meeting=later, heading="Protokoll", standing=own)
+    add_item(db_session, actor=director, meeting=later, heading="Protokoll", standing=own)
 
     make.create_meeting(db_session, world, body_id=body.id, held_on=JUNE)
 
-    rows = queries.agenda(db_session, later.id)
+    rows = agenda.agenda(db_session, later.id)
     assert [row.heading for row in rows if row.standing is own] == ["Protokoll"]

@@ -6,10 +6,9 @@ from datetime import timedelta
 
 import pytest
 
-from app.meetings import queries, services
 from app.meetings.domain import InviteePart
 from app.meetings.queries import sending
-from app.meetings.services import summoning
+from app.meetings.services import agenda, planning, summoning
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 from tests.integration.meetings.samples import DAY
@@ -23,11 +22,11 @@ def guest(db_session):
 @pytest.fixture
 def invite(db_session, director, seed):
     """``invite(person)`` calls these people besides those who are called already."""
-    before = [(row.person_id, row.part) for row in queries.invitees(db_session, seed)]
+    before = [(row.person_id, row.part) for row in sending.invitees(db_session, seed)]
 
     def do(*people):
         invited = [*before, *((one.id, InviteePart.OTHER) for one in people)]
-        services.set_invitees(db_session, actor=director, meeting=seed, invited=invited)
+        planning.set_invitees(db_session, actor=director, meeting=seed, invited=invited)
 
     return do
 
@@ -47,7 +46,7 @@ def test_one_more_guest_gets_the_summons_and_nobody_else_a_letter(
 
     (letter,) = outbox()[before:]
     assert letter.recipient == "siv@revision.example"
-    newest = queries.last_summons(db_session, seed.id)
+    newest = sending.last_summons(db_session, seed.id)
     assert len(newest.recipients) == 13, "all of them have the summons"
     assert sending.opened_at(db_session, summons_id=newest.id, person_id=reader)
 
@@ -93,7 +92,7 @@ def test_a_guest_removed_without_a_new_summons_is_told_when_the_meeting_is_cance
     invite()
     before = len(outbox())
 
-    services.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+    summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
     told = [letter.recipient for letter in outbox()[before:]]
     assert len(told) == 13
@@ -104,7 +103,7 @@ def test_a_change_that_concerns_all_goes_to_all(db_session, world, seed, invite,
     make.send_summons(db_session, world, seed)
     before = len(outbox())
     invite(guest)
-    services.add_item(db_session, actor=None, meeting=seed, heading="Nytt ärende")
+    agenda.add_item(db_session, actor=None, meeting=seed, heading="Nytt ärende")
 
     make.send_summons(db_session, world, seed)
 
@@ -117,7 +116,7 @@ def test_one_who_is_called_later_is_missed_and_gets_a_first_letter(
     make.send_summons(db_session, world, seed)
     assert "Skicka en reviderad kallelse" not in office.get("/oversikt").words
     invite(guest)
-    services.add_item(db_session, actor=None, meeting=seed, heading="Nytt ärende")
+    agenda.add_item(db_session, actor=None, meeting=seed, heading="Nytt ärende")
 
     assert "Siv Revisor har inte fått någon kallelse" in office.get(DAY).words
     assert "Skicka en reviderad kallelse till sammanträdet" in office.get("/oversikt").words

@@ -6,7 +6,7 @@ from datetime import date, time
 
 import pytest
 
-from app.meetings import services
+from app.meetings.services import planning, summoning
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
 
@@ -19,7 +19,7 @@ def moved(db_session, world, director, seed):
     """The meeting of February, summoned to and then moved twice."""
     make.send_summons(db_session, world, seed)
     for day in (MARCH, APRIL):
-        services.edit_meeting(
+        planning.edit_meeting(
             db_session,
             actor=director,
             meeting=seed,
@@ -67,7 +67,7 @@ def test_whoever_may_not_read_the_meeting_does_not_learn_its_new_day(browser_for
 def test_a_cancellation_names_the_day_that_people_were_called_to(
     db_session, director, moved, outbox
 ):
-    services.cancel_meeting(db_session, actor=director, meeting=moved, reason="Snöstorm")
+    summoning.cancel_meeting(db_session, actor=director, meeting=moved, reason="Snöstorm")
 
     letter = outbox()[-1]
     assert letter.heading == "Inställt: Styrelsens sammanträde fredag den 24 februari 2017"
@@ -77,7 +77,7 @@ def test_a_cancellation_names_the_day_that_people_were_called_to(
 def test_the_new_day_is_never_shown_with_the_old_hours(
     browser_for, db_session, world, director, moved
 ):
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=moved,

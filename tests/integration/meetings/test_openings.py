@@ -11,11 +11,11 @@ from sqlalchemy.exc import OperationalError
 from app.association.models import Seat
 from app.kernel import db, worker
 from app.kernel.history import AuditEntry
-from app.meetings import queries, services
 from app.meetings.domain import MeetingState
 from app.meetings.models import SummonsOpening
 from app.meetings.queries import sending
-from app.meetings.services import summoning
+from app.meetings.queries.agenda import items
+from app.meetings.services import agenda, summoning
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
 
@@ -32,7 +32,7 @@ def row_of(db_session, sent, user):
 
 
 def revise(db_session, director, world, seed, heading="Nytt ärende"):
-    services.add_item(db_session, actor=director, meeting=seed, heading=heading)
+    agenda.add_item(db_session, actor=director, meeting=seed, heading=heading)
     return make.send_summons(db_session, world, seed)
 
 
@@ -146,7 +146,7 @@ class TestMissing:
         sign_in(client, world.director)
         person = world.board_users[9].person
         person.email = ""
-        item = queries.items(db_session, seed.id)[8]
+        item = items(db_session, seed.id)[8]
         item.background = "Avtalet finns i bilagan."
 
         page = client.get(f"{DAY}/kallelse")
@@ -198,7 +198,7 @@ class TestReminder:
         sent = make.send_summons(db_session, world, seed)
         summoning.set_reminder(db_session, actor=director, meeting=seed, wanted=True)
         member.get(f"{DAY}/kallelse")
-        informed = {p.email for p in queries.convened(db_session, seed).for_information}
+        informed = {p.email for p in sending.convened(db_session, seed).for_information}
         waiting = {
             row.email
             for row in sending.deliveries(db_session, sent.id)
@@ -242,7 +242,7 @@ class TestReminder:
             make.send_summons(db_session, world, seed)
         summoning.set_reminder(db_session, actor=director, meeting=seed, wanted=case != "off")
         if case == "cancelled":
-            services.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+            summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
         before = len(outbox())
 
         clock.stop("2017-02-24T08:00" if case == "over" else "2017-02-23T08:00")

@@ -9,6 +9,8 @@ import pytest
 from app.kernel.errors import DomainError, EditConflict
 from app.meetings import queries, services
 from app.meetings.domain import InviteePart, ItemKind, MeetingEvent, MeetingState, StandingPart
+from app.meetings.queries import agenda, sending
+from app.meetings.services import planning
 from app.registry import queries as registry_queries
 from tests.factories import meetings as make
 from tests.factories.people import create_person
@@ -21,7 +23,7 @@ def values(meeting, **changed):
 
 def test_a_new_meeting_opens_a_case_and_gets_the_fixed_items(db_session, meeting):
     case = registry_queries.case(db_session, meeting.case_id)
-    items = queries.agenda(db_session, meeting.id)
+    items = agenda.agenda(db_session, meeting.id)
 
     assert case.heading == "Styrelsens sammanträde 2017-02-24"
     assert meeting.state is MeetingState.PLANNED
@@ -43,13 +45,13 @@ def test_the_next_meeting_lays_the_minutes_of_the_one_before_to_the_files(
 ):
     later = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
 
-    assert queries.agenda(db_session, later.id)[2].clauses == (
+    assert agenda.agenda(db_session, later.id)[2].clauses == (
         "lägga protokollet från den 24 februari 2017 till handlingarna",
     )
 
 
 def test_the_director_is_called_and_the_administrator_informed(db_session, meeting):
-    convened = queries.convened(db_session, meeting)
+    convened = sending.convened(db_session, meeting)
 
     assert [p.text for p in convened.others] == ["Maj Lindell, förbundschef"]
     assert [p.text for p in convened.for_information] == ["Inga Stolt, administratör"]
@@ -69,18 +71,18 @@ def test_an_office_person_with_two_seats_is_called_once(db_session, world):
     create_seat(db_session, world.director.person, Role.ADMINISTRATOR)
     meeting = make.create_meeting(db_session, world)
 
-    called = [p.name for p in queries.convened(db_session, meeting).everybody]
+    called = [p.name for p in sending.convened(db_session, meeting).everybody]
 
     assert called.count("Maj Lindell") == 1
 
 
 def test_somebody_seated_and_invited_is_called_once(db_session, world, director, meeting):
     chair = world.chair.person_id
-    services.set_invitees(
+    planning.set_invitees(
         db_session, actor=director, meeting=meeting, invited=[(chair, InviteePart.OTHER)]
     )
 
-    assert [p.person_id for p in queries.convened(db_session, meeting).everybody].count(chair) == 1
+    assert [p.person_id for p in sending.convened(db_session, meeting).everybody].count(chair) == 1
 
 
 @pytest.mark.parametrize(
@@ -112,7 +114,7 @@ def test_two_bodies_may_meet_the_same_day(db_session, world, meeting):
 
 
 def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, meeting):
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
@@ -120,21 +122,21 @@ def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, 
         **values(meeting, place="Norsjö", starts_at=time(10), details="Lunch kl. 12"),
     )
 
-    event = queries.story(db_session, meeting).events[0]
+    event = sending.story(db_session, meeting).events[0]
     assert event.sentence == "ändrade starttiden, platsen och detaljerna"
     assert (meeting.place, meeting.starts_at) == ("Norsjö", time(10))
 
 
 def test_saving_without_a_change_writes_nothing(db_session, director, meeting):
-    before = queries.story(db_session, meeting)
+    before = sending.story(db_session, meeting)
 
-    services.edit_meeting(db_session, actor=director, meeting=meeting, version=0, **values(meeting))
+    planning.edit_meeting(db_session, actor=director, meeting=meeting, version=0, **values(meeting))
 
-    assert queries.story(db_session, meeting) == before
+    assert sending.story(db_session, meeting) == before
 
 
 def test_the_one_change_of_who_calls_is_told(db_session, director, meeting):
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
@@ -142,12 +144,12 @@ def test_the_one_change_of_who_calls_is_told(db_session, director, meeting):
         **values(meeting, convener_id=director.person_id),
     )
 
-    assert queries.story(db_session, meeting).events[0].sentence == "ändrade sammankallande"
+    assert sending.story(db_session, meeting).events[0].sentence == "ändrade sammankallande"
 
 
 def test_two_who_change_the_place_are_both_told(db_session, director, meeting):
     stale = meeting.version_id
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
@@ -157,7 +159,7 @@ def test_two_who_change_the_place_are_both_told(db_session, director, meeting):
     db_session.flush()
 
     with pytest.raises(EditConflict) as conflict:
-        services.edit_meeting(
+        planning.edit_meeting(
             db_session,
             actor=director,
             meeting=meeting,
@@ -175,7 +177,7 @@ def test_a_meeting_may_keep_its_own_day_but_not_take_anothers(db_session, world,
     make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
 
     with pytest.raises(DomainError) as refusal:
-        services.edit_meeting(
+        planning.edit_meeting(
             db_session,
             actor=director,
             meeting=meeting,
@@ -199,7 +201,7 @@ def test_the_case_follows_the_meeting_to_another_day_unless_it_has_a_name_of_its
     meeting.case.heading = named
     db_session.flush()
 
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
@@ -221,10 +223,10 @@ def test_when_the_meeting_has_begun_its_facts_stand(db_session, world, director,
     begun(db_session, world, meeting)
 
     for act in (
-        lambda: services.edit_meeting(
+        lambda: planning.edit_meeting(
             db_session, actor=director, meeting=meeting, version=0, **values(meeting, place="X")
         ),
-        lambda: services.set_invitees(db_session, actor=director, meeting=meeting, invited=[]),
+        lambda: planning.set_invitees(db_session, actor=director, meeting=meeting, invited=[]),
     ):
         with pytest.raises(DomainError) as refusal:
             act()
@@ -238,21 +240,21 @@ def test_invitees_are_exactly_those_that_were_chosen(db_session, world, director
         (world.director.person_id, InviteePart.FOR_INFORMATION),
     ]
 
-    services.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
+    planning.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
 
-    convened = queries.convened(db_session, meeting)
+    convened = sending.convened(db_session, meeting)
     assert [p.text for p in convened.others] == ["Gun Gäst, revisor"]
     assert [p.name for p in convened.for_information] == ["Maj Lindell"]
 
-    events = len(queries.story(db_session, meeting).events)
-    services.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
-    assert len(queries.story(db_session, meeting).events) == events
+    events = len(sending.story(db_session, meeting).events)
+    planning.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
+    assert len(sending.story(db_session, meeting).events) == events
 
 
 def test_minutes_take_the_meeting_a_step_on_and_the_log_tells(db_session, world, meeting):
     begun(db_session, world, meeting)
 
-    story = queries.story(db_session, meeting)
+    story = sending.story(db_session, meeting)
     assert meeting.state is MeetingState.IN_SESSION
     assert story.events[0].sentence == "öppnade"
     assert MeetingEvent.OPEN in story.taken

@@ -8,6 +8,7 @@ import pytest
 
 from app.meetings import queries
 from app.meetings.domain import MeetingState
+from app.meetings.queries import sending
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY, NEW
 
@@ -115,5 +116,5 @@ class TestPlanning:
 
         office.post(f"{DAY}/kallade", data=form | {f"person-{auditor}": "for_information"})
 
-        convened = queries.convened(db_session, meeting)
+        convened = sending.convened(db_session, meeting)
         assert "Rolf Revelj" in [p.name for p in convened.for_information]

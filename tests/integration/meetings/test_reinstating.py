@@ -9,18 +9,20 @@ import pytest
 from app.kernel.errors import DomainError
 from app.meetings import queries, services
 from app.meetings.domain import ItemKind, MeetingState, ReplyAnswer, WaitingReason
+from app.meetings.queries import agenda
 from app.meetings.queries.replies import reply_rows
+from app.meetings.services import planning, summoning, waiting
 from app.meetings.services.replying import give_answer
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
 
 
 def cancel(session, director, meeting):
-    services.cancel_meeting(session, actor=director, meeting=meeting, reason="Fel dag")
+    summoning.cancel_meeting(session, actor=director, meeting=meeting, reason="Fel dag")
 
 
 def reinstate(session, director, meeting):
-    return services.reinstate_meeting(session, actor=director, meeting=meeting)
+    return planning.reinstate_meeting(session, actor=director, meeting=meeting)
 
 
 def test_the_revised_summons_says_that_the_meeting_is_held(
@@ -67,12 +69,12 @@ def matter(db_session, world, director, meeting):
         kind=ItemKind.DECISION,
         heading="Budget",
     )
-    services.take_up(db_session, actor=director, meeting=meeting, waiting_id=made.id)
+    waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=made.id)
     return made
 
 
 def headings(session, meeting):
-    return [item.heading for item in queries.agenda(session, meeting.id)]
+    return [item.heading for item in agenda.agenda(session, meeting.id)]
 
 
 def test_what_waited_again_is_taken_back(db_session, world, director, meeting, matter):
@@ -87,7 +89,7 @@ def test_what_waited_again_is_taken_back(db_session, world, director, meeting, m
 def test_what_has_been_taken_up_elsewhere_stays_there(db_session, world, director, meeting, matter):
     cancel(db_session, director, meeting)
     other = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
-    services.take_up(db_session, actor=director, meeting=other, waiting_id=matter.id)
+    waiting.take_up(db_session, actor=director, meeting=other, waiting_id=matter.id)
 
     assert reinstate(db_session, director, meeting) == ["Budget"]
 
@@ -98,12 +100,12 @@ def test_what_has_been_taken_up_elsewhere_stays_there(db_session, world, directo
 def test_the_next_meeting_names_it_as_the_one_before(db_session, world, director, meeting):
     later = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     cancel(db_session, director, meeting)
-    said = [item.clauses for item in queries.agenda(db_session, later.id)]
+    said = [item.clauses for item in agenda.agenda(db_session, later.id)]
     assert ("lägga föregående protokoll till handlingarna",) in said
 
     reinstate(db_session, director, meeting)
 
-    said = [item.clauses for item in queries.agenda(db_session, later.id)]
+    said = [item.clauses for item in agenda.agenda(db_session, later.id)]
     assert ("lägga protokollet från den 24 februari 2017 till handlingarna",) in said
 
 

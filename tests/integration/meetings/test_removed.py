@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from app.meetings import queries, services
-from app.minutes import services as minutes
+from app.meetings.queries import agenda
+from app.meetings.services import annexes
+from app.minutes.services import writing
 from tests.factories import cycle
 from tests.factories.people import create_world
 
@@ -27,8 +28,8 @@ def office(new_client, sign_in, world):
 
 def test_an_item_comes_back_with_its_text_proposal_case_and_annexes(db_session, world, office):
     meeting = cycle.summoned(db_session, world)
-    item = next(row for row in queries.agenda(db_session, meeting.id) if row.case_id)
-    services.add_annex(
+    item = next(row for row in agenda.agenda(db_session, meeting.id) if row.case_id)
+    annexes.add_annex(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -46,7 +47,7 @@ def test_an_item_comes_back_with_its_text_proposal_case_and_annexes(db_session, 
     form = next(f for f in page.tree.find(".//main").iter("form"))
     office.post(form.get("action"))
 
-    back = next(row for row in queries.agenda(db_session, meeting.id) if row.case_id)
+    back = next(row for row in agenda.agenda(db_session, meeting.id) if row.case_id)
     assert (back.heading, back.kind, back.clauses) == (item.heading, item.kind, item.clauses)
     assert back.case_id == item.case_id
     assert [paper.title for paper in back.annexes] == ["Underlag"]
@@ -57,7 +58,7 @@ def test_an_item_comes_back_with_its_text_proposal_case_and_annexes(db_session, 
 def test_a_paragraph_comes_back_with_what_was_written_in_it(db_session, world, office):
     meeting = cycle.drafted(db_session, world)
     one = next(p for p in cycle.facts(db_session, meeting).paragraphs if p.case_id)
-    minutes.remove_paragraph(
+    writing.remove_paragraph(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
     )
     db_session.commit()

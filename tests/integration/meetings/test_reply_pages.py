@@ -10,9 +10,9 @@ from app.association import queries as association_queries
 from app.association.models import Seat
 from app.kernel.actor import Role
 from app.kernel.hooks import tasks
-from app.meetings import queries, services
+from app.meetings import queries
 from app.meetings.domain import ReplyAnswer
-from app.meetings.services import replying
+from app.meetings.services import agenda, replying, summoning
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
 
@@ -123,7 +123,7 @@ class TestByLink:
     ):
         browser, address = new_client(), link(world.chair)
         browser.post(address, data={"answer": "attends"})
-        services.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
+        summoning.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
 
         page = browser.get(address)
         assert "Sammanträdet är inställt" in page.words
@@ -150,7 +150,7 @@ class TestByLink:
         assert "Kallad till fredag 24 februari 2017" in page.words
         assert "3 mars" not in page.words
 
-        services.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
+        summoning.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
         page = new_client().get(address)
         assert "Sammanträdet är inställt" in page.words
         assert "Kallad till fredag 24 februari 2017" in page.words
@@ -251,7 +251,7 @@ class TestOffice:
     def test_a_cancelled_meeting_says_so_and_takes_no_answers(
         self, office, db_session, world, director, summoned
     ):
-        services.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
+        summoning.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
 
         assert "Sammanträdet är inställt" in office.get(f"{DAY}/svar").words
         assert office.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 404
@@ -303,7 +303,7 @@ class TestTasks:
 
 def test_revising_from_the_page_keeps_the_links(office, db_session, world, summoned, link, outbox):
     address = link(world.chair)
-    services.add_item(db_session, actor=make.director(world), meeting=summoned, heading="Nytt")
+    agenda.add_item(db_session, actor=make.director(world), meeting=summoned, heading="Nytt")
     before = len(outbox())
     office.post(f"{DAY}/kallelse", data=office.get(f"{DAY}/kallelse").form())
 

@@ -11,10 +11,10 @@ from sqlalchemy import update
 from app.association.models import Seat
 from app.kernel import db
 from app.kernel.errors import DomainError, NotFound
-from app.meetings import queries, services
+from app.meetings import queries
 from app.meetings.domain import InviteePart, ReplyAnswer
 from app.meetings.queries.replies import reply_of
-from app.meetings.services import replying
+from app.meetings.services import agenda, planning, replying, summoning
 from tests.factories import meetings as make
 
 pytestmark = pytest.mark.both_databases
@@ -58,7 +58,7 @@ def revise(session, world, meeting, **values):
         "place": meeting.place,
         "version": meeting.version_id,
     }
-    services.edit_meeting(
+    planning.edit_meeting(
         session, actor=make.director(world), meeting=meeting, **{**facts, **values}
     )
 
@@ -76,7 +76,7 @@ class TestAsking:
         self, db_session, world, meeting, outbox
     ):
         guest, other = make.create_guest(db_session), world.auditor
-        services.set_invitees(
+        planning.set_invitees(
             db_session,
             actor=make.director(world),
             meeting=meeting,
@@ -105,7 +105,7 @@ class TestAsking:
         self, db_session, world, summoned, say, clock, outbox
     ):
         say(world.chair, YES)
-        services.add_item(db_session, actor=None, meeting=summoned, heading="Nytt ärende")
+        agenda.add_item(db_session, actor=None, meeting=summoned, heading="Nytt ärende")
         make.send_summons(db_session, world, summoned, reply_link=link_of)
 
         row = reply_of(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
@@ -139,12 +139,12 @@ class TestAsking:
     def test_who_is_no_longer_called_is_no_longer_asked(self, db_session, world, meeting):
         guest = make.create_guest(db_session)
         actor = make.director(world)
-        services.set_invitees(
+        planning.set_invitees(
             db_session, actor=actor, meeting=meeting, invited=[(guest.id, InviteePart.OTHER)]
         )
         make.send_summons(db_session, world, meeting)
         assert guest.id in {row.person_id for row in queries.replies(db_session, meeting.id)}
-        services.set_invitees(db_session, actor=actor, meeting=meeting, invited=[])
+        planning.set_invitees(db_session, actor=actor, meeting=meeting, invited=[])
         make.send_summons(db_session, world, meeting)
 
         assert guest.id not in {row.person_id for row in queries.replies(db_session, meeting.id)}
@@ -300,7 +300,7 @@ class TestRefusals:
         with pytest.raises(DomainError) as over:
             say(world.chair, YES)
         clock.stop("2017-02-16T09:00")
-        services.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
+        summoning.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
         with pytest.raises(DomainError) as cancelled:
             say(world.chair, YES)
 

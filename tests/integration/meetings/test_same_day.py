@@ -8,7 +8,9 @@ import pytest
 
 from app.kernel.errors import DomainError
 from app.kernel.occasion import Occasion
-from app.meetings import queries, services
+from app.meetings import queries
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda, planning
 from app.meetings.services.waiting import ahead
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY, NEW
@@ -58,7 +60,7 @@ def test_the_letters_tell_them_apart(db_session, world, second, outbox):
 
 
 def test_the_second_one_names_the_first_as_the_one_before(db_session, world, meeting, second):
-    clauses = [item.clauses for item in queries.agenda(db_session, second.id)]
+    clauses = [item.clauses for item in agenda_queries.agenda(db_session, second.id)]
 
     assert ("lägga protokollet från den 24 februari 2017 kl. 09.00 till handlingarna",) in clauses
 
@@ -67,7 +69,7 @@ def test_the_next_one_says_which_meeting_of_the_day_came_before(db_session, worl
     march = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
 
     def said():
-        return queries.agenda(db_session, march.id)[2].clauses
+        return agenda_queries.agenda(db_session, march.id)[2].clauses
 
     assert said() == ("lägga protokollet från den 24 februari 2017 till handlingarna",)
     make.create_meeting(db_session, world, **LATER)
@@ -87,7 +89,7 @@ def test_a_letter_leads_to_its_meeting_after_a_move_and_a_new_meeting(
 ):
     if told:
         make.send_summons(db_session, world, meeting)
-    services.edit_meeting(
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
@@ -122,7 +124,7 @@ def test_an_item_is_copied_from_either_of_them(
     office, db_session, world, director, meeting, second
 ):
     for one, heading in ((meeting, "Förmiddagens ärende"), (second, "Kvällens ärende")):
-        services.add_item(db_session, actor=director, meeting=one, heading=heading)
+        agenda.add_item(db_session, actor=director, meeting=one, heading=heading)
     make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     path = "/sammantraden/2017-03-24/dagordning/kopiera"
 

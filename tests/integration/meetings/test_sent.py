@@ -10,6 +10,8 @@ from app.documents import services as documents
 from app.documents.domain import DOCX
 from app.meetings import queries, services
 from app.meetings.models import Summons
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda, annexes, planning
 from app.registry import services as registry
 from app.registry.domain import Direction
 from tests.factories import meetings as make
@@ -27,12 +29,12 @@ def sent(db_session, world, seed):
 @pytest.fixture
 def item(db_session, seed, sent):
     """An item with annexes, which is in the summons."""
-    return next(row for row in queries.agenda(db_session, seed.id) if row.annexes)
+    return next(row for row in agenda_queries.agenda(db_session, seed.id) if row.annexes)
 
 
 def write_on(db_session, director, meeting, item):
     """Change an item, add one, take one away, and change the place."""
-    services.edit_item(
+    agenda.edit_item(
         db_session,
         actor=director,
         meeting=meeting,
@@ -44,8 +46,8 @@ def write_on(db_session, director, meeting, item):
         clauses=["halvfärdigt förslag"],
         autosaved=True,
     )
-    services.add_item(db_session, actor=director, meeting=meeting, heading="Halvfärdigt ärende")
-    services.edit_meeting(
+    agenda.add_item(db_session, actor=director, meeting=meeting, heading="Halvfärdigt ärende")
+    planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
@@ -96,7 +98,7 @@ def test_what_only_autosave_has_stored_asks_for_a_revised_summons(
     office, db_session, director, seed, item, clock
 ):
     clock.move(minutes=5)
-    services.edit_item(
+    agenda.edit_item(
         db_session,
         actor=director,
         meeting=seed,
@@ -115,7 +117,7 @@ def test_every_link_to_an_annex_in_a_sent_summons_gives_the_file_that_was_sent(
 ):
     member, number = browser_for(world.board_users[2]), item.annexes[0].number
     before = member.get(f"{DAY}/bilaga/{number}").data
-    services.remove_annex(db_session, actor=director, meeting=seed, number=number)
+    annexes.remove_annex(db_session, actor=director, meeting=seed, number=number)
 
     assert member.get(f"{DAY}/bilaga/{number}").data == before
     assert member.get(f"{DAY}/las-handlingar/bilaga/{number}").data == before
@@ -134,10 +136,10 @@ def test_every_link_to_an_annex_in_a_sent_summons_gives_the_file_that_was_sent(
 def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(
     browser_for, db_session, world, director, seed, item
 ):
-    annex = queries.annex(db_session, meeting_id=seed.id, number=item.annexes[0].number)
+    annex = agenda_queries.annex(db_session, meeting_id=seed.id, number=item.annexes[0].number)
     member, address = browser_for(world.board_users[2]), f"{DAY}/bilaga/{annex.number}"
     before = member.get(address).data
-    new = services.add_annex(
+    new = annexes.add_annex(
         db_session,
         actor=director,
         meeting=seed,
@@ -146,7 +148,7 @@ def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(
         content=make.PDF + b"\n% ny",
     )
     annex.file_version_id = new.file_version_id
-    services.remove_annex(db_session, actor=director, meeting=seed, number=new.number)
+    annexes.remove_annex(db_session, actor=director, meeting=seed, number=new.number)
     assert member.get(address).data == before
 
     revised = make.send_summons(db_session, world, seed)
@@ -165,7 +167,7 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         del one["slag"], one["fast"]
         for annex in one["bilagor"]:
             del annex["sha256"]
-    rows = queries.annexes(db_session, seed.id)
+    rows = agenda_queries.annexes(db_session, seed.id)
     file = documents.store(
         db_session,
         actor=director,
@@ -195,14 +197,14 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
     assert [(a.number, a.title, a.sha256) for a in read.annexes] == [
         (a.number, a.title, a.sha256) for a in rows
     ]
-    assert not services.since_sent(db_session, seed, queries.agenda(db_session, seed.id))
+    assert not services.since_sent(db_session, seed, agenda_queries.agenda(db_session, seed.id))
 
 
 def test_an_item_that_has_gone_is_named_to_the_office(office, db_session, world, seed):
     make.send_summons(db_session, world, seed)
-    item = queries.items(db_session, seed.id)[4]
+    item = agenda_queries.items(db_session, seed.id)[4]
     heading = item.heading
-    services.remove_item(db_session, actor=None, meeting=seed, item_id=item.id)
+    agenda.remove_item(db_session, actor=None, meeting=seed, item_id=item.id)
 
     words = office.get(f"{DAY}/dagordning").words
 

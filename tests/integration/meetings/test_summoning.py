@@ -15,9 +15,13 @@ from app.documents import services as documents
 from app.kernel.errors import DomainError
 from app.kernel.mail.letters import compose
 from app.kernel.storage import storage
-from app.meetings import queries, services
+from app.meetings import services
 from app.meetings.domain import ItemKind, MeetingEvent, MeetingState, SummonsKind
 from app.meetings.models import Invitee, Summons
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.queries import sending
+from app.meetings.services import planning, summoning
+from app.meetings.services.agenda import add_item, edit_item, remove_item
 from app.registry import queries as registry_queries
 from app.registry.models import Record
 from tests.factories import meetings as make
@@ -32,7 +36,7 @@ def event_of(calendar):
 
 
 def test_the_seeds_meeting_has_thirteen_items_and_eight_annexes(db_session, seed):
-    items = queries.agenda(db_session, seed.id)
+    items = agenda_queries.agenda(db_session, seed.id)
 
     assert [item.label for item in items] == [str(n) for n in range(1, 14)]
     assert [a.number for item in items for a in item.annexes] == list(range(1, 9))
@@ -67,7 +71,7 @@ def test_the_document_has_every_item_with_its_proposal_and_annexes(db_session, w
     document = docx.Document(BytesIO(documents.content(sent.file_version)))
     agenda = document.tables[-1]
     text = "\n".join(cell.text for row in agenda.rows for cell in row.cells)
-    for item in queries.agenda(db_session, seed.id):
+    for item in agenda_queries.agenda(db_session, seed.id):
         assert f"{item.label}. {item.heading}" in text
         assert all(clause in text for clause in item.clauses)
         assert all(f"Bilaga {a.number}" in text for a in item.annexes)
@@ -77,17 +81,17 @@ def test_the_document_has_every_item_with_its_proposal_and_annexes(db_session, w
 def test_the_same_meeting_gives_the_same_bytes(db_session, world, seed):
     sent = make.send_summons(db_session, world, seed)
 
-    again = services.render_summons(db_session, seed.held_on, None)
+    again = summoning.render_summons(db_session, seed.held_on, None)
 
     assert again.rendered.sha256 == sent.file_version.sha256
     assert again.filename == "Kallelse 2017-02-24.docx"
 
 
 def test_before_it_is_sent_the_command_line_gets_a_draft(db_session, seed):
-    made = services.render_summons(db_session, seed.held_on, None)
+    made = summoning.render_summons(db_session, seed.held_on, None)
 
     assert made.rendered.gaps == ()
-    assert queries.last_summons(db_session, seed.id) is None
+    assert sending.last_summons(db_session, seed.id) is None
 
 
 def test_the_command_line_writes_the_summons_to_a_folder(app, db_session, world, seed, tmp_path):
@@ -130,7 +134,7 @@ def test_who_has_no_address_gets_it_on_paper(db_session, world, seed, outbox):
     sent = make.send_summons(db_session, world, seed)
 
     assert len(outbox()) == 11
-    (row,) = queries.summonses(db_session, seed.id)
+    (row,) = sending.summonses(db_session, seed.id)
     assert len(row.recipients) == 12
     assert [r.name for r in row.recipients if not r.email] == ["Rut Boman"]
     assert [r.name for r in sent.recipients if r.outbox_message_id is None] == ["Rut Boman"]
@@ -141,10 +145,10 @@ def test_the_calendar_follows_one_uid_and_the_sequence_grows(
 ):
     make.send_summons(db_session, world, seed)
     first = len(outbox())
-    services.add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
+    add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
     make.send_summons(db_session, world, seed)
     second = len(outbox())
-    services.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+    summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
     messages = outbox()
     one, two, three = (
@@ -227,8 +231,8 @@ def test_sending_again_without_a_change_is_refused(db_session, world, seed):
 def test_a_revised_summons_marks_what_changed(db_session, world, director, seed, clock, outbox):
     make.send_summons(db_session, world, seed)
     clock.move(days=1)
-    tenth = queries.agenda(db_session, seed.id)[9]
-    services.edit_item(
+    tenth = agenda_queries.agenda(db_session, seed.id)[9]
+    edit_item(
         db_session,
         actor=director,
         meeting=seed,
@@ -269,7 +273,7 @@ def test_rule_sum_a_late_summons_is_refused_until_somebody_accepts_it(
 
     sent = make.send_summons(db_session, world, seed, late_accepted=True)
     assert sent.late
-    event = queries.story(db_session, seed).events[0]
+    event = sending.story(db_session, seed).events[0]
     assert event.sentence == (
         "skickade kallelsen till 12 personer, senare än arbetsordningen säger"
     )
@@ -286,8 +290,8 @@ def test_rule_sum_the_last_day_is_in_time(db_session, world, seed, clock):
 def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(
     db_session, world, director, meeting
 ):
-    for item in queries.items(db_session, meeting.id):
-        services.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
+    for item in agenda_queries.items(db_session, meeting.id):
+        remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     for invitee in db_session.scalars(select(Invitee)):
         db_session.delete(invitee)
     meeting.held_on = date(2030, 1, 1)  # nobody has a seat then
@@ -300,7 +304,7 @@ def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(
 
 def test_one_single_recipient_is_told_in_words(db_session, world, meeting):
     meeting.held_on = date(2030, 1, 1)
-    services.set_invitees(
+    planning.set_invitees(
         db_session,
         actor=None,
         meeting=meeting,
@@ -309,7 +313,7 @@ def test_one_single_recipient_is_told_in_words(db_session, world, meeting):
 
     make.send_summons(db_session, world, meeting)
 
-    assert queries.story(db_session, meeting).events[0].sentence == (
+    assert sending.story(db_session, meeting).events[0].sentence == (
         "skickade kallelsen till en person"
     )
 
@@ -319,13 +323,13 @@ def test_a_meeting_is_cancelled_with_a_reason_that_everybody_gets(
 ):
     make.send_summons(db_session, world, seed)
 
-    services.cancel_meeting(db_session, actor=director, meeting=seed, reason=" Sjukdom ")
+    summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason=" Sjukdom ")
 
     assert seed.state is MeetingState.CANCELLED
     assert seed.cancelled_because == "Sjukdom"
     assert "Skäl: Sjukdom" in outbox()[-1].body
     assert outbox()[-1].heading == "Inställt: Styrelsens sammanträde 2017-02-24"
-    newest = queries.last_summons(db_session, seed.id)
+    newest = sending.last_summons(db_session, seed.id)
     assert (newest.kind, newest.file_version_id) == (SummonsKind.CANCELLATION, None)
     records = db_session.scalars(
         select(Record.content).where(Record.case_id == seed.case_id).order_by(Record.serial)
@@ -334,16 +338,16 @@ def test_a_meeting_is_cancelled_with_a_reason_that_everybody_gets(
 
 
 def test_cancelling_before_the_summons_tells_nobody(db_session, director, meeting, outbox):
-    services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="För få ärenden")
+    summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="För få ärenden")
 
     assert outbox() == []
-    assert queries.last_summons(db_session, meeting.id) is None
+    assert sending.last_summons(db_session, meeting.id) is None
     assert meeting.calendar_sequence == 0
 
 
 def test_cancelling_needs_a_reason(db_session, director, meeting):
     with pytest.raises(DomainError) as refusal:
-        services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="  ")
+        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="  ")
 
     assert (refusal.value.code, refusal.value.field) == ("meeting.no_reason", "reason")
 
@@ -355,6 +359,6 @@ def test_a_meeting_that_has_begun_is_not_cancelled(db_session, world, director, 
     )
 
     with pytest.raises(DomainError) as refusal:
-        services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sent")
+        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sent")
 
     assert refusal.value.code == "transition.not_allowed"

@@ -8,7 +8,9 @@ import pytest
 
 from app.kernel.actor import Role
 from app.kernel.mail_states import SET_ASIDE
-from app.meetings import queries, services
+from app.meetings.queries import sending
+from app.meetings.queries.agenda import items
+from app.meetings.services import agenda, summoning
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
 
@@ -51,14 +53,14 @@ class TestSummons:
         answer = office.get(f"{DAY}/kallelse/utkast.docx")
 
         assert answer.data.startswith(b"PK")
-        assert queries.last_summons(db_session, seed.id) is None
+        assert sending.last_summons(db_session, seed.id) is None
 
     def test_a_change_after_the_sending_asks_for_a_revised_one(
         self, office, db_session, world, seed, clock
     ):
         make.send_summons(db_session, world, seed)
         clock.move(minutes=5)
-        services.add_item(db_session, actor=None, meeting=seed, heading="Nytt ärende")
+        agenda.add_item(db_session, actor=None, meeting=seed, heading="Nytt ärende")
 
         assert "Skicka en reviderad kallelse" in office.get(DAY).words
         page = office.get(f"{DAY}/kallelse")
@@ -70,7 +72,7 @@ class TestSummons:
         self, browser_for, db_session, world, director, seed
     ):
         sent = make.send_summons(db_session, world, seed)
-        services.add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
+        agenda.add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
         second = make.send_summons(db_session, world, seed)
         member = browser_for(world.board_users[4])
 
@@ -87,7 +89,7 @@ class TestSummons:
 
     def test_a_cancellation_has_no_document(self, office, db_session, world, director, seed):
         make.send_summons(db_session, world, seed)
-        services.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+        summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
         assert office.get(f"{DAY}/kallelse/2").status_code == 404
         assert office.get(f"{DAY}/kallelse/2.docx").status_code == 404
@@ -97,7 +99,7 @@ class TestSummons:
     def test_a_meeting_cancelled_before_any_summons_has_none_to_read(
         self, office, db_session, director, meeting
     ):
-        services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
+        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
 
         assert "Ingen kallelse är skickad" in office.get(f"{DAY}/kallelse").words
 
@@ -200,7 +202,7 @@ class TestDrafts:
         self, office, db_session, world, seed
     ):
         other = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
-        number = queries.items(db_session, seed.id)[0].id
+        number = items(db_session, seed.id)[0].id
 
         for path in ("", "/ta-bort", "/bilagor"):
             address = f"/sammantraden/{other.held_on}/dagordning/{number}{path}"

@@ -11,6 +11,8 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.history import AuditEntry
 from app.meetings import queries, services
 from app.meetings.domain import ItemKind, WaitingReason
+from app.meetings.services import agenda, summoning
+from app.meetings.services.waiting import take_up
 
 DAY = date(2017, 2, 24)
 
@@ -81,7 +83,7 @@ def test_a_matter_that_is_taken_up_becomes_an_item_with_all_its_words(
         reason=WaitingReason.TABLED,
     )
 
-    item = services.take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    item = take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
     assert [clause.text for clause in item.clauses] == ["anta planen"]
     assert (item.heading, item.background, item.presenter, item.case_id) == (
@@ -97,10 +99,10 @@ def test_a_matter_that_is_taken_up_becomes_an_item_with_all_its_words(
 
 def test_a_matter_is_taken_up_or_struck_only_once(db_session, director, meeting, wait):
     matter = wait("Budget")
-    services.take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
     for act in (
-        lambda: services.take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id),
+        lambda: take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id),
         lambda: services.drop(db_session, actor=director, waiting_id=matter.id, reason="Klart"),
     ):
         with pytest.raises(DomainError, match=r"waiting\.gone"):
@@ -111,9 +113,9 @@ def test_a_matter_is_taken_up_only_by_its_own_body(db_session, director, world, 
     matter = wait("Om gruppen", body_id=world.group.id)
 
     with pytest.raises(NotFound):
-        services.take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+        take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
     with pytest.raises(NotFound):
-        services.take_up(db_session, actor=director, meeting=meeting, waiting_id=999)
+        take_up(db_session, actor=director, meeting=meeting, waiting_id=999)
 
 
 def test_a_struck_matter_keeps_its_reason_and_waits_no_more(db_session, director, wait, waiting):
@@ -141,9 +143,9 @@ def test_rule_f17_k16_what_must_be_notified_is_never_struck(db_session, director
 
 def test_a_matter_whose_item_is_removed_waits_again(db_session, director, meeting, wait, waiting):
     matter = wait("Budget")
-    item = services.take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    item = take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
-    services.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
+    agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
 
     assert waiting() == ["Budget"]
 
@@ -152,9 +154,9 @@ def test_the_matters_of_a_cancelled_meeting_wait_again(
     db_session, director, meeting, wait, waiting
 ):
     matter = wait("Budget")
-    services.take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
-    services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snöstorm")
+    summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snöstorm")
 
     assert waiting() == ["Budget"]
 

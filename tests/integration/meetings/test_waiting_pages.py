@@ -12,6 +12,8 @@ from app.kernel.actor import Role
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries, services
 from app.meetings.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda, summoning, waiting
 from tests.factories import board
 from tests.factories import meetings as make
 from tests.factories.people import create_person
@@ -35,7 +37,7 @@ def queue(db_session, director, world):
 
 
 def headings(db_session, meeting):
-    return [f"{row.label} {row.heading}" for row in queries.agenda(db_session, meeting.id)]
+    return [f"{row.label} {row.heading}" for row in agenda_queries.agenda(db_session, meeting.id)]
 
 
 class TestQueue:
@@ -98,7 +100,7 @@ class TestQueue:
 
         (item,) = [
             row
-            for row in queries.agenda(db_session, meeting.id)
+            for row in agenda_queries.agenda(db_session, meeting.id)
             if row.kind is ItemKind.NOTIFICATION
         ]
         assert item.background == "- Beslut 1, DB 1/2017\n- Beslut 2"
@@ -143,7 +145,7 @@ class TestWish:
         assert answer.location.endswith("/dagordning")
 
     def test_nobody_wishes_for_a_meeting_that_is_off(self, office, db_session, director, meeting):
-        services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
+        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
 
         assert office.get(f"{DAY}/dagordning/onska").status_code == 404
 
@@ -154,7 +156,7 @@ class TestAfterTheSummons:
     ):
         make.send_summons(db_session, world, seed)
         before = headings(db_session, seed)
-        services.add_item(db_session, actor=None, meeting=seed, heading="Nytt lokalavtal")
+        agenda.add_item(db_session, actor=None, meeting=seed, heading="Nytt lokalavtal")
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         office.post(path, data=office.get(path).form() | {"heading": "Ändrad rubrik"})
 
@@ -173,7 +175,7 @@ class TestKindsAndTimes:
     def test_starting_times_stand_on_the_agenda_and_in_the_summons(
         self, office, db_session, meeting
     ):
-        services.add_item(
+        agenda.add_item(
             db_session,
             actor=None,
             meeting=meeting,
@@ -218,7 +220,7 @@ class TestCopy:
         later = make.create_meeting(db_session, world, held_on=date(2017, 4, 28))
         source = next(
             row
-            for row in queries.agenda(db_session, seed.id)
+            for row in agenda_queries.agenda(db_session, seed.id)
             if row.annexes and row.standing is StandingPart.NONE
         )
         path = "/sammantraden/2017-04-28/dagordning/kopiera"
@@ -228,7 +230,9 @@ class TestCopy:
         office.post(f"{path}?fran=2017-02-24", data={"item_id": str(source.id)})
 
         with_annexes, without = [
-            row for row in queries.agenda(db_session, later.id) if row.heading == source.heading
+            row
+            for row in agenda_queries.agenda(db_session, later.id)
+            if row.heading == source.heading
         ]
         assert [paper.title for paper in with_annexes.annexes] == [
             paper.title for paper in source.annexes
@@ -244,7 +248,7 @@ class TestCopy:
 
     def test_an_item_of_another_body_is_not_found(self, db_session, director, meeting):
         with pytest.raises(NotFound):
-            services.copy_item(db_session, actor=director, meeting=meeting, item_id=999)
+            waiting.copy_item(db_session, actor=director, meeting=meeting, item_id=999)
 
 
 class TestCoAuthors:
@@ -275,7 +279,7 @@ class TestCoAuthors:
             data={"file": (BytesIO(make.PDF), "plan.pdf"), "title": "Plan"},
         )
 
-        item = queries.agenda(db_session, meeting.id)[2]
+        item = agenda_queries.agenda(db_session, meeting.id)[2]
         assert (item.background, item.clauses) == ("Skrivet av gruppen", ("anta planen",))
         assert item.heading == "Föregående protokoll"
         assert [paper.title for paper in item.annexes] == ["Plan"]
@@ -336,7 +340,7 @@ class TestCoAuthors:
 
         assert "Sven Utan" not in office.get(f"{DAY}/dagordning/{number}/medforfattare").words
         with pytest.raises(DomainError, match=r"agenda\.author_without_login"):
-            services.set_authors(
+            waiting.set_authors(
                 db_session,
                 actor=director,
                 meeting=meeting,
@@ -354,14 +358,14 @@ class TestCoAuthors:
 
         office.post(f"{path}/ta-bort")
 
-        assert queries.items_written_by(db_session, user.person_id, meeting.held_on) == []
+        assert agenda_queries.items_written_by(db_session, user.person_id, meeting.held_on) == []
 
     def test_nobody_is_named_once_the_agenda_is_closed(self, db_session, director, meeting):
         number = item_id(db_session, meeting, "3")
-        services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
+        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
 
         with pytest.raises(DomainError, match=r"meeting\.agenda_closed"):
-            services.set_authors(
+            waiting.set_authors(
                 db_session, actor=director, meeting=meeting, item_id=number, person_ids=[]
             )
 
@@ -376,7 +380,7 @@ def test_no_role_alone_writes_somebody_elses_item(client, sign_in, world, meetin
 def test_a_member_finds_the_way_to_wish_and_the_times_on_the_meetings_page(
     db_session, world, seed, browser_for
 ):
-    services.add_item(
+    agenda.add_item(
         db_session,
         actor=None,
         meeting=seed,

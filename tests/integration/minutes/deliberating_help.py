@@ -7,12 +7,10 @@ from typing import Any
 
 from app.association import services as association
 from app.association.domain import Charter
-from app.minutes import services
 from app.minutes.domain.facts import ActKind, BallotFacts, Deliberation, DissentFacts, MotionFacts
 from app.minutes.domain.terms import BallotKind, Choice, Majority, MotionKind
-from tests.factories.minutes import (
-    SeedMeeting,
-)
+from app.minutes.services import deliberating
+from tests.factories.minutes import SeedMeeting
 
 YES, NO, ABSTAINS = Choice
 AT = 62
@@ -46,7 +44,7 @@ def motion(made: SeedMeeting, *movers: str, **values: Any) -> Any:
         tuple(made.attendee(key) for key in movers),
         **values,
     )
-    return call(made, services.save_motion, motion=fact, version=version)
+    return call(made, deliberating.save_motion, motion=fact, version=version)
 
 
 def ballot(made: SeedMeeting, choices: dict[str, Choice], **values: Any) -> Any:
@@ -54,14 +52,14 @@ def ballot(made: SeedMeeting, choices: dict[str, Choice], **values: Any) -> Any:
     version = values.pop("version", 0)
     votes = tuple((made.attendee(key), choice) for key, choice in choices.items())
     fact = BallotFacts(values.pop("id", 0), votes=votes, **{**MEANS, **values})
-    return call(made, services.save_ballot, ballot=fact, version=version)
+    return call(made, deliberating.save_ballot, ballot=fact, version=version)
 
 
 def dissent(made: SeedMeeting, key: str, at: time = time(10), **values: Any) -> Any:
     """Save a dissent."""
     version = values.pop("version", 0)
     fact = DissentFacts(values.pop("id", 0), made.attendee(key), at, **values)
-    return call(made, services.save_dissent, dissent=fact, version=version)
+    return call(made, deliberating.save_dissent, dissent=fact, version=version)
 
 
 def allow_qualified(made: SeedMeeting) -> None:
@@ -72,7 +70,7 @@ def allow_qualified(made: SeedMeeting) -> None:
 
 def seen(made: SeedMeeting, part: ActKind, at: int = 0) -> int:
     """Return the version of what is stored, as a form would have it."""
-    return services.seen_version(getattr(happened(made), part)[at])
+    return deliberating.seen_version(getattr(happened(made), part)[at])
 
 
 def ballot_values(made: SeedMeeting, **values: Any) -> dict[str, Any]:

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from app.meetings.models import Meeting
-from app.minutes import services
 from app.minutes.domain.terms import ChangeKind
 from app.minutes.models import Paragraph
+from app.minutes.services import changes
 from tests.factories import cycle
 
 
@@ -40,7 +40,7 @@ class Held:
     def without_quorum(self) -> None:
         for one in self.facts.attendees:
             if one.seated and not one.chairs:
-                services.add_change(
+                changes.add_change(
                     self.session,
                     actor=self.actor,
                     meeting=self.meeting,

@@ -10,10 +10,10 @@ from sqlalchemy import select
 from app.kernel import counters
 from app.kernel.errors import DomainError
 from app.meetings.domain import StandingPart
-from app.minutes import services
 from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
+from app.minutes.services import freezing, outcomes, session, writing
 from tests.factories import cycle
 from tests.integration.minutes.outcome_help import Held
 
@@ -26,7 +26,7 @@ def held(db_session, world):
 @pytest.fixture
 def opened(db_session, world):
     meeting = cycle.summoned(db_session, world)
-    services.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
+    session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
     return Held(db_session, world, meeting)
 
 
@@ -37,7 +37,7 @@ def numbers(held):
 def test_rule_imm_a_paragraph_attested_at_once_gets_its_number_at_once(opened):
     place = opened.about("Förlängning").place
     before = opened.about("Förlängning").number
-    opened.do(services.declare_immediate)
+    opened.do(freezing.declare_immediate)
 
     one = opened.about("Förlängning")
     assert (one.number, one.numbered, one.at_once) == (before, True, True)
@@ -51,11 +51,11 @@ def test_rule_imm_a_paragraph_attested_at_once_gets_its_number_at_once(opened):
 
 
 def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
-    opened.do(services.declare_immediate)
+    opened.do(freezing.declare_immediate)
     given = numbers(opened)
     cycle.read_every_decision(opened.session, world, opened.meeting)
     rows = {p.person_id: p.id for p in opened.facts.attendees}
-    services.set_duties(
+    session.set_duties(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -64,12 +64,12 @@ def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
         attester_ids=[rows[world.board_users[2].person_id]],
     )
     other = Held(opened.session, world, cycle.drafted(opened.session, world, date(2016, 12, 9)))
-    other.do(services.declare_immediate)  # another meeting of the same year takes numbers between
-    services.close_meeting(
+    other.do(freezing.declare_immediate)  # another meeting of the same year takes numbers between
+    session.close_meeting(
         opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14)
     )
-    opened.do(services.declare_immediate)  # once more changes nothing
-    services.freeze(opened.session, actor=opened.actor, meeting=opened.meeting)
+    opened.do(freezing.declare_immediate)  # once more changes nothing
+    freezing.freeze(opened.session, actor=opened.actor, meeting=opened.meeting)
 
     place = opened.about("Förlängning").place
     assert numbers(opened)[:place] == given[:place]
@@ -81,24 +81,24 @@ def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
 
 
 def test_rule_num_a_paragraph_with_a_number_is_neither_moved_nor_removed(opened):
-    opened.do(services.declare_immediate)
-    for act in (services.move_paragraph, services.remove_paragraph):
-        values = {"step": 1} if act is services.move_paragraph else {}
+    opened.do(freezing.declare_immediate)
+    for act in (writing.move_paragraph, writing.remove_paragraph):
+        values = {"step": 1} if act is writing.move_paragraph else {}
         with pytest.raises(DomainError) as refused:
             opened.do(act, **values)
         assert refused.value.code == "minutes.numbered"
 
 
 def test_those_after_it_are_still_moved_but_never_before_it(opened):
-    opened.do(services.declare_immediate)
+    opened.do(freezing.declare_immediate)
     place = opened.about("Förlängning").place
     after = opened.about("Förstudie")
     assert after.place == place + 1
-    opened.do(services.move_paragraph, "Förstudie", step=1)
+    opened.do(writing.move_paragraph, "Förstudie", step=1)
     assert opened.about("Förstudie").place == place + 2
-    opened.do(services.move_paragraph, "Förstudie", step=-9)
+    opened.do(writing.move_paragraph, "Förstudie", step=-9)
     assert opened.about("Förstudie").place == place + 1
-    services.add_paragraph(
+    writing.add_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -110,8 +110,8 @@ def test_those_after_it_are_still_moved_but_never_before_it(opened):
 
 def test_a_text_that_somebody_writes_meanwhile_is_no_conflict(opened):
     first = opened.facts.at(1)
-    opened.do(services.declare_immediate)
-    saved = services.save_paragraph(
+    opened.do(freezing.declare_immediate)
+    saved = writing.save_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -124,9 +124,9 @@ def test_a_text_that_somebody_writes_meanwhile_is_no_conflict(opened):
 
 
 def test_attestation_at_once_can_be_taken_back_but_not_the_number(opened):
-    opened.do(services.declare_immediate)
+    opened.do(freezing.declare_immediate)
     for _ in range(2):
-        opened.do(services.revoke_immediate)
+        opened.do(freezing.revoke_immediate)
     one = opened.about("Förlängning")
     assert (one.at_once, one.numbered) == (False, True)
     assert IMMEDIATE_CLAUSE not in one.clauses
@@ -134,17 +134,17 @@ def test_attestation_at_once_can_be_taken_back_but_not_the_number(opened):
 
 def test_what_has_no_decision_is_not_attested_at_once(opened):
     with pytest.raises(DomainError) as refused:
-        opened.do(services.declare_immediate, "Förstudie")
+        opened.do(freezing.declare_immediate, "Förstudie")
     assert refused.value.code == "at_once.no_decision"
-    opened.do(services.declare_immediate)
+    opened.do(freezing.declare_immediate)
     with pytest.raises(DomainError) as refused:
-        opened.do(services.set_outcome, outcome=Outcome.WITHDRAWN)
+        opened.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
     assert refused.value.code == "outcome.numbered_at_once"
 
 
 def test_rule_imm_the_minutes_say_that_it_is_attested_at_once(held):
-    held.do(services.declare_immediate)
-    version = services.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    held.do(freezing.declare_immediate)
+    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
     rows = version.file_version.data["paragrafer"]
     said = {row["rubrik"]: row["omedelbart_justerad"] for row in rows}
     assert said.pop("Förlängning av tre insatser") == "Paragrafen justeras omedelbart."
@@ -152,9 +152,9 @@ def test_rule_imm_the_minutes_say_that_it_is_attested_at_once(held):
 
 
 def test_an_item_taken_up_before_its_turn_is_told(held):
-    held.do(services.move_paragraph, "Förstudie", step=-1)
+    held.do(writing.move_paragraph, "Förstudie", step=-1)
     one = held.about("Förstudie")
-    version = services.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
     told = version.file_version.data["paragrafer"][one.place - 1]["narvaro"]
     assert told == ["Ärende 6 på dagordningen behandlas före ärende 5."]
     assert held.facts.at(1).standing is StandingPart.OPENING

@@ -13,9 +13,9 @@ from app.association import services as association
 from app.association.models import Seat
 from app.kernel.errors import DomainError, NotFound
 from app.meetings.domain import MeetingState
-from app.minutes import services
 from app.minutes.domain.terms import Capacity, ChangeKind, Mode, Ruling
-from app.minutes.services import RosterMark
+from app.minutes.services import attendance, changes, session, writing
+from app.minutes.services.attendance import RosterMark
 from tests.factories.minutes import (
     SeedMeeting,
     add_change,
@@ -36,7 +36,7 @@ def test_opening_makes_the_roster_from_the_seats_of_the_day_f11(db_session: Sess
     for seat in db_session.query(Seat).filter_by(person_id=gone.id, valid_to=date(2019, 3, 31)):
         seat.valid_to = date(2016, 11, 17)
     db_session.flush()
-    services.open_meeting(db_session, actor=made.actor, meeting=made.meeting)
+    session.open_meeting(db_session, actor=made.actor, meeting=made.meeting)
     people = {p.name: p for p in made.facts.attendees}
     assert "Karin Wallmark" not in people
     assert people["Ingrid Sandahl"].present
@@ -48,7 +48,7 @@ def test_opening_makes_the_roster_from_the_seats_of_the_day_f11(db_session: Sess
 
 def test_opening_twice_is_refused_and_changes_nothing(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-        services.open_meeting(opened.session, actor=opened.actor, meeting=opened.meeting)
+        session.open_meeting(opened.session, actor=opened.actor, meeting=opened.meeting)
 
 
 def test_the_roster_is_marked_in_one_go(opened: SeedMeeting) -> None:
@@ -73,11 +73,11 @@ def test_two_substitutes_cannot_have_the_same_seat(opened: SeedMeeting) -> None:
         for key in ("rolf", "ulla")
     ]
     with pytest.raises(DomainError) as refused:
-        services.set_attendance(
+        attendance.set_attendance(
             opened.session, actor=opened.actor, meeting=opened.meeting, marks=marks
         )
     absent = [RosterMark(one.attendance_id, present=False, replaces_id=anneli) for one in marks]
-    services.set_attendance(
+    attendance.set_attendance(
         opened.session, actor=opened.actor, meeting=opened.meeting, marks=absent
     )
     assert refused.value.details == {"other": "Rolf Hedqvist", "regular": "Anneli Nyhlén"}
@@ -85,7 +85,7 @@ def test_two_substitutes_cannot_have_the_same_seat(opened: SeedMeeting) -> None:
 
 def test_somebody_of_another_meeting_is_not_found(opened: SeedMeeting) -> None:
     with pytest.raises(NotFound):
-        services.remove_change(
+        changes.remove_change(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -93,7 +93,7 @@ def test_somebody_of_another_meeting_is_not_found(opened: SeedMeeting) -> None:
             change_id=1,
         )
     with pytest.raises(NotFound):
-        services.add_change(
+        changes.add_change(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -122,7 +122,7 @@ def test_an_exception_can_be_removed_and_removing_it_twice_is_no_error(
     assert found is not None
     assert found.changes[0].clock == time(10, 5)
     for _ in range(2):
-        services.remove_change(
+        changes.remove_change(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -136,7 +136,7 @@ def test_an_exception_can_be_removed_and_removing_it_twice_is_no_error(
 def guest(made: SeedMeeting, **values: Any) -> Any:
     """Put somebody from outside on the roster."""
     given = {"capacity": Capacity.GUEST, "family_name": "Ytterström", **values}
-    return services.add_person(made.session, actor=made.actor, meeting=made.meeting, **given)
+    return attendance.add_person(made.session, actor=made.actor, meeting=made.meeting, **given)
 
 
 def test_a_guest_may_be_new_to_the_register_and_there_for_one_paragraph(
@@ -170,7 +170,7 @@ def test_a_seat_in_the_board_cannot_be_given_on_the_roster_f11(opened: SeedMeeti
         guest(opened, capacity=Capacity.REGULAR)
     row = guest(opened)
     with pytest.raises(DomainError, match=r"attendance\.only_outsiders"):
-        services.edit_person(
+        attendance.edit_person(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -189,7 +189,7 @@ def test_a_new_guest_needs_a_name(opened: SeedMeeting) -> None:
 def test_what_is_printed_after_a_guests_name_can_be_changed(opened: SeedMeeting) -> None:
     row = guest(opened)
     for _ in range(2):
-        services.edit_person(
+        attendance.edit_person(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -209,7 +209,7 @@ def test_a_guest_can_be_taken_off_but_not_the_secretary_or_a_regular(opened: See
     row = guest(opened, from_paragraph_id=opened.paragraph(63))
 
     def remove(attendance_id: int) -> None:
-        services.remove_person(
+        attendance.remove_person(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -231,7 +231,7 @@ def duties(made: SeedMeeting, **values: Any) -> None:
         "attester_ids": [made.attendee("karin")],
         **values,
     }
-    services.set_duties(made.session, actor=made.actor, meeting=made.meeting, **given)
+    session.set_duties(made.session, actor=made.actor, meeting=made.meeting, **given)
 
 
 def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
@@ -243,7 +243,7 @@ def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
     )
     assert opened.facts.at(4).background == ("Justeringen äger rum den 28 november 2016, kansliet.")
     row = opened.facts.at(4)
-    services.save_paragraph(
+    writing.save_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -290,13 +290,13 @@ def test_an_attester_who_comes_later_may_be_elected(opened: SeedMeeting) -> None
 def test_times_and_place_can_be_corrected(opened: SeedMeeting) -> None:
     def times(**values: Any) -> None:
         given = {"opened_at": time(9, 5), "closed_at": None, "place": "Björnen", **values}
-        services.set_times(opened.session, actor=opened.actor, meeting=opened.meeting, **given)
+        session.set_times(opened.session, actor=opened.actor, meeting=opened.meeting, **given)
 
     times()
     times()
     assert (opened.facts.opened_at, opened.facts.closed_at) == (time(9, 5), None)
     assert opened.facts.place == "Björnen"
-    services.close_meeting(
+    session.close_meeting(
         opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(13)
     )
     times(closed_at=time(14))
@@ -311,12 +311,12 @@ def test_times_and_place_can_be_corrected(opened: SeedMeeting) -> None:
 def test_nothing_can_be_marked_before_the_opening(db_session: Session) -> None:
     made = seed_minutes_summoned(db_session)
     with pytest.raises(DomainError, match=r"minutes\.not_open"):
-        services.set_attendance(db_session, actor=made.actor, meeting=made.meeting, marks=[])
+        attendance.set_attendance(db_session, actor=made.actor, meeting=made.meeting, marks=[])
 
 
 def test_rule_k12_whoever_raised_a_recusal_stays_on_the_roster(opened: SeedMeeting) -> None:
     row = guest(opened)
-    services.recuse(
+    changes.recuse(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -326,7 +326,7 @@ def test_rule_k12_whoever_raised_a_recusal_stays_on_the_roster(opened: SeedMeeti
         raised_by_id=row.id,
     )
     with pytest.raises(DomainError, match=r"attendance\.raised_recusal"):
-        services.remove_person(
+        attendance.remove_person(
             opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=row.id
         )
 
@@ -341,7 +341,7 @@ def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_sea
 
     def recuse(who: str, substitute: str, **values: Any) -> None:
         given = {"to_paragraph_id": opened.paragraph(66), **values}
-        services.recuse(
+        changes.recuse(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -374,7 +374,7 @@ def test_rule_sub_who_serves_in_a_vacant_seat_is_replaced_there_when_recused(
         mark_present(opened, key, present=True)
     add_change(opened, "rolf", ChangeKind.SERVING, 57, vacant=True)
     assert opened.facts.table.quorum(8).text == "6 av 6, beslutsför"
-    services.recuse(
+    changes.recuse(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,

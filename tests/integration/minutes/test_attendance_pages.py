@@ -9,8 +9,8 @@ import pytest
 from sqlalchemy.orm import Session
 
 from app.kernel.actor import Role
-from app.minutes import services
 from app.minutes.domain.terms import ChangeKind
+from app.minutes.services import session
 from tests.factories.minutes import (
     SeedMeeting,
     add_change,
@@ -244,7 +244,7 @@ def test_the_meetings_page_leads_to_attendance_and_writing_for_those_who_write(
     page = client.get("/sammantraden/2016-11-18")
     assert f'href="{PAGE}"' in page.text
     assert 'href="/sammantraden/2016-11-18/protokoll/skriv"' in page.text
-    services.close_meeting(
+    session.close_meeting(
         opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14)
     )
     assert f'href="{PAGE}"' in client.get("/sammantraden/2016-11-18").text

@@ -9,6 +9,7 @@ import pytest
 from app.meetings import queries as meetings
 from app.meetings import services as planning
 from app.meetings.domain import ItemKind, MeetingState
+from app.meetings.services import agenda
 from app.registry import queries as registry
 from tests.factories import cycle
 
@@ -95,7 +96,7 @@ def draft_about_the_case(session, world):
         ends_at=first.ends_at,
         place="Älvby",
     )
-    planning.add_item(
+    agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,

@@ -8,13 +8,14 @@ import pytest
 from sqlalchemy import select
 
 from app.documents.models import FileVersion
-from app.meetings import queries
 from app.meetings import services as meeting_services
 from app.meetings.domain import ItemDetails
 from app.meetings.models import AgendaItem, Annex, WaitingMatter
+from app.meetings.queries import agenda
 from app.meetings.services.agenda import details_of
-from app.minutes import services
+from app.meetings.services.waiting import take_up
 from app.minutes.domain.terms import Outcome
+from app.minutes.services import outcomes, writing
 from tests.factories import cycle
 from tests.integration.minutes.outcome_help import Held
 
@@ -33,7 +34,7 @@ def waiting(session):
 def test_only_the_tabled_point_of_a_matter_waits_for_a_meeting(held):
     approved, tabled = "godkänna planen", "anta budgeten"
     one = held.about("Förlängning")
-    services.save_paragraph(
+    writing.save_paragraph(
         held.session,
         actor=held.actor,
         meeting=held.meeting,
@@ -42,7 +43,7 @@ def test_only_the_tabled_point_of_a_matter_waits_for_a_meeting(held):
         heading=one.heading,
         clauses=[approved, tabled],
     )
-    held.do(services.set_outcome, outcome=Outcome.TABLED, until=NEXT, part=[tabled])
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, part=[tabled])
     assert held.about("Förlängning").clauses[0] == approved
     held.attested()
     [matter] = waiting(held.session)
@@ -64,7 +65,7 @@ def test_a_tabled_election_comes_back_with_whom_how_many_how_long_and_its_papers
             file_version_id=stored,
         )
     )
-    held.do(services.set_outcome, outcome=Outcome.TABLED, until=NEXT)
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
     held.attested()
     [matter] = waiting(held.session)
     coming = meeting_services.create_meeting(
@@ -76,11 +77,9 @@ def test_a_tabled_election_comes_back_with_whom_how_many_how_long_and_its_papers
         ends_at=time(15),
         place="Norrsele",
     )
-    back = meeting_services.take_up(
-        held.session, actor=held.actor, meeting=coming, waiting_id=matter.id
-    )
+    back = take_up(held.session, actor=held.actor, meeting=coming, waiting_id=matter.id)
     assert details_of(back) == whole
-    again = queries.papers_of(held.session, back)
+    again = agenda.papers_of(held.session, back)
     assert [(one.title, one.file_version_id) for one in again] == [
         ("Valberedningens förslag", stored)
     ]

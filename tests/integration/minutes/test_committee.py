@@ -13,6 +13,7 @@ from app.association.domain import BodyKind
 from app.kernel.actor import Role
 from app.meetings import queries as meetings
 from app.meetings.domain import WaitingReason
+from app.meetings.queries import agenda
 from app.minutes import queries
 from tests.factories import cycle
 from tests.factories import meetings as make
@@ -63,7 +64,7 @@ def test_its_first_agenda_has_no_earlier_minutes(db_session, world, committee):
     first = make.create_meeting(db_session, world, body_id=committee.id)
     second = make.create_meeting(db_session, world, body_id=committee.id, held_on=date(2017, 3, 24))
 
-    said = [[row.heading for row in meetings.agenda(db_session, one.id)] for one in (first, second)]
+    said = [[row.heading for row in agenda.agenda(db_session, one.id)] for one in (first, second)]
     assert ["Föregående protokoll" in headings for headings in said] == [False, True]
 
 

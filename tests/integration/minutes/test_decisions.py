@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from datetime import date
 
-from app.minutes import queries, services
+from app.minutes import services
+from app.minutes.queries import frozen
 from app.minutes.routes.reading import shorten
+from app.minutes.services import freezing
 from tests.factories import cycle
 
 
@@ -19,7 +21,7 @@ def test_the_list_holds_every_paragraph_of_the_year_with_its_decision(
 
     page = client.get("/sammantraden/beslut/2016")
 
-    rows = queries.decisions(db_session, year=2016, attested_only=True)
+    rows = frozen.decisions(db_session, year=2016, attested_only=True)
     assert [row.number for row in rows] == list(range(1, 17))
     assert page.heading.replace("\u00ad", "") == "Beslutsförteckning 2016"
     assert "§ 5 2016-09-08 Förlängning av tre insatser 2016/0002 att förlänga" in page.words
@@ -58,10 +60,10 @@ def test_rule_o5_unlocked_minutes_leave_the_list(db_session, world):
     services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     db_session.flush()
 
-    assert queries.decisions(db_session, year=2016, attested_only=False) == []
+    assert frozen.decisions(db_session, year=2016, attested_only=False) == []
     # They keep their numbers, so no earlier meeting needs to be seen to first.
     cycle.summoned(db_session, world, date(2016, 9, 8))
-    assert services.to_freeze_first(db_session, cycle.facts(db_session, meeting)) == []
+    assert freezing.to_freeze_first(db_session, cycle.facts(db_session, meeting)) == []
 
 
 def test_the_list_asks_as_many_statements_for_many_rows_as_for_few(

@@ -12,23 +12,12 @@ from sqlalchemy.orm import Session
 
 from app.kernel import history
 from app.kernel.errors import DomainError, EditConflict, NotFound, sentence
-from app.minutes import services
 from app.minutes.domain.facts import ActKind, MotionFacts, PropositionFacts, StatementFacts
 from app.minutes.domain.terms import Capacity, MotionKind, StatementKind
 from app.minutes.models import Dissent, Paragraph
-from tests.factories.minutes import (
-    SeedMeeting,
-    seed_minutes_closed,
-    seed_minutes_opened,
-)
-from tests.integration.minutes.deliberating_help import (
-    AT,
-    call,
-    dissent,
-    happened,
-    motion,
-    seen,
-)
+from app.minutes.services import attendance, deliberating, freezing, writing
+from tests.factories.minutes import SeedMeeting, seed_minutes_closed, seed_minutes_opened
+from tests.integration.minutes.deliberating_help import AT, call, dissent, happened, motion, seen
 
 
 @pytest.fixture
@@ -69,7 +58,7 @@ def test_a_motion_needs_somebody_who_serves_and_a_change_needs_its_words(
         motion(opened, "karin", kind=MotionKind.AMENDMENT)
     fact = MotionFacts(0, MotionKind.REJECTION, (99999,))
     with pytest.raises(DomainError, match=r"motion\.mover_not_serving"):
-        call(opened, services.save_motion, motion=fact)
+        call(opened, deliberating.save_motion, motion=fact)
 
 
 def test_two_who_change_the_same_motion_both_see_both_texts(opened: SeedMeeting) -> None:
@@ -94,8 +83,8 @@ def test_two_who_change_the_same_motion_both_see_both_texts(opened: SeedMeeting)
 def test_what_somebody_removed_meanwhile_is_written_in_anew(opened: SeedMeeting) -> None:
     row = motion(opened, "karin", text="ärendet vilar")
     values = {"part": ActKind.MOTION, "row_id": row.id}
-    call(opened, services.remove_from_paragraph, **values)
-    call(opened, services.remove_from_paragraph, **values)
+    call(opened, deliberating.remove_from_paragraph, **values)
+    call(opened, deliberating.remove_from_paragraph, **values)
     assert happened(opened).motions == ()
     motion(opened, "karin", id=row.id, text="ärendet vilar")
     assert happened(opened).motions[0].text == "ärendet vilar"
@@ -103,10 +92,10 @@ def test_what_somebody_removed_meanwhile_is_written_in_anew(opened: SeedMeeting)
 
 def test_another_paragraphs_rows_are_left_alone(opened: SeedMeeting) -> None:
     row = motion(opened, "karin")
-    call(opened, services.remove_from_paragraph, 63, part=ActKind.MOTION, row_id=row.id)
+    call(opened, deliberating.remove_from_paragraph, 63, part=ActKind.MOTION, row_id=row.id)
     assert len(happened(opened).motions) == 1
     with pytest.raises(NotFound):
-        services.save_motion(
+        deliberating.save_motion(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -118,7 +107,7 @@ def test_another_paragraphs_rows_are_left_alone(opened: SeedMeeting) -> None:
 def test_a_dissent_stands_alone_when_its_motion_is_removed(opened: SeedMeeting) -> None:
     row = motion(opened, "karin")
     dissent(opened, "karin", motion_id=row.id)
-    call(opened, services.remove_from_paragraph, part=ActKind.MOTION, row_id=row.id)
+    call(opened, deliberating.remove_from_paragraph, part=ActKind.MOTION, row_id=row.id)
     assert happened(opened).dissents[0].motion_id is None
 
 
@@ -127,7 +116,7 @@ def test_things_are_moved_among_their_kind(opened: SeedMeeting) -> None:
     dissent(opened, "karin")
 
     def move(row_id: int, step: int, part: ActKind = ActKind.MOTION) -> None:
-        call(opened, services.move_in_paragraph, part=part, row_id=row_id, step=step)
+        call(opened, deliberating.move_in_paragraph, part=part, row_id=row_id, step=step)
 
     move(second.id, -1)
     assert [one.id for one in happened(opened).motions] == [second.id, first.id]
@@ -142,7 +131,7 @@ def test_rule_k3_a_proposition_is_written_without_what_the_sentence_says_already
 ) -> None:
     def put(asked: str, found: str, **values: Any) -> Any:
         fact = PropositionFacts(values.pop("id", 0), asked, found)
-        return call(opened, services.save_proposition, proposition=fact, **values)
+        return call(opened, deliberating.save_proposition, proposition=fact, **values)
 
     row = put("bifall respektive avslag.", "att styrelsen bifaller förslaget.")
     (stored,) = happened(opened).propositions
@@ -186,8 +175,8 @@ def test_rule_k2_after_the_closing_only_what_was_notified_in_time_is_written(
 def test_rule_k2_once_the_minutes_are_frozen_nothing_is_written(db_session: Session) -> None:
     made = seed_minutes_closed(db_session)
     row = dissent(made, "karin")
-    version = services.fingerprint(db_session, made.facts)
-    services.freeze(db_session, actor=made.actor, meeting=made.meeting, version=version)
+    version = freezing.fingerprint(db_session, made.facts)
+    freezing.freeze(db_session, actor=made.actor, meeting=made.meeting, version=version)
     with pytest.raises(DomainError, match=r"minutes\.not_open"):
         dissent(made, "karin", id=row.id, motivation="För sent.")
 
@@ -195,7 +184,7 @@ def test_rule_k2_once_the_minutes_are_frozen_nothing_is_written(db_session: Sess
 def test_a_statement_is_by_somebody_or_by_nobody(opened: SeedMeeting) -> None:
     def state(text: str, attendee_id: int | None = None, **values: Any) -> Any:
         fact = StatementFacts(values.pop("id", 0), StatementKind.PARTICULAR, text, attendee_id)
-        return call(opened, services.save_statement, statement=fact, **values)
+        return call(opened, deliberating.save_statement, statement=fact, **values)
 
     row = state(" Bilaga 7 ", opened.attendee("helena"))
     state("Bilaga 7", opened.attendee("helena"), id=row.id)
@@ -213,18 +202,18 @@ def test_a_paragraph_where_something_happened_is_not_removed(opened: SeedMeeting
     values = {"actor": opened.actor, "meeting": opened.meeting}
     number = opened.paragraph(AT)
     with pytest.raises(DomainError, match=r"minutes\.used_in_deliberations"):
-        services.remove_paragraph(opened.session, paragraph_id=number, **values)
+        writing.remove_paragraph(opened.session, paragraph_id=number, **values)
     call(
         opened,
-        services.remove_from_paragraph,
+        deliberating.remove_from_paragraph,
         part=ActKind.MOTION,
         row_id=happened(opened).motions[0].id,
     )
-    services.remove_paragraph(opened.session, paragraph_id=number, **values)
+    writing.remove_paragraph(opened.session, paragraph_id=number, **values)
 
 
 def test_a_guest_with_a_statement_is_not_removed(opened: SeedMeeting) -> None:
-    guest = services.add_person(
+    guest = attendance.add_person(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -232,9 +221,9 @@ def test_a_guest_with_a_statement_is_not_removed(opened: SeedMeeting) -> None:
         family_name="Norling",
     )
     fact = StatementFacts(0, StatementKind.NOTE, "Till protokollet.", guest.id)
-    call(opened, services.save_statement, statement=fact)
+    call(opened, deliberating.save_statement, statement=fact)
     with pytest.raises(DomainError, match=r"attendance\.named_in_paragraphs"):
-        services.remove_person(
+        attendance.remove_person(
             opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=guest.id
         )
 
@@ -244,7 +233,7 @@ def test_the_text_of_the_paragraph_keeps_its_version_and_its_log(opened: SeedMee
     assert before is not None
 
     def save(background: str, version: int) -> Paragraph:
-        return services.save_paragraph(
+        return writing.save_paragraph(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,

@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 from sqlalchemy.orm import Session
 
-from app.minutes import services
 from app.minutes.domain.facts import Deliberation
 from app.minutes.domain.terms import ChangeKind, Choice
+from app.minutes.services import freezing
 from tests.factories.minutes import (
     SeedMeeting,
     add_change,
@@ -293,11 +293,11 @@ def test_other_addresses_are_not_found_and_frozen_minutes_refused(
     for path in ("/yrkande/99999", "/omrostning/99999", "/../99/yrkande"):
         assert client.get(f"{ONE}{path}").status_code == 404
     assert client.get("/sammantraden/2016-11-18/protokoll/skriv/99/yrkande").status_code == 404
-    services.freeze(
+    freezing.freeze(
         db_session,
         actor=made.actor,
         meeting=made.meeting,
-        version=services.fingerprint(db_session, made.facts),
+        version=freezing.fingerprint(db_session, made.facts),
     )
     db_session.commit()
     page = client.get(f"{ONE}/yrkande")

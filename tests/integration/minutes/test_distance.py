@@ -9,11 +9,11 @@ import pytest
 from sqlalchemy.orm import Session
 
 from app.meetings.models import Meeting
-from app.minutes import services
 from app.minutes.domain.sentences import presence_sentences
 from app.minutes.domain.terms import Mode
 from app.minutes.models import Minutes
-from app.minutes.services import ModeMark
+from app.minutes.services import attendance
+from app.minutes.services.attendance import ModeMark
 from tests.factories.minutes import SeedMeeting, seed_minutes_opened
 from tests.support.html_client import HtmlClient
 
@@ -93,7 +93,7 @@ def test_freezing_asks_for_the_decision_and_the_reason_with_a_link_there_rule_f1
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     mark = ModeMark(opened.attendee("karin"), Mode.AUDIO)
-    services.set_distance(
+    attendance.set_distance(
         opened.session, actor=opened.actor, meeting=opened.meeting, basis=" ", marks=[mark]
     )
     sign_in(client, opened.user("helena"))

@@ -11,9 +11,10 @@ from sqlalchemy.orm import Session
 
 from app.documents import services as documents
 from app.kernel.errors import DomainError
-from app.minutes import services
 from app.minutes.domain.terms import ChangeKind, Mode, Ruling, SignerRole
-from app.minutes.services import ModeMark
+from app.minutes.services import attendance, changes, freezing, writing
+from app.minutes.services.attendance import ModeMark
+from app.minutes.services.session import set_duties
 from tests.factories.minutes import (
     SeedMeeting,
     add_change,
@@ -27,7 +28,7 @@ def played(session: Session) -> SeedMeeting:
     made = seed_minutes_closed(session)
     add_change(made, "karin", ChangeKind.CHAIRING, 66, last=66)
     add_change(made, "osten", ChangeKind.WRITING, 67, last=67)
-    services.recuse(
+    changes.recuse(
         session,
         actor=made.actor,
         meeting=made.meeting,
@@ -37,7 +38,7 @@ def played(session: Session) -> SeedMeeting:
         raised_by_id=made.attendee("osten"),
         ruling=Ruling.NOT_RECUSED,
     )
-    services.set_distance(
+    attendance.set_distance(
         session,
         actor=made.actor,
         meeting=made.meeting,
@@ -52,7 +53,7 @@ def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
     db_session: Session,
 ) -> None:
     made = played(db_session)
-    version = services.freeze(db_session, actor=made.actor, meeting=made.meeting)
+    version = freezing.freeze(db_session, actor=made.actor, meeting=made.meeting)
     db_session.commit()
     signed = {one.name: one.role for one in version.signers}
     assert signed["Karin Wallmark"] in {SignerRole.CHAIR, SignerRole.ATTESTER}
@@ -125,7 +126,7 @@ def test_an_attester_who_is_entered_late_is_named_in_a_paragraph_that_was_read_t
 ) -> None:
     made = seed_minutes_opened(db_session)
     read = made.facts.at(4)
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=made.actor,
         meeting=made.meeting,
@@ -140,7 +141,7 @@ def test_an_attester_who_is_entered_late_is_named_in_a_paragraph_that_was_read_t
 
     given = (("karin", "Karin Wallmark"), ("goran", "Göran Lidgren"), ("goran", "Göran Lidgren"))
     for key, name in given:
-        services.set_duties(
+        set_duties(
             db_session,
             actor=made.actor,
             meeting=made.meeting,

@@ -9,8 +9,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.kernel import history
-from app.minutes import services
 from app.minutes.models import Paragraph, UnsavedText
+from app.minutes.services import freezing
 from tests.factories.minutes import SeedMeeting, seed_minutes_closed, seed_minutes_opened
 from tests.support.html_client import HtmlClient, Page
 
@@ -298,11 +298,11 @@ def test_frozen_minutes_are_not_written(
 ) -> None:
     made = seed_minutes_closed(db_session)
     row = made.facts.at(6)
-    services.freeze(
+    freezing.freeze(
         db_session,
         actor=made.actor,
         meeting=made.meeting,
-        version=services.fingerprint(db_session, made.facts),
+        version=freezing.fingerprint(db_session, made.facts),
     )
     sign_in(client, made.user("helena"))
     assert client.get(f"{WRITE}/6").status_code == 303

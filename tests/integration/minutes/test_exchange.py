@@ -14,6 +14,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState
 from app.minutes import exchange, queries, services
+from app.minutes.services import freezing
 from app.registry import queries as registry
 from app.signing import services as signing
 from tests.factories import cycle, people
@@ -64,7 +65,7 @@ def test_signatures_on_paper_voided_versions_and_extracts_go_along(
     actor = cycle.office(world)
     meeting, _ = cycle.frozen(db_session, world)
     services.unlock(db_session, actor=actor, meeting=meeting, reason="Fel datum i § 3")
-    version = services.freeze(db_session, actor=actor, meeting=meeting)
+    version = freezing.freeze(db_session, actor=actor, meeting=meeting)
     chair, *others = cycle.signers(world)
     signing.register_paper(
         db_session,

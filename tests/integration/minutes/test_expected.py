@@ -6,8 +6,10 @@ import pytest
 
 from app.meetings.domain import ReplyAnswer
 from app.meetings.services import replying
-from app.minutes import queries, services
+from app.minutes import queries
 from app.minutes.domain.terms import Mode
+from app.minutes.queries import writing
+from app.minutes.services import session
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
@@ -35,8 +37,8 @@ def opened(db_session, world):
                 person_id=user.person_id,
                 answer=said,
             )
-        services.open_meeting(db_session, actor=make.director(world), meeting=meeting)
-        rows = queries.attendances_of(db_session, meeting.id)
+        session.open_meeting(db_session, actor=make.director(world), meeting=meeting)
+        rows = writing.attendances_of(db_session, meeting.id)
         return {row.person_id: row for row in rows}, meeting
 
     return do

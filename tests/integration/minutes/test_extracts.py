@@ -12,9 +12,11 @@ from sqlalchemy import func, select
 from app.documents import services as documents
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.minutes import queries, services
+from app.minutes import services
 from app.minutes.domain.terms import ChangeKind
 from app.minutes.models import Extract
+from app.minutes.queries import frozen
+from app.minutes.services import attestation, changes, freezing
 from app.registry.models import Record
 from tests.factories import cycle
 from tests.support.kept import kept
@@ -29,7 +31,7 @@ def with_a_late_member(session, world):
     facts = cycle.facts(session, meeting)
     vice = next(p for p in facts.attendees if p.person_id == world.vice_chair.person_id)
     for kind, first, last in ((ChangeKind.ARRIVED, 5, None), (ChangeKind.RECUSED, 6, 6)):
-        services.add_change(
+        changes.add_change(
             session,
             actor=None,
             meeting=meeting,
@@ -39,7 +41,7 @@ def with_a_late_member(session, world):
             to_paragraph_id=facts.at(last).id if last else None,
             at=time(10, 15) if kind is ChangeKind.ARRIVED else None,
         )
-    version = services.freeze(session, actor=None, meeting=meeting)
+    version = freezing.freeze(session, actor=None, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     return meeting
@@ -96,7 +98,7 @@ def test_rule_att_an_extract_names_those_who_signed_its_paragraphs(db_session, w
     meeting = cycle.drafted(db_session, world)
     fifth = cycle.facts(db_session, meeting).paragraphs[4]
     chair = next(p for p in cycle.facts(db_session, meeting).attendees if p.chairs)
-    services.recuse(
+    changes.recuse(
         db_session,
         actor=None,
         meeting=meeting,
@@ -104,7 +106,7 @@ def test_rule_att_an_extract_names_those_who_signed_its_paragraphs(db_session, w
         from_paragraph_id=fifth.id,
         to_paragraph_id=fifth.id,
     )
-    version = services.freeze(db_session, actor=None, meeting=meeting)
+    version = freezing.freeze(db_session, actor=None, meeting=meeting)
     users = {user.person_id: user for user in (*cycle.signers(world), *world.board_users)}
     for signer in version.signers:
         cycle.sign(db_session, meeting, version, users[signer.person_id])
@@ -146,7 +148,7 @@ def test_an_extract_is_kept_as_word_and_registered(db_session, world):
         "Protokollsutdrag §§ 4–5",
         file.id,
     )
-    assert [row.paragraphs for row in queries.extracts(db_session, meeting.id)] == ["§§ 4–5"]
+    assert [row.paragraphs for row in frozen.extracts(db_session, meeting.id)] == ["§§ 4–5"]
 
 
 @pytest.mark.parametrize(
@@ -173,8 +175,8 @@ def test_rule_o5_no_extract_is_taken_before_everybody_has_signed(db_session, wor
 def test_the_command_line_makes_an_extract_of_one_paragraph_or_of_all(db_session, world):
     meeting, _ = cycle.attested(db_session, world)
 
-    one = services.render_extract(db_session, meeting.held_on, 5)
-    every = services.render_extract(db_session, meeting.held_on, None)
+    one = attestation.render_extract(db_session, meeting.held_on, 5)
+    every = attestation.render_extract(db_session, meeting.held_on, None)
 
     assert one.filename == "protokollsutdrag-2016-11-18-p5.docx"
     assert every.filename == "protokollsutdrag-2016-11-18-p1-8.docx"
@@ -186,7 +188,7 @@ def test_the_command_line_refuses_an_extract_of_a_draft(db_session, world):
     meeting = cycle.drafted(db_session, world)
 
     with pytest.raises(DomainError) as refused:
-        services.render_extract(db_session, meeting.held_on, 5)
+        attestation.render_extract(db_session, meeting.held_on, 5)
 
     assert refused.value.code == "extract.not_attested"
 

@@ -18,6 +18,9 @@ from app.meetings.models import Meeting
 from app.minutes import queries, services
 from app.minutes.domain.terms import ChangeKind, SignerRole
 from app.minutes.models import Attestation, MinutesVersion, Paragraph
+from app.minutes.services import changes, writing
+from app.minutes.services import freezing as freezing_services
+from app.minutes.services.session import open_meeting, set_duties
 from app.registry.models import Record
 from tests.factories import cycle
 
@@ -31,7 +34,7 @@ def test_rule_num_the_paragraphs_get_numbers_when_the_minutes_are_frozen(db_sess
     stored = select(Paragraph.number).where(Paragraph.meeting_id == meeting.id)
     assert set(db_session.scalars(stored)) == {None}
 
-    services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert numbers(db_session, meeting) == list(range(1, 9))
     assert all(row.numbered for row in cycle.facts(db_session, meeting).paragraphs)
@@ -80,7 +83,7 @@ def test_freezing_is_registered_and_stands_in_the_meetings_story(db_session, wor
 def test_freezing_again_changes_nothing(db_session, world):
     meeting, version = cycle.frozen(db_session, world)
 
-    again = services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    again = freezing_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert again.id == version.id
     assert db_session.scalars(select(MinutesVersion)).all() == [version]
@@ -93,7 +96,7 @@ def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_froze
     meeting = cycle.drafted(db_session, world)
     actor = cycle.office(world)
     rows = {p.person_id: p.id for p in cycle.facts(db_session, meeting).attendees}
-    services.set_duties(
+    set_duties(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -102,7 +105,7 @@ def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_froze
         attester_ids=[],
     )
     fifth = cycle.facts(db_session, meeting).paragraphs[4]
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -113,7 +116,7 @@ def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_froze
     )
 
     with pytest.raises(DomainError) as refused:
-        services.freeze(db_session, actor=actor, meeting=meeting)
+        freezing_services.freeze(db_session, actor=actor, meeting=meeting)
 
     assert refused.value.code == "freeze.incomplete"
     assert [str(reason)[:30] for reason in refused.value.details["reasons"]] == [
@@ -128,9 +131,9 @@ def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_froze
 def test_nobody_freezes_a_text_that_has_changed_since_it_was_read(db_session, world):
     meeting = cycle.drafted(db_session, world)
     actor = cycle.office(world)
-    read = services.fingerprint(db_session, cycle.facts(db_session, meeting))
+    read = freezing_services.fingerprint(db_session, cycle.facts(db_session, meeting))
     first = cycle.facts(db_session, meeting).paragraphs[0]
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -141,20 +144,20 @@ def test_nobody_freezes_a_text_that_has_changed_since_it_was_read(db_session, wo
     )
 
     with pytest.raises(DomainError) as refused:
-        services.freeze(db_session, actor=actor, meeting=meeting, version=read)
+        freezing_services.freeze(db_session, actor=actor, meeting=meeting, version=read)
     assert refused.value.code == "freeze.changed"
 
-    seen = services.fingerprint(db_session, cycle.facts(db_session, meeting))
-    frozen = services.freeze(db_session, actor=actor, meeting=meeting, version=seen)
+    seen = freezing_services.fingerprint(db_session, cycle.facts(db_session, meeting))
+    frozen = freezing_services.freeze(db_session, actor=actor, meeting=meeting, version=seen)
     assert frozen.number == 1
 
 
 def test_minutes_of_a_meeting_that_is_not_closed_cannot_be_frozen(db_session, world):
     meeting = cycle.summoned(db_session, world)
-    services.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
+    open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
 
     with pytest.raises(DomainError) as refused:
-        services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+        freezing_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert refused.value.code == "freeze.not_drafting"
 
@@ -176,7 +179,7 @@ def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_n
     assert history.changes(db_session, meeting)[-1].note == "Fel datum i § 5"
     assert len(db_session.scalars(select(Attestation)).all()) == 1
 
-    again = services.freeze(db_session, actor=actor, meeting=meeting)
+    again = freezing_services.freeze(db_session, actor=actor, meeting=meeting)
     assert again.number == 2
     assert queries.current_version(db_session, meeting.id).attestations == []
     assert again.file_version.document_id == version.file_version.document_id
@@ -190,10 +193,10 @@ def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_num
     other, _ = cycle.frozen(db_session, world, date(2016, 12, 9))
     actor = cycle.office(world)
     services.unlock(db_session, actor=actor, meeting=meeting, reason="En paragraf saknas")
-    added = services.add_paragraph(
+    added = writing.add_paragraph(
         db_session, actor=actor, meeting=meeting, heading="Ny fråga", after_id=None
     )
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -203,7 +206,7 @@ def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_num
         clauses=["bordlägga ärendet"],
     )
 
-    version = services.freeze(db_session, actor=actor, meeting=meeting)
+    version = freezing_services.freeze(db_session, actor=actor, meeting=meeting)
 
     assert numbers(db_session, other) == list(range(9, 17))
     assert numbers(db_session, meeting) == [*range(1, 9), 17]
@@ -219,7 +222,7 @@ def test_nobody_writes_into_minutes_that_are_being_frozen(app, db_session, world
 
     def freeze():
         with app.app_context(), db.new_session() as own, db.committing(own):
-            services.freeze(own, actor=None, meeting=own.get_one(Meeting, meeting.id))
+            freezing_services.freeze(own, actor=None, meeting=own.get_one(Meeting, meeting.id))
             freezing.set()
             time_module.sleep(0.2)
 
@@ -228,7 +231,7 @@ def test_nobody_writes_into_minutes_that_are_being_frozen(app, db_session, world
         with app.app_context(), db.new_session() as own:
             stale = own.get_one(Meeting, meeting.id)
             try:
-                services.save_paragraph(
+                writing.save_paragraph(
                     own,
                     actor=None,
                     meeting=stale,
@@ -283,8 +286,8 @@ def test_rule_unl_a_draft_cannot_be_unlocked(db_session, world):
 def test_the_document_is_the_same_bytes_when_it_is_made_twice(db_session, world):
     meeting = cycle.drafted(db_session, world)
 
-    first = services.render_minutes(db_session, meeting.held_on, None)
-    second = services.render_minutes(db_session, meeting.held_on, None)
+    first = freezing_services.render_minutes(db_session, meeting.held_on, None)
+    second = freezing_services.render_minutes(db_session, meeting.held_on, None)
 
     assert first.rendered.sha256 == second.rendered.sha256
     assert first.filename == "utkast-protokoll-2016-11-18.docx"
@@ -294,7 +297,7 @@ def test_the_document_is_the_same_bytes_when_it_is_made_twice(db_session, world)
 def test_the_command_line_gives_the_frozen_bytes(db_session, world):
     meeting, version = cycle.frozen(db_session, world)
 
-    made = services.render_minutes(db_session, meeting.held_on, None)
+    made = freezing_services.render_minutes(db_session, meeting.held_on, None)
 
     assert (made.filename, made.rendered.sha256) == ("protokoll-2016-11-18.docx", version.sha256)
 
@@ -304,7 +307,7 @@ def test_the_frozen_data_tells_presence_and_a_decision_that_became_another(db_se
     actor = cycle.office(world)
     rows = cycle.facts(db_session, meeting)
     vice = next(p for p in rows.attendees if p.person_id == world.vice_chair.person_id)
-    services.add_change(
+    changes.add_change(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -314,7 +317,7 @@ def test_the_frozen_data_tells_presence_and_a_decision_that_became_another(db_se
         at=time(10, 15),
     )
     fifth = rows.paragraphs[4]
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -326,7 +329,7 @@ def test_the_frozen_data_tells_presence_and_a_decision_that_became_another(db_se
         dispatch_to="Insatsägarna\nLSG",
     )
 
-    data = services.freeze(db_session, actor=actor, meeting=meeting).file_version.data
+    data = freezing_services.freeze(db_session, actor=actor, meeting=meeting).file_version.data
 
     late = next(p for p in data["beslutande"] if p["namn"] == "Ann Edvall")
     assert late["paragrafer"] == "§§ 5–8"

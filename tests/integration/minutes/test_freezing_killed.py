@@ -15,8 +15,9 @@ from app.kernel.actor import Actor
 from app.kernel.counters import Counter
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
-from app.minutes import queries, services
+from app.minutes import queries
 from app.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
+from app.minutes.services import freezing
 from app.publication.models import Posting
 from app.registry.models import Record
 from app.signing import services as signing
@@ -26,7 +27,7 @@ from tests.support.second_factor import code_for
 
 
 def freeze(session, meeting):
-    services.freeze(session, actor=None, meeting=meeting)
+    freezing.freeze(session, actor=None, meeting=meeting)
 
 
 def attest(session, meeting, actor):
@@ -88,7 +89,7 @@ def test_rule_num_a_kill_during_freezing_leaves_nothing_and_freezing_again_is_wh
     assert counts(db_session) == before
     assert db_session.get_one(Meeting, meeting.id).state is MeetingState.MINUTES_DRAFTING
 
-    version = services.freeze(db_session, actor=None, meeting=meeting)
+    version = freezing.freeze(db_session, actor=None, meeting=meeting)
     db_session.commit()
     assert [row.number for row in cycle.facts(db_session, meeting).paragraphs] == [*range(1, 9)]
     assert (version.number, len(version.signers)) == (1, 3)

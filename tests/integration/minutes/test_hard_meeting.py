@@ -13,9 +13,10 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.meetings import queries as meetings
-from app.minutes import exchange, queries, services
+from app.minutes import exchange, queries
 from app.minutes.documents import minutes_context
 from app.minutes.domain.facts import MinutesFacts
+from app.minutes.services import freezing
 from tests.factories import hard_meeting as hard
 from tests.factories import people
 from tests.integration.minutes.exchange_help import emptied
@@ -69,7 +70,7 @@ def test_the_minutes_say_what_happened(db_session, play, heading):
 
 
 def test_word_says_it_all(db_session, play):
-    made = services.render_minutes(db_session, hard.HELD, None)
+    made = freezing.render_minutes(db_session, hard.HELD, None)
 
     document = docx.Document(BytesIO(made.rendered.content))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
@@ -86,10 +87,10 @@ def test_word_says_it_all(db_session, play):
 
 
 def test_nothing_is_left_out_and_all_who_led_or_wrote_sign(db_session, play):
-    stopping = [one for one in services.missing(db_session, play.facts) if one.weight == "error"]
+    stopping = [one for one in freezing.missing(db_session, play.facts) if one.weight == "error"]
     assert stopping == []
 
-    play.do(services.freeze)
+    play.do(freezing.freeze)
 
     context = minutes_context(play.facts, association.get_association(db_session))
     assert [(one["namn"], one["roll"], one["paragrafer"]) for one in context["underskrifter"]] == [

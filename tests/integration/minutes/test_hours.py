@@ -10,7 +10,9 @@ import pytest
 from icalendar import Calendar
 
 from app.meetings import queries as meetings
-from app.minutes import exchange, queries, services
+from app.minutes import exchange, queries
+from app.minutes.queries import writing
+from app.minutes.services.session import adjourn
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import NEW
 
@@ -63,7 +65,7 @@ def test_a_meeting_past_midnight(office, db_session, world, outbox, at):
     event = next(iter(Calendar.from_ical(outbox()[-1].calendar).walk("VEVENT")))
     assert event["dtend"].dt.isoformat() == "2017-02-25T01:30:00+01:00"
     first = queries.minutes_whole(db_session, meeting.id).at(1).id
-    services.adjourn(
+    adjourn(
         db_session,
         actor=None,
         meeting=meeting,
@@ -88,7 +90,7 @@ def test_a_meeting_of_two_days(office, db_session, world, at):
     office = at("2017-02-25T15:20")
     assert office.get(f"{PAGE}/narvaro/avsluta").form()["closed_on"] == "2017-02-25"
     first = queries.minutes_whole(db_session, meeting.id).at(1).id
-    services.adjourn(
+    adjourn(
         db_session,
         actor=None,
         meeting=meeting,
@@ -108,7 +110,7 @@ def test_a_meeting_of_two_days(office, db_session, world, at):
 
     # Rule K7: the fortnight is counted from the last day, wherever it is told.
     assert queries.attestation(db_session, meeting.id).last_day == date(2017, 3, 11)
-    assert queries.unfinished(db_session) == {date(2017, 2, 24): date(2017, 2, 25)}
+    assert writing.unfinished(db_session) == {date(2017, 2, 24): date(2017, 2, 25)}
 
 
 def test_a_meeting_of_two_days_is_moved_as_long_as_it_was(office, db_session):

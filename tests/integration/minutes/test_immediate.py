@@ -18,6 +18,9 @@ from app.minutes import queries, services
 from app.minutes.domain.immediate import immediate_problems, signers_at
 from app.minutes.domain.terms import Outcome, RecusalGround, SignerRole
 from app.minutes.models import Paragraph
+from app.minutes.queries import frozen
+from app.minutes.services import changes, freezing, outcomes, writing
+from app.minutes.services.session import open_meeting, set_duties
 from app.registry.models import Record
 from tests.factories import at_once, cycle
 
@@ -48,7 +51,7 @@ def refused(session, statement) -> bool:
 
 
 def save(session, meeting, one):
-    services.save_paragraph(
+    writing.save_paragraph(
         session,
         actor=None,
         meeting=meeting,
@@ -83,20 +86,20 @@ def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_sess
 def test_rule_imm_freezing_the_same_paragraph_twice_changes_nothing(db_session, world):
     meeting, version = at_once.frozen(db_session, world)
 
-    again = services.freeze_immediate(
+    again = freezing.freeze_immediate(
         db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id
     )
 
     assert again.id == version.id
-    assert len(queries.versions(db_session, meeting.id, version.paragraph_id)) == 1
+    assert len(frozen.versions(db_session, meeting.id, version.paragraph_id)) == 1
 
 
 def test_rule_imm_it_can_be_frozen_while_the_meeting_goes_on(db_session, world):
     meeting = cycle.summoned(db_session, world)
     actor = cycle.office(world)
-    services.open_meeting(db_session, actor=actor, meeting=meeting, opened_at=time(9, 5))
+    open_meeting(db_session, actor=actor, meeting=meeting, opened_at=time(9, 5))
     rows = rows_by_person(db_session, meeting)
-    services.set_duties(
+    set_duties(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -105,9 +108,9 @@ def test_rule_imm_it_can_be_frozen_while_the_meeting_goes_on(db_session, world):
         attester_ids=[rows[world.board_users[2].person_id]],
     )
     one = at_once.the_paragraph(db_session, meeting)
-    services.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
+    freezing.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
 
-    version = services.freeze_immediate(
+    version = freezing.freeze_immediate(
         db_session, actor=actor, meeting=meeting, paragraph_id=one.id
     )
 
@@ -118,7 +121,7 @@ def test_rule_imm_it_can_be_frozen_while_the_meeting_goes_on(db_session, world):
 def test_rule_imm_without_an_elected_attester_it_says_where_to_elect_one(db_session, world):
     meeting, one = at_once.declared(db_session, world)
     rows = rows_by_person(db_session, meeting)
-    services.set_duties(
+    set_duties(
         db_session,
         actor=None,
         meeting=meeting,
@@ -127,7 +130,7 @@ def test_rule_imm_without_an_elected_attester_it_says_where_to_elect_one(db_sess
     )
 
     with pytest.raises(DomainError) as refusal:
-        services.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+        freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
 
     assert refusal.value.code == "immediate.incomplete"
     facts = cycle.facts(db_session, meeting)
@@ -140,7 +143,7 @@ def test_rule_imm_a_paragraph_that_was_not_declared_is_not_frozen_by_itself(db_s
     one = at_once.the_paragraph(db_session, meeting)
 
     with pytest.raises(DomainError) as refusal:
-        services.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+        freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
 
     assert refusal.value.code == "immediate.incomplete"
 
@@ -148,14 +151,14 @@ def test_rule_imm_a_paragraph_that_was_not_declared_is_not_frozen_by_itself(db_s
 def test_rule_imm_nobody_freezes_a_text_that_was_changed_since_it_was_read(db_session, world):
     meeting, one = at_once.declared(db_session, world)
     facts = cycle.facts(db_session, meeting)
-    read = services.immediate_context(db_session, facts, facts.at(one.place))
-    mark = services.fingerprint_of(read)
+    read = freezing.immediate_context(db_session, facts, facts.at(one.place))
+    mark = freezing.fingerprint_of(read)
     services.add_clause(
         db_session, actor=None, meeting=meeting, paragraph_id=one.id, clause="be om en rapport"
     )
 
     with pytest.raises(DomainError) as refusal:
-        services.freeze_immediate(
+        freezing.freeze_immediate(
             db_session, actor=None, meeting=meeting, paragraph_id=one.id, version=mark
         )
 
@@ -172,7 +175,7 @@ def test_rule_imm_the_decision_comes_back_to_its_case_once(db_session, world):
     told = [e.sentence for e in history.events(db_session, db_session.get(Paragraph, one.id))]
     assert any("därmed omedelbart justerad" in sentence for sentence in told)
 
-    whole = services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    whole = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         at_once.sign(db_session, whole, user)
 
@@ -185,7 +188,7 @@ def test_rule_imm_the_whole_minutes_say_when_and_hold_the_same_text(db_session, 
     meeting, version = at_once.attested(db_session, world)
     one = at_once.the_paragraph(db_session, meeting)
 
-    whole = services.freeze(db_session, actor=None, meeting=meeting)
+    whole = freezing.freeze(db_session, actor=None, meeting=meeting)
 
     row = whole.file_version.data["paragrafer"][one.place - 1]
     alone = version.file_version.data["paragrafer"][0]
@@ -200,7 +203,7 @@ def test_rule_imm_the_whole_minutes_wait_until_the_paragraph_is_attested(db_sess
     meeting, _version = at_once.frozen(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
-        services.freeze(db_session, actor=None, meeting=meeting)
+        freezing.freeze(db_session, actor=None, meeting=meeting)
 
     assert refusal.value.code == "freeze.incomplete"
     assert "alla har inte justerat" in refusal.value.details["reasons"][0]
@@ -216,7 +219,7 @@ def test_rule_imm_the_whole_minutes_are_refused_when_the_paragraph_differs(db_se
     db_session.expire_all()
 
     with pytest.raises(DomainError) as refusal:
-        services.freeze(db_session, actor=None, meeting=meeting)
+        freezing.freeze(db_session, actor=None, meeting=meeting)
 
     assert "rubriken skiljer sig" in " ".join(refusal.value.details["reasons"])
 
@@ -224,7 +227,7 @@ def test_rule_imm_the_whole_minutes_are_refused_when_the_paragraph_differs(db_se
 def test_rule_imm_a_declared_paragraph_that_is_not_frozen_is_pointed_out(db_session, world):
     meeting, _one = at_once.declared(db_session, world)
 
-    codes = [p.code for p in services.missing(db_session, cycle.facts(db_session, meeting))]
+    codes = [p.code for p in freezing.missing(db_session, cycle.facts(db_session, meeting))]
 
     assert "freeze.at_once_not_frozen" in codes
 
@@ -233,7 +236,7 @@ def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_sessio
     meeting = cycle.drafted(db_session, world)
     actor = cycle.office(world)
     one = at_once.the_paragraph(db_session, meeting)
-    services.set_outcome(
+    outcomes.set_outcome(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -241,8 +244,8 @@ def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_sessio
         outcome=Outcome.TABLED,
         until=date(2016, 12, 9),
     )
-    services.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
-    version = services.freeze_immediate(
+    freezing.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
+    version = freezing.freeze_immediate(
         db_session, actor=actor, meeting=meeting, paragraph_id=one.id
     )
     for user in cycle.signers(world):
@@ -250,7 +253,7 @@ def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_sessio
 
     waiting = select(WaitingMatter.source)
     assert list(db_session.scalars(waiting)) == [f"paragraph:{one.id}"]
-    whole = services.freeze(db_session, actor=actor, meeting=meeting)
+    whole = freezing.freeze(db_session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         at_once.sign(db_session, whole, user)
     assert list(db_session.scalars(waiting)) == [f"paragraph:{one.id}"]
@@ -260,7 +263,7 @@ def test_rule_att_an_attester_who_is_recused_does_not_sign_the_paragraph(db_sess
     meeting, one = at_once.declared(db_session, world)
     facts = cycle.facts(db_session, meeting)
     attester = facts.attesters[0]
-    services.recuse(
+    changes.recuse(
         db_session,
         actor=None,
         meeting=meeting,
@@ -277,7 +280,7 @@ def test_rule_att_an_attester_who_is_recused_does_not_sign_the_paragraph(db_sess
     ]
     codes = [problem.code for problem in immediate_problems(facts, facts.at(one.place))]
     assert codes == ["freeze.nobody_to_attest"]
-    data = services.immediate_context(db_session, facts, facts.at(one.place))
+    data = freezing.immediate_context(db_session, facts, facts.at(one.place))
     assert [row["namn"] for row in data["javiga"]] == [attester.name]
 
 
@@ -290,7 +293,7 @@ def test_rule_att_whoever_both_leads_and_writes_signs_the_paragraph_once(db_sess
     roles = [s.role for s in signers_at(alone, one.place)]
 
     assert roles == [SignerRole.CHAIR, SignerRole.ATTESTER]
-    data = services.immediate_context(db_session, alone, alone.at(one.place))
+    data = freezing.immediate_context(db_session, alone, alone.at(one.place))
     assert data["underskrifter"][0]["roll"] == "ordförande och sekreterare"
 
 
@@ -302,8 +305,8 @@ def test_rule_imm_a_paragraph_without_a_case_is_attested_at_once_too(db_session,
         for one in cycle.facts(db_session, meeting).paragraphs
         if one.clauses and one.case_id is None
     )
-    services.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=other.id)
-    version = services.freeze_immediate(
+    freezing.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=other.id)
+    version = freezing.freeze_immediate(
         db_session, actor=actor, meeting=meeting, paragraph_id=other.id
     )
 
@@ -320,7 +323,7 @@ def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, worl
     with pytest.raises(DomainError) as refusal:
         services.extract_data(db_session, **values, numbers=[one.number])
     assert refusal.value.code == "extract.not_attested"
-    version = services.freeze_immediate(
+    version = freezing.freeze_immediate(
         db_session, actor=None, meeting=meeting, paragraph_id=one.id
     )
     for user in cycle.signers(world):

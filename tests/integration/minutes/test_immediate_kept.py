@@ -16,6 +16,8 @@ from app.minutes import queries, services
 from app.minutes.domain.facts import ActKind
 from app.minutes.domain.terms import ChangeKind, MotionKind, Outcome, RecusalGround
 from app.minutes.models import MinutesVersion, Paragraph
+from app.minutes.services import changes, deliberating, freezing, outcomes, writing
+from app.minutes.services.session import adjourn
 from app.registry.models import Record
 from tests.factories import at_once, cycle
 
@@ -46,7 +48,7 @@ def refused(session, statement) -> bool:
 
 
 def save(session, meeting, one):
-    services.save_paragraph(
+    writing.save_paragraph(
         session,
         actor=None,
         meeting=meeting,
@@ -57,7 +59,7 @@ def save(session, meeting, one):
 
 
 def ballot(session, meeting, one):
-    services.save_motion(
+    deliberating.save_motion(
         session,
         actor=None,
         meeting=meeting,
@@ -76,31 +78,29 @@ WRITES = {
     "remove a clause": lambda s, m, o: services.remove_clause(
         s, actor=None, meeting=m, paragraph_id=o.id, clause=o.clauses[0]
     ),
-    "declare again": lambda s, m, o: services.declare_immediate(
+    "declare again": lambda s, m, o: freezing.declare_immediate(
         s, actor=None, meeting=m, paragraph_id=o.id
     ),
-    "revoke": lambda s, m, o: services.revoke_immediate(
+    "revoke": lambda s, m, o: freezing.revoke_immediate(
         s, actor=None, meeting=m, paragraph_id=o.id
     ),
-    "remove": lambda s, m, o: services.remove_paragraph(
-        s, actor=None, meeting=m, paragraph_id=o.id
-    ),
-    "move": lambda s, m, o: services.move_paragraph(
+    "remove": lambda s, m, o: writing.remove_paragraph(s, actor=None, meeting=m, paragraph_id=o.id),
+    "move": lambda s, m, o: writing.move_paragraph(
         s, actor=None, meeting=m, paragraph_id=o.id, step=1
     ),
-    "outcome": lambda s, m, o: services.set_outcome(
+    "outcome": lambda s, m, o: outcomes.set_outcome(
         s, actor=None, meeting=m, paragraph_id=o.id, outcome=Outcome.TABLED
     ),
-    "doors": lambda s, m, o: services.set_closed_doors(
+    "doors": lambda s, m, o: outcomes.set_closed_doors(
         s, actor=None, meeting=m, paragraph_id=o.id, closed=True
     ),
-    "adjournment": lambda s, m, o: services.adjourn(
+    "adjournment": lambda s, m, o: adjourn(
         s, actor=None, meeting=m, paragraph_id=o.id, starts_at=time(10), ends_at=time(11)
     ),
-    "not taking part": lambda s, m, o: services.set_not_taking_part(
+    "not taking part": lambda s, m, o: deliberating.set_not_taking_part(
         s, actor=None, meeting=m, paragraph_id=o.id, attendance_ids=[]
     ),
-    "order of acts": lambda s, m, o: services.move_in_paragraph(
+    "order of acts": lambda s, m, o: deliberating.move_in_paragraph(
         s, actor=None, meeting=m, paragraph_id=o.id, part=ActKind.MOTION, row_id=1, step=1
     ),
 }
@@ -137,7 +137,7 @@ def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refus
     later = cycle.facts(db_session, meeting).at(one.place + 1)
 
     def leave(paragraph):
-        services.add_change(
+        changes.add_change(
             db_session,
             actor=None,
             meeting=meeting,
@@ -149,7 +149,7 @@ def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refus
     leave(later)
     point = db_session.begin_nested()
     with pytest.raises(DomainError) as refusal:
-        services.recuse(
+        changes.recuse(
             db_session,
             actor=None,
             meeting=meeting,
@@ -182,7 +182,7 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
     services.add_clause(
         db_session, actor=None, meeting=meeting, paragraph_id=one.id, clause="be om en rapport"
     )
-    second = services.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+    second = freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
     assert (second.number, second.attestations) == (2, [])
     assert second.file_version.document_id == version.file_version.document_id
     told = [e.sentence for e in history.events(db_session, db_session.get(Paragraph, one.id))]

@@ -7,6 +7,8 @@ import re
 import pytest
 
 from app.minutes import services
+from app.minutes.services import access, freezing
+from app.minutes.services.session import set_duties
 from tests.factories import at_once, cycle
 
 DAY = "/sammantraden/2016-11-18"
@@ -46,7 +48,7 @@ def test_rule_imm_the_office_reads_the_paragraph_and_freezes_it(
 def test_rule_imm_what_is_missing_is_told_with_a_link(as_user, db_session, world):
     meeting, _one = at_once.declared(db_session, world)
     rows = {p.person_id: p.id for p in cycle.facts(db_session, meeting).attendees}
-    services.set_duties(
+    set_duties(
         db_session,
         actor=None,
         meeting=meeting,
@@ -98,7 +100,7 @@ def test_rule_unl_voided_minutes_are_read_with_their_reason(as_user, db_session,
     old = office.get(f"{DAY}/lydelse/{version_id}")
     assert "Gäller inte" in old.text
     assert "Fel namn" in old.text
-    again = services.freeze(db_session, actor=None, meeting=meeting)
+    again = freezing.freeze(db_session, actor=None, meeting=meeting)
     db_session.commit()
     assert office.get(f"{DAY}/lydelse/{again.id}").status_code == 404
 
@@ -132,7 +134,7 @@ def test_rule_imm_a_paragraph_that_nobody_declared_has_no_such_page(as_user, db_
 def test_rule_imm_meeting_mode_shows_the_frozen_paragraph_and_goes_on(as_user, db_session, world):
     meeting, _version = at_once.frozen(db_session, world)
     one = at_once.the_paragraph(db_session, meeting)
-    services.go_to(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+    access.go_to(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
     following = cycle.facts(db_session, meeting).at(one.place + 1)
     office = as_user(world.director)
 
@@ -182,7 +184,7 @@ def test_rule_imm_those_who_sign_it_find_it_in_what_they_have_to_do(as_user, db_
 def test_rule_imm_the_minutes_lead_to_the_paragraph_as_it_was_attested(as_user, db_session, world):
     meeting, _ = at_once.attested(db_session, world)
     number = at_once.the_paragraph(db_session, meeting).number
-    services.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze(db_session, actor=None, meeting=meeting)
     db_session.commit()
 
     shown = as_user(world.director).get(f"{DAY}/protokoll")

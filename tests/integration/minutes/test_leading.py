@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from app.minutes import services
 from app.minutes.domain.facts import BallotFacts, MotionFacts
 from app.minutes.domain.terms import MotionKind, Outcome
+from app.minutes.services import deliberating, outcomes
 from app.reading import services as reading
 from tests.factories import people as factory
 from tests.factories.minutes import seed_minutes_opened, seed_minutes_summoned
@@ -50,7 +50,7 @@ def test_what_the_chair_finds_is_the_decision_and_stands_on_the_wall(chair, open
 
 def test_the_proposal_falls_and_the_question_stands_in_the_minutes(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
-    services.save_motion(
+    deliberating.save_motion(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -101,7 +101,9 @@ def save(opened, service, **what):
 
 def move(opened, kind, text=""):
     save(
-        opened, services.save_motion, motion=MotionFacts(0, kind, (opened.attendee("karin"),), text)
+        opened,
+        deliberating.save_motion,
+        motion=MotionFacts(0, kind, (opened.attendee("karin"),), text),
     )
 
 
@@ -109,7 +111,7 @@ def vote(opened, yes, no, yes_means="bifall till förslaget", no_means="avslag p
     ballot = BallotFacts(
         0, secret=True, yes_means=yes_means, no_means=no_means, yes_count=yes, no_count=no
     )
-    save(opened, services.save_ballot, ballot=ballot)
+    save(opened, deliberating.save_ballot, ballot=ballot)
 
 
 def test_a_vote_after_the_finding_takes_its_place(chair, opened):
@@ -163,7 +165,7 @@ def test_an_amendment_that_won_is_pointed_out_until_the_decision_is_written_anew
 
     assert "Beslutet ska skrivas om" in press(chair, "no").words
     assert "ett ändringsyrkande vann" in chair.get(EDITOR).words
-    save(opened, services.write_decision, clauses=["bevilja 400 000 kr"])
+    save(opened, outcomes.write_decision, clauses=["bevilja 400 000 kr"])
     assert "Så lyder beslutet" in chair.get(PAGE).words
     assert "Beslutat att bevilja 400 000 kr" in press(chair, "decided").words
 

@@ -10,7 +10,8 @@ import pytest
 from app.documents import services as documents
 from app.documents.kinds import PROTOKOLL
 from app.kernel.errors import DomainError
-from app.minutes import queries, services
+from app.minutes import queries
+from app.minutes.services import freezing
 from tests.factories import cycle
 from tests.factories.people import create_world
 
@@ -37,7 +38,7 @@ def leave_out(field):
 def test_a_template_that_only_looks_otherwise_leaves_nothing_out(db_session, written):
     documents.restyle(PROTOKOLL)
     facts = queries.minutes_whole(db_session, written[1].id)
-    assert services.not_in_word(db_session, facts) == []
+    assert freezing.not_in_word(db_session, facts) == []
 
 
 def test_text_that_the_signed_document_would_lack_is_asked_about(db_session, written, as_user):
@@ -54,7 +55,7 @@ def test_text_that_the_signed_document_would_lack_is_asked_about(db_session, wri
     assert "Det här står på sidan men inte i Word-dokumentet" in page.words
     assert background.split("\n")[0][:60] in page.words
     with pytest.raises(DomainError, match=r"freeze\.left_out"):
-        services.freeze(db_session, actor=None, meeting=meeting)
+        freezing.freeze(db_session, actor=None, meeting=meeting)
 
     read = {"version": page.value("version")}
     assert office.post(f"{DAY}/las", data=read).status_code == 422

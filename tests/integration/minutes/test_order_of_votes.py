@@ -9,11 +9,11 @@ import pytest
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from app.minutes import services
 from app.minutes.domain.acts import acts, deliberation_data
 from app.minutes.domain.facts import ActKind, PropositionFacts
 from app.minutes.domain.terms import Choice, MotionKind
 from app.minutes.models import Ballot
+from app.minutes.services import deliberating
 from tests.factories.minutes import SeedMeeting, seed_minutes_opened
 from tests.integration.minutes.deliberating_help import AT, ballot, call, happened, motion
 
@@ -34,7 +34,7 @@ def opened(db_session: Session) -> SeedMeeting:
 def put(made: SeedMeeting, asked: str) -> int:
     """Write in a question that the chair put."""
     fact = PropositionFacts(0, asked, "frågan är avgjord")
-    row = call(made, services.save_proposition, proposition=fact)
+    row = call(made, deliberating.save_proposition, proposition=fact)
     return int(row.id)
 
 
@@ -109,11 +109,11 @@ def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(
     put(opened, WHOLE)
     last = voted(opened, ON_WHOLE)
     move = {"part": ActKind.BALLOT, "row_id": last, "step": -1}
-    call(opened, services.move_in_paragraph, **move)
+    call(opened, deliberating.move_in_paragraph, **move)
     assert order(opened) == ["P1", "O1", "O2", "P2"]
-    call(opened, services.move_in_paragraph, **{**move, "step": 1})
+    call(opened, deliberating.move_in_paragraph, **{**move, "step": 1})
     assert order(opened) == ["P1", "O1", "P2", "O2"]
-    call(opened, services.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first)
+    call(opened, deliberating.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first)
     assert order(opened) == ["O1", "P2", "O2"]
 
 

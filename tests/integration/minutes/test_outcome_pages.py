@@ -10,8 +10,8 @@ import pytest
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind
 from app.meetings.models import AgendaItem
-from app.minutes import services
 from app.minutes.domain.terms import ChangeKind, Outcome
+from app.minutes.services import changes, freezing, writing
 from tests.factories import board, cycle
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
@@ -75,7 +75,7 @@ def test_following_the_advice_about_a_tabled_point_keeps_what_was_approved(
     db_session, world, meeting, office
 ):
     one = about(db_session, meeting)
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -120,7 +120,7 @@ def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(
     facts = cycle.facts(db_session, meeting)
     for one in facts.attendees:
         if one.seated and not one.chairs:
-            services.add_change(
+            changes.add_change(
                 db_session,
                 actor=cycle.office(world),
                 meeting=meeting,
@@ -147,7 +147,7 @@ def test_the_form_knows_its_paragraph_when_the_order_changes_meanwhile(
 ):
     one = about(db_session, meeting, "Förstudie")
     form = office.get(f"{WRITE}/{one.place}/utfall").form() | {"outcome": "noted"}
-    services.move_paragraph(
+    writing.move_paragraph(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id, step=-1
     )
     db_session.commit()
@@ -213,7 +213,7 @@ def test_rule_imm_the_page_says_which_numbers_are_given_before_it_does(db_sessio
 
 
 def test_an_election_is_composed_and_added_to_the_decision(db_session, world, meeting, office):
-    services.add_paragraph(
+    writing.add_paragraph(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -263,7 +263,7 @@ def test_an_application_is_pointed_to_its_own_page(db_session, world, as_user):
 
 
 def test_nothing_of_it_can_be_done_once_the_minutes_are_frozen(db_session, world, meeting, office):
-    services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     place = about(db_session, meeting).place
     for page in ("utfall", "ajournering", "omedelbart", "val"):

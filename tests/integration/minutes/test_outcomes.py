@@ -19,7 +19,8 @@ from app.minutes.domain.facts import MotionFacts, PropositionFacts
 from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.domain.terms import MotionKind, Outcome
 from app.minutes.models import Adjournment, Paragraph
-from app.minutes.services import outcomes
+from app.minutes.services import deliberating, freezing, outcomes, writing
+from app.minutes.services.session import adjourn, remove_adjournment
 from app.registry import services as registry
 from tests.factories import board, cycle
 from tests.integration.minutes.outcome_help import Held
@@ -46,7 +47,7 @@ def test_tabling_until_a_meeting_writes_its_clause_and_its_day(held, world):
         ends_at=time(15),
         place="Norrsele",
     )
-    held.do(services.set_outcome, outcome=Outcome.TABLED, until=NEXT, reason="behövs inte")
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, reason="behövs inte")
 
     row = held.row()
     assert (row.outcome, row.tabled_until, row.outcome_reason) == (Outcome.TABLED, NEXT, "")
@@ -55,14 +56,14 @@ def test_tabling_until_a_meeting_writes_its_clause_and_its_day(held, world):
     )
     assert "bordläggs" in history.events(held.session, row)[0].sentence
 
-    held.do(services.set_outcome, outcome=Outcome.TABLED, until=date(2017, 3, 1))
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=date(2017, 3, 1))
     assert held.about("Förlängning").clauses == ("bordlägga ärendet till den 1 mars 2017",)
 
 
 def test_deciding_after_all_brings_the_proposal_back_and_forgets_the_rest(held):
-    held.do(services.set_outcome, outcome=Outcome.REFERRED_BACK, reason="för ny beredning")
+    held.do(outcomes.set_outcome, outcome=Outcome.REFERRED_BACK, reason="för ny beredning")
     assert held.row().outcome_reason == "för ny beredning"
-    held.do(services.set_outcome, outcome=Outcome.DECIDED)
+    held.do(outcomes.set_outcome, outcome=Outcome.DECIDED)
     one = held.about("Förlängning")
     assert one.clauses == one.proposal
     assert (one.outcome, one.outcome_reason, one.tabled_until) == (Outcome.DECIDED, "", None)
@@ -77,7 +78,7 @@ def test_deciding_after_all_brings_the_proposal_back_and_forgets_the_rest(held):
 )
 def test_an_outcome_that_lacks_something_is_refused(held, values, code, field):
     with pytest.raises(DomainError) as refused:
-        held.do(services.set_outcome, **values)
+        held.do(outcomes.set_outcome, **values)
     assert (refused.value.code, refused.value.field) == (code, field)
 
 
@@ -85,19 +86,19 @@ def test_rule_f13_without_quorum_only_tabling_and_noting_are_taken(held):
     held.without_quorum()
     for outcome in set(Outcome) - {Outcome.NONE, Outcome.TABLED, Outcome.NOTED}:
         with pytest.raises(DomainError) as refused:
-            held.do(services.set_outcome, outcome=outcome, reason="för ny beredning")
+            held.do(outcomes.set_outcome, outcome=outcome, reason="för ny beredning")
         assert refused.value.code == "outcome.no_quorum"
-    held.do(services.set_outcome, outcome=Outcome.TABLED)
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED)
     assert held.row().outcome is Outcome.TABLED
     with pytest.raises(DomainError) as refused:
-        held.do(services.declare_immediate)
+        held.do(freezing.declare_immediate)
     assert refused.value.code == "at_once.no_quorum"
 
 
 def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held):
-    held.do(services.set_outcome, outcome=Outcome.WITHDRAWN)
+    held.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
     assert held.about("Förlängning").clauses == ()
-    version = services.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
@@ -106,9 +107,9 @@ def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held)
 
 
 def test_what_was_tabled_waits_for_a_meeting_once_when_the_minutes_are_attested(held):
-    held.do(services.set_outcome, outcome=Outcome.TABLED, until=NEXT)
-    held.do(services.set_outcome, "Förstudie", outcome=Outcome.NOTED)
-    services.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
+    held.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.NOTED)
+    freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
     assert waiting(held.session) == []
     held.attested()
 
@@ -128,7 +129,7 @@ def test_what_was_tabled_waits_for_a_meeting_once_when_the_minutes_are_attested(
 
 
 def test_what_was_referred_back_waits_without_a_proposal(held):
-    held.do(services.set_outcome, outcome=Outcome.REFERRED_BACK, reason="för ny beredning")
+    held.do(outcomes.set_outcome, outcome=Outcome.REFERRED_BACK, reason="för ny beredning")
     held.attested()
     [matter] = waiting(held.session)
     assert (matter.reason, matter.clauses) == (WaitingReason.REFERRED_BACK, [])
@@ -160,7 +161,7 @@ def test_an_application_put_off_in_the_minutes_waits_for_the_office_and_not_in_t
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
     here = Held(db_session, world, meeting)
     one = next(p for p in here.facts.paragraphs if p.case_id == application.case_id)
-    services.set_outcome(
+    outcomes.set_outcome(
         db_session, actor=here.actor, meeting=meeting, paragraph_id=one.id, outcome=Outcome.TABLED
     )
     board.attested(db_session, world, meeting)
@@ -171,7 +172,7 @@ def test_an_application_put_off_in_the_minutes_waits_for_the_office_and_not_in_t
 
 
 def test_a_paragraph_without_a_case_comes_back_too(held):
-    held.do(services.set_outcome, "Förstudie", outcome=Outcome.TABLED)
+    held.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.TABLED)
     held.attested()
     [matter] = waiting(held.session)
     assert (matter.heading, matter.case_id) == ("Förstudie om psykisk hälsa", None)
@@ -179,9 +180,9 @@ def test_a_paragraph_without_a_case_comes_back_too(held):
 
 def test_the_proposal_is_not_written_over_its_rejection_through_the_register(held):
     mover = next(one.id for one in held.facts.attendees if one.chairs)
-    held.do(services.save_motion, motion=MotionFacts(0, MotionKind.REJECTION, (mover,)))
+    held.do(deliberating.save_motion, motion=MotionFacts(0, MotionKind.REJECTION, (mover,)))
     put = PropositionFacts(0, "bifall respektive avslag", "styrelsen avslår förslaget")
-    held.do(services.save_proposition, proposition=put)
+    held.do(deliberating.save_proposition, proposition=put)
     one = held.about("Förlängning")
     about = (held.session, held.actor, one.case_id)
 
@@ -199,7 +200,7 @@ def test_words_that_come_through_the_register_set_the_outcome_too(held):
 
     one = say("bordlägga ärendet till sammanträdet den 24 februari 2017")
     assert (one.outcome, one.tabled_until) == (Outcome.TABLED, NEXT)
-    held.do(services.declare_immediate)
+    held.do(freezing.declare_immediate)
     one = say("bevilja hela beloppet")
     assert (one.outcome, one.tabled_until) == (Outcome.DECIDED, None)
     assert one.clauses == ("bevilja hela beloppet", IMMEDIATE_CLAUSE)
@@ -217,9 +218,9 @@ def test_the_database_itself_lets_only_what_is_tabled_wait(held):
 
 def test_closed_doors_are_told_first_of_all(held):
     for closed in (True, True):
-        held.do(services.set_closed_doors, closed=closed)
+        held.do(outcomes.set_closed_doors, closed=closed)
     assert held.row().behind_closed_doors
-    version = services.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
@@ -229,30 +230,28 @@ def test_closed_doors_are_told_first_of_all(held):
 
 
 def test_doors_can_be_opened_again(held):
-    held.do(services.set_closed_doors, closed=True)
-    held.do(services.set_closed_doors, closed=False)
+    held.do(outcomes.set_closed_doors, closed=True)
+    held.do(outcomes.set_closed_doors, closed=False)
     assert not held.row().behind_closed_doors
 
 
 def test_an_adjournment_is_told_at_its_paragraph_and_can_be_taken_out(held):
-    made = held.do(services.adjourn, starts_at=time(11, 30), ends_at=time(12, 30))
+    made = held.do(adjourn, starts_at=time(11, 30), ends_at=time(12, 30))
     held.session.flush()
     assert [(b.starts_at, b.place) for b in held.facts.breaks] == [
         (time(11, 30), held.about("Förlängning").place)
     ]
-    version = services.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
     assert "Sammanträdet ajourneras kl. 11.30–12.30." in frozen["narvaro"]
     with pytest.raises(DomainError):
-        services.remove_adjournment(
+        remove_adjournment(
             held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id
         )
     services.unlock(held.session, actor=held.actor, meeting=held.meeting, reason="Fel tid")
-    services.remove_adjournment(
-        held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id
-    )
+    remove_adjournment(held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id)
     assert held.facts.breaks == ()
 
 
@@ -266,27 +265,27 @@ def test_an_adjournment_is_told_at_its_paragraph_and_can_be_taken_out(held):
     ],
 )
 def test_an_adjournment_outside_the_meeting_or_told_twice_is_refused(held, start, end, code, field):
-    held.do(services.adjourn, starts_at=time(10, 15), ends_at=time(10, 45))
+    held.do(adjourn, starts_at=time(10, 15), ends_at=time(10, 45))
     with pytest.raises(DomainError) as refused:
-        held.do(services.adjourn, starts_at=start, ends_at=end)
+        held.do(adjourn, starts_at=start, ends_at=end)
     assert (refused.value.code, refused.value.field) == (code, field)
 
 
 def test_another_meetings_adjournment_is_not_found(held, world):
     other = Held(held.session, world, cycle.drafted(held.session, world, date(2016, 12, 9)))
-    made = other.do(services.adjourn, starts_at=time(10), ends_at=time(11))
+    made = other.do(adjourn, starts_at=time(10), ends_at=time(11))
     held.session.flush()
     with pytest.raises(NotFound):
-        services.remove_adjournment(
+        remove_adjournment(
             held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id
         )
 
 
 def test_a_paragraph_with_an_adjournment_is_not_removed(held):
-    held.do(services.adjourn, starts_at=time(10), ends_at=time(11))
+    held.do(adjourn, starts_at=time(10), ends_at=time(11))
     held.session.flush()
     with pytest.raises(DomainError) as refused:
-        held.do(services.remove_paragraph)
+        held.do(writing.remove_paragraph)
     assert refused.value.code == "minutes.has_break"
 
 

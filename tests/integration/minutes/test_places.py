@@ -9,10 +9,11 @@ from pathlib import Path
 import pytest
 from sqlalchemy import update
 
-from app.minutes import queries, services
+from app.minutes import queries
 from app.minutes.domain.terms import Place, Problem, Weight
 from app.minutes.models import Attendance, Minutes
 from app.minutes.routes import editor
+from app.minutes.services import freezing, session, writing
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.support.kept import kept
@@ -38,7 +39,7 @@ def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
     app, db_session, world, as_user, place
 ):
     meeting = cycle.summoned(db_session, world)
-    services.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
+    session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     with app.test_request_context():
         address, _, anchor = editor.place_of(cycle.HELD, problem(place)).partition("#")
@@ -107,7 +108,7 @@ def spoiled(db_session, world):
     db_session.execute(update(Attendance).values(attests=False))
     db_session.execute(update(Minutes).values(attestation_place=""))
     one = next(p for p in cycle.facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -127,7 +128,7 @@ def test_rule_k6_the_editor_and_the_freezing_page_lead_to_every_place(
     app, db_session, world, as_user
 ):
     meeting = spoiled(db_session, world)
-    found = services.missing(db_session, queries.minutes_whole(db_session, meeting.id))
+    found = freezing.missing(db_session, queries.minutes_whole(db_session, meeting.id))
     with app.test_request_context():
         links = {editor.place_of(meeting.held_on, one) for one in found}
     db_session.commit()

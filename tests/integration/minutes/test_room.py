@@ -10,8 +10,8 @@ from sqlalchemy.orm import Session
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError, NotFound
 from app.meetings.models import AgendaItem
-from app.minutes import services
 from app.minutes.models import Room
+from app.minutes.services import access, freezing, writing
 from tests.factories.minutes import (
     SeedMeeting,
     seed_minutes_closed,
@@ -48,7 +48,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
 
 def at(opened: SeedMeeting, number: int) -> None:
     """Take up a §."""
-    services.go_to(
+    access.go_to(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -84,7 +84,7 @@ def test_the_room_stays_at_a_paragraph_with_the_time_when_it_came_there(
 
 def test_the_room_goes_to_no_paragraph_of_another_meeting(opened: SeedMeeting) -> None:
     with pytest.raises(NotFound):
-        services.go_to(
+        access.go_to(
             opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=999_999
         )
 
@@ -92,13 +92,13 @@ def test_the_room_goes_to_no_paragraph_of_another_meeting(opened: SeedMeeting) -
 def test_the_room_does_not_move_before_the_meeting_is_opened(db_session: Session) -> None:
     made = seed_minutes_summoned(db_session)
     with pytest.raises(DomainError) as refused:
-        services.go_to(db_session, actor=made.actor, meeting=made.meeting, paragraph_id=1)
+        access.go_to(db_session, actor=made.actor, meeting=made.meeting, paragraph_id=1)
     assert refused.value.code == "minutes.not_open"
 
 
 def test_a_paragraph_that_is_removed_leaves_the_room_nowhere(opened: SeedMeeting) -> None:
     at(opened, 62)
-    services.remove_paragraph(
+    writing.remove_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -254,7 +254,7 @@ def test_a_paragraph_that_somebody_removed_gives_back_what_was_written(
 ) -> None:
     at(opened, 62)
     form = form_of(office) | {"notes": "Det jag skrev"}
-    services.remove_paragraph(
+    writing.remove_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -317,11 +317,11 @@ def test_meeting_mode_goes_on_while_the_minutes_are_drafted_until_they_are_froze
     made = seed_minutes_closed(db_session)
     sign_in(client, made.user("helena"))
     assert "Protokoll skrivs" in client.get(PAGE).words
-    services.freeze(
+    freezing.freeze(
         db_session,
         actor=made.actor,
         meeting=made.meeting,
-        version=services.fingerprint(db_session, made.facts),
+        version=freezing.fingerprint(db_session, made.facts),
     )
     assert client.get(PAGE).location.endswith("/justering")
 
@@ -330,7 +330,7 @@ def test_a_meeting_without_paragraphs_asks_for_the_first_one(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
     for row in opened.facts.paragraphs:
-        services.remove_paragraph(
+        writing.remove_paragraph(
             opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=row.id
         )
     assert office.get(PAGE).location.endswith("/protokoll/skriv/ny")

@@ -13,12 +13,16 @@ from app.association import queries as association
 from app.association.models import MemberOrganisation
 from app.documents.engine import prose
 from app.documents.engine.prose import table_of
-from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.models import WaitingMatter
-from app.minutes import exchange, queries, services
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda, waiting
+from app.minutes import exchange, queries
 from app.minutes.documents import minutes_context
 from app.minutes.domain.terms import Outcome
+from app.minutes.queries.frozen import versions
+from app.minutes.services import outcomes, writing
+from app.minutes.services.session import open_meeting
 from tests.factories import cycle
 from tests.integration.minutes.exchange_help import emptied
 from tests.integration.minutes.outcome_help import Held
@@ -55,7 +59,7 @@ def of(held, heading="Förlängning"):
 
 def write(held, background=None, clauses=(), notes=None):
     one = held.about("Förlängning")
-    services.save_paragraph(
+    writing.save_paragraph(
         held.session,
         actor=held.actor,
         meeting=held.meeting,
@@ -77,9 +81,9 @@ def store_before(held):
 
 def test_a_table_on_the_agenda_is_one_in_the_minutes(db_session, world):
     meeting, actor = cycle.summoned(db_session, world), cycle.office(world)
-    item = meetings.items(db_session, meeting.id)[0]
+    item = agenda_queries.items(db_session, meeting.id)[0]
     item.background, item.marked_up = TABLE, True
-    services.open_meeting(db_session, actor=actor, meeting=meeting)
+    open_meeting(db_session, actor=actor, meeting=meeting)
 
     words, table = read(db_session, meeting)[0]
 
@@ -106,7 +110,7 @@ def test_what_is_tabled_is_read_alike_at_the_next_meeting(held, before):
         write(held, OLD)
     reading = of(held)
     assert (reading == OLD_READING) is before
-    held.do(services.set_outcome, outcome=Outcome.TABLED, until=NEXT)
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
     held.attested()
     coming = meeting_services.create_meeting(
         held.session,
@@ -118,17 +122,13 @@ def test_what_is_tabled_is_read_alike_at_the_next_meeting(held, before):
         place="Norrsele",
     )
     [matter] = held.session.scalars(select(WaitingMatter))
-    item = meeting_services.take_up(
-        held.session, actor=held.actor, meeting=coming, waiting_id=matter.id
-    )
-    copy = meeting_services.copy_item(
-        held.session, actor=held.actor, meeting=coming, item_id=item.id
-    )
-    meeting_services.remove_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
-    [entry] = meetings.removed(held.session, coming.id)
-    meeting_services.put_back(held.session, actor=held.actor, meeting=coming, entry_id=entry.id)
+    item = waiting.take_up(held.session, actor=held.actor, meeting=coming, waiting_id=matter.id)
+    copy = waiting.copy_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
+    agenda.remove_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
+    [entry] = agenda_queries.removed(held.session, coming.id)
+    waiting.put_back(held.session, actor=held.actor, meeting=coming, entry_id=entry.id)
 
-    rows = [row for row in meetings.agenda(held.session, coming.id) if row.background == OLD]
+    rows = [row for row in agenda_queries.agenda(held.session, coming.id) if row.background == OLD]
     assert copy.id in {row.id for row in rows}
     assert [row.blocks for row in rows] == [reading, reading]
 
@@ -149,7 +149,7 @@ def test_the_minutes_that_release_1_froze_are_read_as_it_read_them(app, held, sh
     )
     session.flush()
     meeting = exchange.import_meeting(session, actor=None, content=json.dumps(document).encode())
-    [version] = queries.versions(session, meeting.id)
+    [version] = versions(session, meeting.id)
     frozen = [one["bakgrund"] for one in version.file_version.data["paragrafer"]]
 
     now = queries.minutes_whole(session, meeting.id).paragraphs

@@ -6,9 +6,10 @@ from datetime import date
 
 import pytest
 
-from app.minutes import services
 from app.minutes.domain.terms import Capacity, ChangeKind
 from app.minutes.policies import READ_MINUTES, WRITE_MINUTES
+from app.minutes.services import attendance, changes
+from app.minutes.services.session import open_meeting, set_duties
 from tests.factories import cycle
 from tests.factories.people import create_login, create_person
 
@@ -23,13 +24,13 @@ def stand_in(db_session, world):
 @pytest.fixture
 def meeting(db_session, world):
     made = cycle.summoned(db_session, world)
-    services.open_meeting(db_session, actor=cycle.office(world), meeting=made)
+    open_meeting(db_session, actor=cycle.office(world), meeting=made)
     return made
 
 
 @pytest.fixture
 def row(db_session, world, meeting, stand_in):
-    return services.add_person(
+    return attendance.add_person(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -40,7 +41,7 @@ def row(db_session, world, meeting, stand_in):
 
 def name_secretary(session, world, meeting, row):
     chair = next(p for p in cycle.facts(session, meeting).attendees if p.chairs)
-    services.set_duties(
+    set_duties(
         session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -71,7 +72,7 @@ def test_whoever_is_entered_as_secretary_finds_and_writes_the_minutes(
 def test_a_secretary_of_some_paragraphs_writes_too_and_no_other_meeting(
     db_session, world, meeting, row, stand_in, as_user
 ):
-    services.add_change(
+    changes.add_change(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,

@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from app.kernel.errors import DomainError
-from app.minutes import queries, services
+from app.minutes import queries
+from app.minutes.services import freezing, writing
 from tests.factories import cycle
 from tests.factories.people import create_world
 
@@ -41,7 +42,7 @@ def test_text_that_was_refused_is_asked_about_before_the_minutes_are_locked(
     assert "har skrivit text som inte är sparad" in page.words
     assert TYPED in page.words
     with pytest.raises(DomainError, match=r"freeze\.unsaved"):
-        services.freeze(db_session, actor=None, meeting=written)
+        freezing.freeze(db_session, actor=None, meeting=written)
     read = {"version": page.value("version")}
     refused = office.post(f"{DAY}/las", data=read)
     assert (refused.status_code, "Fråga först" in refused.words) == (422, True)
@@ -79,7 +80,7 @@ def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(
 ):
     office = as_user(world.director)
     page = office.get(f"{DAY}/protokoll/skriv/2")
-    services.freeze(db_session, actor=None, meeting=written)
+    freezing.freeze(db_session, actor=None, meeting=written)
 
     late = office.post(f"{DAY}/protokoll/skriv/2", data={**page.form(), "background": TYPED})
 
@@ -98,9 +99,9 @@ def test_nothing_is_kept_of_an_empty_text_and_only_the_chosen_one_is_dismissed(
     for one, text in zip(
         queries.paragraphs_of(db_session, written.id), ("A", " ", "B"), strict=False
     ):
-        services.keep_unsaved(db_session, actor=actor, paragraph_id=one.id, text=text)
+        writing.keep_unsaved(db_session, actor=actor, paragraph_id=one.id, text=text)
     _, second = queries.unsaved(db_session, written.id)
 
-    services.dismiss(db_session, actor=actor, meeting=written, unsaved_id=second.id)
+    writing.dismiss(db_session, actor=actor, meeting=written, unsaved_id=second.id)
 
     assert [one.text for one in queries.unsaved(db_session, written.id)] == ["A"]

@@ -11,10 +11,10 @@ from sqlalchemy.orm import Session
 
 from app.kernel import history
 from app.kernel.errors import DomainError, EditConflict
-from app.minutes import services
 from app.minutes.domain.facts import ActKind, BallotFacts, CandidateFacts, StatementFacts
 from app.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority, StatementKind
 from app.minutes.models import Ballot, Candidate, Paragraph, Statement, Vote
+from app.minutes.services import deliberating, freezing
 from tests.factories.minutes import (
     SeedMeeting,
     add_change,
@@ -44,7 +44,7 @@ def opened(db_session: Session) -> SeedMeeting:
 
 def test_a_ballot_is_removed_with_its_votes_and_stays_in_the_log(opened: SeedMeeting) -> None:
     row = ballot(opened, {"ingrid": YES})
-    call(opened, services.remove_from_paragraph, part=ActKind.BALLOT, row_id=row.id)
+    call(opened, deliberating.remove_from_paragraph, part=ActKind.BALLOT, row_id=row.id)
     assert happened(opened).ballots == ()
     assert opened.session.scalar(select(func.count()).select_from(Vote)) == 0
     paragraph = opened.session.get_one(Paragraph, opened.paragraph(AT))
@@ -134,7 +134,7 @@ def test_rule_k1_what_is_no_ballot_is_refused(
 def test_rule_k10_votes_from_another_meeting_are_refused(opened: SeedMeeting) -> None:
     fact = BallotFacts(0, votes=((99999, YES),), **MEANS)
     with pytest.raises(DomainError, match=r"ballot\.not_serving"):
-        call(opened, services.save_ballot, ballot=fact)
+        call(opened, deliberating.save_ballot, ballot=fact)
 
 
 def test_rule_k12_whoever_is_recused_does_not_vote(opened: SeedMeeting) -> None:
@@ -182,7 +182,7 @@ def test_a_secret_ballot_keeps_its_counts_and_an_open_one_its_votes(opened: Seed
 def test_rule_k1_who_takes_no_part_has_neither_vote_nor_dissent(opened: SeedMeeting) -> None:
     def mark(*keys: str) -> None:
         ids = [opened.attendee(key) for key in keys]
-        call(opened, services.set_not_taking_part, attendance_ids=ids)
+        call(opened, deliberating.set_not_taking_part, attendance_ids=ids)
 
     mark("karin", "goran")
     mark("karin", "goran")
@@ -210,8 +210,8 @@ def test_the_frozen_minutes_and_an_extract_say_how_it_was_decided(db_session: Se
     number = made.facts.at(6).number
     everybody = tuple((key, YES) for key in serving)
     fact = BallotFacts(0, votes=everybody, **MEANS)
-    call(made, services.save_ballot, number, ballot=fact)
-    version = services.freeze(db_session, actor=made.actor, meeting=made.meeting)
+    call(made, deliberating.save_ballot, number, ballot=fact)
+    version = freezing.freeze(db_session, actor=made.actor, meeting=made.meeting)
     frozen = version.file_version.data or {}  # what the document and every extract are made from
     (one,) = [row for row in frozen["paragrafer"] if row["tal"] == number]
     (told,) = one["omrostningar"]
@@ -253,7 +253,7 @@ def test_candidates_and_statements_say_something_in_the_database(opened: SeedMee
     two = (CandidateFacts("Bo Ek", 1),)
     made = ballot(opened, {}, kind=BallotKind.ELECTION, candidates=two)
     fact = StatementFacts(0, StatementKind.NOTE, "Till protokollet.")
-    call(opened, services.save_statement, statement=fact)
+    call(opened, deliberating.save_statement, statement=fact)
     session = opened.session
     for wrong in (
         insert(Candidate).values(ballot_id=made.id, position=2, name="", votes=1),

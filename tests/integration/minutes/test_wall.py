@@ -10,14 +10,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.meetings.domain import MeetingState
-from app.minutes import services
 from app.minutes.domain.terms import BallotKind, Choice, MotionKind
 from app.minutes.models import Attendance, Ballot, Motion, Paragraph, Vote
-from tests.factories.minutes import (
-    SeedMeeting,
-    seed_minutes_opened,
-    seed_minutes_summoned,
-)
+from app.minutes.services import access, changes, session
+from tests.factories.minutes import SeedMeeting, seed_minutes_opened, seed_minutes_summoned
 from tests.support.html_client import HtmlClient
 
 PAGE = "/sammantraden/2016-11-18/motet"
@@ -48,7 +44,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
 
 def at(opened: SeedMeeting, number: int) -> None:
     """Take up a §."""
-    services.go_to(
+    access.go_to(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -67,7 +63,7 @@ def test_the_wall_follows_the_room_from_opening_to_close(
     assert "Samordningsförbundet föreslås besluta" in page.words
     assert opened.facts.at(5).proposal[0] in page.words
     assert '<meta http-equiv="refresh"' in page.text
-    services.close_meeting(
+    session.close_meeting(
         opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(12, 15)
     )
     assert "Sammanträdet avslutades kl. 12.15" in member.get(WALL).words
@@ -100,7 +96,7 @@ def test_the_wall_shows_recusal_motions_and_the_result_of_a_ballot(
     member: HtmlClient, office: HtmlClient, opened: SeedMeeting
 ) -> None:
     at(opened, 61)
-    services.recuse(
+    changes.recuse(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -180,7 +176,7 @@ def test_the_wall_notices_recusals_headings_and_time(
 ) -> None:
     at(opened, 61)
     tags = [member.get(f"{WALL}.json").headers["ETag"]]
-    services.recuse(
+    changes.recuse(
         opened.session, actor=opened.actor, meeting=opened.meeting, **recusal(opened, "anneli", 61)
     )
     tags.append(member.get(f"{WALL}.json").headers["ETag"])

@@ -9,12 +9,13 @@ from sqlalchemy.orm import Session
 
 from app.kernel import history
 from app.kernel.errors import DomainError, NotFound
-from app.meetings import services as meetings
 from app.meetings.domain import ItemKind, StandingPart
 from app.meetings.models import AgendaItem
-from app.minutes import services
+from app.meetings.services import agenda
 from app.minutes.domain.terms import ChangeKind
 from app.minutes.models import Minutes, Paragraph
+from app.minutes.services import changes, writing
+from app.minutes.services.session import close_meeting, open_meeting
 from tests.factories.minutes import SeedMeeting, seed_minutes_opened, seed_minutes_summoned
 
 
@@ -25,7 +26,7 @@ def opened(db_session: Session) -> SeedMeeting:
 
 def absent(made: SeedMeeting, first: int, last: int) -> None:
     """Let Karin be away between two § numbers."""
-    services.add_change(
+    changes.add_change(
         made.session,
         actor=made.actor,
         meeting=made.meeting,
@@ -38,7 +39,7 @@ def absent(made: SeedMeeting, first: int, last: int) -> None:
 
 def move(made: SeedMeeting, number: int, step: int) -> None:
     """Move a § by its number."""
-    services.move_paragraph(
+    writing.move_paragraph(
         made.session,
         actor=made.actor,
         meeting=made.meeting,
@@ -49,7 +50,7 @@ def move(made: SeedMeeting, number: int, step: int) -> None:
 
 def remove(made: SeedMeeting, number: int) -> None:
     """Remove a § by its number."""
-    services.remove_paragraph(
+    writing.remove_paragraph(
         made.session,
         actor=made.actor,
         meeting=made.meeting,
@@ -75,7 +76,7 @@ def test_the_paragraphs_come_from_the_agenda_with_standing_sentences(opened: See
 def test_information_under_another_item_becomes_part_of_its_paragraph(db_session: Session) -> None:
     made = seed_minutes_summoned(db_session)
     for heading in ("Rapport från Timrå", "Rapport från Sollefteå"):
-        meetings.add_item(
+        agenda.add_item(
             db_session,
             actor=made.actor,
             meeting=made.meeting,
@@ -84,7 +85,7 @@ def test_information_under_another_item_becomes_part_of_its_paragraph(db_session
             background="Så var det.",
             subordinate=True,
         )
-    services.open_meeting(db_session, actor=made.actor, meeting=made.meeting)
+    open_meeting(db_session, actor=made.actor, meeting=made.meeting)
     assert len(made.facts.paragraphs) == 14
     assert made.facts.at(14).background.endswith(
         "# Rapport från Timrå\nSå var det.\n\n# Rapport från Sollefteå\nSå var det."
@@ -124,7 +125,7 @@ def test_numbered_paragraphs_stay_and_new_ones_come_last_num(opened: SeedMeeting
         move(opened, 62, 1)
     with pytest.raises(DomainError, match=r"minutes\.numbered"):
         remove(opened, 62)
-    made = services.add_paragraph(
+    made = writing.add_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -137,7 +138,7 @@ def test_numbered_paragraphs_stay_and_new_ones_come_last_num(opened: SeedMeeting
 
 
 def test_a_new_paragraph_follows_the_one_that_was_chosen(opened: SeedMeeting) -> None:
-    services.add_paragraph(
+    writing.add_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -152,11 +153,11 @@ def test_a_new_paragraph_follows_the_one_that_was_chosen(opened: SeedMeeting) ->
 
 def test_a_heading_is_needed(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"minutes\.heading_missing"):
-        services.add_paragraph(
+        writing.add_paragraph(
             opened.session, actor=opened.actor, meeting=opened.meeting, heading="  "
         )
     with pytest.raises(DomainError, match=r"minutes\.heading_missing"):
-        services.save_paragraph(
+        writing.save_paragraph(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -168,7 +169,7 @@ def test_a_heading_is_needed(opened: SeedMeeting) -> None:
 
 def test_a_paragraph_of_another_meeting_is_not_found(opened: SeedMeeting) -> None:
     with pytest.raises(NotFound):
-        services.save_paragraph(
+        writing.save_paragraph(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -182,10 +183,10 @@ def test_additions_need_an_agenda_and_something_added(db_session: Session) -> No
     made = seed_minutes_summoned(db_session)
     late = db_session.query(AgendaItem).filter_by(added_late=True).one()
     late.added_late = False
-    services.open_meeting(db_session, actor=made.actor, meeting=made.meeting)
+    open_meeting(db_session, actor=made.actor, meeting=made.meeting)
 
     def name() -> None:
-        services.name_additions(db_session, actor=made.actor, meeting=made.meeting)
+        writing.name_additions(db_session, actor=made.actor, meeting=made.meeting)
 
     with pytest.raises(DomainError, match=r"minutes\.no_additions"):
         name()
@@ -196,7 +197,7 @@ def test_additions_need_an_agenda_and_something_added(db_session: Session) -> No
 
 def close(made: SeedMeeting, at: time) -> None:
     """Close the meeting."""
-    services.close_meeting(made.session, actor=made.actor, meeting=made.meeting, closed_at=at)
+    close_meeting(made.session, actor=made.actor, meeting=made.meeting, closed_at=at)
 
 
 def test_the_closing_time_comes_after_the_opening(opened: SeedMeeting) -> None:
@@ -227,11 +228,11 @@ def test_a_paragraph_that_was_never_on_the_agenda_is_put_back_without_an_item(
     opened: SeedMeeting,
 ) -> None:
     session, about = opened.session, {"actor": opened.actor, "meeting": opened.meeting}
-    made = services.add_paragraph(session, heading="Lokalen", **about)
-    services.remove_paragraph(session, paragraph_id=made.id, **about)
+    made = writing.add_paragraph(session, heading="Lokalen", **about)
+    writing.remove_paragraph(session, paragraph_id=made.id, **about)
     [removed] = history.events(session, opened.meeting, limit=1)
 
-    services.put_back(session, opened.actor, opened.meeting, removed)
+    writing.put_back(session, opened.actor, opened.meeting, removed)
 
     last = opened.facts.paragraphs[-1]
     assert (last.heading, last.agenda_item_id) == ("Lokalen", None)

@@ -15,9 +15,9 @@ from app.kernel import history, signs
 from app.kernel.actor import Actor, Role
 from app.kernel.hooks import Hook, Task
 from app.kernel.signs import Program
-from app.meetings import services
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
+from app.meetings.services import agenda
 from app.overview import routes
 from app.registry.models import Case
 from tests.conftest import Clock, SignIn
@@ -285,7 +285,7 @@ def test_a_member_has_a_card_for_each_coming_meeting_with_what_is_her_own(
     client.get("/sammantraden/2017-02-24/las-handlingar")
     assert "Du läste handlingarna ons 15 feb 2017" in client.get("/oversikt").words
 
-    services.add_item(db_session, actor=None, meeting=meeting, heading="Sent ärende")
+    agenda.add_item(db_session, actor=None, meeting=meeting, heading="Sent ärende")
     make.send_summons(db_session, world, meeting)
     assert "Ändrat sedan du läste" in (words := client.get("/oversikt").words)
     assert "Sent ärende Se ändringen" in words

@@ -7,6 +7,8 @@ from io import BytesIO
 
 import pytest
 
+from app.meetings.queries import agenda
+from app.meetings.services import annexes
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 from tests.unit.packets.test_joining import drawn
@@ -35,14 +37,13 @@ def meeting(db_session, world):
 @pytest.fixture
 def add(db_session, director, meeting):
     """``add("Ansökan.pdf", content)`` puts an annex on the first item."""
-    from app.meetings import queries, services
 
     def one(filename: str, content: bytes = b"") -> None:
-        services.add_annex(
+        annexes.add_annex(
             db_session,
             actor=director,
             meeting=meeting,
-            item_id=queries.items(db_session, meeting.id)[0].id,
+            item_id=agenda.items(db_session, meeting.id)[0].id,
             filename=filename,
             content=content or drawn(f"Innehållet i {filename}"),
         )

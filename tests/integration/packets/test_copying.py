@@ -8,7 +8,7 @@ from sqlalchemy import select
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents import services as documents
 from app.documents.kinds import KALLELSE
-from app.meetings import services
+from app.meetings.services import agenda, annexes
 from app.packets.models import PdfCopy
 from app.packets.services import making
 from tests.factories import meetings as make
@@ -19,12 +19,12 @@ from tests.factories.people import create_world
 def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, clock):
     world = create_world(db_session)
     meeting = make.create_meeting(db_session, world)
-    item = services.add_item(db_session, actor=None, meeting=meeting, heading="Underlaget")
+    item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Underlaget")
     for name, content in (
         ("underlag.docx", documents.template(KALLELSE)),
         ("rapport.pdf", one_page_pdf("Rapport")),
     ):
-        services.add_annex(
+        annexes.add_annex(
             db_session,
             actor=make.director(world),
             meeting=meeting,

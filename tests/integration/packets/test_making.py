@@ -16,7 +16,7 @@ from app.kernel import db, worker
 from app.kernel.machine import AGAIN_AFTER, MOST_TRIES, JobState
 from app.kernel.making import LEASE
 from app.kernel.storage import storage
-from app.meetings import services as meetings
+from app.meetings.services.annexes import add_annex
 from app.packets import queries, services
 from app.packets.models import Packet, PdfCopy
 from app.packets.services import making
@@ -270,7 +270,7 @@ def test_what_fails_is_tried_again_and_given_up_in_the_end(
 
 def test_annexes_without_an_item_come_last(db_session, director, meeting, add):
     add("Ansökan.pdf")
-    meetings.add_annex(
+    add_annex(
         db_session, actor=director, meeting=meeting, item_id=None,
         filename="Lös.pdf", content=drawn("Lös"),
     )  # fmt: skip

@@ -9,7 +9,7 @@ import pytest
 
 from app.kernel.actor import Role
 from app.kernel.machine import JobState
-from app.meetings import services as meetings
+from app.meetings.services import agenda
 from app.packets import queries, services
 from app.packets.models import Packet
 from app.packets.services.making import make_next
@@ -112,7 +112,7 @@ def test_what_went_wrong_is_told_and_it_can_be_asked_for_again(
 
 def test_an_empty_agenda_makes_no_packet(office, db_session, director, meeting):
     for item in list(meeting.items):
-        meetings.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
+        agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
 
     page = office.post(PACKET, data=office.get(PACKET).form())
 

@@ -15,6 +15,7 @@ from app.kernel import audit
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
+from app.meetings.services import waiting
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
 from app.per_capsulam import queries, services
@@ -282,7 +283,7 @@ def decided(world, asked, say):
 def take_up(db_session, director, world):
     meeting = make.create_meeting(db_session, world)
     (row,) = meetings.waiting(db_session, body_id=world.board.id, day=meeting.held_on)
-    item = meeting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=row.id)
+    item = waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=row.id)
     meeting_services.wait(
         db_session,
         actor=director,
@@ -292,7 +293,7 @@ def take_up(db_session, director, world):
         heading="Annat",
     )
     wished = meetings.waiting(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
-    meeting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
+    waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.opened(db_session, world, meeting)
     return meeting, item
 

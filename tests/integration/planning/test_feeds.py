@@ -7,7 +7,7 @@ from datetime import date
 import vobject
 from sqlalchemy import select
 
-from app.meetings import services as meetings
+from app.meetings.services import summoning
 from app.planning.models import CalendarFeed
 from tests.factories import meetings as make
 
@@ -55,7 +55,7 @@ def test_ones_own_calendar_has_the_meetings_and_the_offices_has_deadlines(
 
 def test_a_cancelled_meeting_says_so_in_the_calendar(office, new_client, db_session, world):
     planned = make.create_meeting(db_session, world)
-    meetings.cancel_meeting(
+    summoning.cancel_meeting(
         db_session, actor=make.director(world), meeting=planned, reason="Förhinder", link=""
     )
     db_session.commit()

@@ -15,6 +15,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.meetings import services as meetings
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
+from app.meetings.services import summoning
 from app.planning import queries, services
 from app.planning.domain import DutyKind, PlanState
 from app.planning.models import DutyDone, MeetingPlan, PlannedMeeting
@@ -52,7 +53,7 @@ def test_nobody_is_proposed_to_meet_on_a_day_that_has_been(
 
 
 def test_a_cancelled_meeting_is_no_pattern(db_session, director, earlier, board_id):
-    meetings.cancel_meeting(
+    summoning.cancel_meeting(
         db_session, actor=director, meeting=earlier[0], reason="Förhinder", link=""
     )
 
@@ -68,7 +69,7 @@ def test_meetings_that_are_planned_already_are_the_plan(db_session, director, ea
 
 
 def test_a_cancelled_meeting_is_not_taken_in(db_session, director, earlier, board_id):
-    meetings.cancel_meeting(
+    summoning.cancel_meeting(
         db_session, actor=director, meeting=earlier[0], reason="Förhinder", link=""
     )
 

@@ -10,6 +10,7 @@ from sqlalchemy import select
 from app.documents import services as documents
 from app.minutes import services as minutes_services
 from app.minutes.models import Minutes
+from app.minutes.services import freezing
 from app.publication import queries, services
 from tests.factories import cycle
 from tests.factories.people import create_notice_board
@@ -64,7 +65,7 @@ def test_minutes_notice_and_proof_tell_both_days_of_a_meeting(db_session, world,
     meeting = cycle.drafted(db_session, world)
     minutes = db_session.scalars(select(Minutes).where(Minutes.meeting_id == meeting.id)).one()
     minutes.closed_on = date(2016, 11, 19)
-    version = minutes_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 

@@ -11,7 +11,9 @@ from app.kernel import db
 from app.kernel.errors import EditConflict
 from app.kernel.history import AuditEntry
 from app.meetings import queries as meetings
-from app.meetings import services as meeting_services
+from app.meetings.queries import agenda as agenda_queries
+from app.meetings.services import agenda
+from app.minutes.services import session
 from app.reading import queries, services
 from app.reading.models import PrivateNote
 from tests.factories import meetings as make
@@ -23,7 +25,7 @@ JSON = {"Accept": "application/json"}
 
 @pytest.fixture
 def item(db_session, meeting):
-    return meetings.agenda(db_session, meeting.id)[5]
+    return agenda_queries.agenda(db_session, meeting.id)[5]
 
 
 @pytest.fixture
@@ -69,13 +71,12 @@ def test_nobody_else_sees_it_not_even_the_office(member, browser_for, world, add
 
 
 def test_it_is_in_no_log_and_no_exported_meeting(member, db_session, world, meeting, address):
-    from app.minutes import services as minutes
     from app.minutes.exchange import export_meeting
 
     before = len(db_session.scalars(select(AuditEntry)).all())
     save(member, address, "Hemlig tanke om jäv")
     assert len(db_session.scalars(select(AuditEntry)).all()) == before
-    minutes.open_meeting(db_session, actor=make.director(world), meeting=meeting)
+    session.open_meeting(db_session, actor=make.director(world), meeting=meeting)
 
     assert b"Hemlig tanke" not in export_meeting(db_session, meeting.held_on)
 
@@ -118,9 +119,7 @@ def test_a_note_stays_when_its_item_is_taken_off_the_agenda(
     member, db_session, world, meeting, item, address
 ):
     save(member, address, "Kom ihåg detta")
-    meeting_services.remove_item(
-        db_session, actor=make.director(world), meeting=meeting, item_id=item.id
-    )
+    agenda.remove_item(db_session, actor=make.director(world), meeting=meeting, item_id=item.id)
 
     page = member.get(PAGE)
     assert "Mina anteckningar om ärenden som har utgått" not in page.words, "the summons has it"
@@ -138,9 +137,7 @@ def test_a_note_stays_when_its_item_is_taken_off_the_agenda(
 def test_what_was_written_without_network_on_an_item_that_went_is_kept_once(
     member, db_session, world, meeting, item, address
 ):
-    meeting_services.remove_item(
-        db_session, actor=make.director(world), meeting=meeting, item_id=item.id
-    )
+    agenda.remove_item(db_session, actor=make.director(world), meeting=meeting, item_id=item.id)
     for _ in range(2):
         assert save(member, address, "Skrivet på tåget")[0] == 200
 
@@ -152,7 +149,7 @@ def test_an_item_of_another_meeting_is_none_of_this_one(member, db_session, worl
     from datetime import date
 
     other = make.create_meeting(db_session, world, held_on=date(2017, 6, 2))
-    foreign = meetings.agenda(db_session, other.id)[0]
+    foreign = agenda_queries.agenda(db_session, other.id)[0]
     for _ in range(2):  # sent again, as when the answer is lost
         save(member, f"{PAGE}/anteckning/{foreign.id}", "Fel dag")
 

@@ -12,7 +12,7 @@ from app.documents import services as documents
 from app.documents.kinds import KALLELSE
 from app.documents.pdf import drawing
 from app.kernel.storage import storage
-from app.meetings import services
+from app.meetings.services import agenda, annexes
 from app.packets.models import PdfCopy
 from tests.factories import meetings as make
 
@@ -24,8 +24,8 @@ def annex(db_session, world, meeting):
     """``annex("rapport.pdf", innehåll)`` adds an annex and sends the summons."""
 
     def do(filename, content):
-        item = services.add_item(db_session, actor=None, meeting=meeting, heading="Rapporten")
-        found = services.add_annex(
+        item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Rapporten")
+        found = annexes.add_annex(
             db_session,
             actor=make.director(world),
             meeting=meeting,
@@ -82,7 +82,7 @@ def test_there_is_no_page_after_the_last(member, annex):
 
 
 def test_what_is_to_be_decided_stands_before_why(member, db_session, world, meeting):
-    services.add_item(
+    agenda.add_item(
         db_session,
         actor=None,
         meeting=meeting,

@@ -11,9 +11,10 @@ from app.documents.kinds import KALLELSE
 from app.kernel.actor import Role
 from app.kernel.storage import storage
 from app.meetings import queries as meetings
-from app.meetings import services
 from app.meetings.domain import ItemDetails, ItemKind
-from app.meetings.queries import sending
+from app.meetings.queries import agenda, sending
+from app.meetings.services import annexes, summoning
+from app.meetings.services.agenda import add_item, remove_item
 from app.packets.models import PdfCopy
 from tests.factories import meetings as make
 
@@ -34,11 +35,11 @@ def add(db_session, director, meeting):
     """``add("namn.txt", innehåll)`` puts an annex on the first item."""
 
     def do(filename, content, **values):
-        return services.add_annex(
+        return annexes.add_annex(
             db_session,
             actor=director,
             meeting=meeting,
-            item_id=meetings.agenda(db_session, meeting.id)[0].id,
+            item_id=agenda.agenda(db_session, meeting.id)[0].id,
             filename=filename,
             content=content,
             **values,
@@ -58,7 +59,7 @@ class TestWhatItHolds:
         page = member.get(PAGE)
 
         assert page.heading == "Handlingar till styrelsen fredag 24 februari 2017"
-        for item in meetings.agenda(db_session, meeting.id):
+        for item in agenda.agenda(db_session, meeting.id):
             assert f"{item.label}. {item.heading}" in page.words
             assert all(" ".join(clause.split()) in page.words for clause in item.clauses)
         links = [a.get("href") for a in page.tree.iter("a") if "data-paper" in a.attrib]
@@ -69,7 +70,7 @@ class TestWhatItHolds:
         self, member, db_session, director, meeting, send
     ):
         details = ItemDetails(election_of="revisorer", election_count=2, election_term="för 2018")
-        services.add_item(
+        add_item(
             db_session,
             actor=director,
             meeting=meeting,
@@ -85,7 +86,7 @@ class TestWhatItHolds:
         page = member.get(PAGE)
         (contents,) = [n for n in page.tree.iter("nav") if n.get("aria-label") == "Innehåll"]
 
-        wanted = [f"#arende-{item.id}" for item in meetings.agenda(db_session, meeting.id)]
+        wanted = [f"#arende-{item.id}" for item in agenda.agenda(db_session, meeting.id)]
         assert [a.get("href") for a in contents.iter("a")] == wanted
 
     def test_pictures_and_texts_open_in_the_browser_and_others_are_saved(self, member, add, send):
@@ -150,10 +151,8 @@ class TestWhatItHolds:
         from datetime import date
 
         empty = make.create_meeting(db_session, world, held_on=date(2017, 6, 2))
-        for item in meetings.items(db_session, empty.id):
-            services.remove_item(
-                db_session, actor=make.director(world), meeting=empty, item_id=item.id
-            )
+        for item in agenda.items(db_session, empty.id):
+            remove_item(db_session, actor=make.director(world), meeting=empty, item_id=item.id)
         words = browser_for(world.director).get("/sammantraden/2017-06-02/las-handlingar").words
 
         assert "Det finns inga ärenden än" in words
@@ -169,7 +168,7 @@ class TestWhatIsNew:
     ):
         member.get(PAGE)
         add("nytt.pdf", make.PDF)
-        services.add_item(db_session, actor=director, meeting=meeting, heading="Sent ärende")
+        add_item(db_session, actor=director, meeting=meeting, heading="Sent ärende")
         assert "sedan du läste" not in member.get(PAGE).words, "nothing has been sent yet"
         send()
 
@@ -192,7 +191,7 @@ class TestWhatIsNew:
         member.get(PAGE)
         assert known(summons_id=sent.id)
 
-        services.add_item(db_session, actor=None, meeting=meeting, heading="Sent ärende")
+        add_item(db_session, actor=None, meeting=meeting, heading="Sent ärende")
         second = make.send_summons(db_session, world, meeting)
         assert known(summons_id=second.id) is None
         member.get(PAGE)
@@ -295,7 +294,7 @@ class TestWithoutNetwork:
         clock.stop("2017-02-25T08:00")
         assert "data-worker" not in browser_for(world.chair).get(PAGE).text
         clock.stop("2017-02-20T08:00")
-        services.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
+        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
         page = browser_for(world.chair).get(PAGE)
         assert "data-worker" not in page.text
         assert "Sammanträdet är inställt" in page.words
@@ -319,9 +318,9 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(
         return seen
 
     few = statements()
-    items = list(meetings.agenda(db_session, meeting.id))
+    items = list(agenda.agenda(db_session, meeting.id))
     for number in range(25 - len(items)):
-        item = services.add_item(
+        item = add_item(
             db_session,
             actor=director,
             meeting=meeting,
@@ -330,7 +329,7 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(
             clauses=[f"punkt {n}" for n in range(4)],
         )
         for n in range(4):
-            services.add_annex(
+            annexes.add_annex(
                 db_session,
                 actor=director,
                 meeting=meeting,
@@ -343,6 +342,6 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(
     member.post(PAGE)
     many = statements()
 
-    assert len(meetings.agenda(db_session, meeting.id)) == 25
-    assert len(meetings.annexes(db_session, meeting.id)) >= 60
+    assert len(agenda.agenda(db_session, meeting.id)) == 25
+    assert len(agenda.annexes(db_session, meeting.id)) >= 60
     assert len(many) == len(few) <= STATEMENTS, "\n\n".join(many)

@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from app.minutes import services as minutes_services
+from app.minutes.services import freezing
 from app.review import queries
 from tests.factories import cycle
 from tests.integration.review.test_round import acting, change, refused, said
@@ -243,7 +243,7 @@ def test_the_next_version_shows_each_signer_what_has_changed_since_they_read(
     chair.get(page)
     refused(db_session, version, world.chair)
     change(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
-    again = minutes_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    again = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     summary = as_user(world.director).get(f"{PAGE}/{again.id}").text
@@ -264,7 +264,7 @@ def test_nothing_changed_is_said_too(db_session, world, as_user):
     chair = as_user(world.chair)
     chair.get(page)
     refused(db_session, version, world.chair)
-    minutes_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     assert "inget har ändrats sedan dess" in as_user(world.director).get(PAGE).text
@@ -332,10 +332,8 @@ def test_a_paragraph_attested_at_once_has_a_round_of_its_own(db_session, world, 
     meeting = cycle.drafted(db_session, world)
     office = cycle.office(world)
     one = next(p for p in cycle.facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
-    minutes_services.declare_immediate(
-        db_session, actor=office, meeting=meeting, paragraph_id=one.id
-    )
-    version = minutes_services.freeze_immediate(
+    freezing.declare_immediate(db_session, actor=office, meeting=meeting, paragraph_id=one.id)
+    version = freezing.freeze_immediate(
         db_session, actor=office, meeting=meeting, paragraph_id=one.id
     )
     db_session.commit()

@@ -15,6 +15,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.outbox import OutboxMessage
 from app.meetings.domain import MeetingState
 from app.minutes import services as minutes_services
+from app.minutes.services import freezing, writing
 from app.review import queries, services
 from app.review.models import (
     ReviewComment,
@@ -60,7 +61,7 @@ def refused(session, version, user, reason="Namnet på insatsen är fel."):
 
 def change(session, world, meeting, background):
     one = next(p for p in cycle.facts(session, meeting).paragraphs if "Förlängning" in p.heading)
-    minutes_services.save_paragraph(
+    writing.save_paragraph(
         session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -91,7 +92,7 @@ def test_rule_k7_minutes_frozen_too_late_get_one_letter_that_says_so(db_session,
     meeting = cycle.drafted(db_session, world)
     clock.stop(datetime(2016, 12, 3, 11, 0, tzinfo=UTC))
 
-    minutes_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     services.remind(db_session)
 
     assert len(letters(db_session)) == 3
@@ -259,7 +260,7 @@ def test_a_signer_reads_a_version_once_and_the_next_one_is_told_apart(db_session
     refused(db_session, version, world.chair)
     one = change(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
 
-    again = minutes_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    again = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     services.note_reading(db_session, version=again, person_id=chair)
 
     rows = queries.readings(db_session, again)

@@ -20,6 +20,7 @@ from app.meetings.models import Meeting
 from app.minutes import queries, services
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import Attestation, Extract, MinutesVersion, Paragraph, Signer
+from app.minutes.services import freezing, writing
 from app.registry.models import Record
 from app.signing import services as signing
 from tests.factories import cycle
@@ -113,7 +114,7 @@ def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, wo
     meeting, old = cycle.frozen(db_session, world)
     services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     first = cycle.facts(db_session, meeting).paragraphs[0]
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=None,
         meeting=meeting,
@@ -121,7 +122,7 @@ def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, wo
         version=first.version,
         heading="Sammanträdet öppnas av ordföranden",
     )
-    new = services.freeze(db_session, actor=None, meeting=meeting)
+    new = freezing.freeze(db_session, actor=None, meeting=meeting)
 
     with pytest.raises(DomainError) as refused:
         on_paper(db_session, meeting, new, world.chair, sha256=old.sha256)

@@ -13,6 +13,8 @@ from app.documents import services as documents
 from app.kernel.hooks import tasks
 from app.meetings.domain import MeetingState
 from app.minutes import queries, services
+from app.minutes.services import freezing, writing
+from app.minutes.services.session import open_meeting
 from app.signing.queries import attested_document
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
@@ -46,7 +48,7 @@ def test_the_office_reads_the_draft_freezes_it_and_is_led_to_the_attestation(
 def test_the_checklist_leads_to_each_place_and_shows_no_button(db_session, world, as_user):
     meeting = cycle.drafted(db_session, world)
     fifth = cycle.facts(db_session, meeting).paragraphs[4]
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=None,
         meeting=meeting,
@@ -70,7 +72,7 @@ def test_the_checklist_of_an_open_meeting_leads_to_duties_closing_and_attendance
     db_session, world, as_user
 ):
     meeting = cycle.summoned(db_session, world)
-    services.open_meeting(db_session, actor=None, meeting=meeting)
+    open_meeting(db_session, actor=None, meeting=meeting)
 
     page = as_user(world.director).get(f"{DAY}/las")
 
@@ -87,7 +89,7 @@ def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(
     office = as_user(world.director)
     form = office.get(f"{DAY}/las").form()
     first = cycle.facts(db_session, meeting).paragraphs[0]
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=None,
         meeting=meeting,
@@ -195,7 +197,7 @@ def test_rule_att_an_older_text_on_the_screen_is_not_signed(db_session, world, a
     form = signer.get(f"{DAY}/justering").form() | shown
     services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     first = cycle.facts(db_session, meeting).paragraphs[0]
-    services.save_paragraph(
+    writing.save_paragraph(
         db_session,
         actor=None,
         meeting=meeting,
@@ -203,7 +205,7 @@ def test_rule_att_an_older_text_on_the_screen_is_not_signed(db_session, world, a
         version=first.version,
         heading="En annan rubrik",
     )
-    services.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze(db_session, actor=None, meeting=meeting)
 
     refused = signer.post(f"{DAY}/justering", data=form)
 
@@ -286,7 +288,7 @@ def test_rule_unl_the_office_unlocks_with_a_reason_that_is_kept(db_session, worl
 
     empty = office.post(f"{DAY}/justering/las-upp", data={"las-upp-reason": ""})
     done = office.post(f"{DAY}/justering/las-upp", data={"las-upp-reason": "Fel belopp i § 5"})
-    services.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze(db_session, actor=None, meeting=meeting)
 
     assert empty.status_code == 422
     assert "Skriv varför protokollet låses upp." in empty.words

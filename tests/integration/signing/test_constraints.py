@@ -12,6 +12,7 @@ from app.kernel import clock as kernel_clock
 from app.minutes import services as minutes_services
 from app.minutes.domain.terms import AttestationMethod, RecusalGround, SignerRole
 from app.minutes.models import Attestation, Signer
+from app.minutes.services import changes, freezing
 from app.signing.domain import SigningState
 from app.signing.models import AttestedDocument, SigningRequest
 from app.signing.queries import attested_document
@@ -73,7 +74,7 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
     row = next(
         p for p in cycle.facts(db_session, meeting).attendees if p.person_id == recused.person_id
     )
-    minutes_services.recuse(
+    changes.recuse(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -82,10 +83,10 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
         to_paragraph_id=one.id,
         ground_kind=RecusalGround.PARTY,
     )
-    minutes_services.declare_immediate(
+    freezing.declare_immediate(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
     )
-    version = minutes_services.freeze_immediate(
+    version = freezing.freeze_immediate(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
     )
     db_session.flush()

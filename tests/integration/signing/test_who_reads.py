@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.minutes import queries as minutes
-from app.minutes import services
+from app.minutes.services import freezing
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 
@@ -39,7 +39,7 @@ def test_rule_o5_a_draft_is_not_there_for_those_who_do_not_write_it(
     browser = as_user(users[who])
 
     assert tuple(browser.get(DAY + path).status_code for path in ROUTES) == draft
-    services.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze(db_session, actor=None, meeting=meeting)
     assert tuple(browser.get(DAY + path).status_code for path in ROUTES) == frozen
 
 

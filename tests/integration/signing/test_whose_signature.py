@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from app.minutes import services
+from app.minutes.services import changes, freezing
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import enrol, strong
@@ -29,7 +30,7 @@ def test_rule_unl_a_signer_whose_page_is_older_than_the_unlocking_is_told_why(
     assert signer.get(f"{DAY}/justering").location == f"{DAY}/granskning"
     assert other.get(f"{DAY}/justering").status_code == 404
 
-    again = services.freeze(db_session, actor=None, meeting=meeting)
+    again = freezing.freeze(db_session, actor=None, meeting=meeting)
 
     old = signer.get(f"{DAY}/granskning/{version.id}")
     assert "Det finns en nyare lydelse" in old.words
@@ -42,7 +43,7 @@ def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
     meeting = cycle.drafted(db_session, world)
     fifth = cycle.facts(db_session, meeting).paragraphs[4]
     chair = next(p for p in cycle.facts(db_session, meeting).attendees if p.chairs)
-    services.recuse(
+    changes.recuse(
         db_session,
         actor=None,
         meeting=meeting,
@@ -50,7 +51,7 @@ def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
         from_paragraph_id=fifth.id,
         to_paragraph_id=fifth.id,
     )
-    services.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze(db_session, actor=None, meeting=meeting)
     enrol(db_session, world.chair)
 
     page = as_user(world.chair).get(f"{DAY}/justering").words
