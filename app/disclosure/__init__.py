@@ -2,7 +2,8 @@
 
 from flask import Flask
 
-from app.disclosure import domain, routes, services
+from app.applications.queries.granted import masked_paragraphs
+from app.disclosure import domain, queries, routes, services
 from app.kernel import audit, errors, hooks, menu, worker
 from app.kernel.authz import PUBLIC
 from app.meetings.services import workspace_panels
@@ -20,6 +21,7 @@ def init_app(app: Flask) -> None:
     workspace_panels.subscribe(routes.published_panel)
     case_panels.subscribe(routes.marked_panel)
     decisions_published.subscribe(routes.published_decisions)
+    masked_paragraphs.subscribe(queries.masked_paragraphs)
     hooks.tasks.subscribe(routes.publishing_tasks)
     menu.add_place(
         app,

@@ -20,6 +20,7 @@ from app.meetings.models import Meeting
 from app.minutes.domain.terms import ATTESTED
 from app.minutes.models import MinutesVersion, Paragraph
 from app.registry import queries as registry
+from app.registry.domain import DecisionCited
 from app.registry.models import Case, Record, RecordFile
 from app.sealing.models import PdfExport
 
@@ -194,6 +195,28 @@ def decided(session: Session, record_ids: Collection[int], today: date) -> list[
         .where(shown(today), RecordFile.record_id.in_(record_ids))
     )
     return db.read(session, DecidedRow, statement)
+
+
+def masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
+    """Return the §§ that have masks as they were last published, also when taken away since."""
+    frozen, later = aliased(MinutesVersion), aliased(PublishedVersion)
+    whole = PublishedParagraph.heading + " " + PublishedParagraph.text
+    statement = (
+        select(RecordFile.record_id, PublishedParagraph.label, whole)
+        .join(frozen, frozen.file_version_id == RecordFile.file_version_id)
+        .join(MinutesVersion, MinutesVersion.meeting_id == frozen.meeting_id)
+        .join(PublishedVersion, PublishedVersion.minutes_version_id == MinutesVersion.id)
+        .join(PublishedParagraph, PublishedParagraph.published_version_id == PublishedVersion.id)
+        .where(
+            whole.contains("[maskat: "),
+            ~exists().where(
+                later.minutes_version_id == MinutesVersion.id,
+                later.number > PublishedVersion.number,
+            ),
+        )
+    )
+    rows = session.execute(statement)
+    return {DecisionCited(record_id, label): left for record_id, label, left in rows}
 
 
 def published_on_day(session: Session, day: date) -> list[PublishedVersion]:

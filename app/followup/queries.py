@@ -15,7 +15,7 @@ from app.applications.domain import WriterPart, agreeing
 from app.applications.domain.agreeing import GrantedLine, Payment, Report, Terms, counting
 from app.applications.domain.budget import Budget, budget_of
 from app.applications.domain.changing import Grant, Line, Topic
-from app.applications.queries import TOPIC, changing, deciding
+from app.applications.queries import TOPIC, changing, deciding, granted
 from app.followup.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock, db
@@ -175,7 +175,7 @@ def granted_in(session: Session, case_id: int) -> int | None:
 
 
 def open_initiatives(session: Session) -> dict[int, Initiative]:
-    """Return the initiative of each application, but none with a confidential case (rule O2)."""
+    """Return the initiative of each application, but none that is secret or masked (rule O2)."""
     parts = signed_applications()
     rows = session.execute(
         select(parts.c.application_id, parts.c.initiative_id, Case.confidentiality_provision)
@@ -183,7 +183,12 @@ def open_initiatives(session: Session) -> dict[int, Initiative]:
         .join(Case, Case.id == models.Application.case_id)
     ).all()
     known = {one.id: one for one in session.scalars(select(Initiative))}
-    marked = {row.initiative_id for row in rows if row.confidentiality_provision}
+    masked = granted.unnamed(session)
+    marked = {
+        row.initiative_id
+        for row in rows
+        if row.confidentiality_provision or row.application_id in masked
+    }
     return {
         row.application_id: known[row.initiative_id]
         for row in rows

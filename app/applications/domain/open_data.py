@@ -17,8 +17,8 @@ CURRENCY = "SEK"
 class Granted:
     """One granted application as everybody may see it; persons are never part of it.
 
-    ``open`` is false for a case with a confidentiality mark: then who and what is left out
-    (rule O2).
+    ``open`` is false for a case with a confidentiality mark, or a name that the minutes mask:
+    then who and what is left out (rule O2).
     """
 
     number: str

@@ -10,11 +10,16 @@ from app.applications import domain
 from app.applications.domain.open_data import Granted
 from app.applications.models import Application, Submission
 from app.kernel import finding
+from app.kernel.hooks import Hook
+from app.registry.domain import DecisionCited
 from app.registry.models import Case
 
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
 
 _UNNAMED = "Insats med sekretess"
+
+masked_paragraphs: Hook[[Session], dict[DecisionCited, str]] = Hook("applications.masked")
+"""Answers with what is left to read of the §§ that were last published with something masked."""
 
 
 def years(session: Session) -> list[int]:
@@ -49,15 +54,48 @@ def granted(
         statement = statement.where(extract("year", Application.decided_on) == year)
     if among is not None:
         statement = statement.where(Application.id.in_(among))
+    left = _left_to_read(session)
     return [
         _row(
             row.Application,
             row.number,
             row.content,
             is_open=not (row.confidentiality_provision or goes_on_from_marked(row.Application)),
+            left=left,
         )
         for row in session.execute(statement)
     ]
+
+
+def unnamed(session: Session) -> set[int]:
+    """Return the applications whose name or applicant is masked in the minutes (rule GDPR)."""
+    left = _left_to_read(session)
+    return {one.id for one in left if not _is_named(one, left)}
+
+
+def _left_to_read(session: Session) -> dict[Application, str]:
+    """Return the applications that a masked § decided, with the text of that §."""
+    texts = {key: text for found in masked_paragraphs(session) for key, text in found.items()}
+    records = {key.record_id for key in texts}
+    decided = select(Application).where(Application.decision_record_id.in_(records))
+    return {
+        one: texts[one.decision_cited]
+        for one in (session.scalars(decided) if texts else ())
+        if one.decision_cited in texts
+    }
+
+
+def _stands(words: str, application: Application, left: Mapping[Application, str]) -> bool:
+    """Say whether words may be told: of a masked §, only what it still says itself."""
+    return application not in left or " ".join(words.split()) in " ".join(left[application].split())
+
+
+def _is_named(application: Application, left: Mapping[Application, str]) -> bool:
+    own = (application.name, application.organisation)
+    earlier = application.extends if left else None
+    return all(_stands(words, application, left) for words in own) and (
+        earlier is None or _is_named(earlier, left)
+    )
 
 
 def goes_on_from_marked(application: Application) -> bool:
@@ -71,10 +109,17 @@ def goes_on_from_marked(application: Application) -> bool:
 
 
 def _row(
-    application: Application, number: str, content: Mapping[str, Any], *, is_open: bool
+    application: Application,
+    number: str,
+    content: Mapping[str, Any],
+    *,
+    is_open: bool,
+    left: Mapping[Application, str],
 ) -> Granted:
+    is_open = is_open and _is_named(application, left)
     answers = content.get("sections", {}) if is_open else {}
     head = answers.get("initiative", {})
+    summary = head.get("summary") or ""
     day, granted_ore = application.decided_on, application.granted_ore
     if day is None or granted_ore is None:
         raise ValueError(application.id)  # the database does not let it happen
@@ -85,7 +130,7 @@ def _row(
         organisation_number=application.organisation_number if is_open else "",
         kind=application.kind,
         direction=application.direction,
-        summary=finding.without_numbers(head.get("summary") or ""),
+        summary=finding.without_numbers(summary) if _stands(summary, application, left) else "",
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
         municipalities=tuple(head.get("municipalities") or ()),
         applied_ore=application.applied_ore,

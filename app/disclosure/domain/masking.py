@@ -223,11 +223,12 @@ def occurrences(
     wanted = text.strip()
     if len(wanted) < _SHORTEST:
         raise DomainError("disclosure.too_short", field="text")
+    pattern = r"\s+".join(map(re.escape, wanted.split()))  # nobody sees which space is hard
     found = [
         Passage(path, *hit.span())
         for path, whole in domain.texts(data)
         if Passage(path).place == place and part in {"", domain.part_of(path)}
-        for hit in re.finditer(re.escape(wanted), whole)
+        for hit in re.finditer(pattern, whole)
     ]
     if not found:
         raise DomainError("disclosure.not_there", field="text")

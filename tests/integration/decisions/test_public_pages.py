@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from app.applications.queries import granted as grants
 from app.association.models import Setting
 from app.disclosure import services as disclosure
 from app.disclosure.domain import Kind
@@ -11,6 +12,7 @@ from app.publication import queries as publication
 from tests.factories import cycle
 
 GOT = "Vägen vidare får 600\u00a0000\u00a0kr"
+GRANTS = ("/beviljade-insatser", "/beviljade-insatser.json", "/beviljade-insatser.csv")
 
 
 def main_links(page):
@@ -119,13 +121,27 @@ def test_rule_o5_nothing_is_told_before_everybody_has_signed(client, db_session,
     assert client.get("/beslut/2015").status_code == 404
 
 
-def test_rule_gdpr_what_was_masked_is_told_by_no_other_way(client, granted, publish):
+def test_rule_gdpr_what_was_masked_is_told_by_no_other_way(client, db_session, granted, publish):
     publish(place=4, part="", text="Vägen vidare", kind=Kind.PERSONAL_DATA)
 
-    for address in ("/", "/beslut", decision_address(granted)):
+    for address in ("/", "/beslut", decision_address(granted), *GRANTS):
         page = client.get(address)
         assert page.status_code == 200
-        assert "Vägen vidare" not in page.words, address
+        assert "Vägen vidare" not in page.text, address
+    assert grants.unnamed(db_session) == {granted.id}
+
+
+def test_rule_gdpr_a_masked_paragraph_that_still_names_a_grant_keeps_its_summary_back(
+    client, db_session, granted, publish
+):
+    summary = grants.granted(db_session)[0].summary
+    assert summary in client.get(GRANTS[0]).words
+
+    publish(place=4, part="", text="bevilja", kind=Kind.PERSONAL_DATA)
+
+    for address in GRANTS:
+        assert "Vägen vidare" in client.get(address).text, address
+        assert summary not in client.get(address).text, address
 
 
 def test_what_was_taken_away_is_gone_from_every_list_and_says_so_itself(

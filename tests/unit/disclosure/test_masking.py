@@ -252,6 +252,9 @@ def test_a_passage_is_masked_everywhere_in_the_part_that_is_chosen():
         Passage(TEXT, 6, 10),
     ]
     assert len(occurrences(data, place=0, part="", text="Anna")) == 3
+    assert occurrences(data, place=0, part="bakgrund", text="Anna,\u00a0Anna") == [
+        Passage(TEXT, 0, 10)
+    ]
     assert occurrences(data, place=None, part="plats_och_tid", text="Anna") == [
         Passage("plats_och_tid", 4, 8)
     ]
