@@ -53,6 +53,8 @@ SENTENCES = {
     ),
     "contribution.why": "Skriv var medlemmen beslutade om beloppet, eller varför det avviker.",
     "contribution.nothing": "Skriv ett belopp för minst en medlem.",
+    "contribution.not_positive": "Skriv ett belopp över noll.",
+    "contribution.too_early": "Bidraget gäller {year}. Kontrollera årtalet.",
     "contribution.over_request": "Av {member} återstår {left} att begära. Skriv högst det.",
     "contribution.over_receipt": (
         "Från {member} återstår {left}. Skriv högst det, eller ändra det beslutade beloppet först."

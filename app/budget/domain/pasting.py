@@ -28,6 +28,7 @@ _COST = re.compile("kostnad|utgift")
 _GROUP = re.compile(f"{_HEADING.pattern}|^adm|^kansli|^medlem|^kommuner|^verksamhet|^projekt$")
 _HALF_OR_FOURTH = re.compile("stat|försäkringskass|region|landsting")  # by law the sum of others
 _NOTHING = re.compile(r"[-–−]?\s*(?:kr)?")
+_MINUS_AFTER = re.compile(r"^(\d[\d\s.,]*(?<=\d)) ?[-–−]$")  # as accounting programs print it
 _LETTER = re.compile(r"[^\W\d]")
 _ALSO_CALLED = {
     STATE: ("staten", "försäkringskassan"),
@@ -49,6 +50,7 @@ def _ore(label: str, text: str, unit: str) -> int:
     """Read a cell as whole kronor."""
     if _NOTHING.fullmatch(text):
         return 0
+    text = _MINUS_AFTER.sub(r"-\1", text)
     try:
         ore = reading.ore(f"{text} {unit}" if unit and not _LETTER.search(text) else text)
     except reading.UnreadableError as error:

@@ -208,7 +208,9 @@ def check_entry(kind: EntryKind, ore: int, standing: MemberShare, field: str) ->
     """Refuse to request or receive more than is left of what was decided."""
     requested = kind is EntryKind.REQUESTED
     left = standing.to_request if requested else standing.to_receive
-    if not 0 < ore <= left:
+    if ore <= 0:
+        raise DomainError("contribution.not_positive", field=field)
+    if ore > left:
         code = "contribution.over_request" if requested else "contribution.over_receipt"
         raise DomainError(code, field=field, member=standing.name, left=kronor(left))
 

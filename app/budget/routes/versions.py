@@ -144,6 +144,8 @@ def write(year: int, number: int) -> Answer:
     posted, act = request.method == "POST", request.form.get("do", "save")
     if row.state is not BudgetState.DRAFT and not posted:
         return see_other(".show", year=year, number=number)
+    if act == "save" and request.form.get("pasted", "").strip():  # to be seen before it is saved
+        act = "paste"
     plan, granted = queries.plan_of(session, row), outlook.granted(session, year)
     lines = rules.budgeted(plan.lines)
     amounts = rules.to_write(plan.amounts, granted, lines)

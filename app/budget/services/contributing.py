@@ -192,6 +192,8 @@ def receive(
     sharing.check_entry(EntryKind.RECEIVED, ore, queries.standing(found, row), "ore")
     if day > clock.today():
         raise DomainError("budget.future", field="day")
+    if day.year < year - 1:  # the autumn before, it may be paid in advance
+        raise DomainError("contribution.too_early", field="day", year=year)
     row.entries.append(ContributionEntry(kind=EntryKind.RECEIVED, ore=ore, dated=day))
     did = f"antecknade att {row.member.name} betalade {kronor(ore)} {day}"
     _log(session, actor, found, "received", did)

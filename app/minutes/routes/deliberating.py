@@ -209,7 +209,7 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
         row_id=row_id,
     )
     return routes.back_to_paragraph(
-        f"{ACT_WORDS[_PARTS[path]]} är borttaget ur paragrafen.", day, at.one.place, SECTION
+        f"Borttaget ur paragrafen: {ACT_WORDS[_PARTS[path]].lower()}.", day, at.one.place, SECTION
     )
 
 

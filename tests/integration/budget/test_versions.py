@@ -122,11 +122,12 @@ def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
 def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(desk):
     desk.draft(audit="5")
     table = (
-        "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t-75\t\nVäxtplats\t-300\t1\nResultat\t9"
+        "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t75-\t\nVäxtplats\t-300\t1\nResultat\t9"
     )
     assert "nämner inte 2018" in desk.fill(WRITE, do="paste", pasted="\t2016\nHyra\t1").words
 
-    page = desk.fill(WRITE, do="paste", pasted=table)
+    page = desk.fill(WRITE, do="save", pasted=table)  # whichever button: it is shown first
+    assert "Inget är sparat ännu" in page.words
     assert desk.plan().frame() == 5_000_000_00
     page = desk.send(WRITE, page.form())
     assert "vilken rad i årsredovisningen som ”Växtplats”" in page.words
