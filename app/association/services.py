@@ -134,6 +134,10 @@ def add_notice_board(
     _note(session, actor, board, "add_notice_board", f"lade till anslagstavlan {name}")
 
 
+board_used: Hook[[Session, int], bool] = Hook("association.board_used")
+"""Answers whether anything has been posted on a notice board."""
+
+
 def edit_notice_board(
     session: Session,
     *,
@@ -147,6 +151,8 @@ def edit_notice_board(
     """Change a notice board; with a last day nothing more is posted on it (rule F7)."""
     board = queries.one(session, models.NoticeBoard, board_id)
     _free(session, models.NoticeBoard, name, "association.notice_board_exists", board_id)
+    if digital != board.digital and any(board_used(session, board_id)):  # its notices would move
+        raise DomainError("association.notice_board_used", field="digital")
     _change(board, {"name": name, "place": place, "digital": digital, "ended_on": ended_on})
     _note(session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}")
 

@@ -2,12 +2,13 @@
 
 from flask import Flask
 
+from app.association.services import board_used
 from app.documents.services import register_renderer
 from app.kernel import audit, errors, hooks, menu, worker
 from app.kernel.authz import PUBLIC
 from app.meetings.services import workspace_panels
 from app.minutes.services import attested, attested_immediately, notice_sentence
-from app.publication import domain, routes, services
+from app.publication import domain, queries, routes, services
 from app.publication.routes import public
 from app.publication.services import proving
 from app.registry.services import appeal_ends
@@ -22,6 +23,7 @@ def init_app(app: Flask) -> None:
     attested.subscribe(services.announce)
     attested_immediately.subscribe(services.announce)
     notice_sentence.subscribe(services.announced_sentence)
+    board_used.subscribe(queries.has_notices)
     appeal_ends.subscribe(services.appeal_ends)
     worker.now_and_then.subscribe(services.take_down_due)
     worker.now_and_then.subscribe(proving.queue_warning_when_unseen)

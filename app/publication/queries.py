@@ -155,6 +155,12 @@ def notice(session: Session, posting_id: int, today: date) -> NoticeRow:
     return db.required(next((row for row in notices(session, today) if row.id == posting_id), None))
 
 
+def has_notices(session: Session, board_id: int) -> bool:
+    """Say whether anything has ever been posted on a board."""
+    posted = select(Posting.id).filter_by(notice_board_id=board_id).limit(1)
+    return session.scalar(posted) is not None
+
+
 def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
     """Return the coming meetings of the board whose summons has been sent."""
     coming = db.read(session, MeetingNotice, _coming(today=today))

@@ -379,6 +379,10 @@ SENTENCES = {
     "association.body_exists": "Det finns redan ett organ som heter {name}.",
     "association.one_board": "Förbundet har redan en styrelse. Ändra den i stället.",
     "association.board_kept": "Styrelsen kan inte bli något annat eller upphöra.",
+    "association.notice_board_used": (
+        "Tavlan har haft anslag, så det går inte att ändra var de visas. Ange en sista dag för "
+        "tavlan och lägg till en ny."
+    ),
     "association.notice_board_exists": "Det finns redan en anslagstavla som heter {name}.",
     "association.seat_ends_before_start": (
         "Uppdraget slutar innan det börjar. Välj ett slutdatum som är {valid_from} eller senare."

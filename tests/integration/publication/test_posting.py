@@ -64,6 +64,18 @@ def test_rule_f7_the_meeting_is_posted_when_every_board_of_the_charter_has_its_n
     ]
 
 
+def test_rule_k19_a_board_with_notices_stays_where_it_is_read(client, db_session, sign_in, world):
+    meeting, _ = cycle.attested(db_session, world)
+    address = f"/forbundet/anslagstavlor/{postings(db_session, meeting)[0].notice_board_id}"
+    sign_in(client, world.director)
+    form = client.get(address).form() | {"place": "Entrén"}
+
+    assert client.post(address, data=form).status_code == 303
+    del form["digital"]
+    assert "Tavlan har haft anslag" in client.post(address, data=form).words
+    assert "§§ 1–8" in client.get("/anslagstavla").words
+
+
 def test_rule_f7_each_board_has_its_own_registered_proof(db_session, world, physical):
     meeting, _ = cycle.attested(db_session, world)
     put_up(db_session, meeting, physical, actor=cycle.office(world))
