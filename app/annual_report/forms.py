@@ -168,7 +168,7 @@ def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str]) -> SendFo
     return SendForm.with_fields(rows)
 
 
-class AuditForm(_FileForm):
+class AuditForm(_FileForm, forms.VersionForm):
     """The revisionsberättelse."""
 
     day = Day("Berättelsens datum", "Ange den dag då revisionsberättelsen skrevs under.")
@@ -180,7 +180,7 @@ class AuditForm(_FileForm):
     )
 
 
-class DischargeForm(_FileForm):
+class DischargeForm(_FileForm, forms.VersionForm):
     """One member's decision on ansvarsfrihet."""
 
     granted = RadioField(
@@ -203,4 +203,5 @@ class DischargeForm(_FileForm):
     def given(self) -> dict[str, Any]:
         """Return what was typed as one answer."""
         one = super().given
-        return {"answer": Answer(one["day"], one["granted"] == "yes", one["remark"], one["file"])}
+        answer = Answer(one["day"], one["granted"] == "yes", one["remark"], one["file"])
+        return {"answer": answer, "version": self.seen}

@@ -229,9 +229,11 @@ def years(session: Session, *also: int) -> list[int]:
     return sorted({*found, *also, this - 1, this, this + 1}, reverse=True)
 
 
-def is_final(session: Session, year: int) -> bool:
-    """Say whether the year's styrkort and socialt bokslut are frozen."""
-    return session.scalar(select(GoalYear.final_at).filter_by(year=year)) is not None
+def final_year(session: Session, year: int) -> GoalYear | None:
+    """Return a year whose styrkort and socialt bokslut are frozen."""
+    return session.scalar(
+        select(GoalYear).filter_by(year=year).where(GoalYear.final_at.is_not(None))
+    )
 
 
 def live_areas(sources: Sources) -> list[Area]:

@@ -270,6 +270,14 @@ SENTENCES = {
     ),
     "year_document.no_recipient": "Välj minst en mottagare.",
     "year_document.not_signed": "Revisionsberättelsen lämnas när årsredovisningen är underskriven.",
+    "year_document.audit_came": (
+        "Någon annan har lämnat en revisionsberättelse sedan du öppnade sidan. Välj din fil igen "
+        "om den ska ersätta den."
+    ),
+    "year_document.answer_came": (
+        "Någon annan har fört in beslutet sedan du öppnade sidan: ansvarsfrihet {said} den {day}. "
+        "Spara igen om ditt ska gälla i stället."
+    ),
     "year_document.audit_stays": (
         "En medlem har redan prövat ansvarsfriheten, så revisionsberättelsen kan inte bytas ut."
     ),

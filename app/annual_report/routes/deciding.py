@@ -208,6 +208,7 @@ def audit(year: int, name: str) -> Answer:
     form = forms.AuditForm()
     if form.submits(sending.take_audit, document_id=found.id):
         return done("Revisionsberättelsen är lämnad och registrerad.", found)
+    form.version.data = found.audit_id
     return form.rendered("annual_report/audit.html", found=found)
 
 
@@ -240,6 +241,7 @@ def discharge(year: int, name: str, member_id: int) -> Answer:
         return done(f"Beslutet från {row.name} är borttaget.", found, "discharges")
     if form.submits(sending.note_discharge, **at):
         return done(f"Beslutet från {row.name} är infört.", found, "discharges")
+    form.version.data = sending.version_of(row)
     return form.rendered("annual_report/discharge.html", found=found, row=row)
 
 

@@ -111,8 +111,8 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
     signed = queries.signed_tables(session, found.year - 1)
     computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
     goals = social.goals_table(session, found.year, results=found.kind is not PaperKind.PLAN)
-    if goals and found.kind is PaperKind.ANNUAL and not social.is_final(session, found.year):
-        text = f"Resultaten av förbundets mål för {found.year} är inte fastställda."
+    annual = goals and found.kind is PaperKind.ANNUAL
+    if annual and (text := _goals_lack(session, found, whole=annexes)):
         open_goals = Lack(text, f"/mal/{found.year}", stops=False)
         computed = replace(computed, lacks=(*computed.lacks, open_goals))
     chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
@@ -123,6 +123,18 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
         {one: _annex(session, one, computed) for one in chosen},
         found.explanations,
     )
+
+
+def _goals_lack(session: Session, found: YearDocument, *, whole: bool) -> str:
+    final = social.final_year(session, found.year)
+    if final is None:
+        return f"Resultaten av förbundets mål för {found.year} är inte fastställda."
+    if whole and found.state is DocumentState.DRAFTING and social.is_outdated(session, final):
+        return (
+            f"Underlaget för målen {found.year} har ändrats sedan de fastställdes, och dokumentet "
+            "har de gamla siffrorna. Öppna året igen under Mål om de nya ska komma med."
+        )
+    return ""
 
 
 def _annex(session: Session, annex: Annex, computed: Statements) -> tuple[Chapter, ...]:

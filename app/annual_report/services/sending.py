@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 from hashlib import sha256
 from typing import TYPE_CHECKING
+from zlib import crc32
 
 from sqlalchemy.orm import Session
 
@@ -129,12 +130,15 @@ def publish(session: Session, *, actor: Actor, document_id: int, public: bool) -
 
 
 def take_audit(
-    session: Session, *, actor: Actor, document_id: int, day: date, file: Upload
+    session: Session, *, actor: Actor, document_id: int, day: date, file: Upload, version: int = 0
 ) -> None:
     """Register the revisionsberättelse; another takes its place until a member has answered.
 
+    ``version`` is the id of the file that the page said would be replaced.
+
     Raises:
-        DomainError: ``year_document.not_signed``, ``.audit_stays``; on ``day``; on ``file``.
+        DomainError: ``year_document.not_signed``, ``.audit_stays``, ``.audit_came``;
+            on ``day``; on ``file``.
     """
     found = queries.document(session, document_id, locked=True)
     if found.signed_on is None:
@@ -144,6 +148,8 @@ def take_audit(
         return
     if found.discharges:
         raise DomainError("year_document.audit_stays")
+    if not same and version != (found.audit_id or 0):
+        raise DomainError("year_document.audit_came")
     check_day(day, db.required(found.adopted_on))
     what = f"Revisionsberättelse för {found.year}"
     sender = "Revisorerna" if office(actor, None) else actor.name
@@ -179,13 +185,28 @@ def _answer_of(found: YearDocument, member_id: int) -> Discharge | None:
     return next((one for one in found.discharges if one.member_id == member_id), None)
 
 
+def version_of(row: Discharge | queries.DischargeRow | Answer | None) -> int:
+    """Return a number that changes with what is noted of a member's decision."""
+    if row is None or row.granted is None:
+        return 0
+    day = row.day if isinstance(row, Answer) else row.decided_on
+    return crc32(f"{day} {row.granted} {(row.remark or '').strip()}".encode())
+
+
 def note_discharge(
-    session: Session, *, actor: Actor, document_id: int, member_id: int, answer: Answer
+    session: Session,
+    *,
+    actor: Actor,
+    document_id: int,
+    member_id: int,
+    answer: Answer,
+    version: int = 0,
 ) -> None:
     """Note or correct a member's decision; the year is closed when all have answered (rule F25).
 
     Raises:
-        DomainError: ``year_document.not_audited``; on ``day``, ``remark`` or ``file``.
+        DomainError: ``year_document.not_audited``, ``.answer_came``; on ``day``, ``remark`` or
+            ``file``.
         NotFound: when it was no member that year.
     """
     found, name = _member(session, document_id, member_id)
@@ -193,6 +214,9 @@ def note_discharge(
     if not answer.granted and not answer.remark.strip():
         raise DomainError("year_document.no_remark", field="remark")
     row = _answer_of(found, member_id)
+    if row and version_of(row) not in {version, version_of(answer)}:
+        said = "beviljad" if row.granted else "inte beviljad"
+        raise DomainError("year_document.answer_came", said=said, day=day_words(row.decided_on))
     replaced = [("Anmärkning", row.remark)] if row and row.remark else []
     extract = row.extract if row else None
     file = answer.extract

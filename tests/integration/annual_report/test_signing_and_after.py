@@ -123,8 +123,12 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     auditor, hand_in = browser_of(world.auditor), f"{REPORT}/revisionsberattelse"
     assert "Lämna revisionsberättelsen för 2016" in auditor.get("/oversikt").words
     assert browser_of(world.chair).get(hand_in).status_code == 403
-    for upload in (make.SCAN, make.AUDIT, make.AUDIT):
-        auditor.post(hand_in, data={"day": "2017-02-15", "file": attached(upload)})
+    form = {"day": "2017-02-15"}
+    auditor.post(hand_in, data=form | {"file": attached(make.SCAN)})
+    late = auditor.post(hand_in, data=form | {"file": attached(make.AUDIT)})
+    assert "Någon annan har lämnat" in late.words
+    for _ in range(2):
+        auditor.post(hand_in, data=late.form() | {"file": attached(make.AUDIT)})
     assert "5 medlemmar har inte fått berättelsen" in office.get(REPORT).words
     office.post(send, data=office.get(send).form())
     second = [one for one in outbox() if "och revisionsberättelse" in one.heading]
@@ -138,6 +142,9 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     for _ in range(2):
         whole = denied | {"remark": "Brister i attesten", "file": attached(make.SCAN)}
         office.post(f"{REPORT}/ansvarsfrihet/{ids[0]}", data=whole)
+    late = office.post(f"{REPORT}/ansvarsfrihet/{ids[0]}", data=answer)
+    assert "ansvarsfrihet inte beviljad den 15 februari 2017" in late.words
+    assert late.value("version") == office.get(late.request.path).value("version") != "0"
     db_session.expire_all()
     waiting = notifications.awaited(db_session, TODAY)
     assert [one.who for one in waiting] == [one.name for one in world.members[1:]]

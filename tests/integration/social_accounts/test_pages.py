@@ -94,7 +94,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     assert "redan öppet" in send(f"{YEAR}/oppna", reason="Igen").words
     assert anybody.get(public).status_code == 404
     send(f"{YEAR}/gor-slutligt")
-    assert queries.is_final(db_session, 2016)
+    assert queries.final_year(db_session, 2016)
     assert anybody.get(public).status_code == 404, "a new edition is chosen anew"
 
 
@@ -258,12 +258,17 @@ def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
     add(send, db_session, "Budgeten hålls", "budget")
     send(f"{last}/resultat", comment="Enkäten är inte klar.")
     assert "2 mått räknas inte" in client.get(f"{YEAR}/gor-slutligt").words
+    lock = "/aret/2016/arsredovisning/las"
+    send(lock.removesuffix("/las"))
+    assert "är inte fastställda" in client.get(lock).words
     send(f"{YEAR}/gor-slutligt")
+    assert not re.search("är inte fastställda|gamla siffrorna", client.get(lock).words)
 
     closed_survey(db_session, director, 2016, Växthuset=(12, 15, 11, 15))
 
     frozen = client.get(YEAR).words
     assert "Underlaget har ändrats" in frozen
+    assert "dokumentet har de gamla siffrorna" in client.get(lock).words
     assert "svarande" not in frozen
     send(f"{YEAR}/oppna", reason="Enkäten är klar")
     with client.foreign_words_allowed():
