@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, func, or_, select
+from sqlalchemy import ColumnElement, and_, func, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import Person
@@ -23,7 +23,7 @@ from app.kernel import db
 from app.kernel.finding import Find, in_data, marked
 from app.kernel.outbox import OutboxMessage
 from app.meetings.models import AgendaItem, Meeting
-from app.minutes.models import Extract, MinutesVersion, Paragraph
+from app.minutes.models import Dissent, Extract, MinutesVersion, Motion, Paragraph, Statement
 from app.registry.models import Case
 
 
@@ -64,11 +64,20 @@ def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[Find]:
     """Return what in some §§ may have to stay inside when they are mailed (rules O3, GDPR)."""
     every = {one.id: one for one in paragraphs}
     marks = _secrecy(session, every)
+    said = session.execute(
+        union_all(
+            *(
+                select(text.class_.paragraph_id, text).where(text.class_.paragraph_id.in_(every))
+                for text in (Motion.text, Dissent.motivation, Statement.text)
+            )
+        )
+    ).all()
     found: list[Find] = []
     for one in every.values():
         place, where = f"paragraph:{one.id}", f"§ {one.number}"
         found += marked(marks.get(one.id, ""), place=place, where=where)
         texts = [one.heading, one.background, one.notes, *(clause.text for clause in one.clauses)]
+        texts += sorted(text for paragraph_id, text in said if paragraph_id == one.id)
         found += in_data(texts, place=place, where=where)
     return found
 

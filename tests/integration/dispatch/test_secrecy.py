@@ -5,10 +5,14 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select, update
 
-from app.dispatch import services
+from app.dispatch import queries, services
 from app.dispatch.domain import Way
 from app.kernel.errors import DomainError
 from app.meetings.models import AgendaItem
+from app.minutes.domain.facts import StatementFacts
+from app.minutes.domain.terms import StatementKind
+from app.minutes.models import Paragraph
+from app.minutes.services.deliberating import save_statement
 from app.release.models import Release
 from tests.factories import cycle
 from tests.integration.dispatch.test_sending import TO_ASA, choices, lines, send
@@ -44,3 +48,17 @@ def test_rule_o3_an_extract_that_may_be_secret_is_mailed_only_when_somebody_says
     )
     assert mailed.mails == 1
     assert db_session.scalar(select(Release)).found_in == "§ 5"
+
+
+def test_rule_gdpr_what_was_said_at_a_paragraph_is_looked_through_too(db_session, world):
+    meeting = cycle.drafted(db_session, world)
+    fifth, sixth = (
+        db_session.get_one(Paragraph, cycle.facts(db_session, meeting).at(place).id)
+        for place in (5, 6)
+    )
+    said = StatementFacts(0, next(iter(StatementKind)), "Det gäller 850101-1236.")
+    save_statement(db_session, actor=None, meeting=meeting, paragraph_id=fifth.id, statement=said)
+
+    assert [one.place for one in queries.finds(db_session, [fifth, sixth])] == [
+        f"paragraph:{fifth.id}"
+    ]
