@@ -100,7 +100,9 @@ def clauses_after(
     if ending.outcome in RETURNS:
         return _put_off(ending, clauses, put_off_already(clauses) if part is None else part)
     texts = [put_off_text(text) or text for text in clauses]
-    kept = [text for text in texts if not _USUAL.match(text) or text == own]
+    # To take note may be what was proposed, and then it stands beside what was added.
+    stays = [own] if own else [text for text in proposal if not ending_in([text])]
+    kept = [text for text in texts if not _USUAL.match(text) or text in stays]
     return with_clause(kept, own) if own else tuple(kept or proposal)
 
 

@@ -180,3 +180,11 @@ def test_an_adjournment_outside_the_meeting_stops_the_freezing():
     found = [p for p in freezing_problems(facts) if p.code == "freeze.break_outside"]
     assert [problem.position for problem in found] == [3]
     assert found[0].sentence.startswith("§ 59: ajourneringen kl. 13.30–14.30 ligger utanför")
+
+
+def test_a_proposal_to_take_note_stands_beside_what_was_added_to_it():
+    noted, added = "anteckna informationen till protokollet", "LSG ska återkomma i mars"
+    decided = Ending(Outcome.DECIDED)
+
+    assert clauses_after(decided, [noted, added], proposal=[noted]) == (noted, added)
+    assert clauses_after(decided, [noted, added], proposal=[added]) == (added,)
