@@ -45,7 +45,7 @@ COLUMNS = """
     language: Mapped[str] = mapped_column(default="så är det: :nu")
     pages: Mapped[int]
     checked: Mapped[bool]
-    read_by: Mapped[SignerRole]
+    read_by: Mapped[terms.SignerRole]
     printed_on: Mapped[date]
     printed_at: Mapped[datetime]
     parts: Mapped[list[Any]]
@@ -61,7 +61,7 @@ CHANGES = (
     ('    __tablename__ = "minutes_version"\n', rf"\g<0>{COLUMNS}"),
     (
         r'UniqueConstraint\("id", "sha256"\),',
-        r'\g<0> in_enum("read_by", SignerRole),',
+        r'\g<0> in_enum("read_by", terms.SignerRole),',
     ),
     ("from sqlalchemy.orm import", r"from typing import Any\n\g<0>"),
     (r"NOT \(chairs AND attests\)", "NOT (attests AND chairs)"),
