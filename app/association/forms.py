@@ -10,7 +10,7 @@ from typing import Any
 from zlib import crc32
 
 from flask_wtf.file import FileField
-from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
+from wtforms import BooleanField, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired, NumberRange, Optional, StopValidation
 from wtforms.widgets import TelInput, URLInput
 
@@ -44,14 +44,6 @@ def _mark(value: object) -> str:
     return f"{crc32(str(value or '').encode()):x}"
 
 
-def _stored_words(field: Field) -> str:
-    stored = field.object_data
-    if isinstance(stored, bool):
-        return "ja" if stored else "nej"
-    text = str(stored or 0) if isinstance(field, Whole) else str(stored or "")
-    return str(getattr(field, "choices", {}).get(text, text))
-
-
 class StoredForm(Form):
     """A form about what has no version of its own, which undoes nobody's save without saying so.
 
@@ -60,10 +52,10 @@ class StoredForm(Form):
 
     version = HiddenField()
 
-    def __init__(self, *args: Any, obj: object = None, **kwargs: Any) -> None:
-        super().__init__(*args, obj=obj, **kwargs)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self._shown = (self.version.data or "").split()
-        self._stored = [one for one in self if obj and hasattr(obj, one.name)]
+        self._stored = [self[name] for name in self._filled]
         self.version.data = " ".join(_mark(one.object_data) for one in self._stored)
 
     def validate(self, extra_validators: Any = None) -> bool:
@@ -71,8 +63,9 @@ class StoredForm(Form):
         super().validate(extra_validators)
         for field, shown in zip(self._stored, self._shown, strict=False):
             if _mark(field.object_data) not in {shown, _mark(field.data)}:
+                stored = forms.in_words(field, field.object_data)
                 told = (
-                    f"”{field.label.text}” har ändrats till ”{_stored_words(field)}” sedan du "
+                    f"”{field.label.text}” har ändrats till ”{stored}” sedan du "
                     "öppnade sidan. Ange det som ska gälla och spara igen."
                 )
                 field.errors = [*field.errors, told]

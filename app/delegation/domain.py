@@ -38,6 +38,11 @@ SENTENCES = {
         "{name} satt inte i styrelsen den dagen. Ett brådskande beslut fattas av ordföranden "
         "eller en annan ledamot som styrelsen har utsett."
     ),
+    "delegation.not_chair": (
+        "{name} var varken ordförande eller vice ordförande den dagen. Välj en annan person, eller "
+        "skriv under Stöd för beslutet när styrelsen utsåg ledamoten att fatta brådskande beslut."
+    ),
+    "delegation.twice": "Beslutet är redan registrerat som {label}.",
 }
 
 

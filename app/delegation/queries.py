@@ -36,6 +36,13 @@ def decisions(
     return session.scalars(statement).all()
 
 
+def same_decision(session: Session, made: DelegatedDecision) -> DelegatedDecision | None:
+    """Return a registered decision by the same person on the same day in the same words."""
+    same = ("kind", "decided_on", "decided_by_id", "heading", "background")
+    found = select(DelegatedDecision).filter_by(**{name: getattr(made, name) for name in same})
+    return next((one for one in session.scalars(found) if one.clauses == made.clauses), None)
+
+
 def unreported(session: Session) -> Sequence[DelegatedDecision]:
     """Return what no attested § has notified yet, the oldest first (rules F17/K16)."""
     return session.scalars(_unreported()).all()

@@ -23,7 +23,7 @@ from app.documents import services as documents
 from app.documents.engine import prose
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.kernel import clock, counters, history, texts, ui
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
 from app.meetings import queries as meetings
@@ -80,9 +80,11 @@ def register_decision(
 
     Raises:
         DomainError: what :func:`check_decision` raises; ``delegation.not_on_board`` on
-            ``decided_by_id`` for an urgent decision by somebody outside the board.
+            ``decided_by_id`` for an urgent decision by somebody outside the board, and
+            ``.not_chair`` by another member without a ground; ``delegation.twice``.
         NotFound: when there is no such person or case.
     """
+    grounded = bool(ground.strip())
     wanted, ground = texts.att_clauses(clauses), domain.ground_words(kind, ground, decided_on)
     facts = DecisionFacts(kind, decided_on, heading, wanted, ground, urgency)
     domain.check_decision(facts, today=clock.today())
@@ -101,7 +103,9 @@ def register_decision(
         registered_at=clock.now(),
         registered_by=actor.name if actor else history.SYSTEM,
     )
-    made.decided_by = _decider(session, made)
+    made.decided_by = _decider(session, made, grounded=grounded)
+    if earlier := queries.same_decision(session, made):
+        raise DomainError("delegation.twice", label=earlier.label)
     case = (
         register.case(session, case_id)
         if case_id
@@ -127,7 +131,7 @@ def case_choices(session: Session) -> dict[str, str]:
     return {"0": "Lägg upp ett nytt ärende"} | known
 
 
-def _decider(session: Session, made: DelegatedDecision) -> str:
+def _decider(session: Session, made: DelegatedDecision, *, grounded: bool) -> str:
     """Return who decided, name and role; an urgent one is the board's own people's (KL 6:39)."""
     person, day = accounts.person(session, made.decided_by_id), made.decided_on
     held = [
@@ -139,6 +143,8 @@ def _decider(session: Session, made: DelegatedDecision) -> str:
         held = [seat for seat in held if seat.body_id == made.body_id]
         if not held:
             raise DomainError("delegation.not_on_board", field="decided_by_id", name=person.name)
+        if not grounded and not {seat.role for seat in held} & {Role.CHAIR, Role.VICE_CHAIR}:
+            raise DomainError("delegation.not_chair", field="decided_by_id", name=person.name)
     role = held[0].role_word if held else person.title
     return f"{person.name}, {role}" if role else person.name
 
@@ -162,13 +168,15 @@ def head(
 def _context(made: DelegatedDecision) -> dict[str, Any]:
     """Return the rest of the document, in the vocabulary of DELEGATIONSBESLUT."""
     urgent = made.kind is DecisionKind.URGENT
+    chair = urgent and made.decided_by.endswith(", ordförande")
+    who = made.decided_by + "," * (", " in made.decided_by)
     return {
         "dokumenttyp": "Ordförandens brådskande beslut" if urgent else "Beslut på delegation",
         "beslutsfattare": made.decided_by,
         "stod": made.ground,
         "bakgrund": prose(made.background, marked=True),
         "bradska": prose(made.urgency, marked=True),
-        "beslut_inledning": "Ordföranden beslutar" if urgent else f"{made.decided_by} beslutar",
+        "beslut_inledning": "Ordföranden beslutar" if chair else f"{who} beslutar",
         "att": list(made.clauses),
     }
 

@@ -27,7 +27,8 @@ class NotFound(Exception):  # noqa: N818 -- an answer, not an error of ours
 class EditConflict(DomainError):  # noqa: N818 -- an answer, like NotFound
     """Somebody else saved the same thing first; carries both texts so that nobody loses any.
 
-    ``fields`` holds (form field name, Swedish label, mine, theirs); ``version`` is theirs.
+    ``fields`` holds (form field name, Swedish label, mine, theirs); one without a name is only
+    read. ``version`` is theirs.
     """
 
     def __init__(

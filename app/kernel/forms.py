@@ -10,10 +10,14 @@ from flask import flash, render_template, request
 from flask_wtf import FlaskForm
 from sqlalchemy.orm import Session
 from wtforms import (
+    BooleanField,
     Field,
     FieldList,
+    FormField,
     PasswordField,
     RadioField,
+    SelectField,
+    SelectFieldBase,
     SelectMultipleField,
     StringField,
     TextAreaField,
@@ -64,6 +68,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     # Whether what is right may be stored without what is wrong; such a form is filled from what is
     # stored also when it has been sent.
     autosaved = False
+    merged = False  # whether its service puts two people's saves together, field by field
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]  # Flask-WTF is not typed
         """Swedish messages from WTForms where we have not written our own."""
@@ -76,6 +81,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         super().__init__(*args, **kwargs)
         self.refusal_sentences: list[str] = []
         self.left: list[Wrong] = []  # what autosave did not store
+        obj, data = kwargs.get("obj"), kwargs.get("data") or {}
+        self._filled = [name for name in self._fields if name in data or hasattr(obj, name)]
 
     @classmethod
     def with_fields(cls, fields: dict[str, Any], /, *args: Any, **data: Any) -> Self:
@@ -137,14 +144,25 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     def refusals(self) -> Iterator[None]:
         """Turn a DomainError inside the block into messages on this form, then go on after it.
 
-        A conflict is not a refusal: it goes on to the page that shows both texts.
+        A conflict is not a refusal: it goes on to the page that shows both texts, with whatever
+        else the form would put in the place of what is stored.
         """
         try:
             yield
-        except EditConflict:
+        except EditConflict as conflict:
+            if not self.merged:
+                conflict.fields += tuple(self._differing({name for name, *_ in conflict.fields}))
             raise
         except DomainError as error:
             self.refuse(error)
+
+    def _differing(self, known: set[str]) -> Iterator[tuple[str, str, str, str]]:
+        for field in (self[name] for name in self._filled if name in self):
+            told = any(f"{name}-".startswith(f"{field.name}-") for name in known)
+            if not told and not isinstance(field.widget, HiddenInput):
+                mine, theirs = in_words(field, field.data), in_words(field, field.object_data)
+                if mine != theirs:
+                    yield "", field.label.text, mine, theirs
 
     def does(
         self, act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.kwargs
@@ -191,6 +209,31 @@ def _given(field: Field) -> Any:
     if isinstance(field, Version):
         return field.data or 0
     return field.data or "" if isinstance(field, StringField) else field.data
+
+
+def in_words(field: Field, value: Any) -> str:
+    """Return a value as a field would show it; of a list, one row on each line."""
+    if isinstance(field, FieldList):
+        rows = (in_words(first, row) for first in field.entries[:1] for row in value or ())
+        return "\n".join(filter(None, rows))
+    if isinstance(field, FormField):
+        return _row_in_words(field, value)
+    if isinstance(field, BooleanField):
+        return "Ja" if value else "Nej"
+    if isinstance(field, SelectFieldBase) and value:
+        chosen = set(map(str, value if isinstance(value, list | tuple) else [value]))
+        return ", ".join(str(one.label) for one in field.iter_choices() if str(one.value) in chosen)
+    if isinstance(field, _Typed) and value is not None:
+        return field.show(value)
+    return str(value or "")
+
+
+def _row_in_words(row: Any, values: Mapping[str, Any]) -> str:
+    """Return the cells that hold something; a row where a list is all that does is empty."""
+    cells = [(one, values[one.short_name]) for one in row if values.get(one.short_name)]
+    if all(isinstance(one, SelectField) for one, _ in cells):
+        return ""
+    return ", ".join(one.label.text if own is True else in_words(one, own) for one, own in cells)
 
 
 def _flat(errors: Any) -> list[str]:

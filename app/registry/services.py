@@ -282,7 +282,6 @@ def edit_case(
     changed = domain.differences(theirs, mine)
     if not changed:
         return found
-    # The person responsible is chosen from a list, so the page that shows both texts leaves it.
     texts = [(name, _LABELS[name], mine[name], theirs[name]) for name in ("heading", "counterpart")]
     editing.ensure_current(session, found, version=version, fields=texts)
     found.heading, found.counterpart = mine["heading"], mine["counterpart"]

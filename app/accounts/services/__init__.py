@@ -98,7 +98,10 @@ def _give_address(session: Session, actor: Actor | None, user: User, email: str)
     if other is not None and other.id != user.id:
         raise DomainError("accounts.email_taken", field="email", name=other.person.name)
     before, user.email = user.email, address
-    if before in {"", user.email} or user.password_hash is None:
+    if before in {"", user.email}:
+        return
+    _void_links(session, user)  # they lie in the mailbox that is left
+    if user.password_hash is None:
         return
     by = actor.name if actor else history.SYSTEM
     notifications.send_moved(session, user, to=before, by=by)
@@ -181,12 +184,16 @@ def forgotten(session: Session, *, email: str) -> None:
     note(session, None, user.person, "forgot_password", sentence)
 
 
+def _void_links(session: Session, user: User) -> None:
+    for earlier in queries.waiting_invitations(session, user.id):
+        earlier.expires_at = min(earlier.expires_at, clock.now())
+
+
 def _new_invitation(
     session: Session, user: User, life: timedelta = domain.INVITATION_LIFE
 ) -> tuple[str, Invitation]:
+    _void_links(session, user)
     now = clock.now()
-    for earlier in queries.waiting_invitations(session, user.id):
-        earlier.expires_at = min(earlier.expires_at, now)
     token, last = secrets.token_urlsafe(32), now + life
     made = Invitation(
         user=user, token_hash=domain.hash_token(token), created_at=now, expires_at=last

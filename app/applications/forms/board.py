@@ -187,8 +187,8 @@ class AgreementForm(NumbersForm):
     where = "överenskommelsen"
 
     costs: FieldList[Any]
-    reports = FieldList(FormField(ReportRow))
-    payments = FieldList(FormField(PaymentRow))
+    reports = FieldList(FormField(ReportRow), "Rapporter")
+    payments = FieldList(FormField(PaymentRow), "Utbetalningar")
     terms = forms.LongText(
         "Villkor",
         description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik.",
@@ -263,7 +263,8 @@ def agreement_form(
         **{f"ore_{year}": forms.Money(str(year)) for year in years},
     }
     row = type("CostRow", (Plain,), row_fields)
-    parts = {"costs": FieldList(FormField(row)), "years": tuple(years), "granted": granted}
+    costs = FieldList(FormField(row), "Budget")
+    parts = {"costs": costs, "years": tuple(years), "granted": granted}
     form = AgreementForm.with_fields(parts, data={**_data(terms), "version": version})
     if not form.is_submitted():
         for name in ("costs", "reports", "payments"):

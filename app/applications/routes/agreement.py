@@ -116,6 +116,8 @@ def agreement(found: Application, _: Access) -> Answer:
         row.version_id,
         tailoring.cost_categories(found.form),
     )
+    if form.is_submitted() and "version" not in request.form:  # the button that began it, again
+        return routes.see_page("applications.agreement", found.id)
     act = request.form.get("do", "")
     if form.is_submitted() and form.add_row(act):
         return _writing(found, row, form)

@@ -6,6 +6,7 @@ from datetime import date
 from typing import Any
 
 from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
 
 from app.applications import domain, notifications, queries, services
 from app.applications.documents import Context
@@ -199,6 +200,7 @@ def save_agreement(
     row.reports, row.payments = [], []
     session.flush()  # the old rows leave before the new ones take their places
     write_terms(row, terms)
+    flag_modified(row, "terms")  # other reports or payments alone are a new version too
     services.note(session, actor, row.application, "agreement_saved", "skrev i överenskommelsen")
     return row
 

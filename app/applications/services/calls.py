@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from datetime import date
 
-from sqlalchemy import delete
+from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.accounts import domain
@@ -231,7 +231,7 @@ def usable_sign_up(session: Session, token: str) -> SignUp:
 def use_sign_up(
     session: Session, *, token: str, link_of: Callable[[str], str]
 ) -> tuple[Application, str]:
-    """Consume a link: make the person, the login and the draft; return it and where to go on.
+    """Consume a link and its like: make person, login and draft; return it and where to go on.
 
     Called on POST only, since mail scanners open links. ``link_of`` makes the link where a
     password is chosen from its token. Where to go on is empty for somebody who has got a login
@@ -242,7 +242,8 @@ def use_sign_up(
     """
     found = usable_sign_up(session, token)
     _refuse_closed(found.call)
-    found.consumed_at = clock.now()
+    own = update(SignUp).filter_by(call_id=found.call_id, email=found.email, consumed_at=None)
+    session.execute(own.where(SignUp.token_hash.is_not(None)).values(consumed_at=clock.now()))
     links: list[str] = []
 
     def remembered(new_token: str) -> str:

@@ -99,7 +99,7 @@ def write_ruling(
             "\n".join(f"att {one}" for one in composed(session, application, words))
             for words in (ruling, stored)
         )
-        fields = [("ruling", "Förslag eller beslut", mine, theirs)]
+        fields = [("", "Förslag eller beslut", mine, theirs)]
         editing.ensure_current(session, row, version=version, fields=fields)
     row.kind, row.reasons = ruling.kind, ruling.reasons
     row.conditions = "\n".join(ruling.conditions)

@@ -122,7 +122,7 @@ DELEGATIONSBESLUT = DocumentKind(
         "stod": need("Stödet för beslutet: ”Delegationsordningen punkt 3.2”."),
         "bakgrund": prose("Bakgrund."),
         "bradska": prose("Varför beslutet inte kunde vänta, i ett brådskande beslut."),
-        "beslut_inledning": need("”Maj Lindell, förbundschef beslutar”."),
+        "beslut_inledning": need("”Maj Lindell, förbundschef, beslutar”."),
         "att": lines("Beslutets att-satser utan ordet ”att”.", Empty.GAP),
         "anmals": may("”Beslutet anmäls vid nästa sammanträde i styrelsen.”"),
     },

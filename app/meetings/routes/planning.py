@@ -3,6 +3,7 @@
 from datetime import date
 from functools import partial
 from typing import Any
+from zlib import crc32
 
 from flask import flash, render_template, request, url_for
 from sqlalchemy.orm import Session
@@ -249,12 +250,14 @@ def wish(day: date) -> Answer:
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
     form, actor = WishForm(), acting()
+    words = crc32(repr(form.given).encode())  # the same words sent twice are one wish
     if form.submits(
         services.wait,
         body_id=meeting.body_id,
         reason=WaitingReason.WISHED,
         kind=ItemKind.DECISION,
         told=f"Önskat av {actor.name}",
+        source=f"wish:{meeting.id}:{actor.person_id}:{words}",
     ):
         flash("Önskemålet är sparat. Kansliet avgör när ärendet tas upp.", "success")
         reads = actor.may(READ_AGENDA, meeting)

@@ -14,7 +14,7 @@ from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.hooks import PanelLink
-from app.kernel.web import BOTH, Answer, see_done, see_other
+from app.kernel.web import BOTH, Answer, see_done
 from app.meetings import queries, routes
 from app.meetings.domain import ANSWER_WORDS, MeetingState, PanelLack, ReplyAnswer
 from app.meetings.domain.replying import Forecast, answer_words, forecast, may_answer, worries
@@ -217,7 +217,8 @@ def reply_own(day: date) -> Answer:
     meeting = routes.meeting_for(day, READ_MEETINGS)
     form = ReplyForm()
     if not form.validate_on_submit():
-        return see_other("meetings.workspace", day=day)
+        own = reply_of(db.session(), meeting_id=meeting.id, person_id=acting().person_id)
+        return form.rendered("meetings/reply.html", **_facts(meeting, own))
     with db.transaction() as session:
         _answer(session, form, meeting, acting().person_id, acting())
     return see_done(_THANKS[form.answer.data], "meetings.workspace", day=day)

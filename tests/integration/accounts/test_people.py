@@ -143,6 +143,16 @@ def test_the_login_follows_the_persons_address(
     assert page.words.count("Fyll i en e-postadress.") == 2
 
 
+def test_a_link_to_the_former_address_stops_working(
+    client: HtmlClient, db_session: Session, bo: Person
+) -> None:
+    link = services.invite(db_session, actor=None, person_id=bo.id, email=bo.email)
+    address = f"{REGISTER}/{bo.id}/andra"
+    client.post(address, data=client.get(address).form() | {"email": "ny@alvbygden.example"})
+    with pytest.raises(DomainError, match="invitation_expired"):
+        services.usable_invitation(db_session, link.rpartition("/")[2])
+
+
 def test_an_address_that_is_another_login_is_refused_beside_the_field(
     client: HtmlClient, db_session: Session, bo: Person
 ) -> None:

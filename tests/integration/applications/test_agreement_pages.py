@@ -172,6 +172,20 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
     assert queries.agreement(db_session, application.id).number == 2
 
 
+def test_the_later_of_two_who_save_sees_the_rows_that_differ(
+    office, db_session, world, application
+):
+    board.decided(db_session, world, application=application)
+    address = _agreed(office, application)
+    assert office.post(address).status_code == 303  # the same button once more
+    form = office.get(address).form()
+    office.post(address, data=form | {"payments-0-ore": "4 000"})
+    page = office.post(address, data=form | {"terms": "Andra villkor"})
+    assert page.status_code == 409
+    assert [one.text for one in page.tree.findall(".//section/h2")] == ["Villkor", "Utbetalningar"]
+    assert ", 4 000" in page.words.replace("\xa0", " ")
+
+
 def test_a_rejected_application_gets_no_agreement(office, db_session, world, application):
     board.decided(
         db_session, world, DecisionKind.REJECT, application=application, reasons="Medel saknas."

@@ -127,9 +127,10 @@ class TestTheLink:
 
     def test_it_can_be_used_once(self, client, db_session, call, outbox):
         ask(client, call)
-        path = link_in(outbox()[0])
+        ask(client, call)
+        older, path = map(link_in, outbox())
         client.post(path)
-        for again in (client.get(path), client.post(path)):
+        for again in (client.get(path), client.post(path), client.post(older)):
             assert again.status_code == 410
             assert "Länken har redan använts" in again.words
         assert db_session.scalar(select(func.count()).select_from(Application)) == 1

@@ -91,7 +91,7 @@ class TestSettings:
         client.post("/forbundet/installningar", data=form | first)
         page = client.post("/forbundet/installningar", data=form | {"group_days": "9"})
         assert "”Kallelse senast” har ändrats till ”10” sedan du öppnade sidan" in page.words
-        assert "har ändrats till ”ja”" in page.words
+        assert "har ändrats till ”Ja”" in page.words
         assert queries.charter(db_session).summons_days == 10
         client.post("/forbundet/installningar", data=page.form() | {"summons_days": "10"})
         assert queries.charter(db_session) == Charter(summons_days=10, group_days=9)

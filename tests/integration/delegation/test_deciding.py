@@ -35,7 +35,7 @@ def test_rule_f17_k16_each_kind_and_year_is_numbered_by_itself(world, decide):
     labels = [
         decide().label,
         decide(**URGENT, decided_by_id=chair).label,
-        decide().label,
+        decide(heading="Köp av dator").label,
         decide(decided_on=date(2016, 12, 30)).label,
     ]
 
@@ -61,7 +61,7 @@ def test_a_decision_is_registered_in_its_case_with_its_document(db_session, deci
 def test_a_decision_in_a_case_that_there_is_opens_no_new_one(decide):
     first = decide()
 
-    assert decide(case_id=first.case_id).case_id == first.case_id
+    assert decide(case_id=first.case_id, heading="Längre hyrestid").case_id == first.case_id
 
 
 def test_rule_f17_k16_a_decision_waits_for_the_next_agenda_by_itself(db_session, world, decide):
@@ -78,6 +78,21 @@ def test_an_urgent_decision_is_the_boards_own_peoples(world, decide):
 
     with pytest.raises(DomainError, match=r"delegation\.not_on_board"):
         decide(**URGENT)
+
+
+def test_another_member_than_a_chair_needs_a_ground_and_is_named(world, decide):
+    by = {**URGENT, "decided_by_id": world.board_users[2].person_id}
+    with pytest.raises(DomainError, match=r"delegation\.not_chair"):
+        decide(**by)
+
+    made = decide(**by | {"ground": "Styrelsen 2017-01-10, § 4"})
+    assert made.file_version.data["beslut_inledning"] == f"{made.decided_by}, beslutar"
+
+
+def test_the_same_decision_is_registered_once(decide):
+    decide()
+    with pytest.raises(DomainError, match=r"delegation\.twice"):
+        decide()
 
 
 def test_somebody_without_a_seat_decides_under_the_name_alone(db_session, decide):

@@ -41,7 +41,7 @@ def test_a_decision_is_registered_read_and_downloaded(office, db_session, form):
     listed = office.get(PATH).words
     assert "Det här beslutet är inte anmält: Delegationsbeslut 1/2017" in listed
     assert "Inga beslut 2017" in office.get(f"{PATH}?ar=2017&slag=urgent").words
-    office.post(f"{PATH}/nytt", data=form)
+    office.post(f"{PATH}/nytt", data=form | {"heading": "Köp av dator"})
     assert "Dessa beslut är inte anmälda" in office.get(f"{PATH}?ar=1999").words
 
 

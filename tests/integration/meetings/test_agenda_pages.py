@@ -165,13 +165,15 @@ class TestAgenda:
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         other = browser_for(world.administrator)
         mine, theirs = office.get(path).form(), other.get(path).form()
+        theirs["planned_minutes"] = "25"
         other.post(path, data=theirs | {"background": "Kollegans text", "clauses-0": "avslå"})
 
         page = office.post(path, data=mine | {"background": "Min text", "do": "save"})
 
         assert page.status_code == 409
         assert "Kollegans text" in page.words
-        assert "Inga Stolt" in page.words
+        assert "Beräknad tid i minuter På din sida (tomt) Inga Stolt skrev 25" in page.words
+        assert page.words.count("På din sida") == 2  # that part, and what is said of it
         office.post(path, data=page.form(path))
         item = agenda.agenda(db_session, seed.id)[5]
         assert item.background == "Min text"

@@ -165,7 +165,9 @@ class TestSignedIn:
         page = member.get(DAY)
         assert "Ditt svar: Deltar på distans" in page.words
         assert "har inte svarat än" not in page.words
-        assert member.post(f"{DAY}/svar", data={}).status_code == 303
+        page = member.post(f"{DAY}/svar", data={"answer": "absent", "comment": "a" * 501})
+        assert "Skriv högst 500 tecken" in page.words
+        assert page.value("comment") == "a" * 501
 
     def test_an_asked_substitute_reads_it_there_too(self, browser_for, world, summoned, link):
         regular, substitute = browser_for(world.board_users[2]), browser_for(world.board_users[7])

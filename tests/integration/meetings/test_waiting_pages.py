@@ -137,7 +137,8 @@ class TestWish:
         answer = member.post(f"{DAY}/dagordning/onska", data={"heading": "Fler ungdomsinsatser"})
 
         assert answer.status_code == 303
-        assert "Fler ungdomsinsatser Önskat av" in office.get(f"{DAY}/dagordning").words
+        member.post(f"{DAY}/dagordning/onska", data={"heading": "Fler ungdomsinsatser"})
+        assert office.get(f"{DAY}/dagordning").words.count("Fler ungdomsinsatser Önskat av") == 1
 
     def test_the_office_comes_back_to_the_agenda(self, office, meeting):
         answer = office.post(f"{DAY}/dagordning/onska", data={"heading": "Lokaler"})

@@ -161,7 +161,8 @@ def test_a_translation_is_read_from_the_right_with_swedish_where_it_lacks(client
     assert phone.get(answer(phone, link, shown).location).heading == "شكرا"
     assert "Arabiska , 2 av" in client.get(surveys.survey_page(link)).words
     assert client.post(f"{address}?sprak=ar", data=typed).status_code == 303  # the same again
-    assert client.post(f"{address}?sprak=ar", data=page.form()).status_code == 409
+    stale = client.post(f"{address}?sprak=ar", data=page.form())
+    assert (stale.status_code, stale.value(names[FIRST.text])) == (409, "سؤال <b>")
     client.post(f"{address}?sprak=ar", data=page.form() | {"version": link.survey.version_id})
     assert link.survey.translations == {}
 
