@@ -67,6 +67,9 @@ SENTENCES = {
         "Välj ett av de sammanträden som visas. Dagordningen för de andra går inte att ändra."
     ),
     "board.not_on_agenda": "Ärendet är inte på någon dagordning.",
+    "board.other_outcome": (
+        "Den justerade paragrafen säger ”att {verb}”. Ange det beslut som står i protokollet."
+    ),
     "board.meeting_begun": (
         "Sammanträdet har börjat. Ange vad styrelsen beslutade, eller ta bort paragrafen ur "
         "protokollet om ärendet utgick."
@@ -553,6 +556,31 @@ def same_words(attested: Iterable[str], composed: Iterable[str]) -> bool:
     """
     found = {_plain(text) for text in attested}
     return all(_plain(text) in found for text in composed)
+
+
+_GRANTS = r"bevilja|bifall|godkänn|förläng|medfinansier|anslå"
+_VERBS = {
+    DecisionKind.GRANT: _GRANTS,
+    DecisionKind.GRANT_IN_PART: _GRANTS,
+    DecisionKind.REJECT: r"avslå|avslag|\b(?:inte|ej|inga)\b",
+    DecisionKind.REFER_BACK: r"återremi",
+    DecisionKind.TABLE: r"bordlägg",
+}
+
+
+def check_as_attested(ruling: Ruling, attested: Sequence[str]) -> None:
+    """Refuse a decision that the attested § plainly does not hold: it is final (rule DEC).
+
+    A § in words of its own is the office's to read.
+
+    Raises:
+        DomainError: ``board.other_outcome`` on ``kind``.
+    """
+    text = _plain(" ".join(attested))
+    other = re.match("bevilja|avslå|återremittera|bordlägga", text)
+    given = ruling.total > 0 and _plain(kronor(ruling.total, unit=False)) in text
+    if other and not given and not re.search(_VERBS[ruling.kind], text):
+        raise DomainError("board.other_outcome", field="kind", verb=other[0])
 
 
 def _plain(text: str) -> str:

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.applications import domain, queries, services
 from app.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, Stage
-from app.applications.domain.granting import OUTCOMES, Ruling, same_words
+from app.applications.domain.granting import OUTCOMES, Ruling, check_as_attested, same_words
 from app.applications.models import Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import deciding
 from app.applications.services.proposing import checked, composed, write_ruling
@@ -43,11 +43,13 @@ def state_decision(
         raise DomainError("board.not_on_agenda")
 
     ruling = checked(session, application, wanted)
+    attested = deciding.waiting_paragraph(session, application)
+    if attested is not None:
+        check_as_attested(ruling, attested.clauses)
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     texts = composed(session, application, ruling)
     sentence = "angav vad styrelsen beslutade"
     services.note(session, actor, application, "decision_stated", sentence, clauses=list(texts))
-    attested = deciding.waiting_paragraph(session, application)
     if attested is not None:
         _apply(session, actor, application, row, attested)
         return Stated(row, 0, applied=True)

@@ -207,6 +207,8 @@ def test_a_paragraph_without_a_stated_decision_waits_for_the_office(db_session, 
     assert application.state is ApplicationState.ON_AGENDA
     waiting = queries.waiting_paragraph(db_session, application)
     assert waiting.clauses == [GRANTED]
+    with pytest.raises(DomainError, match=r"board\.other_outcome"):
+        board.state(db_session, world, application, DecisionKind.REJECT, reasons="Medel saknas.")
     stated = board.state(db_session, world, application)
     assert stated.applied
     assert application.state is ApplicationState.DECIDED

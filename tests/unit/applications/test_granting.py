@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from datetime import date
 
 import pytest
@@ -16,6 +17,7 @@ from app.applications.domain.granting import (
     applied_lines,
     asked,
     cell_errors,
+    check_as_attested,
     check_ruling,
     clauses,
     in_full,
@@ -286,3 +288,20 @@ def test_costs_that_nobody_else_pays_are_lines_of_their_own():
 def test_a_change_of_content_without_money_is_asked_for_as_a_change():
     matter = Matter("Medlefors", "Bron", ApplicationKind.CHANGE)
     assert asked(matter, 0) == "Medlefors ansöker om ändring av insatsen Bron."
+
+
+@pytest.mark.parametrize(
+    ("clause", "refused"),
+    [
+        ("Bordlägga ärendet till nästa sammanträde", True),
+        ("avslå ansökan om 500 000 kr", True),
+        ("avslå ansökan om 500 000 kr, men ge 200 000 kr", False),
+        ("avslå ansökan om nya medel och förlänga tiden", False),
+        ("stödja insatsen", False),
+    ],
+)
+def test_rule_dec_no_grant_is_entered_from_a_paragraph_that_plainly_has_none(clause, refused):
+    grant = Ruling(DecisionKind.GRANT_IN_PART, amounts={(2017, 1): 200_000_00})
+
+    with pytest.raises(DomainError, match="other_outcome") if refused else nullcontext():
+        check_as_attested(grant, [clause])
