@@ -440,5 +440,8 @@ def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: 
             if clauses != [now.clause]:
                 write_clauses(row, [now.clause])
                 flag_modified(row, "heading")  # a new version for whoever has the § open
-            if row.from_proposal or row.background in {"", told.background}:
+            proposed = row.agenda_item.background if row.agenda_item and row.from_proposal else ""
+            if row.background in {"", proposed}:
                 row.background = now.background
+            elif told.background:  # what somebody has written around it stays
+                row.background = row.background.replace(told.background, now.background)

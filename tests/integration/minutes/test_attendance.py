@@ -242,16 +242,24 @@ def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
         "utse Karin Wallmark att tillsammans med ordföranden justera protokollet",
     )
     assert opened.facts.at(4).background == ("Justeringen äger rum den 28 november 2016, kansliet.")
-    row = opened.facts.at(4)
-    writing.save_paragraph(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        paragraph_id=row.id,
-        version=row.version,
-        heading=row.heading,
-        clauses=["välja Karin"],
+
+    def write(**values):
+        row = opened.facts.at(4)
+        writing.save_paragraph(
+            opened.session,
+            actor=opened.actor,
+            meeting=opened.meeting,
+            paragraph_id=row.id,
+            version=row.version,
+            **{"heading": row.heading, "clauses": row.clauses} | values,
+        )
+
+    write(background=f"Karin står på tur. {opened.facts.at(4).background}")
+    duties(opened, attestation_on=date(2016, 11, 29), attestation_place="kansliet")
+    assert opened.facts.at(4).background == (
+        "Karin står på tur. Justeringen äger rum den 29 november 2016, kansliet."
     )
+    write(clauses=["välja Karin"])
     duties(opened, attester_ids=[opened.attendee("goran")])
     assert opened.facts.at(4).clauses == ("välja Karin",)
 
