@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Any, Concatenate, ParamSpec, Self, TypeVar
+from zlib import crc32
 
 from flask import flash, render_template, request
 from flask_wtf import FlaskForm
@@ -14,6 +15,7 @@ from wtforms import (
     Field,
     FieldList,
     FormField,
+    HiddenField,
     PasswordField,
     RadioField,
     SelectField,
@@ -222,7 +224,7 @@ def in_words(field: Field, value: Any) -> str:
         return "Ja" if value else "Nej"
     if isinstance(field, SelectFieldBase) and value:
         chosen = set(map(str, value if isinstance(value, list | tuple) else [value]))
-        return ", ".join(str(one.label) for one in field.iter_choices() if str(one.value) in chosen)
+        return ", ".join(str(one[1]) for one in field.iter_choices() if str(one[0]) in chosen)
     if isinstance(field, _Typed) and value is not None:
         return field.show(value)
     return str(value or "")
@@ -472,6 +474,24 @@ class VersionForm(Form):
     def seen(self) -> int:
         """Return the version that the page showed."""
         return self.version.data or 0
+
+
+class ChoicesForm(Form):
+    """Ticks and choices about what has no version: an older page never undoes a newer save."""
+
+    version = HiddenField()
+
+    def overtaken(self, stored: object) -> bool:
+        """Say, also on the next page, whether something else was ``stored`` when it was shown."""
+        self.version.data = now = f"{crc32(repr(stored).encode()):x}"
+        if (request.form.get("version") or now) == now:
+            return False
+        flash(
+            "Din ändring är inte sparad, eftersom uppgifterna har ändrats sedan du öppnade sidan. "
+            "Här står det som gäller nu. Gör ändringen igen om den behövs.",
+            "warning",
+        )
+        return True
 
 
 class Whole(_Typed):

@@ -263,7 +263,7 @@ def agreement_form(
         **{f"ore_{year}": forms.Money(str(year)) for year in years},
     }
     row = type("CostRow", (Plain,), row_fields)
-    costs = FieldList(FormField(row), "Budget")
+    costs: FieldList[Any] = FieldList(FormField(row), "Budget")
     parts = {"costs": costs, "years": tuple(years), "granted": granted}
     form = AgreementForm.with_fields(parts, data={**_data(terms), "version": version})
     if not form.is_submitted():

@@ -14,7 +14,7 @@ from app.association.domain import MEETS, BodyKind
 from app.kernel import clock, db, history, settings, ui
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentences
-from app.kernel.forms import Form
+from app.kernel.forms import ChoicesForm, Form
 from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.meetings import domain, queries, routes, services
 from app.meetings.domain import InviteePart, ItemKind, MeetingState, WaitingReason, agenda
@@ -136,6 +136,10 @@ def invitees(day: date) -> Answer:
     """Choose who outside the body gets the summons, and in which column."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
+    chosen = {row.person_id: row.part for row in sending.invitees(session, meeting)}
+    form = ChoicesForm()
+    if form.overtaken(sorted(chosen.items())):
+        return see_other("meetings.invitees", day=day)
     if request.method == "POST":
         with db.transaction() as session:
             planning.set_invitees(
@@ -144,9 +148,8 @@ def invitees(day: date) -> Answer:
         return see_done("Vilka som kallas är sparat.", "meetings.workspace", day=day)
     convened = sending.convened(session, meeting)
     seated = {p.person_id for p in (*convened.regulars, *convened.substitutes)}
-    chosen = {row.person_id: row.part for row in sending.invitees(session, meeting)}
     people = [p for p in accounts_queries.people(session) if p.id not in seated]
-    return render_template(
+    return form.rendered(
         "meetings/invitees.html",
         meeting=meeting,
         convened=convened,

@@ -11,7 +11,7 @@ from wtforms.validators import InputRequired, Optional, ValidationError
 from wtforms.widgets import HiddenInput
 
 from app.accounts.queries import PersonRow
-from app.kernel.forms import Clock, Day, Form, OneOf, Text, Ticks, Whole
+from app.kernel.forms import ChoicesForm, Clock, Day, Form, OneOf, Text, Ticks, Whole
 from app.minutes.domain import roster, terms
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee
@@ -64,7 +64,7 @@ class RosterRow(PlainForm):
     replaces = SelectField("Tjänstgör för", [Optional()], coerce=as_id)
 
 
-class RosterForm(_RowsForm):
+class RosterForm(_RowsForm, ChoicesForm):
     """The whole roster in one form."""
 
     people = FieldList(FormField(RosterRow))
@@ -237,7 +237,7 @@ class DetailsForm(Form):
         return form
 
 
-class DutiesForm(Form):
+class DutiesForm(ChoicesForm):
     """Who leads, who takes the minutes, who attests and when; and the meeting's real times."""
 
     chair = SelectField("Ordförande", [Optional()], coerce=as_id)
@@ -269,6 +269,12 @@ class DutiesForm(Form):
         form.secretary.choices = named(facts.attendees, "Ingen vald")
         form.attesters.choices = named(p for p in board if p.present or p.attests or p.changes)
         return form
+
+    def stored(self, facts: MinutesFacts) -> list[object]:
+        """Return what the form would be filled with now."""
+        people = [one and one.id for one in (facts.chair, facts.secretary, *facts.attesters)]
+        typed = (one for one in self if isinstance(one, Text | Day | Clock))
+        return [*people, *(one.object_data for one in typed)]
 
     def duties(self) -> dict[str, Any]:
         """Return who does what, as the services want it."""

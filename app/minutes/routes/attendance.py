@@ -47,6 +47,8 @@ def attendance(day: date) -> Answer:
         return _opening(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
     _, facts = routes.being_written(day)
     form = forms.RosterForm.of(facts)
+    if form.overtaken(form.people.object_data):
+        return see_other("minutes.attendance", day=day)
     if form.submits(attendance_services.set_attendance, meeting=meeting):
         return see_done("Närvaron är sparad.", "minutes.attendance", day=day)
     return _roster_page(meeting, facts, form)
@@ -180,6 +182,8 @@ def duties(day: date) -> Answer:
     """Say who leads, takes the minutes and attests, and when the meeting really was."""
     meeting, facts = routes.opened(day)
     form = forms.DutiesForm.of(facts)
+    if form.overtaken(form.stored(facts)):
+        return see_other("minutes.duties", day=day)
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
             session_services.set_duties(session, actor=acting(), meeting=meeting, **form.duties())

@@ -222,6 +222,10 @@ def test_two_colleagues_at_once_meet_both_texts(
     assert conflict.value("text") == "Den andra"
     solved = other.post(address, data=conflict.form())
     assert solved.status_code == 303
+    send = other.post(address, data=other.get(address).form() | {"do": "send"}).location
+    other.post(send, data=other.get(send).form())
+    late = client.post(address, data=mine | {"text": "För sent"})
+    assert late.tree.find(".//textarea[@id='written']").text.strip() == "För sent"
     assert opinion_of(db_session, application, 0).stance is Stance.REJECT
 
 

@@ -124,7 +124,9 @@ def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, of
     assert "Inga resultat är publicerade" in everybody.get("/resultat").words
     assert everybody.get("/resultat/2017").status_code == 404
 
+    older = client.get(path).form()
     send(client, path, keys=[OVERVIEW])
+    client.post(path, data=older)  # which undoes nothing
     closed_survey(db_session, office, 2017, "En till", Lilla=(6, 12, 0, 0))
     assert "15 av 20" in everybody.get(f"/resultat/2017/{OVERVIEW}").words
     assert found.name not in everybody.get("/resultat").words

@@ -115,6 +115,7 @@ class TestPlanning:
         assert form[f"person-{world.director.person_id}"] == "other"
 
         office.post(f"{DAY}/kallade", data=form | {f"person-{auditor}": "for_information"})
+        office.post(f"{DAY}/kallade", data=form)  # an older page undoes nothing
 
         convened = sending.convened(db_session, meeting)
         assert "Rolf Revelj" in [p.name for p in convened.for_information]

@@ -52,6 +52,18 @@ def test_who_opens_a_meeting_before_its_day_is_told(
     assert ("Sammanträdet är inte i dag" in client.get(PAGE).words) is warned
 
 
+def test_an_older_roster_page_does_not_undo_a_newer_save(
+    client: HtmlClient, sign_in: Any, opened: SeedMeeting
+) -> None:
+    sign_in(client, opened.user("helena"))
+    form = client.get(PAGE).form("")
+    last = [name for name in form if name.endswith("-present")][-1]
+    client.post(PAGE, data={name: value for name, value in form.items() if name != last})
+    saved = opened.facts
+    assert "Din ändring är inte sparad" in client.post(PAGE, data=form, follow_redirects=True).words
+    assert opened.facts == saved
+
+
 def test_the_roster_page_saves_what_its_own_form_says(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
@@ -191,7 +203,9 @@ def test_duties_and_times_are_given_on_a_page(
     page = client.post(f"{PAGE}/uppdrag", data=form, follow_redirects=True)
     assert "Karin Wallmark" in page.words
     form["attesters"] = [opened.attendee("ingrid")]
-    page = client.post(f"{PAGE}/uppdrag", data=form)
+    page = client.post(f"{PAGE}/uppdrag", data=form, follow_redirects=True)
+    assert "Din ändring är inte sparad" in page.words
+    page = client.post(f"{PAGE}/uppdrag", data=form | {"version": page.value("version")})
     assert "Välj en annan justerare" in page.words
 
 
