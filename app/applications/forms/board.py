@@ -96,6 +96,10 @@ class RulingForm(NumbersForm):
     def validate(self, extra_validators: Any = None) -> bool:
         """Say beside each cell what is wrong with its amount (rule PART)."""
         fine = bool(super().validate(extra_validators))
+        if self.kind.data is DecisionKind.GRANT and self._amount_typed():
+            told = "Du har ändrat ett belopp. Välj Bevilja till en del, eller skriv det sökta igen."
+            self.kind.errors = [told]
+            return False
         if self.kind.data is not DecisionKind.GRANT_IN_PART:
             return fine
         faults = granting.cell_errors(self.lines, self.ruling.amounts)
@@ -103,6 +107,12 @@ class RulingForm(NumbersForm):
             field = self.cell(year, position)
             field.errors = [*field.errors, sentence(error)]
         return fine and not faults
+
+    def _amount_typed(self) -> bool:
+        """Say whether a cell holds something else than is applied for and than it was given."""
+        full = granting.in_full(self.lines)
+        fields = ((self.cell(*cell), full.get(cell)) for cell in self.cells)
+        return any(one.data not in {None, one.object_data, ore} for one, ore in fields)
 
 
 def ruling_form(

@@ -82,7 +82,7 @@ def differences(frozen: Mapping[str, Any], now: Mapping[str, Any], place: int) -
     was, becomes = frozen["paragrafer"][0], now["paragrafer"][place - 1]
     found = [word for name, word in _FIELDS.items() if was[name] != becomes[name]]
     if _took_part(frozen, 1) != _took_part(now, place):
-        found.append("vilka som deltog")
+        found.append("vilka som deltog eller vad de heter i personregistret")
     return list(dict.fromkeys(found))
 
 

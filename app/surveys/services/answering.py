@@ -1,13 +1,13 @@
 """Counting answers: one person's at a time, or a bundle of paper forms (rule ANON)."""
 
 import secrets
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from sqlalchemy import bindparam, exists, or_, select, update
 from sqlalchemy.orm import Session
 
-from app.figures.domain import Gender
+from app.figures.domain import GENDERS, Gender
 from app.kernel import clock, db, editing
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
@@ -107,6 +107,16 @@ def _locked(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
     return link
 
 
+def _both(bundle: SurveyBundle, counts: Counts) -> Iterator[tuple[str, str, str, str]]:
+    """Yield each row of counts as it was typed and as it is stored, for the page with both."""
+    texts = {one.key: one.text for one in bundle.invitation.survey.questions}
+    for gender, rows in counts.items():
+        for key, mine in rows.items():
+            theirs = bundle.counts.get(gender, {}).get(key) or [0] * len(mine)
+            label = f"{GENDERS.get(Gender(gender), 'Alla')}: {texts.get(key, 'Antal blanketter')}"
+            yield "", label, ", ".join(map(str, mine)), ", ".join(map(str, theirs))
+
+
 def correct_bundle(
     session: Session, *, actor: Actor, bundle: SurveyBundle, counts: Counts, version: int
 ) -> None:
@@ -119,8 +129,7 @@ def correct_bundle(
     if (sheets := _check(link, counts)) == 1:
         raise DomainError("survey.single_sheet")
     if counts != bundle.counts:
-        both = ("counts", "Blanketter", str(sheets), str(counting.sheets_in(bundle.counts)))
-        editing.ensure_current(session, bundle, version=version, fields=[both])
+        editing.ensure_current(session, bundle, version=version, fields=_both(bundle, counts))
         bundle.counts = counts
         told = f"rättade bunt {bundle.number}, nu {sheets} blanketter: {link.label}"
         note(session, actor, link.survey, "corrected", told)

@@ -81,6 +81,12 @@ def test_after_the_summons_it_is_said_what_the_others_read(office, db_session, w
     assert others in words
 
 
+def test_a_lowered_amount_is_not_dropped_by_a_whole_grant(office, application):
+    address = f"/ansokningar/{application.id}/forslag"
+    page = office.post(address, data=_form(kind="grant", ore_2017_0="100 000"))
+    assert "Du har ändrat ett belopp" in page.words
+
+
 def test_rule_part_the_error_stands_beside_the_cell(office, db_session, application):
     """Rule PART."""
     page = office.post(
