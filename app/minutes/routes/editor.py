@@ -377,7 +377,10 @@ def move_paragraph(day: date, place: int) -> Answer:
 def remove_paragraph(day: date, place: int) -> Answer:
     """Ask, then remove a § that has no number yet."""
     meeting, facts = routes.opened(day)
-    paragraph = routes.paragraph_at(facts, place)
+    named = "paragraph" in request.form  # another § may have taken its place meanwhile
+    paragraph = routes.paragraph_sent(facts) if named else routes.paragraph_at(facts, place)
+    if paragraph is None:
+        return see_done("Paragrafen är redan borttagen.", "minutes.edit", day=day, place=1)
     if request.method == "POST":
         routes.do(writing.remove_paragraph, meeting, paragraph_id=paragraph.id)
         sentence = f"Paragrafen ”{paragraph.heading}” är borttagen."

@@ -218,8 +218,10 @@ def test_a_paragraph_that_somebody_has_removed_gives_back_what_was_written(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
     form = form_of(office.get(f"{WRITE}/6"), 6) | {"background": "Det jag skrev"}
-    assert office.get(f"{WRITE}/6/ta-bort").status_code == 200
-    assert office.post(f"{WRITE}/6/ta-bort").location.endswith("/5")
+    asked = office.get(f"{WRITE}/6/ta-bort").form()
+    assert office.post(f"{WRITE}/6/ta-bort", data=asked).location.endswith("/5")
+    again = office.post(f"{WRITE}/6/ta-bort", data=asked, follow_redirects=True)
+    assert "redan borttagen" in again.words
     assert len(opened.facts.paragraphs) == 13
     page = office.post(f"{WRITE}/6", data=form)
     assert page.status_code == 409
