@@ -70,6 +70,9 @@ SENTENCES = {
     "board.other_outcome": (
         "Den justerade paragrafen säger ”att {verb}”. Ange det beslut som står i protokollet."
     ),
+    "board.other_sum": (
+        "Den justerade paragrafen beviljar {sum}. Ange det beslut som står i protokollet."
+    ),
     "board.meeting_begun": (
         "Sammanträdet har börjat. Ange vad styrelsen beslutade, eller ta bort paragrafen ur "
         "protokollet om ärendet utgick."
@@ -568,19 +571,26 @@ _VERBS = {
 }
 
 
-def check_as_attested(ruling: Ruling, attested: Sequence[str]) -> None:
+def check_as_attested(ruling: Ruling, attested: Sequence[str], proposed: int = 0) -> None:
     """Refuse a decision that the attested § plainly does not hold: it is final (rule DEC).
 
-    A § in words of its own is the office's to read.
+    A § in words of its own is the office's to read. ``proposed`` is the proposal's sum.
 
     Raises:
-        DomainError: ``board.other_outcome`` on ``kind``.
+        DomainError: ``board.other_outcome`` or ``board.other_sum`` on ``kind``.
     """
     text = _plain(" ".join(attested))
     other = re.match("bevilja|avslå|återremittera|bordlägga", text)
-    given = ruling.total > 0 and _plain(kronor(ruling.total, unit=False)) in text
+    given = _has_sum(text, ruling.total)
     if other and not given and not re.search(_VERBS[ruling.kind], text):
         raise DomainError("board.other_outcome", field="kind", verb=other[0])
+    if 0 < ruling.total != proposed and not given and _has_sum(text, proposed, "högst "):
+        raise DomainError("board.other_sum", field="kind", sum=kronor(proposed))
+
+
+def _has_sum(text: str, ore: int, before: str = "") -> bool:
+    written = re.escape(_plain(kronor(ore, unit=False)))
+    return ore > 0 and re.search(rf"(?<!\d)(?<!\d ){before}{written}(?! ?\d)", text) is not None
 
 
 def _plain(text: str) -> str:

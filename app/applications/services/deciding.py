@@ -45,7 +45,9 @@ def state_decision(
     ruling = checked(session, application, wanted)
     attested = deciding.waiting_paragraph(session, application)
     if attested is not None:
-        check_as_attested(ruling, attested.clauses)
+        proposal = deciding.proposal(session, application.id)
+        proposed = deciding.ruling_of(proposal).total if proposal else 0
+        check_as_attested(ruling, attested.clauses, proposed)
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     texts = composed(session, application, ruling)
     sentence = "angav vad styrelsen beslutade"

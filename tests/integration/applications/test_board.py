@@ -209,6 +209,8 @@ def test_a_paragraph_without_a_stated_decision_waits_for_the_office(db_session, 
     assert waiting.clauses == [GRANTED]
     with pytest.raises(DomainError, match=r"board\.other_outcome"):
         board.state(db_session, world, application, DecisionKind.REJECT, reasons="Medel saknas.")
+    with pytest.raises(DomainError, match=r"board\.other_sum"):
+        board.state(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
     stated = board.state(db_session, world, application)
     assert stated.applied
     assert application.state is ApplicationState.DECIDED
