@@ -307,7 +307,7 @@ class ModeRow(PlainForm):
     reason = Text("Varför bara ljud", limit=200)
 
 
-class DistanceForm(_RowsForm):
+class DistanceForm(_RowsForm, ChoicesForm):
     """Everybody on the roster, and the decision."""
 
     basis = Text(

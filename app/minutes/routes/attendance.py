@@ -282,6 +282,8 @@ def distance(day: date) -> Answer:
     meeting, facts = routes.being_written(day)
     suggestion = "" if facts.distance_basis else writing.earlier_distance_basis(db.session(), facts)
     form = forms.DistanceForm.of(facts, suggestion)
+    if form.overtaken([facts.distance_basis, form.people.object_data]):
+        return see_other("minutes.distance", day=day)
     if form.submits(attendance_services.set_distance, meeting=meeting):
         return see_done("Deltagandet på distans är sparat.", "minutes.attendance", day=day)
     return form.rendered(
