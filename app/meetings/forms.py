@@ -250,11 +250,16 @@ class AnnexForm(forms.Form):
     )
 
 
-class RenameForm(forms.Form):
+class RenameForm(forms.ChoicesForm):
     """A new title for an annex, and whether it may be secret."""
 
     title = forms.Text("Titel", "Fyll i bilagans titel.", limit=200)
     secrecy = _secrecy("bilagan")
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what was typed."""
+        return self.given_but("version")
 
 
 class SendForm(forms.Form):

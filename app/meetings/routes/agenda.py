@@ -12,6 +12,7 @@ from app.kernel import db, ui, web
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
+from app.kernel.forms import ChoicesForm
 from app.kernel.hooks import Task
 from app.kernel.web import BOTH, Answer
 from app.kernel.words import counted
@@ -280,6 +281,8 @@ def edit_annex(day: date, number: int) -> Answer:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _numbered(meeting, number)
     form = forms.RenameForm(obj=found)
+    if form.overtaken([found.sha256, found.title, found.secrecy]):  # numbers move
+        return web.see_other("meetings.agenda", day=day)
     back: dict[str, Any] = {"day": day, "item_id": found.item_id}
     if form.submits(annexes.edit_annex, meeting=meeting, number=number):
         return web.see_done("Bilagan är ändrad.", "meetings.item_annexes", **back)
@@ -292,14 +295,16 @@ def edit_annex(day: date, number: int) -> Answer:
 def remove_annex(day: date, number: int) -> Answer:
     """Ask, then take an annex away."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = _numbered(meeting, number)
+    found, form = _numbered(meeting, number), ChoicesForm()
+    if form.overtaken([found.sha256, found.title]):
+        return web.see_other("meetings.agenda", day=day)
     if request.method == "POST":
         with db.transaction() as session:
             annexes.remove_annex(session, actor=acting(), meeting=meeting, number=number)
         words = f"Bilagan ”{found.title}” är borttagen."
         return web.see_done(words, "meetings.item_annexes", day=day, item_id=found.item_id)
     back = url_for("meetings.item_annexes", day=day, item_id=found.item_id)
-    return render_template("meetings/remove_annex.html", meeting=meeting, annex=found, back=back)
+    return form.rendered("meetings/remove_annex.html", meeting=meeting, annex=found, back=back)
 
 
 @routes.pages.route(f"{_ITEM}/medforfattare", methods=BOTH)

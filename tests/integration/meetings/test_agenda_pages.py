@@ -271,7 +271,11 @@ class TestAnnexes:
 
         form = office.get(f"{DAY}/bilaga/1/andra").form()
         office.post(f"{DAY}/bilaga/1/andra", data=form | {"title": "Budgetförslag"})
-        office.post(f"{DAY}/bilaga/2/ta-bort")
+        asked = office.get(f"{DAY}/bilaga/2/ta-bort").form()
+        for page, sent in (("andra", form), ("ta-bort", asked)):  # about what is not there now
+            answer = office.post(f"{DAY}/bilaga/1/{page}", data=sent, follow_redirects=True)
+            assert "Din ändring är inte sparad" in answer.words
+        office.post(f"{DAY}/bilaga/2/ta-bort", data=asked)
         words = office.get(path).words
         assert "Budgetförslag" in words
         assert "2 plan" not in words
