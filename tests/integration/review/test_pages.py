@@ -342,6 +342,7 @@ def test_a_paragraph_attested_at_once_has_a_round_of_its_own(db_session, world, 
     text = chair.get(page).text
 
     assert "Granskning av § 5 i protokollet från den 18 november 2016" in text
+    assert '/justering/paragraf/5"' in text
     assert chair.get("/oversikt").text.count("Justera § 5 från den 18 november 2016") == 1
     assert "Förstudie om psykisk hälsa" not in text
     chair.post(f"{page}/kommentera", data={"place": "5", "text": "Fel insats."})
