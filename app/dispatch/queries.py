@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, func, or_, select, union_all
+from sqlalchemy import ColumnElement, and_, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import Person
@@ -63,38 +63,37 @@ class CaseRow(NamedTuple):
 def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[Find]:
     """Return what in some §§ may have to stay inside when they are mailed (rules O3, GDPR)."""
     every = {one.id: one for one in paragraphs}
-    marks = _secrecy(session, every)
-    said = session.execute(
-        union_all(
-            *(
-                select(text.class_.paragraph_id, text).where(text.class_.paragraph_id.in_(every))
-                for text in (Motion.text, Dissent.motivation, Statement.text)
-            )
-        )
-    ).all()
+    rows = session.execute(_marks_and_acts(list(every))).all()
     found: list[Find] = []
     for one in every.values():
         place, where = f"paragraph:{one.id}", f"§ {one.number}"
-        found += marked(marks.get(one.id, ""), place=place, where=where)
+        own = [row for row in rows if row.id == one.id]
+        found += marked(max(row.secrecy for row in own), place=place, where=where)
         texts = [one.heading, one.background, one.notes, *(clause.text for clause in one.clauses)]
-        texts += sorted(text for paragraph_id, text in said if paragraph_id == one.id)
-        found += in_data(texts, place=place, where=where)
+        found += in_data([*texts, *sorted(row.said for row in own)], place=place, where=where)
     return found
 
 
-def _secrecy(session: Session, paragraph_ids: Iterable[int]) -> dict[int, str]:
-    """Return by § the provision on secrecy that its item or its case is marked with, if any."""
+def _marks_and_acts(paragraph_ids: Sequence[int]) -> db.Statement:
+    """Ask for the provision on secrecy of each §'s item or case, and for what was said at it."""
     provision = func.coalesce(
-        func.nullif(AgendaItem.secrecy, ""), func.nullif(Case.confidentiality_provision, "")
+        func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, ""
     )
-    rows = session.execute(
-        select(Paragraph.id, provision.label("secrecy"))
+    marks = (
+        select(Paragraph.id, provision.label("secrecy"), literal("").label("said"))
         .outerjoin(AgendaItem, AgendaItem.id == Paragraph.agenda_item_id)
         .outerjoin(Case, Case.id == Paragraph.case_id)
-        .where(Paragraph.id.in_(list(paragraph_ids)), provision.is_not(None))
-        .order_by(Paragraph.id)
+        .where(Paragraph.id.in_(paragraph_ids))
     )
-    return {one.id: one.secrecy for one in rows}
+    acts = (
+        select(at, literal(""), said).where(at.in_(paragraph_ids))
+        for at, said in (
+            (Motion.paragraph_id, Motion.text),
+            (Dissent.paragraph_id, Dissent.motivation),
+            (Statement.paragraph_id, Statement.text),
+        )
+    )
+    return union_all(marks, *acts)
 
 
 def recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecipient]:
