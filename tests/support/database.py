@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
 
-from sqlalchemy import Connection, Engine, create_engine, inspect, text
+from sqlalchemy import Engine, create_engine, text
 from sqlalchemy.engine import make_url
 
 from app import CAPABILITIES
@@ -16,6 +16,22 @@ from app.kernel import schema
 from app.kernel.db import make_engine
 from tests.support import kept, postgres
 
+# Triggers and foreign keys are off while the tables are emptied, and every series starts anew.
+_EMPTY = """
+CREATE OR REPLACE FUNCTION klubba_test_empty() RETURNS void LANGUAGE plpgsql AS $$
+DECLARE found record;
+BEGIN
+  SET LOCAL session_replication_role = replica;
+  FOR found IN SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace
+               AND relkind = 'r' AND pg_relation_size(oid) > 0 LOOP
+    EXECUTE format('DELETE FROM %I', found.relname);
+  END LOOP;
+  FOR found IN SELECT sequencename FROM pg_sequences
+               WHERE schemaname = 'public' AND last_value IS NOT NULL LOOP
+    PERFORM setval(found.sequencename::regclass, 1, false);
+  END LOOP;
+END $$
+"""
 # Nothing else vacuums, and a table that a thousand tests have emptied is slow to search.
 _SWOLLEN = text(
     "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace "
@@ -70,26 +86,10 @@ def prepare_postgresql() -> TestDatabase:
     engine = make_engine(address)
     schema.metadata(CAPABILITIES).create_all(engine)
     with engine.begin() as connection:
-        connection.execute(text(_emptying(connection)))
+        connection.execute(text(_EMPTY))
     engine.dispose()
     cleaner = create_engine(address, pool_size=1, isolation_level="AUTOCOMMIT")
     return TestDatabase("postgresql", address, cleaner)
-
-
-def _emptying(connection: Connection) -> str:
-    """Return a function that empties every table, past triggers and keys, and restarts the series.
-
-    Each is named in it, so that a connection plans the statements once.
-    """
-    there = inspect(connection)
-    steps = [
-        *(f"DELETE FROM {table};" for table in there.get_table_names()),
-        *(f"PERFORM setval('{series}', 1, false);" for series in there.get_sequence_names()),
-    ]
-    return (
-        "CREATE FUNCTION klubba_test_empty() RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
-        f"SET LOCAL session_replication_role = replica; {' '.join(steps)} END $$"
-    )
 
 
 def create_postgresql(name: str, options: str = "") -> str:
