@@ -260,6 +260,7 @@ log = logging.getLogger(__name__)
 PURPOSES = ("pdf", "packet")
 _LOCK, _BEFORE = "upptagen", "snart-upptagen"
 _TRIES = 20
+_WAITS = 250  # five seconds; one that waits for a broken disk may never end
 _NEW = 60 * 60  # seconds; a folder without a lock may belong to one that is just making it
 
 
@@ -328,10 +329,24 @@ def _is_left(found: Path) -> bool:
 
 
 def end_programs_in(found: Path) -> None:
-    """End the programs that were started with files in a folder, where the system lists them."""
-    wanted = os.fsencode(found)
-    for entry in Path("/proc").glob("[0-9]*/cmdline"):
-        with suppress(OSError, ValueError):
-            number, ours = int(entry.parent.name), entry.stat().st_uid == os.getuid()
-            if ours and number != os.getpid() and wanted in entry.read_bytes():
+    """End the programs that were started with files in a folder, and wait until they are gone.
+
+    A killed program lives until it next gets the processor, and may just have started another.
+    """
+    for _ in range(_WAITS):
+        if not (running := list(_programs_in(found))):
+            return
+        for number in running:
+            with suppress(OSError):
                 os.kill(number, signal.SIGKILL)
+        time.sleep(0.02)
+
+
+def _programs_in(found: Path) -> Iterator[int]:
+    """Give the numbers of this user's programs that name a folder, where the system lists them."""
+    wanted = os.fsencode(found)
+    for entry in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError, ValueError):
+            number, ours = int(entry.name), entry.stat().st_uid == os.getuid()
+            if ours and number != os.getpid() and wanted in (entry / "cmdline").read_bytes():
+                yield number
