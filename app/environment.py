@@ -59,7 +59,7 @@ def tidy(env: MutableMapping[str, str]) -> None:
             env[name] = meant
 
 
-class Noting(dict[str, str]):
+class WatchedEnvironment(dict[str, str]):
     """An environment that notes which variables it is asked for."""
 
     def __init__(self, values: Mapping[str, str] | None = None) -> None:

@@ -6,10 +6,10 @@ from datetime import date
 
 from app.accounts.domain import assurance_words
 from app.annual_report import domain
-from app.annual_report.domain import KIND_WORDS, PaperKind, Signatory, Way
+from app.annual_report.domain import KIND_WORDS, PaperKind, Signatory, SignatureAnswer
 from app.annual_report.domain.outline import Draft
 from app.annual_report.models import YearDocument, YearSignature
-from app.figures.domain.exhibits import Paper, Signer
+from app.figures.domain.exhibits import DocumentSigner, WholeDocument
 from app.kernel.words import capfirst
 
 DRAFT = "Utkast"
@@ -18,10 +18,10 @@ _ENDED = "Skriver inte under: uppdraget har upphört"
 
 def paper(
     found: YearDocument, draft: Draft, board: Sequence[Signatory], day: date, state: str = ""
-) -> Paper:
+) -> WholeDocument:
     """Return the document with lines to sign on; the frozen one says nothing of its state."""
     signers = board if found.kind is PaperKind.ANNUAL else ()
-    return Paper(
+    return WholeDocument(
         KIND_WORDS[found.kind],
         found.title,
         day,
@@ -30,7 +30,7 @@ def paper(
         subtitle=_period(found, draft),
         state=_stating(state, found),
         case_number=found.case.number if found.case else "",
-        signers=tuple(Signer(one.name, _function(one)) for one in signers),
+        signers=tuple(DocumentSigner(one.name, _function(one)) for one in signers),
         signing="Årsredovisningen skrivs under av styrelsens ledamöter." if signers else "",
     )
 
@@ -49,7 +49,9 @@ def _period(found: YearDocument, draft: Draft) -> str:
     return f"Räkenskapsåret 1 januari–31 december {found.year}"
 
 
-def final(found: YearDocument, frozen: Paper, adopted_on: date, sha256: str) -> Paper:
+def final(
+    found: YearDocument, frozen: WholeDocument, adopted_on: date, sha256: str
+) -> WholeDocument:
     """Return the frozen paper with the decision, and with how each one signed."""
     where = domain.decided_in(found.paragraph_label, adopted_on)
     state = _stating(f"Fastställd av styrelsen, {where}", found)
@@ -60,9 +62,9 @@ def final(found: YearDocument, frozen: Paper, adopted_on: date, sha256: str) -> 
     places = {one.name: place for place, one in enumerate(frozen.signers)}  # the chair first
     answered = sorted(
         found.signatures,
-        key=lambda one: (one.way is Way.EXCUSED, places.get(one.name, len(places))),
+        key=lambda one: (one.way is SignatureAnswer.EXCUSED, places.get(one.name, len(places))),
     )
-    signers = tuple(Signer(one.name, _function(one), how(one)) for one in answered)
+    signers = tuple(DocumentSigner(one.name, _function(one), how(one)) for one in answered)
     known = {one.name for one in signers}
     signers += tuple(replace(one, signed=_ENDED) for one in frozen.signers if one.name not in known)
     return replace(frozen, state=state, signers=signers, signing=signing if signers else "")
@@ -74,7 +76,9 @@ def _function(one: Signatory | YearSignature) -> str:
 
 def how(one: YearSignature) -> str:
     """Return how somebody signed, or why she did not."""
-    if one.way is Way.EXCUSED:
+    if one.way is SignatureAnswer.EXCUSED:
         return f"Skriver inte under: {one.how}"
-    way = "på papper" if one.way is Way.PAPER else f"digitalt {assurance_words(one.how)}"
+    way = (
+        "på papper" if one.way is SignatureAnswer.PAPER else f"digitalt {assurance_words(one.how)}"
+    )
     return f"Skrev under {one.signed_on.isoformat()} {way}"

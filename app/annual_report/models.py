@@ -8,7 +8,7 @@ from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstrain
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.annual_report import domain
-from app.annual_report.domain import DocumentState, PaperKind, Way
+from app.annual_report.domain import DocumentState, PaperKind, SignatureAnswer
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only, stay_once_set
 from app.kernel.db import Base, in_enum
@@ -116,7 +116,7 @@ class YearSignature(Base):
 
     __tablename__ = "year_signature"
     __table_args__ = (
-        in_enum("way", Way),
+        in_enum("way", SignatureAnswer),
         UniqueConstraint("document_id", "person_id"),
         CheckConstraint("(way = 'paper') = (paper_id IS NOT NULL)", name="paper_has_file"),
     )
@@ -127,7 +127,7 @@ class YearSignature(Base):
     name: Mapped[str]
     function: Mapped[str]  # in the board, as printed
     member: Mapped[str]
-    way: Mapped[Way]
+    way: Mapped[SignatureAnswer]
     how: Mapped[str]  # the login's assurance; who saw the paper; why she does not sign
     sha256: Mapped[str]
     signed_on: Mapped[date]

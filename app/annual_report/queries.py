@@ -8,7 +8,14 @@ from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.annual_report import domain
-from app.annual_report.domain import REGULARS, DocumentState, PaperKind, Signatory, Way, journey
+from app.annual_report.domain import (
+    REGULARS,
+    DocumentState,
+    PaperKind,
+    Signatory,
+    SignatureAnswer,
+    journey,
+)
 from app.annual_report.models import Discharge, YearDocument, YearSection, YearSending
 from app.association import queries as association
 from app.association.models import MemberOrganisation
@@ -114,7 +121,7 @@ def awaited(session: Session, found: YearDocument) -> list[Signatory]:
         regulars(session, found.adopted_on),
         regulars(session, clock.today()),
         {one.person_id for one in found.signatures},
-        sum(one.way is not Way.EXCUSED for one in found.signatures),
+        sum(one.way is not SignatureAnswer.EXCUSED for one in found.signatures),
     )
 
 
@@ -167,11 +174,11 @@ def members_answers(session: Session, found: YearDocument) -> list[DischargeRow]
     return [one for one in rows if one.decided_on or found.state is not DocumentState.CLOSED]
 
 
-def standing(session: Session, found: YearDocument) -> journey.Standing:
+def standing(session: Session, found: YearDocument) -> journey.DocumentProgress:
     """Return how far a document has come."""
     rows = discharges(session, found.year) if found.audit_id else []
     unanswered = [one for one in rows if one.decided_on is None]
-    return journey.Standing(
+    return journey.DocumentProgress(
         found.kind,
         found.state,
         meeting_on=found.meeting_on,
@@ -245,7 +252,7 @@ def section(found: YearDocument, section_id: int) -> YearSection:
     return db.required(next((one for one in found.sections if one.id == section_id), None))
 
 
-def frozen_paper(found: YearDocument) -> exhibits.Paper:
+def frozen_paper(found: YearDocument) -> exhibits.WholeDocument:
     """Return a frozen document as data."""
     return keeping.read(found.chapters)
 

@@ -24,9 +24,19 @@ from app.documents.models import FileVersion
 from app.kernel import history, searching, texts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.exchange import FilePart, Format, Inline, Json, Left, Link, Survey, closed, moving
-from app.kernel.exchange.moving import Reading, Writing
-from app.kernel.json_files import Problem
+from app.kernel.exchange import (
+    FilePart,
+    FileSurvey,
+    Format,
+    Inline,
+    Json,
+    LeftOut,
+    Reference,
+    closed,
+    moving,
+)
+from app.kernel.exchange.moving import FileReading, Writing
+from app.kernel.json_files import JsonProblem
 from app.registry import queries as registry_queries
 from app.registry import services
 from app.registry.exchange import BODY, MEMBER, ONE_CASE, RECORD, SINGLE_FILES, SOMEBODY, read_row
@@ -87,7 +97,7 @@ def _budget() -> Json:
     return closed(whole, whole)
 
 
-class _Earlier(Link):
+class _Earlier(Reference):
     """The application that another goes on from, by its case's number."""
 
     shape: Json = BODY.shape
@@ -97,12 +107,12 @@ class _Earlier(Link):
         number = select(Case.number).join(models.Application).where(models.Application.id == own)
         return file.session.scalars(number).one()
 
-    def missing(self, file: Survey, given: Any) -> str | None:
+    def missing(self, file: FileSurvey, given: Any) -> str | None:
         """Say that it is not here."""
         found = file.session.scalar(_by_number(given))
         return None if found else f"ansökan {given} finns inte här. Läs in den först."
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the application here."""
         return int(file.session.scalars(_by_number(given)).one())
 
@@ -114,7 +124,7 @@ def _by_number(number: str) -> Any:
 class _Record(Inline):
     """A record of the application's case, which is registered here; no hook is called."""
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the record with these facts, or of a new one."""
         case = ONE_CASE.read(file, file.document["application"]["case"], None)
         facts = read_row(RECORD, given)
@@ -126,7 +136,9 @@ class _Record(Inline):
         return made.id
 
 
-_NOT_MOVED = {"moved_in": Left("a grant from before the move is no application, and has no file")}
+_NOT_MOVED = {
+    "moved_in": LeftOut("a grant from before the move is no application, and has no file")
+}
 
 
 def _own(model: Any, *order: str, **more: Any) -> FilePart:
@@ -276,7 +288,7 @@ def import_application(
         rules=(_form, _head),
         here=lambda found: _taken(session, found),
     )
-    made: models.Application = moving.Reading(session, actor, APPLICATION, document).run()
+    made: models.Application = moving.FileReading(session, actor, APPLICATION, document).run()
     history.note(
         session,
         actor=actor,
@@ -287,19 +299,19 @@ def import_application(
     return made
 
 
-def _taken(session: Session, document: Json) -> Iterator[Problem]:
+def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
     """Report an application whose case is here already."""
     case = document["application"]["case"]
     if case and registry_queries.find_case(session, case["number"]) is not None:
         words = f"ärendenumret {case['number']} finns redan här."
-        yield Problem("$.application.case.number", words)
+        yield JsonProblem("$.application.case.number", words)
 
 
-def _form(document: Json) -> Iterator[Problem]:
+def _form(document: Json) -> Iterator[JsonProblem]:
     version = document["application"]["form_version"]
     if version not in FORMS:
         known = " eller ".join(map(str, FORMS))
-        yield Problem("$.application.form_version", f"väntade {known}, fann {version}.")
+        yield JsonProblem("$.application.form_version", f"väntade {known}, fann {version}.")
     call = document["application"]["call"] or {}
     sent = document["submissions"]
     asking = {
@@ -311,10 +323,10 @@ def _form(document: Json) -> Iterator[Problem]:
         try:
             read(LATEST_FORM, one.get("own_form"))
         except ValueError:
-            yield Problem(f"{place}.own_form", "väntade ett formulär som Klubba har skrivit.")
+            yield JsonProblem(f"{place}.own_form", "väntade ett formulär som Klubba har skrivit.")
 
 
-def _head(document: Json) -> Iterator[Problem]:
+def _head(document: Json) -> Iterator[JsonProblem]:
     """Report what is said twice and differently: amounts and places follow the answers."""
     answers = {key: one["content"] for key, one in document["sections"].items()}
     budget = budget_of(answers.get("budget"))
@@ -323,11 +335,11 @@ def _head(document: Json) -> Iterator[Problem]:
             budget = replace(budget, applied=applied_by_year(change, answers))
     years = {row["year"]: row["ore"] for row in document["applied_years"]}
     if years != dict(budget.applied):
-        yield Problem("$.applied_years", "väntade samma belopp som i $.sections.budget.")
+        yield JsonProblem("$.applied_years", "väntade samma belopp som i $.sections.budget.")
     if document["application"]["applied_ore"] != budget.total_applied:
         expected = f"väntade {budget.total_applied}, summan av det sökta i budgeten."
-        yield Problem("$.application.applied_ore", expected)
+        yield JsonProblem("$.application.applied_ore", expected)
     head = answers.get("initiative", {})
     places = {row["municipality"] for row in document["places"]}
     if places != set(head.get("municipalities") or ()):
-        yield Problem("$.places", "väntade samma kommuner som i $.sections.initiative.")
+        yield JsonProblem("$.places", "väntade samma kommuner som i $.sections.initiative.")

@@ -57,7 +57,7 @@ class Call(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
-    def form(self) -> tailoring.Form:
+    def form(self) -> tailoring.TailoredForm:
         """Return what is asked of those who begin now."""
         return tailoring.read(LATEST_FORM, self.own_form)
 
@@ -74,8 +74,8 @@ class Application(Base):
     __table_args__ = (
         in_enum("state", domain.ApplicationState),
         in_enum("kind", domain.ApplicationKind),
-        in_enum("direction", domain.Direction),
-        in_enum("outcome", domain.Outcome),
+        in_enum("direction", domain.InitiativeDirection),
+        in_enum("outcome", domain.ApplicationOutcome),
         CheckConstraint(
             "state IN ('draft', 'withdrawn') OR case_id IS NOT NULL", name="case_once_submitted"
         ),
@@ -122,7 +122,7 @@ class Application(Base):
     organisation: Mapped[str] = mapped_column(default="")
     organisation_number: Mapped[str] = mapped_column(default="")
     kind: Mapped[domain.ApplicationKind] = mapped_column(default=domain.ApplicationKind.NEW)
-    direction: Mapped[domain.Direction | None]
+    direction: Mapped[domain.InitiativeDirection | None]
     starts_on: Mapped[date | None]
     ends_on: Mapped[date | None]
     applied_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # a change may give back
@@ -132,7 +132,7 @@ class Application(Base):
     reopened_until: Mapped[date | None]  # the office lets it in after the last day, for a reason
     parties_override: Mapped[str] = mapped_column(default="")  # why one party type is enough (F5)
     reserved: Mapped[bool] = mapped_column(default=False)  # counts as reserved in the frame (FRAME)
-    outcome: Mapped[domain.Outcome | None]
+    outcome: Mapped[domain.ApplicationOutcome | None]
     granted_ore: Mapped[int | None] = mapped_column(BigInteger)
     paragraph_label: Mapped[str] = mapped_column(default="")
     decided_on: Mapped[date | None]
@@ -150,7 +150,7 @@ class Application(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
-    def form(self) -> tailoring.Form:
+    def form(self) -> tailoring.TailoredForm:
         """Return the questions that it answers."""
         return tailoring.read(self.form_version, self.own_form)
 
@@ -326,7 +326,7 @@ class Submission(Base):
     file_version: Mapped[FileVersion] = relationship()
 
     @property
-    def form(self) -> tailoring.Form:
+    def form(self) -> tailoring.TailoredForm:
         """Return the questions that were answered."""
         return tailoring.read(self.form_version, self.own_form)
 

@@ -33,10 +33,12 @@ def read(file: IO[bytes], *, as_json: bool) -> None:
         click.echo("\n".join(_as_text(ledger)))
 
 
-def _suggested(ledger: Ledger, accounts: Balances) -> dict[str, outcome.Place]:
+def _suggested(ledger: Ledger, accounts: Balances) -> dict[str, outcome.Belonging]:
     chart, lines = charts.chart_of(ledger), all_lines()
     keys = accounts.opening | accounts.amounts
-    return {key: outcome.Place(charts.suggested_line(ledger, chart, key, lines)) for key in keys}
+    return {
+        key: outcome.Belonging(charts.suggested_line(ledger, chart, key, lines)) for key in keys
+    }
 
 
 def _result(ledger: Ledger, year: Balances) -> int:

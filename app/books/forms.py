@@ -9,10 +9,10 @@ from wtforms import BooleanField, Field, RadioField, SelectField
 from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  # stubs are older
 from wtforms.validators import Optional, ValidationError
 
-from app.books.domain import CHART_WORDS, Chart, charts, checks
+from app.books.domain import CHART_WORDS, AccountChart, charts, checks
 from app.books.domain.ledger import dimension_of
-from app.books.domain.lines import NOTES, SECTION_WORDS, Section
-from app.books.domain.outcome import Place
+from app.books.domain.lines import NOTES, SECTION_WORDS, StatementSection
+from app.books.domain.outcome import Belonging
 from app.books.models import Book
 from app.books.queries import PlaceNames
 from app.books.services import NEW_LINE, TYPED_WORDS, Period
@@ -93,7 +93,7 @@ class PeriodForm(VersionForm):
         dimension = self.dimension.data if "dimension" in self else self.book.dimension
         return {
             "version": self.seen,
-            "period": Period(ends_on, Chart(self.chart.data), dimension, index),
+            "period": Period(ends_on, AccountChart(self.chart.data), dimension, index),
         }
 
 
@@ -127,17 +127,17 @@ class PlacingForm(VersionForm):
         places = {row.key: self._place(row) for row in self.rows if row.line.raw_data}
         return {"version": self.seen, "places": places, "everywhere": self.everywhere.data}
 
-    def _place(self, row: PlaceRow) -> Place:
+    def _place(self, row: PlaceRow) -> Belonging:
         line, chosen = row.line.data or None, (row.initiative and row.initiative.data) or ""
         if not chosen.startswith(_PLANNED):
-            return Place(line, chosen_id(chosen) or None)
+            return Belonging(line, chosen_id(chosen) or None)
         name = chosen.removeprefix(_PLANNED)
-        return Place(self.planned.get(name, line), None, name)  # or the two would never meet
+        return Belonging(self.planned.get(name, line), None, name)  # or the two would never meet
 
 
 def placing_form(
     book: Book,
-    suggested: dict[str, Place],
+    suggested: dict[str, Belonging],
     names: PlaceNames,
     near: dict[int, str],
     planned: Mapping[str, str],
@@ -152,7 +152,7 @@ def placing_form(
             f"Rad för {called}", [Optional()], choices=choices, default=place.line or ""
         )
         section = names.lines[place.line].section if place.line else None
-        is_cost = Section.COST in (section, charts.section_of(ledger, book.chart, key))
+        is_cost = StatementSection.COST in (section, charts.section_of(ledger, book.chart, key))
         offered = {
             str(one): name
             for one, name in names.initiatives.items()
@@ -220,8 +220,8 @@ class LineForm(NameForm):
     section = RadioField(
         "Står i",
         choices={one.value: f"Not {n}, {SECTION_WORDS[one].lower()}" for one, n in NOTES.items()},
-        default=Section.COST,
-        coerce=Section,
+        default=StatementSection.COST,
+        coerce=StatementSection,
     )
 
 

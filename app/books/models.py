@@ -15,10 +15,10 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
-from app.books.domain import STATE_TAGS, BookState, Chart, charts
+from app.books.domain import STATE_TAGS, AccountChart, BookState, charts
 from app.books.domain.ledger import Ledger, dimension_of
-from app.books.domain.lines import NOTES, Section
-from app.books.domain.outcome import Place, period_words
+from app.books.domain.lines import NOTES, StatementSection
+from app.books.domain.outcome import Belonging, period_words
 from app.kernel.db import Base, in_enum
 
 _IN_USE = text("state = 'in_use'")
@@ -30,7 +30,7 @@ class Book(Base):
     __tablename__ = "book"
     __table_args__ = (
         in_enum("state", BookState),
-        in_enum("chart", Chart),
+        in_enum("chart", AccountChart),
         CheckConstraint("state = 'read' OR ends_on IS NOT NULL", name="confirmed"),
         Index(
             "uq_book_in_use", "ends_on", unique=True, sqlite_where=_IN_USE, postgresql_where=_IN_USE
@@ -49,7 +49,7 @@ class Book(Base):
     read_by: Mapped[str]
     ends_on: Mapped[date | None]  # None until somebody has said whose books these are, and when
     year_index: Mapped[int] = mapped_column(default=0)  # which of the file's years: 0 or -1
-    chart: Mapped[Chart]
+    chart: Mapped[AccountChart]
     dimension: Mapped[str]  # whose objects are placed; empty for none
     version_id: Mapped[int] = mapped_column()
 
@@ -63,9 +63,11 @@ class Book(Base):
         return Ledger.restored(self.content)
 
     @property
-    def places(self) -> dict[str, Place]:
+    def places(self) -> dict[str, Belonging]:
         """Return where its accounts and objects belong, by their keys."""
-        return {one.key: Place(one.line, one.initiative_id, one.planned) for one in self.placements}
+        return {
+            one.key: Belonging(one.line, one.initiative_id, one.planned) for one in self.placements
+        }
 
     @property
     def to_place(self) -> list[str]:
@@ -88,7 +90,7 @@ class Book(Base):
         same = not dimension_of(key) or self.ledger.names.get(key) == other.ledger.names.get(key)
         return same and self.chart is other.chart and key in self.places
 
-    def own_line_section(self, key: str) -> Section | None:
+    def own_line_section(self, key: str) -> StatementSection | None:
         """Return where a line with the name of an account or object would stand, if anywhere."""
         section = charts.section_of(self.ledger, self.chart, key)
         return section if section in NOTES and self.ledger.names.get(key) else None
@@ -127,11 +129,11 @@ class OwnLine(Base):
     """A line that the association has added to a note. Budgets name it too, so it stays."""
 
     __tablename__ = "book_line"
-    __table_args__ = (in_enum("section", Section), UniqueConstraint("section", "name"))
+    __table_args__ = (in_enum("section", StatementSection), UniqueConstraint("section", "name"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str]
-    section: Mapped[Section]
+    section: Mapped[StatementSection]
 
 
 class TypedYear(Base):

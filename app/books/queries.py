@@ -12,7 +12,7 @@ from typing import Self
 from sqlalchemy import Select, func, literal, null, select, union_all
 from sqlalchemy.orm import Session
 
-from app.applications.domain import Direction
+from app.applications.domain import InitiativeDirection
 from app.association.domain import PartyType
 from app.association.models import MemberOrganisation
 from app.association.queries import get_association
@@ -22,12 +22,12 @@ from app.books.domain.lines import (
     INDIVIDUAL,
     STRUCTURAL,
     BookLine,
-    Section,
+    StatementSection,
     all_lines,
     member_line,
     own_key,
 )
-from app.books.domain.outcome import KeyFigures, Outcome, Place, Placing
+from app.books.domain.outcome import Belonging, BookOutcome, KeyFigures, Placing
 from app.books.models import Book, OwnLine, Placement, TypedYear
 from app.economy.models import Payment, PaymentPart
 from app.followup.models import Initiative
@@ -67,8 +67,8 @@ class _Placed:
     """A book with its places, which are quicker to read for many books at once than as entities."""
 
     book: Book
-    places: Mapping[str, Place]
-    outcomes: dict[bool, Outcome | None] = field(default_factory=dict)  # as read, by ``before``
+    places: Mapping[str, Belonging]
+    outcomes: dict[bool, BookOutcome | None] = field(default_factory=dict)  # as read, by ``before``
 
 
 @db.prepared
@@ -89,8 +89,8 @@ def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
     if unread := [year for year in range(first, last + 1) if year not in read]:
         asked = _used(first=date(unread[0], 1, 1), last=date(unread[-1], 12, 31))
         found = db.ask(session, asked).scalars().all()
-        places: dict[int, dict[str, Place]] = {one.id: {} for one in found}
-        place = cache(Place)  # most accounts stand on the same few lines
+        places: dict[int, dict[str, Belonging]] = {one.id: {} for one in found}
+        place = cache(Belonging)  # most accounts stand on the same few lines
         for one in db.rows(session, _placements(book_ids=[*places])):
             places[one.book_id][one.key] = place(one.line, one.initiative_id, one.planned)
         for year in unread:
@@ -99,20 +99,20 @@ def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
     return [one for year in range(first, last + 1) for one in read[year]]
 
 
-def of_book(book: Book, known: dict[str, BookLine], *, before: bool = False) -> Outcome | None:
+def of_book(book: Book, known: dict[str, BookLine], *, before: bool = False) -> BookOutcome | None:
     """Return what a book says of its year, or of the year ``before``; None if it says nothing."""
     return _outcome(_Placed(book, book.places), known, before=before)
 
 
 def _outcome(
     placed: _Placed, known: dict[str, BookLine], *, before: bool = False
-) -> Outcome | None:
+) -> BookOutcome | None:
     if before not in placed.outcomes:
         placed.outcomes[before] = _read(placed, known, before=before)
     return placed.outcomes[before]
 
 
-def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> Outcome | None:
+def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookOutcome | None:
     book = placed.book
     balances = book.ledger.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:
@@ -123,18 +123,18 @@ def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> Outco
     opening = None
     if balances.opening:
         posts = placing.posts(Balances(closing=balances.opening))
-        opening = Outcome(year - 1, date(year - 1, 12, 31), book.id, compared=True, posts=posts)
-    return Outcome(year, ends_on, book.id, before, placing.posts(balances), opening)
+        opening = BookOutcome(year - 1, date(year - 1, 12, 31), book.id, compared=True, posts=posts)
+    return BookOutcome(year, ends_on, book.id, before, placing.posts(balances), opening)
 
 
-def periods(session: Session, years: Collection[int]) -> dict[date, Outcome]:
+def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
     """Return all that is known of some years, by last day and in that order: parts and wholes.
 
     A year without a whole book of its own is read from the comparison figures of the next.
     """
     books = _in_use(session, min(years), max(years) + 1) if years else ()
     known = lines(session) if books else {}
-    found: dict[date, Outcome] = {}
+    found: dict[date, BookOutcome] = {}
     for before, used in product((False, True), reversed(books)):
         own = db.required(used.book.ends_on)
         day = date(own.year - 1, 12, 31) if before else own
@@ -143,12 +143,12 @@ def periods(session: Session, years: Collection[int]) -> dict[date, Outcome]:
     return dict(sorted(found.items()))
 
 
-def outcomes(session: Session, years: Iterable[int]) -> dict[int, Outcome]:
+def outcomes(session: Session, years: Iterable[int]) -> dict[int, BookOutcome]:
     """Return the books of some years, each as far as they go; a year without any is left out."""
     return {one.year: one for one in periods(session, set(years)).values()}
 
 
-def outcome(session: Session, year: int) -> Outcome | None:
+def outcome(session: Session, year: int) -> BookOutcome | None:
     """Return the books of one year as far as they go: Bokfört."""
     return outcomes(session, [year]).get(year)
 
@@ -162,8 +162,8 @@ def key_figures(session: Session, years: Iterable[int]) -> dict[int, KeyFigures]
         if booked.whole_year:
             found[year] = replace(
                 found[year],
-                income=booked.total(Section.INCOME),
-                cost=booked.total(Section.COST),
+                income=booked.total(StatementSection.INCOME),
+                cost=booked.total(StatementSection.COST),
                 result=booked.result,
                 equity=booked.equity,
                 assets=booked.assets,
@@ -231,14 +231,14 @@ def stranger(session: Session, found: Book) -> bool:
     return bool(found.ledger.organisation_number) and theirs != own
 
 
-def earlier_places(session: Session, found: Book) -> dict[str, Place]:
+def earlier_places(session: Session, found: Book) -> dict[str, Belonging]:
     """Return the places that other books give a book's keys: the nearest one in use counts."""
     day = found.ends_on or date.max
     others = [one for one in books(session) if one is not found]
     others.sort(
         key=lambda one: (one.state is not BookState.IN_USE, abs((one.ends_on or date.min) - day))
     )
-    places: dict[str, Place] = {}
+    places: dict[str, Belonging] = {}
     wanted = set(found.new)
     for one in others:
         for key, place in one.places.items():
@@ -247,14 +247,14 @@ def earlier_places(session: Session, found: Book) -> dict[str, Place]:
     return places
 
 
-def line_of(direction: Direction | None) -> str:
+def line_of(direction: InitiativeDirection | None) -> str:
     """Return the key of the line that an initiative's costs stand on."""
-    return STRUCTURAL if direction is Direction.STRUCTURAL else INDIVIDUAL
+    return STRUCTURAL if direction is InitiativeDirection.STRUCTURAL else INDIVIDUAL
 
 
 def suggestions(
     session: Session, found: Book, planned: Mapping[str, str] | None = None
-) -> dict[str, Place]:
+) -> dict[str, Belonging]:
     """Return where what is new probably belongs; ``planned`` is the budget's lines by name."""
     planned = planned or {}
     known, ledger, near = lines(session), found.ledger, _near(session, found)
@@ -262,16 +262,16 @@ def suggestions(
     kinds = {one.id: line_of(one.direction) for one in near}
     places = {}
     for key in found.new:
-        is_cost = charts.section_of(ledger, found.chart, key) is Section.COST
+        is_cost = charts.section_of(ledger, found.chart, key) is StatementSection.COST
         name = ledger.names.get(key, "") if is_cost else ""
         initiative_id = charts.suggested_initiative(name, running)
         line = charts.suggested_line(ledger, found.chart, key, known)
         if initiative_id and not charts.names_direction(ledger, key):
             line = kinds[initiative_id]
-        places[key] = Place(line, initiative_id)
+        places[key] = Belonging(line, initiative_id)
         row = charts.suggested_initiative(name, {one: one for one in planned})
         if row and not initiative_id:
-            places[key] = Place(planned[row], None, row)
+            places[key] = Belonging(planned[row], None, row)
     return places
 
 
@@ -279,7 +279,7 @@ def suggestions(
 class _InitiativeRow:
     id: int
     name: str
-    direction: Direction
+    direction: InitiativeDirection
     starts_on: date
     ends_on: date
 
@@ -337,7 +337,7 @@ class PlaceNames:
         }
         return cls(lines(session), names)
 
-    def __call__(self, place: Place) -> str:
+    def __call__(self, place: Belonging) -> str:
         """Return a place in words."""
         line = self.lines[place.line].name if place.line else "Samma rad som kontot"
         initiative = self.initiatives.get(place.initiative_id or 0, place.planned)
@@ -354,18 +354,18 @@ def own_line(session: Session, line_id: int) -> OwnLine:
     return db.required(session.get(OwnLine, line_id))
 
 
-def breaks(session: Session, year: int) -> list[checks.Break]:
+def breaks(session: Session, year: int) -> list[checks.OpeningGap]:
     """Return where the year's latest book begins otherwise than the last year's ended."""
     found = _in_use(session, year, year)
     return _breaks(session, found[-1]) if found else []
 
 
-def breaks_of(session: Session, found: Book) -> list[checks.Break]:
+def breaks_of(session: Session, found: Book) -> list[checks.OpeningGap]:
     """Return the same of one book (rule BOOKS); nothing when either side is unknown."""
     return _breaks(session, _Placed(found, found.places))
 
 
-def _breaks(session: Session, placed: _Placed) -> list[checks.Break]:
+def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:
     found = placed.book
     opened = found.ledger.years[found.year_index].opening
     if not (found.ends_on and opened):
@@ -380,7 +380,7 @@ def _breaks(session: Session, placed: _Placed) -> list[checks.Break]:
         equity = [
             key
             for key, place in {**earlier[0].places, **placed.places}.items()
-            if place.line and known[place.line].section is Section.EQUITY
+            if place.line and known[place.line].section is StatementSection.EQUITY
         ]
         return checks.breaks(closed, opened, last.ledger.names | found.ledger.names, equity)
     # Somebody else keeps the books now, on other accounts: only the sums can be compared.

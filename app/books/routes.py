@@ -9,8 +9,8 @@ from flask import Blueprint, flash, render_template, request, url_for
 
 from app.books import domain, forms, queries, services
 from app.books.domain import KEEP_BOOKS, SEE_BOOKS, WAITING, BookState, checks, outcome, showing
-from app.books.domain.lines import EQUITY_BROUGHT, NOTES, SECTION_WORDS, Section
-from app.books.domain.outcome import Outcome, Post, period_words
+from app.books.domain.lines import EQUITY_BROUGHT, NOTES, SECTION_WORDS, StatementSection
+from app.books.domain.outcome import AccountPost, BookOutcome, period_words
 from app.books.models import Book
 from app.documents.domain import MAX_UPLOAD
 from app.figures.domain.exhibits import Table
@@ -208,8 +208,8 @@ _YEAR = "/<int(min=2000, max=2100):year>"
 class _Shown:
     """The books of a year that were asked for, those to compare with, and the year's others."""
 
-    years: list[Outcome]
-    others: list[Outcome]
+    years: list[BookOutcome]
+    others: list[BookOutcome]
 
     @classmethod
     def of(cls, year: int) -> "_Shown":
@@ -224,7 +224,7 @@ class _Shown:
         return cls([found, *(same or before)[-1:]], list(own.values()))
 
 
-def _path(endpoint: str, of: Outcome, **values: Any) -> str:
+def _path(endpoint: str, of: BookOutcome, **values: Any) -> str:
     return url_for(endpoint, year=of.year, till=None if of.whole_year else of.ends_on, **values)
 
 
@@ -291,12 +291,14 @@ def line(year: int, key: str) -> Answer:
         )
     if key not in SECTION_WORDS:
         raise NotFound
-    section = Section(key)
+    section = StatementSection(key)
     name = (
-        "Eget kapital före årets resultat" if section is Section.EQUITY else SECTION_WORDS[section]
+        "Eget kapital före årets resultat"
+        if section is StatementSection.EQUITY
+        else SECTION_WORDS[section]
     )
     return _behind(
-        year, name, lambda one: one.line.section is section, equity=key == Section.EQUITY
+        year, name, lambda one: one.line.section is section, equity=key == StatementSection.EQUITY
     )
 
 
@@ -308,12 +310,14 @@ def initiative(year: int, initiative_id: int) -> Answer:
     return _behind(
         year,
         name,
-        lambda one: one.initiative_id == initiative_id and one.line.section is Section.COST,
+        lambda one: (
+            one.initiative_id == initiative_id and one.line.section is StatementSection.COST
+        ),
     )
 
 
 def _behind(
-    year: int, name: str, wanted: Callable[[Post], bool], *, equity: bool = False
+    year: int, name: str, wanted: Callable[[AccountPost], bool], *, equity: bool = False
 ) -> Answer:
     shown = _Shown.of(year)
     if not shown.years:

@@ -11,9 +11,18 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.books import documents, queries
-from app.books.domain import BOOK, WAITING, BookEvent, BookState, Chart, charts, checks, outcome
+from app.books.domain import (
+    BOOK,
+    WAITING,
+    AccountChart,
+    BookEvent,
+    BookState,
+    charts,
+    checks,
+    outcome,
+)
 from app.books.domain.ledger import Ledger, dimension_of
-from app.books.domain.lines import NOTES, Section, own_key
+from app.books.domain.lines import NOTES, StatementSection, own_key
 from app.books.domain.sie import LOST
 from app.books.models import Book, OwnLine, Placement, TypedYear
 from app.documents.domain import clean_filename
@@ -116,7 +125,7 @@ class Period:
     """What somebody has said of a file: which of its years, how far, and how it is read."""
 
     ends_on: date
-    chart: Chart
+    chart: AccountChart
     dimension: str
     year_index: int = 0
 
@@ -140,7 +149,7 @@ def confirm(session: Session, *, actor: Actor, book: Book, version: int, period:
     _placed_if_done(session, actor, book)
 
 
-def _put(book: Book, key: str, place: outcome.Place) -> None:
+def _put(book: Book, key: str, place: outcome.Belonging) -> None:
     row = next((one for one in book.placements if one.key == key), None)
     if row is None:
         book.placements.append(row := Placement(key=key))
@@ -158,7 +167,7 @@ def place(
     actor: Actor,
     book: Book,
     version: int,
-    places: Mapping[str, outcome.Place],
+    places: Mapping[str, outcome.Belonging],
     everywhere: bool = False,
 ) -> None:
     """Put accounts and objects on lines and initiatives (rule PLACE); one without a line waits.
@@ -200,7 +209,9 @@ def _line(session: Session, actor: Actor, book: Book, key: str, wanted: str | No
     return wanted
 
 
-def _move(session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Place]) -> None:
+def _move(
+    session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Belonging]
+) -> None:
     if not places:
         return
     before, names = book.places, queries.PlaceNames.of(session)
@@ -244,14 +255,14 @@ def forget_file(session: Session, *, actor: Actor, book: Book, version: int) -> 
     _note(session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar")
 
 
-def _refuse_twice(session: Session, name: str, section: Section, own: str = "") -> None:
+def _refuse_twice(session: Session, name: str, section: StatementSection, own: str = "") -> None:
     _lock(session)
     others = [one for one in queries.lines(session).values() if one.key != own]
     if any(one.section is section and one.name.lower() == name.lower() for one in others):
         raise DomainError("books.line_twice", field="name")
 
 
-def add_line(session: Session, *, actor: Actor, name: str, section: Section) -> str:
+def add_line(session: Session, *, actor: Actor, name: str, section: StatementSection) -> str:
     """Add a line of the association's own to a note, and return its key."""
     _refuse_twice(session, name, section)
     session.add(row := OwnLine(name=name, section=section))

@@ -11,7 +11,7 @@ from app.budget.domain.sharing import MemberShare, Request
 from app.budget.models import Budget, BudgetYear, ContributionYear
 from app.budget.queries import outlook
 from app.documents.engine import prose
-from app.figures.domain.exhibits import Chapter, Paper, Table
+from app.figures.domain.exhibits import Chapter, Table, WholeDocument
 from app.kernel import clock
 from app.kernel.money import kronor
 from app.kernel.words import capfirst, day_words
@@ -21,7 +21,7 @@ def _case_number(year: BudgetYear | None) -> str:
     return year.case.number if year and year.case else ""
 
 
-def budget_paper(session: Session, row: Budget) -> Paper:
+def budget_paper(session: Session, row: Budget) -> WholeDocument:
     """Return a version with the members' contributions."""
     plan = queries.plan_of(session, row)
     equity = None if plan.adopted else outlook.equity(session, plan)
@@ -32,7 +32,7 @@ def budget_paper(session: Session, row: Budget) -> Paper:
         equity.words if equity else None,
         queries.contributions_table(session, row.year),
     ]
-    return Paper(
+    return WholeDocument(
         kind="Budget",
         title=f"{plan.kind} {row.year}",
         subtitle=f"med plan för {row.year + 1}–{row.year + 2}",
@@ -43,11 +43,11 @@ def budget_paper(session: Session, row: Budget) -> Paper:
     )
 
 
-def views_paper(session: Session, year: int) -> Paper:
+def views_paper(session: Session, year: int) -> WholeDocument:
     """Return the members' views, for the board's item; as one chapter, it has no front page."""
     first, *own = queries.views_chapters(session, year)
     said = (part for one in own for part in (f"**{one.heading}**", *one.parts))
-    return Paper(
+    return WholeDocument(
         kind="Medlemssamråd",
         title=f"Medlemssamråd om budgeten för {year}",
         day=clock.today(),

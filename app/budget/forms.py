@@ -10,7 +10,7 @@ from wtforms.validators import InputRequired
 from app.books.domain.lines import BookLine
 from app.budget.domain import SENTENCES, pasting, plan, sharing
 from app.budget.domain.consulting import STANCE_WORDS, Answer, Stance
-from app.budget.domain.plan import Amounts, Item
+from app.budget.domain.plan import Amounts, BudgetItem
 from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, MemberShare, Request
 from app.economy.domain import GIROS
 from app.kernel import clock, money, reading
@@ -48,10 +48,10 @@ class BudgetForm(VersionForm):
 
     stated = HiddenField()  # the result that a pasted table says it has, in öre
 
-    items: Sequence[Item]
+    items: Sequence[BudgetItem]
     lines: Mapping[str, BookLine]
     extra: range
-    planned: Sequence[Item]
+    planned: Sequence[BudgetItem]
 
     def _years(self, names: Iterable[str]) -> tuple[int, ...]:
         return tuple(self[name].data or 0 for name in names)
@@ -64,7 +64,7 @@ class BudgetForm(VersionForm):
         for row in (f"new-{number}" for number in self.extra):
             years = self._years(f"{row}-{at}" for at in plan.YEARS)
             name, line = self[f"{row}-name"], self[f"{row}-line"]
-            item = Item(line.data or "", name.data or "")
+            item = BudgetItem(line.data or "", name.data or "")
             if not any(years):
                 continue
             if known := there.get(item.line):
@@ -110,7 +110,7 @@ class BudgetForm(VersionForm):
         return typed
 
 
-def _choice(item: Item) -> str:
+def _choice(item: BudgetItem) -> str:
     """Return a line, or an initiative on it, as a new row chooses it."""
     return f"{item.line}:{item.key}" if item.name else item.line
 

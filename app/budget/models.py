@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.models import MemberOrganisation
 from app.budget.domain.consulting import Answer, Stance
-from app.budget.domain.plan import STATE_TAGS, BudgetState, Item
+from app.budget.domain.plan import STATE_TAGS, BudgetItem, BudgetState
 from app.budget.domain.sharing import ENTRY_WORDS, Basis, EntryKind
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only, stay_once_set
@@ -99,9 +99,9 @@ class BudgetLine(Base):
     last_ore: Mapped[int] = mapped_column(BigInteger)
 
     @property
-    def item(self) -> Item:
+    def item(self) -> BudgetItem:
         """Return the row."""
-        return Item(self.line, self.name, self.initiative_id, self.same_as)
+        return BudgetItem(self.line, self.name, self.initiative_id, self.same_as)
 
 
 class OwnForecast(Base):
@@ -122,9 +122,9 @@ class OwnForecast(Base):
     made_on: Mapped[date]
 
     @property
-    def item(self) -> Item:
+    def item(self) -> BudgetItem:
         """Return the row."""
-        return Item(self.line, self.name, self.initiative_id)
+        return BudgetItem(self.line, self.name, self.initiative_id)
 
 
 class ContributionYear(Base):

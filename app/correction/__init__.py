@@ -6,7 +6,7 @@ from app.correction import domain, routes, services
 from app.correction.models import Correction
 from app.kernel import errors
 from app.kernel.audit import verifications
-from app.kernel.exchange import FilePart, Left
+from app.kernel.exchange import FilePart, LeftOut
 from app.meetings.services import workspace_panels
 from app.minutes.exchange import MEETING
 from app.minutes.services import paragraph_notes
@@ -34,7 +34,7 @@ def _join_the_file() -> None:
             parent="meeting_id",
             order=("number",),
             whole=True,  # after the versions, which have to be attested by all
-            left={"sha256": Left("the file's own", FILES.sha256)},
+            left={"sha256": LeftOut("the file's own", FILES.sha256)},
         ),
         since=2,
     )

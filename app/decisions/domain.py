@@ -5,7 +5,7 @@ from datetime import date, timedelta
 from typing import Any, NamedTuple
 
 from app.applications import domain
-from app.applications.domain import Outcome
+from app.applications.domain import ApplicationOutcome
 from app.disclosure.domain import MASK, anchor, plain
 from app.kernel.money import kronor
 from app.kernel.words import capfirst
@@ -28,7 +28,7 @@ class Award(NamedTuple):
 
     name: str
     organisation: str
-    outcome: Outcome
+    outcome: ApplicationOutcome
     granted_ore: int
     applied_ore: int
     summary: str = ""  # of what was granted, in the applicant's words
@@ -41,7 +41,7 @@ class Award(NamedTuple):
         if self.outcome not in domain.GRANTED:
             return f"{self.name} får nej{to}"
         if self.granted_ore <= 0:
-            partly = "delvis " if self.outcome is Outcome.GRANTED_IN_PART else ""
+            partly = "delvis " if self.outcome is ApplicationOutcome.GRANTED_IN_PART else ""
             return f"{self.name} får {partly}ja{to}" if to else ""
         part = (
             f" av sökta {kronor(self.applied_ore)}" if self.applied_ore > self.granted_ore else ""

@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, Label, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.applications import domain
-from app.applications.domain import INHERITING, KIND_WORDS, ApplicationKind, Outcome
+from app.applications.domain import INHERITING, KIND_WORDS, ApplicationKind, ApplicationOutcome
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.models import Application, Submission
 from app.applications.queries import TOPIC
@@ -41,7 +41,7 @@ class AwardRow(NamedTuple):
     alone: int | None  # its number, when it was attested at once
     name: str
     organisation: str
-    outcome: Outcome
+    outcome: ApplicationOutcome
     granted_ore: int
     applied_ore: int
     summary: str | None

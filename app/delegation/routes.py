@@ -20,7 +20,7 @@ from app.kernel.web import BOTH, Answer, download_stored, see_done
 from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, Panel, PanelLack, WaitingReason
-from app.registry.domain import CasePanel, Deadline
+from app.registry.domain import CaseDeadline, CasePanel
 
 if TYPE_CHECKING:
     from app.delegation.models import DelegatedDecision
@@ -97,9 +97,9 @@ def notification_tasks(session: Session, actor: Actor, today: date) -> list[Task
     return [_task(one, days.get(one.body_id)) for one in found]
 
 
-def deadlines(session: Session) -> dict[int, Deadline]:
+def deadlines(session: Session) -> dict[int, CaseDeadline]:
     """Return the cases whose decisions no § has notified, for the register's list."""
-    return {one.case_id: Deadline("Ska anmälas") for one in queries.unreported(session)}
+    return {one.case_id: CaseDeadline("Ska anmälas") for one in queries.unreported(session)}
 
 
 def _task(made: DelegatedDecision, day: date | None) -> Task:

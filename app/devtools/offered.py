@@ -25,7 +25,7 @@ from app import create_app
 from app.config import ROOT, Settings
 from app.documents.kinds import KINDS
 from app.documents.services import TEMPLATES
-from app.environment import Noting
+from app.environment import WatchedEnvironment
 
 RELEASES = ROOT / "tests" / "releases"
 _TARGET = re.compile(r"^([a-z-]+):.*?## (.*)$", re.MULTILINE)
@@ -101,7 +101,7 @@ def _commands(group: click.Group, prefix: str) -> Iterator[tuple[str, dict[str, 
 
 def variables() -> list[str]:
     """Return the names of the variables that settings and the web server are read from."""
-    environment = Noting()
+    environment = WatchedEnvironment()
     Settings.from_env(environment)
     server = _VARIABLE.findall((ROOT / "gunicorn.conf.py").read_text("utf-8"))
     return sorted(environment.asked | set(server))

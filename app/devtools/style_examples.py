@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 from typing import Any
 
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Unit, Weight
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
 from app.kernel import causes, money
 
 CLAUSES = (
@@ -272,10 +272,10 @@ _RESULT = Table(
     "Resultaträkning",
     ("Kronor", "2024", "2023"),
     (
-        Row("running", "Verksamheten", weight=Weight.HEADING),
+        Row("running", "Verksamheten", weight=RowWeight.HEADING),
         Row("income", "Intäkter", _kronor(5_400_000, 5_250_000), note="1"),
         Row("costs", "Kostnader", _kronor(-5_823_486, -4_980_200), note="2"),
-        Row("result", "Årets resultat", _kronor(-423_486, 269_800), Weight.SUM),
+        Row("result", "Årets resultat", _kronor(-423_486, 269_800), RowWeight.SUM),
     ),
     remark="Beloppen är avrundade till hela kronor.",
 )
@@ -286,7 +286,7 @@ _COSTS = Table(
     (
         Row("a", "Vägen vidare", (*_kronor(580_000, 600_000), Cell("Uppnått", mark="done"))),
         Row("b", "Ung kraft", (*_kronor(310_000, 250_000), Cell("Inte uppnått", mark="rejected"))),
-        Row("sum", "Summa", _kronor(890_000, 850_000), Weight.SUM),
+        Row("sum", "Summa", _kronor(890_000, 850_000), RowWeight.SUM),
     ),
 )
 CHAPTER = Chapter(

@@ -7,7 +7,7 @@ from typing import Any
 
 from wtforms import HiddenField, RadioField, SelectField
 
-from app.disclosure.domain import BY_HAND, FIELD_WORDS, KIND_WORDS, Finding, Kind
+from app.disclosure.domain import BY_HAND, FIELD_WORDS, KIND_WORDS, Kind, SecrecyFinding
 from app.kernel.forms import Day, Form, LongText, Text
 
 FRONT = "front"
@@ -25,7 +25,7 @@ class VerdictForm(Form):
     reason = LongText("Skäl för att låta uppgiften stå kvar", limit=_LIMIT)
 
     @classmethod
-    def about(cls, finding: Finding, mark: str, *, sent: bool) -> VerdictForm:
+    def about(cls, finding: SecrecyFinding, mark: str, *, sent: bool) -> VerdictForm:
         """Return the form of a finding, as it was sent or with what the register says."""
         form = cls(prefix=f"f{mark}-") if sent else cls(formdata=None, prefix=f"f{mark}-")
         # Each button needs its own field, and none both: neither is called optional.

@@ -22,7 +22,7 @@ from sqlalchemy.orm import Session
 
 from app.association.domain import whose
 from app.disclosure import domain, queries, services
-from app.disclosure.domain import Decision, Finding, Kind, Verdict, masking
+from app.disclosure.domain import Decision, Kind, SecrecyFinding, Verdict, masking
 from app.disclosure.forms import HandForm, PublishForm, UnpublishForm, VerdictForm
 from app.disclosure.models import PublishedVersion
 from app.documents import services as documents
@@ -323,7 +323,7 @@ def _is_same(published: list[Any], treatment: services.Treatment) -> bool:
     return bool(shown) and published[0].sha256 == treatment.sha256
 
 
-def _row(one: Finding, forms: dict[str, Form]) -> dict[str, Any]:
+def _row(one: SecrecyFinding, forms: dict[str, Form]) -> dict[str, Any]:
     mark = domain.mark_of(one.key)
     return {
         "finding": one,

@@ -14,7 +14,7 @@ from app.association import queries as association
 from app.correction import queries as correction
 from app.disclosure import domain, queries
 from app.disclosure.documents import bare_properties, title_of, without_metadata, word_context
-from app.disclosure.domain import Data, Decision, Finding, Kind, Verdict, masking
+from app.disclosure.domain import Data, Decision, Kind, SecrecyFinding, Verdict, masking
 from app.disclosure.domain.masking import masked
 from app.disclosure.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents import services as documents
@@ -44,7 +44,7 @@ class Treatment:
 
     version: MinutesVersion
     data: Data  # nothing masked
-    found: list[Finding]
+    found: list[SecrecyFinding]
     held: dict[str, Decision]
 
     @cached_property
@@ -58,7 +58,7 @@ class Treatment:
         return masking.snapshot_sha256(self.masked)
 
     @property
-    def left(self) -> list[Finding]:
+    def left(self) -> list[SecrecyFinding]:
         """The findings that nobody has decided about."""
         return masking.undecided(self.found, self.held)
 
@@ -68,7 +68,7 @@ class Treatment:
         known = {one.key for one in self.found}
         return [one for one in self.held.values() if one.key not in known]
 
-    def finding(self, key: str) -> Finding:
+    def finding(self, key: str) -> SecrecyFinding:
         """Return the finding with a key; raises DomainError ``disclosure.unknown``."""
         for one in self.found:
             if one.key == key:

@@ -22,7 +22,7 @@ from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
 from app.minutes.domain.freezing import AttestedMinutes
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.release import services as release
 
 if TYPE_CHECKING:
@@ -295,7 +295,7 @@ class _Sending:
                 self.session,
                 actor=self.actor,
                 case_id=case_id,
-                direction=Direction.OUT,
+                direction=RecordDirection.OUT,
                 dated=dated,
                 counterpart=_names(own),
                 content=f"Protokollsutdrag {self.extract.paragraphs}, expedierat {how}",

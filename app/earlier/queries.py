@@ -29,7 +29,7 @@ class MinutesRow(NamedTuple):
     last: int | None
 
 
-class DecisionRow(NamedTuple):
+class EarlierDecisionRow(NamedTuple):
     """One § in a list; ``case_id`` is there when the register has its number."""
 
     minutes_id: int
@@ -149,7 +149,7 @@ def numbers(session: Session, body_id: int, year: int) -> set[int]:
     return set(session.scalars(asked.where(EarlierMinutes.body_id == body_id, _in(year))))
 
 
-def decisions(session: Session, year: int, *, whole: bool = True) -> list[DecisionRow]:
+def decisions(session: Session, year: int, *, whole: bool = True) -> list[EarlierDecisionRow]:
     """Return the §§ of a year; unless ``whole``, only the numbers of those in marked minutes."""
     hidden = () if whole else set(session.scalars(marked()))
     return [
@@ -158,18 +158,18 @@ def decisions(session: Session, year: int, *, whole: bool = True) -> list[Decisi
     ]
 
 
-def about(session: Session, case_number: str) -> list[DecisionRow]:
+def about(session: Session, case_number: str) -> list[EarlierDecisionRow]:
     """Return the §§ that name a case."""
     return _decisions(session, EarlierParagraph.case_number == case_number)
 
 
-def cited(session: Session, days: Collection[date]) -> dict[tuple[date, int], DecisionRow]:
+def cited(session: Session, days: Collection[date]) -> dict[tuple[date, int], EarlierDecisionRow]:
     """Return the §§ of some days as they are cited: by day and number."""
     found = _decisions(session, EarlierMinutes.held_on.in_(days)) if days else []
     return {(one.held_on, one.number): one for one in reversed(found)}
 
 
-def _decisions(session: Session, *among: ColumnElement[bool]) -> list[DecisionRow]:
+def _decisions(session: Session, *among: ColumnElement[bool]) -> list[EarlierDecisionRow]:
     one = EarlierParagraph
     rows = session.execute(
         select(
@@ -191,5 +191,6 @@ def _decisions(session: Session, *among: ColumnElement[bool]) -> list[DecisionRo
         .order_by(EarlierMinutes.held_on, EarlierMinutes.body_id, one.number, one.id)
     )
     return [
-        db.part(DecisionRow, row, clauses=decided(row.clauses, plain=row.plain)) for row in rows
+        db.part(EarlierDecisionRow, row, clauses=decided(row.clauses, plain=row.plain))
+        for row in rows
     ]

@@ -136,5 +136,5 @@ def decision_places(
     return {one: _place(row) for one, row in rows.items() if row and actor.may(READ_EARLIER, row)}
 
 
-def _place(row: queries.DecisionRow) -> str:
+def _place(row: queries.EarlierDecisionRow) -> str:
     return url_for("earlier.read", minutes_id=row.minutes_id, _anchor=f"p{row.number}")

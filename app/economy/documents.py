@@ -12,7 +12,7 @@ from app.association.domain import letterhead
 from app.documents.engine import prose
 from app.economy import queries
 from app.economy.domain import AMOUNT_WORDS, RequestState
-from app.economy.domain.account import Account, Key, Line, drawn
+from app.economy.domain.account import Account, Key, LineAccount, drawn
 from app.economy.models import Payment, PaymentList, PaymentRequest
 from app.followup import queries as followup
 from app.kernel import clock
@@ -43,7 +43,7 @@ def grants_of(session: Session, row: PaymentRequest) -> list[Application]:
     return [one for one in every if one.id in paying] or every
 
 
-def _figures(lines: Sequence[Line], amounts: Mapping[Key, int]) -> dict[str, str]:
+def _figures(lines: Sequence[LineAccount], amounts: Mapping[Key, int]) -> dict[str, str]:
     now = sum(amounts.get(one.key, 0) for one in lines)
     return {
         "beviljat": kronor(sum(one.in_force for one in lines)),
@@ -196,13 +196,13 @@ _YEAR_COLUMNS = {
 }
 
 
-def _sum(lines: Sequence[Line], name: str) -> Cell:
+def _sum(lines: Sequence[LineAccount], name: str) -> Cell:
     if name in {"paid", "free"} and any(one.unknown for one in lines):
         return "Okänt"
     return Ore(sum(getattr(one, name) for one in lines))
 
 
-def year_as_xlsx(title: str, every: Iterable[tuple[Initiative, Sequence[Line]]]) -> bytes:
+def year_as_xlsx(title: str, every: Iterable[tuple[Initiative, Sequence[LineAccount]]]) -> bytes:
     """Return a year's money, a row for each initiative."""
     rows: list[list[Cell]] = [
         [

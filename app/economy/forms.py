@@ -8,7 +8,7 @@ from wtforms.validators import InputRequired, Optional
 
 from app.economy.documents import ASSURANCE
 from app.economy.domain import GIROS, Asked, account_number
-from app.economy.domain.account import Key, Line
+from app.economy.domain.account import Key, LineAccount
 from app.kernel.errors import DomainError, sentence
 from app.kernel.forms import Day, Form, LongText, Money, Text, ValidationError, VersionForm
 
@@ -93,7 +93,7 @@ def giro_fields(account: str) -> dict[str, str]:
 class LinesForm(StepForm):
     """An amount for each of some lines; made by :func:`with_lines`."""
 
-    lines: Sequence[Line] = ()
+    lines: Sequence[LineAccount] = ()
 
     @property
     def amounts(self) -> dict[Key, int]:
@@ -110,7 +110,9 @@ class LinesForm(StepForm):
 L = TypeVar("L", bound=LinesForm)
 
 
-def with_lines(kind: type[L], lines: Sequence[Line], amounts: Mapping[Key, int], **data: Any) -> L:
+def with_lines(
+    kind: type[L], lines: Sequence[LineAccount], amounts: Mapping[Key, int], **data: Any
+) -> L:
     """Return a form of a kind with a field for each line."""
     fields = {one.key.field: Money(str(one.key)) for one in lines}
     data |= {key.field: ore or None for key, ore in amounts.items()}

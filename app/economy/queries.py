@@ -19,7 +19,7 @@ from app.documents.models import FileVersion
 from app.economy import domain, models
 from app.economy.domain import Hands, PaymentKind, RequestState
 from app.economy.domain import account as rules
-from app.economy.domain.account import Account, Due, Key, Line, Part
+from app.economy.domain.account import Account, Due, GrantedPart, Key, LineAccount
 from app.economy.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.figures import queries as figures
 from app.followup import queries as followup
@@ -66,12 +66,12 @@ def account(session: Session, found: Initiative) -> Account:
         .order_by(PaymentPart.id)
     ):
         sums[part.key]["paid" if paid_on else "approved"] += part.ore
-        parts.append(Part(part.key, part.application_id, part.ore))
+        parts.append(GrantedPart(part.key, part.application_id, part.ore))
     _cut(sums, _decided_lines(session, unsigned))
     used = reports.used_by_final_report(session, found)
     last_unknown = clock.today().year if found.payments_missing else 0
     lines = [
-        Line(
+        LineAccount(
             key,
             used=None if used is None else used.get(key, 0),
             unknown=key.year <= last_unknown,
@@ -214,7 +214,7 @@ def reported(session: Session, found: Initiative) -> dict[Key, int]:
     }
 
 
-def of_year(session: Session, year: int) -> list[tuple[Initiative, list[Line]]]:
+def of_year(session: Session, year: int) -> list[tuple[Initiative, list[LineAccount]]]:
     """Return every initiative that has money of one year, with that year's lines."""
     granted = select(ApplicationDecision.application_id).join(GrantLine).filter_by(year=year)
     extended = Initiative.extensions.any(InitiativeExtension.application_id.in_(granted))

@@ -12,7 +12,16 @@ from xlsxwriter.worksheet import Worksheet
 
 from app.association.domain import Letterhead, letterhead
 from app.documents.engine import prose
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Table, Unit, Weight
+from app.figures.domain.exhibits import (
+    Cell,
+    Chapter,
+    Chart,
+    Row,
+    RowWeight,
+    Table,
+    Unit,
+    WholeDocument,
+)
 from app.kernel.finding import without_numbers
 from app.kernel.spreadsheets import new_book
 
@@ -20,11 +29,15 @@ Block = dict[str, Any]
 _SIGNS = {"done": "✔\u00a0", "rejected": "✘\u00a0", "warning": "◆\u00a0"}
 _NOTE = re.compile(r"Not\s(\w+)")
 _PER_CENT = re.compile(r"(?<=\d)\s%")
-_FLAGS = {Weight.PLAIN: {}, Weight.HEADING: {"rubrikrad": True}, Weight.SUM: {"summa": True}}
+_FLAGS = {
+    RowWeight.PLAIN: {},
+    RowWeight.HEADING: {"rubrikrad": True},
+    RowWeight.SUM: {"summa": True},
+}
 _LISTED, _DEEPEST = 2, 4  # levels of headings: in the contents, and at all
 
 
-def context(paper: Paper, association: Letterhead, body: str) -> Block:
+def context(paper: WholeDocument, association: Letterhead, body: str) -> Block:
     """Return the data in the vocabulary of RAPPORT."""
     outline = _Outline()
     chapters = list(outline.blocks(paper.chapters, annexes=False))
@@ -184,10 +197,10 @@ _FORMATS = {
     Unit.PER_MILLE: "0.0\\ %",
 }
 _PARTS = {Unit.ORE: 100, Unit.COUNT: 1, Unit.PER_CENT: 100, Unit.PER_MILLE: 1000}
-_LOOKS: dict[Weight, dict[str, object]] = {
-    Weight.PLAIN: {},
-    Weight.HEADING: {"bold": True},
-    Weight.SUM: {"bold": True, "top": 1},
+_LOOKS: dict[RowWeight, dict[str, object]] = {
+    RowWeight.PLAIN: {},
+    RowWeight.HEADING: {"bold": True},
+    RowWeight.SUM: {"bold": True, "top": 1},
 }
 _OF_HEADS: dict[str, object] = {"bold": True, "bottom": 1}
 _NOT_IN_NAMES = re.compile(r"[\[\]:*?/\\'\x00-\x1f]")

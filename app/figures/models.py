@@ -6,7 +6,7 @@ from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueCon
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.figures.domain import Common, Gender, Listing, Measure
-from app.figures.domain.goals import Verdict
+from app.figures.domain.goals import GoalVerdict
 from app.kernel.append_only import append_only
 from app.kernel.db import Base, in_enum
 
@@ -83,7 +83,7 @@ class Goal(Base):
 
     __tablename__ = "goal"
     __table_args__ = (
-        in_enum("verdict", Verdict),
+        in_enum("verdict", GoalVerdict),
         CheckConstraint("value <= whole", name="part_of_whole"),  # rule SHARE
         CheckConstraint("verdict <> 'missed' OR comment <> ''", name="says_why"),  # rule GOAL
     )
@@ -97,7 +97,7 @@ class Goal(Base):
     result: Mapped[str]
     value: Mapped[int | None]
     whole: Mapped[int | None]
-    verdict: Mapped[Verdict]
+    verdict: Mapped[GoalVerdict]
     comment: Mapped[str]
 
 

@@ -7,22 +7,22 @@ from typing import Any, TypeVar
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.figures.domain import Choice, Count, with_usual
+from app.figures.domain import BreakdownChoice, FigureCount, with_usual
 from app.figures.domain.goals import JudgedGoal
 from app.figures.models import Breakdown, Figure, Goal
 from app.kernel import db
 
-V = TypeVar("V", Choice, Count, JudgedGoal)
+V = TypeVar("V", BreakdownChoice, FigureCount, JudgedGoal)
 
 
 def _columns(model: type, value: type[V]) -> list[Any]:
     return [getattr(model, one.name) for one in fields(value)]
 
 
-def choices(session: Session) -> list[Choice]:
+def choices(session: Session) -> list[BreakdownChoice]:
     """Return the breakdowns of all years, in the order that they are asked for."""
-    rows = select(*_columns(Breakdown, Choice)).order_by(Breakdown.id)
-    return with_usual(db.read(session, Choice, rows))
+    rows = select(*_columns(Breakdown, BreakdownChoice)).order_by(Breakdown.id)
+    return with_usual(db.read(session, BreakdownChoice, rows))
 
 
 def breakdown(session: Session, key: str) -> Breakdown | None:
@@ -35,9 +35,9 @@ def is_used(session: Session, key: str) -> bool:
     return session.scalar(select(Figure.id).where(Figure.breakdown == key).limit(1)) is not None
 
 
-def counts(session: Session, batch_ids: Collection[int]) -> dict[int, list[Count]]:
+def counts(session: Session, batch_ids: Collection[int]) -> dict[int, list[FigureCount]]:
     """Return the figures of each batch."""
-    return _by_batch(session, Figure, Count, batch_ids)
+    return _by_batch(session, Figure, FigureCount, batch_ids)
 
 
 def goals(session: Session, batch_ids: Collection[int]) -> dict[int, list[JudgedGoal]]:

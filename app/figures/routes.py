@@ -29,7 +29,7 @@ class BreakdownForm(Form):
     first_year = Whole("Första år", _YEAR)
     last_year = Whole("Sista år", _YEAR)
 
-    def choice(self, before: domain.Choice) -> domain.Choice:
+    def choice(self, before: domain.BreakdownChoice) -> domain.BreakdownChoice:
         """Return the breakdown as it was typed."""
         return replace(
             before,
@@ -59,7 +59,9 @@ def index() -> Answer:
 def edit(key: str) -> Answer:
     """Add or change a breakdown."""
     known = {one.key: one for one in queries.choices(db.session())}
-    found = domain.Choice("", _NEW[key], "") if key in _NEW else db.required(known.get(key))
+    found = (
+        domain.BreakdownChoice("", _NEW[key], "") if key in _NEW else db.required(known.get(key))
+    )
     form = BreakdownForm(obj=found)
     if found.listing is domain.Listing.REFERRER:
         del form.common

@@ -15,7 +15,7 @@ from app.documents.engine import Properties
 from app.documents.kinds import RAPPORT
 from app.figures import domain, queries
 from app.figures.documents import Block, context, workbook
-from app.figures.domain.exhibits import Paper, Table
+from app.figures.domain.exhibits import Table, WholeDocument
 from app.figures.domain.goals import JudgedGoal
 from app.figures.models import Breakdown, Figure, FigureBatch, Goal
 from app.kernel import clock, history
@@ -36,7 +36,7 @@ def save_batch(
     actor: Actor,
     subject: HasIdentity,
     source: str,
-    counts: Iterable[domain.Count],
+    counts: Iterable[domain.FigureCount],
     goals: Iterable[JudgedGoal],
     replaces_id: int | None,
     reason: str,
@@ -58,7 +58,9 @@ def save_batch(
     return batch
 
 
-def save_breakdown(session: Session, *, actor: Actor, choice: domain.Choice) -> domain.Choice:
+def save_breakdown(
+    session: Session, *, actor: Actor, choice: domain.BreakdownChoice
+) -> domain.BreakdownChoice:
     """Change a breakdown, or add one that has no key yet.
 
     Raises:
@@ -90,14 +92,14 @@ def as_workbook(title: str, tables: Iterable[Table]) -> bytes:
     return workbook(title, tables, clock.today())
 
 
-def as_word(session: Session, paper: Paper) -> bytes:
+def as_word(session: Session, paper: WholeDocument) -> bytes:
     """Return a paper in the association's look; the same paper and look give the same bytes."""
     return documents.fill(session, RAPPORT, *_for_word(session, paper)).content
 
 
 def keep_as_word(
     session: Session,
-    paper: Paper,
+    paper: WholeDocument,
     *,
     actor: Actor | None,
     filename: str,
@@ -110,6 +112,6 @@ def keep_as_word(
     )
 
 
-def _for_word(session: Session, paper: Paper) -> tuple[Block, Properties]:
+def _for_word(session: Session, paper: WholeDocument) -> tuple[Block, Properties]:
     data = context(paper, association.get_association(session), "Styrelsen")
     return data, RAPPORT.properties(data, datetime.combine(paper.day, time(12), UTC))

@@ -5,7 +5,7 @@ from typing import Any
 import wtforms
 from wtforms import FieldList, FormField, RadioField
 
-from app.applications.domain import DIRECTION_WORDS, Direction
+from app.applications.domain import DIRECTION_WORDS, InitiativeDirection
 from app.kernel.finding import personal_numbers
 from app.kernel.forms import Form, Text
 
@@ -40,4 +40,4 @@ class DescriptionForm(Form):
     def given(self) -> dict[str, Any]:
         """Return the direction, and the rows that say something."""
         goals = [row for row in self.goals.data if row["goal"]]
-        return {"direction": Direction(self.direction.data), "goals": goals}
+        return {"direction": InitiativeDirection(self.direction.data), "goals": goals}

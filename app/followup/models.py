@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, ForeignKeyConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from app.applications.domain import Direction
+from app.applications.domain import InitiativeDirection
 from app.applications.models import Application
 from app.followup.domain import InitiativeState
 from app.kernel.append_only import append_only, stay_once_set
@@ -22,7 +22,7 @@ class Initiative(Base):
     __tablename__ = "initiative"
     __table_args__ = (
         in_enum("state", InitiativeState),
-        in_enum("direction", Direction),
+        in_enum("direction", InitiativeDirection),
         CheckConstraint("ends_on >= starts_on", name="ends_after_start"),
         CheckConstraint("granted_ore >= 0", name="granted_not_negative"),
         # Rule AGR: the database itself asks for a signed agreement; only those have a day.
@@ -41,7 +41,7 @@ class Initiative(Base):
     agreement_signed_on: Mapped[date]
     name: Mapped[str]
     owner: Mapped[str]
-    direction: Mapped[Direction]  # locked at start (rule TYPE)
+    direction: Mapped[InitiativeDirection]  # locked at start (rule TYPE)
     starts_on: Mapped[date]
     ends_on: Mapped[date]
     granted_ore: Mapped[int] = mapped_column(BigInteger)

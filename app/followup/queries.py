@@ -12,8 +12,14 @@ from app.accounts.models import Person
 from app.applications import models
 from app.applications import queries as applications
 from app.applications.domain import WriterPart, agreeing
-from app.applications.domain.agreeing import GrantedLine, Payment, Report, Terms, counting
-from app.applications.domain.budget import Budget, budget_of
+from app.applications.domain.agreeing import (
+    GrantedLine,
+    PlannedPayment,
+    PlannedReport,
+    Terms,
+    counting,
+)
+from app.applications.domain.budget import ApplicationBudget, budget_of
 from app.applications.domain.changing import Grant, Line, Topic
 from app.applications.queries import TOPIC, changing, deciding, granted
 from app.followup.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
@@ -275,9 +281,15 @@ def _in_force(session: Session, found: Initiative) -> changing.InForce:
     return changing.InForce(
         grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
         terms=Terms(
-            budget=Budget(costs=tuple(c for one in signed for c in budget_of(one.budget).costs)),
-            reports=tuple(Report(one.due_on, one.final) for one in report_days(session, found)),
-            payments=tuple(Payment(p.due_on, p.ore) for p in planned_payments(session, found)),
+            budget=ApplicationBudget(
+                costs=tuple(c for one in signed for c in budget_of(one.budget).costs)
+            ),
+            reports=tuple(
+                PlannedReport(one.due_on, one.final) for one in report_days(session, found)
+            ),
+            payments=tuple(
+                PlannedPayment(p.due_on, p.ore) for p in planned_payments(session, found)
+            ),
             terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
             our_signatory=signed[-1].our_signatory,
         ),

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.applications import queries as applications
-from app.applications.domain import INHERITING, Direction
+from app.applications.domain import INHERITING, InitiativeDirection
 from app.applications.domain.agreeing import SignedAgreement
 from app.applications.domain.changing import Topic
 from app.applications.domain.moving_in import EarlierGrant
@@ -188,7 +188,12 @@ def can_be_described(session: Session, found: Initiative) -> bool:
 
 
 def describe(
-    session: Session, *, actor: Actor, initiative_id: int, direction: Direction, goals: list[Any]
+    session: Session,
+    *,
+    actor: Actor,
+    initiative_id: int,
+    direction: InitiativeDirection,
+    goals: list[Any],
 ) -> None:
     """Give an initiative that was moved in its direction and its goals.
 

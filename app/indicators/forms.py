@@ -7,7 +7,7 @@ from wtforms.validators import DataRequired, Length
 
 from app.figures.domain import Gender
 from app.indicators.domain import entries, values
-from app.indicators.domain.entries import ASKS, LABELS, Entry, Source
+from app.indicators.domain.entries import ASKS, LABELS, FigureEntry, Source
 from app.kernel import forms
 from app.kernel.forms import ChoicesForm, Form, RunningText, Text, VersionForm
 from app.kernel.reading import UnreadableError
@@ -37,7 +37,7 @@ class TypedForm(Form):
     seen = HiddenField()
     cells: Mapping[str, Mapping[Gender, str]]  # the names of the fields
 
-    def entries(self, source: Source) -> dict[str, Entry | None]:
+    def entries(self, source: Source) -> dict[str, FigureEntry | None]:
         """Return what was typed; what cannot be read is told beside its row."""
         found = {}
         fractions = values.are_fractions(one.data or "" for one in self)
@@ -55,7 +55,7 @@ class TypedForm(Form):
         return found
 
 
-def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, Entry]) -> TypedForm:
+def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, FigureEntry]) -> TypedForm:
     """Return the form of some keys, filled with what is stored."""
     fields, cells = {}, {}
     for at, key in enumerate(keys):

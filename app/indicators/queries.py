@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.followup import queries as followup
 from app.indicators.domain import FEWEST, KeyFigure
-from app.indicators.domain.entries import Entry, Source
+from app.indicators.domain.entries import FigureEntry, Source
 from app.indicators.domain.report import Report
 from app.indicators.domain.results import Results, results
 from app.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
@@ -35,11 +35,11 @@ def figure_rows(session: Session, year: int, source: Source) -> dict[str, Indica
     return {one.key: one for one in session.scalars(rows)}
 
 
-def entries(session: Session, year: int, source: Source) -> dict[str, Entry]:
+def entries(session: Session, year: int, source: Source) -> dict[str, FigureEntry]:
     """Return what is typed or pasted, by key."""
-    columns = (getattr(IndicatorFigure, one.name) for one in fields(Entry))
+    columns = (getattr(IndicatorFigure, one.name) for one in fields(FigureEntry))
     rows = select(*columns).filter_by(year=year, source=source)
-    return {one.key: one for one in db.read(session, Entry, rows)}
+    return {one.key: one for one in db.read(session, FigureEntry, rows)}
 
 
 def comment_rows(session: Session, year: int) -> dict[str, IndicatorComment]:

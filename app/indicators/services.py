@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.indicators import queries
 from app.indicators.documents import report_chapters
 from app.indicators.domain import DETAILS, OVERVIEW, Offer, entries, report
-from app.indicators.domain.entries import LABELS, Entry, Source
+from app.indicators.domain.entries import LABELS, FigureEntry, Source
 from app.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
 from app.kernel import counters, editing, finding, history
 from app.kernel.actor import Actor
@@ -47,7 +47,7 @@ def enter(
     actor: Actor,
     year: int,
     source: Source,
-    given: Mapping[str, Entry | None],
+    given: Mapping[str, FigureEntry | None],
     seen: str,
 ) -> int:
     """Put figures in the place of those with the same keys; None takes away. Return how many.

@@ -258,7 +258,7 @@ append_only(AuditCheck)
 
 
 @dataclass(frozen=True, slots=True)
-class Report:
+class AuditReport:
     """What a verification looked at and found, and the newest seal."""
 
     looked: tuple[str, ...]
@@ -267,11 +267,11 @@ class Report:
     milliseconds: int
 
 
-def verify(session: Session) -> Report:
+def verify(session: Session) -> AuditReport:
     """Verify the log and everything that capabilities subscribe; writes nothing."""
     begun = monotonic()
     found = [*verify_chain(session), *_verified_by_others(session)]
-    return Report(
+    return AuditReport(
         looked=tuple(one.what for one in found),
         findings=tuple(finding for one in found for finding in one.findings),
         head=head(session),
@@ -365,7 +365,7 @@ def _day(made: AuditSeal) -> str:
     return moment_words(made.sealed_at)
 
 
-def keep(session: Session, report: Report) -> AuditCheck:
+def keep(session: Session, report: AuditReport) -> AuditCheck:
     """Keep the result of a verification, for the page and for the task of the office."""
     made = AuditCheck(
         checked_at=clock.now(),

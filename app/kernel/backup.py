@@ -25,7 +25,7 @@ from app.config import COMMAND, data_home
 from app.kernel import backup_database, backup_moving, clock, schema, storage
 from app.kernel.backup_database import BackupRefused
 from app.kernel.db import Base, make_engine, sqlite_file
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.settings import settings
 from app.kernel.words import moment_words
 
@@ -404,24 +404,26 @@ def last_backup() -> Iterator[Condition]:
         told = json.loads((settings().storage_dir / LAST).read_text("utf-8"))
         taken_at = datetime.fromisoformat(told["taken_at"])
     except FileNotFoundError:
-        state = State.WARNING if settings().production else State.RIGHT
+        state = HealthState.WARNING if settings().production else HealthState.RIGHT
         yield Condition(PART, state, f"Ingen har tagits med {COMMAND} backup.", _ADVICE)
         return
     except OSError as error:
-        why = storage.trouble(error) or storage.Trouble.BROKEN
+        why = storage.trouble(error) or storage.DiskTrouble.BROKEN
         sentence = f"Det går inte att se när den togs. {why.sentence}"
-        yield Condition(PART, State.WARNING, sentence, why.advice)
+        yield Condition(PART, HealthState.WARNING, sentence, why.advice)
         return
     except (ValueError, KeyError, TypeError) as error:
-        yield Condition(PART, State.WARNING, f"Det går inte att se när den togs: {error}", _ADVICE)
+        yield Condition(
+            PART, HealthState.WARNING, f"Det går inte att se när den togs: {error}", _ADVICE
+        )
         return
     when = moment_words(taken_at)
     sentence = f"Den senaste togs {when} och ligger i {told['target']}."
     if clock.now() - taken_at > OLD:
-        yield Condition(PART, State.WARNING, sentence, _ADVICE)
+        yield Condition(PART, HealthState.WARNING, sentence, _ADVICE)
     elif told["missing"]:
         sentence = f"{sentence} {told['missing']} filer som databasen nämner fattades."
         advice = "Hämta dem ur en äldre säkerhetskopia: de ska ligga bland installationens filer."
-        yield Condition(PART, State.WARNING, sentence, advice)
+        yield Condition(PART, HealthState.WARNING, sentence, advice)
     else:
-        yield Condition(PART, State.RIGHT, sentence)
+        yield Condition(PART, HealthState.RIGHT, sentence)

@@ -94,7 +94,7 @@ def cause_of(error: BaseException, given: Settings | None) -> Cause | None:
         return of_database(error) if isinstance(error, DBAPIError) else None
     if _is_our_own(error, found):
         return None
-    words = _NO_ROOM if found is storage.Trouble.FULL else _NO_WRITING
+    words = _NO_ROOM if found is storage.DiskTrouble.FULL else _NO_WRITING
     return Cause(words, found.sentence, found.advice)
 
 
@@ -116,9 +116,12 @@ def of_database(error: DBAPIError) -> Cause | None:
     return next(told, AWAY if isinstance(error, OperationalError | InterfaceError) else None)
 
 
-def _is_our_own(error: BaseException, found: storage.Trouble) -> bool:
+def _is_our_own(error: BaseException, found: storage.DiskTrouble) -> bool:
     """Say whether a file is missing because we ask for the wrong one, and not the disk."""
-    return isinstance(error, OSError) and found in {storage.Trouble.GONE, storage.Trouble.NO_FOLDER}
+    return isinstance(error, OSError) and found in {
+        storage.DiskTrouble.GONE,
+        storage.DiskTrouble.NO_FOLDER,
+    }
 
 
 def _places(given: Settings | None) -> list[Path]:

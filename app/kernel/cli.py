@@ -17,10 +17,10 @@ from sqlalchemy.orm import Session
 
 from app.config import Settings, SettingsError, data_home, make_private
 from app.kernel import audit, backup, causes, clock, conditions, db, health, schema, signs, worker
-from app.kernel.audit import Finding, Report
+from app.kernel.audit import AuditReport, Finding
 from app.kernel.backup import Manifest
 from app.kernel.backup_database import refusing
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.json_files import ImportRefused
 from app.kernel.lemmas import prepare as read_dictionary
 from app.kernel.mail import condition as mail
@@ -94,7 +94,7 @@ def _missing_head(head: str, known: set[str]) -> tuple[Finding, ...]:
     return (Finding("audit_seal", sentence),)
 
 
-def _as_text(report: Report, findings: tuple[Finding, ...]) -> str:
+def _as_text(report: AuditReport, findings: tuple[Finding, ...]) -> str:
     looked = [f"  {what}" for what in report.looked]
     lines = ["Kontrollerat:", *looked, *[f"FEL {one.place}: {one.sentence}" for one in findings]]
     if not findings:
@@ -104,7 +104,7 @@ def _as_text(report: Report, findings: tuple[Finding, ...]) -> str:
     return "\n".join([*lines, _head_words(report.head)])
 
 
-def _as_json(report: Report, findings: tuple[Finding, ...]) -> str:
+def _as_json(report: AuditReport, findings: tuple[Finding, ...]) -> str:
     said = {
         "looked": list(report.looked),
         "findings": [asdict(one) for one in findings],
@@ -241,7 +241,7 @@ def _verify(session: Session, seal: str) -> None:
     click.echo("Allt är som det lämnades.")
 
 
-_MARKS = {State.RIGHT: "rätt", State.WARNING: "VARNING", State.STOPPED: "STOPP"}
+_MARKS = {HealthState.RIGHT: "rätt", HealthState.WARNING: "VARNING", HealthState.STOPPED: "STOPP"}
 _WIDTH = max(len(mark) for mark in _MARKS.values())
 
 

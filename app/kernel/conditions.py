@@ -23,7 +23,7 @@ from sqlalchemy.orm import Session
 
 from app import environment
 from app.kernel import causes, clock, db, health, storage
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.settings import settings
 
 DATABASE = "Databas"
@@ -34,7 +34,7 @@ def database() -> Iterator[Condition]:
     """Say whether the database answers."""
     if missing := db.missing_file(settings().database_url):
         advice = f"Rätta DATABASE_URL. Är det en ny installation? {causes.UPGRADE}"
-        yield Condition(DATABASE, State.STOPPED, f"Filen {missing} finns inte.", advice)
+        yield Condition(DATABASE, HealthState.STOPPED, f"Filen {missing} finns inte.", advice)
         return
     try:
         with reading() as session:
@@ -42,11 +42,11 @@ def database() -> Iterator[Condition]:
     except SQLAlchemyError as error:
         cause = causes.cause_of(error, settings()) or causes.AWAY
         sentence = f"{cause.reason} ({causes.first_line(error)})"
-        yield Condition(DATABASE, State.STOPPED, sentence, cause.advice)
+        yield Condition(DATABASE, HealthState.STOPPED, sentence, cause.advice)
         return
     number = ".".join(str(n) for n in dialect.server_version_info or ())
     name = {"postgresql": "PostgreSQL", "sqlite": "SQLite"}[dialect.name]
-    yield Condition(DATABASE, State.RIGHT, f"{name} {number} svarar.")
+    yield Condition(DATABASE, HealthState.RIGHT, f"{name} {number} svarar.")
 
 
 @contextmanager
@@ -71,7 +71,7 @@ def files() -> Iterator[Condition]:
     folder = settings().storage_dir
     if closed := _closed(folder):
         sentence = f"Programmet får inte läsa i {closed}."
-        yield Condition(FILES, State.STOPPED, sentence, storage.Trouble.CLOSED.advice)
+        yield Condition(FILES, HealthState.STOPPED, sentence, storage.DiskTrouble.CLOSED.advice)
         return
     with reading() as session:
         rows = session.execute(select(_ROW.c.sha256, _ROW.c.filename).order_by(_ROW.c.id)).all()
@@ -83,10 +83,10 @@ def files() -> Iterator[Condition]:
         more = f" och {len(missing) - _NAMED} till" if len(missing) > _NAMED else ""
         sentence = f"{len(missing)} av {len(named)} filer saknas i {folder}: "
         advice = "Är mappen fel? Rätta KLUBBA_FILES. Annars: hämta filerna ur säkerhetskopian."
-        yield Condition(FILES, State.STOPPED, f"{sentence}{some}{more}.", advice)
+        yield Condition(FILES, HealthState.STOPPED, f"{sentence}{some}{more}.", advice)
     else:
         sentence = f"Alla {len(named)} filer finns i {folder}." if named else "Inga filer ännu."
-        yield Condition(FILES, State.RIGHT, sentence)
+        yield Condition(FILES, HealthState.RIGHT, sentence)
 
 
 def _closed(folder: Path) -> Path | None:
@@ -116,10 +116,10 @@ def disk() -> Iterator[Condition]:
     free, folder = min((shutil.disk_usage(one).free, one) for one in folders)
     sentence = f"{_size(free)} är ledigt i {folder}."
     if free >= _LITTLE:
-        yield Condition(DISK, State.RIGHT, sentence)
+        yield Condition(DISK, HealthState.RIGHT, sentence)
     else:
-        state = State.STOPPED if free < _FULL else State.WARNING
-        yield Condition(DISK, state, sentence, storage.Trouble.FULL.advice)
+        state = HealthState.STOPPED if free < _FULL else HealthState.WARNING
+        yield Condition(DISK, state, sentence, storage.DiskTrouble.FULL.advice)
 
 
 def _written() -> Iterator[Path]:
@@ -138,9 +138,9 @@ def _refusal(folder: Path) -> Iterator[Condition]:
         with tempfile.TemporaryFile(dir=folder) as tried:
             tried.write(bytes(_BLOCK))
     except OSError as error:
-        why = storage.trouble(error) or storage.Trouble.BROKEN
+        why = storage.trouble(error) or storage.DiskTrouble.BROKEN
         told = f"Det går inte att spara i {folder}. {why.sentence}"
-        yield Condition(DISK, State.STOPPED, told, why.advice)
+        yield Condition(DISK, HealthState.STOPPED, told, why.advice)
 
 
 def _existing(path: Path) -> Path:
@@ -163,7 +163,7 @@ _REASONS: tuple[tuple[type[OSError], str, str], ...] = (
 
 
 @dataclass(frozen=True, slots=True)
-class Trouble:
+class Obstacle:
     """What was in the way; ``certain`` when everybody meets it, not only this machine."""
 
     sentence: str
@@ -171,7 +171,7 @@ class Trouble:
     certain: bool = False
 
 
-def trouble(error: OSError, *, host: str) -> Trouble:
+def trouble(error: OSError, *, host: str) -> Obstacle:
     """Explain an error of the network, of the name or of the certificate."""
     # urllib wraps the reason.
     reason = error.args[0] if error.args and isinstance(error.args[0], OSError) else error
@@ -179,18 +179,18 @@ def trouble(error: OSError, *, host: str) -> Trouble:
         return _certificate(reason, host)
     for kind, sentence, advice in _REASONS:
         if isinstance(reason, kind):
-            return Trouble(sentence.format(host), advice)
-    return Trouble(f"{host} gick inte att fråga ({reason}).", "Se efter nätet.")
+            return Obstacle(sentence.format(host), advice)
+    return Obstacle(f"{host} gick inte att fråga ({reason}).", "Se efter nätet.")
 
 
-def _certificate(error: ssl.SSLCertVerificationError, host: str) -> Trouble:
+def _certificate(error: ssl.SSLCertVerificationError, host: str) -> Obstacle:
     if error.verify_code == _EXPIRED:
-        return Trouble(f"Certifikatet för {host} har gått ut.", "Förnya det.", certain=True)
+        return Obstacle(f"Certifikatet för {host} har gått ut.", "Förnya det.", certain=True)
     if error.verify_code in _OTHER_NAME:
         advice = "Rätta adressen, eller skaffa ett certifikat för den."
-        return Trouble(f"Certifikatet gäller inte för {host}.", advice, certain=True)
+        return Obstacle(f"Certifikatet gäller inte för {host}.", advice, certain=True)
     sentence = f"Den här datorn litar inte på certifikatet för {host} ({error.verify_message})."
-    return Trouble(sentence, "Rätta certifikatet eller kedjan av utfärdare.")
+    return Obstacle(sentence, "Rätta certifikatet eller kedjan av utfärdare.")
 
 
 ADDRESS = "Adress"
@@ -213,7 +213,7 @@ def public_address() -> Iterator[Condition]:
     if address == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # what it is when not set
         if not settings().production:  # where ``kernel.starting`` tells that it is missing
             sentence = "Ingen publik adress är inställd: Klubba används på den här datorn."
-            yield Condition(ADDRESS, State.RIGHT, sentence)
+            yield Condition(ADDRESS, HealthState.RIGHT, sentence)
         return
     opener = build_opener(ProxyHandler({}), _Staying)
     try:
@@ -224,19 +224,23 @@ def public_address() -> Iterator[Condition]:
             yield _other_answer(address, error)
         return
     except ValueError:
-        yield Condition(ADDRESS, State.STOPPED, f"{address} är ingen adress.", "Rätta KLUBBA_URL.")
+        yield Condition(
+            ADDRESS, HealthState.STOPPED, f"{address} är ingen adress.", "Rätta KLUBBA_URL."
+        )
         return
     except OSError as error:
         found = trouble(error, host=urlsplit(address).hostname or address)
-        state = State.STOPPED if found.certain else State.WARNING
+        state = HealthState.STOPPED if found.certain else HealthState.WARNING
         sentence = found.sentence if found.certain else f"Kunde inte fråga. {found.sentence}"
         yield Condition(ADDRESS, state, sentence, found.advice)
         return
     if not said.startswith(b"ok"):
         sentence = f"Något annat än Klubba svarar på {address}."
-        yield Condition(ADDRESS, State.STOPPED, sentence, "Rätta KLUBBA_URL, DNS eller proxyn.")
+        yield Condition(
+            ADDRESS, HealthState.STOPPED, sentence, "Rätta KLUBBA_URL, DNS eller proxyn."
+        )
         return
-    yield Condition(ADDRESS, State.RIGHT, f"{address} svarar.")
+    yield Condition(ADDRESS, HealthState.RIGHT, f"{address} svarar.")
     if seen := _SELF.match(headers["Link"] or ""):
         yield _proxy(address, seen[1])
     if headers["Date"]:
@@ -246,26 +250,26 @@ def public_address() -> Iterator[Condition]:
 def _proxy(address: str, seen: str) -> Condition:
     """Hold the address that the visitor has against the one that reached the program."""
     if environment.origin(seen) == environment.origin(address):
-        return Condition("Proxy", State.RIGHT, "Programmet ser samma adress som besökaren.")
+        return Condition("Proxy", HealthState.RIGHT, "Programmet ser samma adress som besökaren.")
     sentence = f"Programmet ser {seen.removesuffix('/halsa')}: ingen kan logga in på {address}."
     advice = (
         "Låt proxyn skicka vidare Host och sätta X-Forwarded-For och X-Forwarded-Proto, och ange "
         "i KLUBBA_PROXIES hur många proxyer det är."
     )
-    return Condition("Proxy", State.STOPPED, sentence, advice)
+    return Condition("Proxy", HealthState.STOPPED, sentence, advice)
 
 
 def _other_answer(address: str, error: HTTPError) -> Condition:
     if to := error.headers.get("Location"):
         sentence = f"{address} leder vidare till {to}."
         advice = "Sätt KLUBBA_URL till den adress som besökare ska ha."
-        return Condition(ADDRESS, State.WARNING, sentence, advice)
+        return Condition(ADDRESS, HealthState.WARNING, sentence, advice)
     if error.code in {HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE}:
         sentence = f"{address} svarar att webben är stängd (kod {error.code})."
         advice = "Svarar databasen? Starta annars webben, och läs dess logg."
-        return Condition(ADDRESS, State.STOPPED, sentence, advice)
+        return Condition(ADDRESS, HealthState.STOPPED, sentence, advice)
     sentence = f"Något annat än Klubba svarar på {address} (kod {error.code})."
-    return Condition(ADDRESS, State.STOPPED, sentence, "Rätta KLUBBA_URL, DNS eller proxyn.")
+    return Condition(ADDRESS, HealthState.STOPPED, sentence, "Rätta KLUBBA_URL, DNS eller proxyn.")
 
 
 CLOCK = "Klocka"
@@ -279,7 +283,9 @@ def time() -> Iterator[Condition]:
         yield from found
         return
     now = clock.local()
-    yield Condition(CLOCK, State.RIGHT, f"Klockan är {now:%H.%M} den {now:%Y-%m-%d} i Sverige.")
+    yield Condition(
+        CLOCK, HealthState.RIGHT, f"Klockan är {now:%H.%M} den {now:%Y-%m-%d} i Sverige."
+    )
 
 
 def _beside_database() -> Iterator[Condition]:
@@ -296,7 +302,7 @@ def difference(theirs: datetime, whose: str) -> Iterator[Condition]:
         way = "före" if apart > timedelta() else "efter"
         sentence = f"Datorns klocka går {_words(abs(apart))} {way} klockan hos {whose}."
         advice = "Låt båda hämta tiden från en tidsserver (NTP)."
-        yield Condition(CLOCK, State.WARNING, sentence, advice)
+        yield Condition(CLOCK, HealthState.WARNING, sentence, advice)
 
 
 def _words(apart: timedelta) -> str:

@@ -20,7 +20,7 @@ log = logging.getLogger(__name__)
 PATIENCE = 10.0  # seconds for the slowest part; they are asked at the same time
 
 
-class State(StrEnum):
+class HealthState(StrEnum):
     """Whether somebody must do something."""
 
     RIGHT = "rätt"
@@ -33,7 +33,7 @@ class Condition:
     """One line: the part ("Databas"), its state, in Swedish what was seen and what to do."""
 
     part: str
-    state: State
+    state: HealthState
     sentence: str
     advice: str = ""
 
@@ -93,16 +93,18 @@ def _answer(name: str, answer: Future[list[Condition]], deadline: float) -> list
     try:
         return answer.result(max(0.0, deadline - time.monotonic()))
     except TimeoutError:
-        return [Condition(name, State.STOPPED, "Svarade inte i tid.", "Försök igen om en stund.")]
+        return [
+            Condition(name, HealthState.STOPPED, "Svarade inte i tid.", "Försök igen om en stund.")
+        ]
     except SQLAlchemyError:
         sentence = "Kan kontrolleras först när databasen svarar som den ska."
-        return [Condition(name, State.WARNING, sentence)]
+        return [Condition(name, HealthState.WARNING, sentence)]
     except Exception as error:
         log.warning("%s gick inte att kontrollera.", name, exc_info=error)
         sentence = f"Kunde inte kontrolleras: {type(error).__name__}: {error}"
-        return [Condition(name, State.WARNING, sentence, "Läs mer i programmets logg.")]
+        return [Condition(name, HealthState.WARNING, sentence, "Läs mer i programmets logg.")]
 
 
 def stopped(found: Iterable[Condition]) -> list[Condition]:
     """Return what stands still until somebody acts."""
-    return [condition for condition in found if condition.state is State.STOPPED]
+    return [condition for condition in found if condition.state is HealthState.STOPPED]

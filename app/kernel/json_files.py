@@ -31,7 +31,7 @@ _CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f\ufffe\uffff\ud800-\udfff]")
 
 
 @dataclass(frozen=True, slots=True)
-class Problem:
+class JsonProblem:
     """One fault: the JSON path of the value, and what was expected there instead."""
 
     path: str
@@ -44,12 +44,12 @@ class Problem:
 class ImportRefused(Exception):  # noqa: N818 -- an answer, like DomainError
     """The file cannot be imported; nothing of it has been."""
 
-    def __init__(self, problems: Iterable[Problem]) -> None:
+    def __init__(self, problems: Iterable[JsonProblem]) -> None:
         self.problems = tuple(problems)
         super().__init__("; ".join(map(str, self.problems)))
 
 
-def refuse_if_any(problems: Iterable[Problem]) -> None:
+def refuse_if_any(problems: Iterable[JsonProblem]) -> None:
     """Raise ImportRefused with everything that is wrong, when something is."""
     found = list(dict.fromkeys(problems))
     if found:
@@ -187,19 +187,19 @@ def shown(value: Any) -> str:
 
 
 def _refusal(sentence: str) -> ImportRefused:
-    return ImportRefused([Problem("$", sentence)])
+    return ImportRefused([JsonProblem("$", sentence)])
 
 
-def _strange(value: Any, path: list[str | int]) -> Iterator[Problem]:
+def _strange(value: Any, path: list[str | int]) -> Iterator[JsonProblem]:
     """Report control characters, and lists and objects too far inside each other."""
     if isinstance(value, str):
         if found := _CONTROL.search(value):
             code = f"U+{ord(found[0]):04X}"
-            yield Problem(path_of(path), f"texten innehåller styrtecknet {code}. Ta bort det.")
+            yield JsonProblem(path_of(path), f"texten innehåller styrtecknet {code}. Ta bort det.")
     elif isinstance(value, (dict, list)):
         if len(path) == MOST_LAYERS:
             layers = f"här ligger fler än {MOST_LAYERS} listor och objekt i varandra."
-            yield Problem(path_of(path[:3]), f"{layers} Ta bort det som formatet inte har.")
+            yield JsonProblem(path_of(path[:3]), f"{layers} Ta bort det som formatet inte har.")
             return
         inner = value.items() if isinstance(value, dict) else enumerate(value)
         for step, one in inner:
@@ -254,14 +254,14 @@ def follow(document: Any, schema: dict[str, Any]) -> None:
     refuse_if_any(problem for error in errors for problem in _translated(error, named))
 
 
-def _translated(error: ValidationError, named: dict[str, Any]) -> Iterator[Problem]:
+def _translated(error: ValidationError, named: dict[str, Any]) -> Iterator[JsonProblem]:
     """Say what was expected; where a value may be null, what the value itself should have been."""
     if error.validator == "anyOf":
         for inner in error.context or ():
             if inner.schema_path[0] == 0:
                 yield from _translated(inner, named)
         return
-    yield Problem(path_of(list(error.absolute_path)), _sentence(error, named))
+    yield JsonProblem(path_of(list(error.absolute_path)), _sentence(error, named))
 
 
 def _sentence(error: ValidationError, named: dict[str, Any]) -> str:

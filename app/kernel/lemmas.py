@@ -44,7 +44,7 @@ _EMPTY = re.compile(  # what stands everywhere and tells nothing
 )
 
 
-class Token(NamedTuple):
+class WordToken(NamedTuple):
     """One word of a text, where it stands, and what it is found by; the first is the word."""
 
     start: int
@@ -54,17 +54,17 @@ class Token(NamedTuple):
     begins: bool = False  # whether the beginning of other words may be meant
 
 
-def tokens(text: str) -> Iterator[Token]:
+def tokens(text: str) -> Iterator[WordToken]:
     """Yield the words of a text in their order; what stands everywhere is left out."""
     # A sign for a sign, so that the places are those of the text itself.
     for found in _TOKEN.finditer(text.translate(SEARCHABLE)):
         kind, written = str(found.lastgroup), found[0].lower()
         if kind == "word":
             if len(written) > 1 and not _EMPTY.fullmatch(written) and len(written) <= _LONGEST:
-                yield Token(*found.span(), _forms(written), _last_part(written), begins=True)
+                yield WordToken(*found.span(), _forms(written), _last_part(written), begins=True)
         else:
             keys = _figures(kind, written)
-            yield Token(*found.span(), keys[:1], keys[1:])
+            yield WordToken(*found.span(), keys[:1], keys[1:])
 
 
 def _figures(kind: str, written: str) -> tuple[str, ...]:

@@ -158,7 +158,7 @@ class Jobs(Turns[R]):
             else:
                 log.exception("%s gjordes inte, och görs om.", name)
             refused = storage.trouble(error)
-            if refused is None or refused is storage.Trouble.GONE:
+            if refused is None or refused is storage.DiskTrouble.GONE:
                 self._again(turn, machine.FAILED_WORDS)
             else:
                 words = f"{refused.sentence} {refused.advice}"

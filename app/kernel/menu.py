@@ -11,7 +11,7 @@ from app.kernel.authz import current_actor
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class MenuPlace:
     """A page that a door leads to; shown to those who may see something behind it."""
 
     door: str
@@ -65,8 +65,8 @@ def add_place(
     endpoints that lie behind it, or beginnings of them.
     """
     lists = (endpoint, *lists)
-    place = Place(door, order, label, endpoint, needed, lists, (*lists, *covers))
-    places: list[Place] = app.extensions.setdefault("menu", [])
+    place = MenuPlace(door, order, label, endpoint, needed, lists, (*lists, *covers))
+    places: list[MenuPlace] = app.extensions.setdefault("menu", [])
     places.append(place)
     places.sort(key=lambda one: one.order)
 

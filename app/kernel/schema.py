@@ -21,7 +21,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from app.config import ROOT
 from app.kernel import append_only, audit, causes, counters, db, history, outbox, signs
-from app.kernel.health import Condition, State, part
+from app.kernel.health import Condition, HealthState, part
 
 if TYPE_CHECKING:
     from alembic.config import Config
@@ -67,7 +67,7 @@ _CHECKS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Fault:
+class SchemaFault:
     """What is wrong with the schema, and what to do about it."""
 
     sentence: str
@@ -101,10 +101,10 @@ def migrate(engine: Engine, revision: str = "head") -> None:
     command.upgrade(alembic_config(engine.url.render_as_string(hide_password=False)), revision)
 
 
-def look(engine: Engine) -> Fault | None:
+def look(engine: Engine) -> SchemaFault | None:
     """Return what keeps this program from using the database, or None."""
     if file := db.missing_file(engine):
-        return Fault(f"Databasen {file} finns inte.", causes.UPGRADE)
+        return SchemaFault(f"Databasen {file} finns inte.", causes.UPGRADE)
     with engine.connect() as connection:
         return fault(connection)
 
@@ -120,9 +120,9 @@ def condition() -> Iterator[Condition]:
     if file := db.missing_file(engine):
         raise SQLAlchemyError(f"{file} does not exist")
     if found := look(engine):
-        yield Condition(PART, State.STOPPED, found.sentence, found.advice)
+        yield Condition(PART, HealthState.STOPPED, found.sentence, found.advice)
     else:
-        yield Condition(PART, State.RIGHT, f"Databasen har programmets schema ({wanted()}).")
+        yield Condition(PART, HealthState.RIGHT, f"Databasen har programmets schema ({wanted()}).")
 
 
 def refuse_faulty(url: str) -> None:
@@ -150,23 +150,23 @@ def number(connection: Connection) -> str:
     return connection.scalar(text("SELECT version_num FROM alembic_version")) or ""
 
 
-def fault(connection: Connection) -> Fault | None:
+def fault(connection: Connection) -> SchemaFault | None:
     """Return what is wrong with the schema behind a connection, or None."""
     tables = {str(name) for name, *_ in _ask(connection, _COLUMNS)}
     if not tables - {"alembic_version"}:
-        return Fault("Databasen är tom.", causes.UPGRADE)
+        return SchemaFault("Databasen är tom.", causes.UPGRADE)
     found = number(connection)
     if found and found != wanted():
         sentence = f"Databasen har schema {found}, men programmet behöver {wanted()}."
         known = list((ROOT / "migrations" / "versions").glob(f"{found}_*.py"))
-        return Fault(sentence, causes.UPGRADE if known else _NEWER)
+        return SchemaFault(sentence, causes.UPGRADE if known else _NEWER)
     differing = list(_differences(connection))
     if not differing:
         return None
     more = len(differing) - _SHOWN
     told = differing[:_SHOWN] + ([f"och {more} skillnader till"] if more > 0 else [])
     claim = f"säger sig ha schema {found}" if found else "har tabeller men inget schemanummer"
-    return Fault(f"Databasen {claim}, men skiljer sig: {', '.join(told)}.", _FOREIGN)
+    return SchemaFault(f"Databasen {claim}, men skiljer sig: {', '.join(told)}.", _FOREIGN)
 
 
 def _differences(connection: Connection) -> Iterator[str]:

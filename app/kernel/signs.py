@@ -19,7 +19,7 @@ from app.config import COMMAND
 from app.kernel import clock, db, health
 from app.kernel.conditions import reading
 from app.kernel.db import Base
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.history import AuditEntry
 from app.kernel.words import moment_words
 
@@ -76,10 +76,10 @@ def condition_of(session: Session, sign: Sign | None) -> Condition:
     since = sign.at if sign else session.scalar(select(func.min(AuditEntry.at)))
     if since is None or abs(clock.now() - since) < _SILENT:
         sentence = "Brev, PDF:er och bevakning sköts." if sign else "Inget har behövt göras ännu."
-        return Condition(PART, State.RIGHT, sentence)
+        return Condition(PART, HealthState.RIGHT, sentence)
     silence = f"har inte hörts av sedan {moment_words(since)}" if sign else "har aldrig varit igång"
     sentence = f"Bakgrundsarbetet {silence}: brev, PDF:er och bevakning står stilla."
-    return Condition(PART, State.STOPPED, sentence, f"Starta {COMMAND} worker.")
+    return Condition(PART, HealthState.STOPPED, sentence, f"Starta {COMMAND} worker.")
 
 
 log = logging.getLogger(__name__)
@@ -89,7 +89,7 @@ _STALE = timedelta(hours=1)
 
 
 @dataclass(frozen=True, slots=True)
-class Report:
+class SignsReport:
     """The lines of one look, what stands still first."""
 
     at: datetime
@@ -101,7 +101,7 @@ class Report:
         return [
             (row.part, f"{row.sentence} {row.advice}".strip())
             for row in self.conditions
-            if row.state is State.RIGHT
+            if row.state is HealthState.RIGHT
         ]
 
 
@@ -110,7 +110,7 @@ def keep(session: Session, found: Iterable[Condition]) -> None:
     leave(session, Program.CHECK, conditions=[asdict(one) for one in found])
 
 
-def kept(session: Session) -> Report | None:
+def kept(session: Session) -> SignsReport | None:
     """Return the last look, with the worker as it is now: a dead one cannot tell."""
     found = left(session)
     if Program.CHECK not in found:
@@ -129,11 +129,13 @@ def standing_still(session: Session) -> list[Condition]:
     return health.stopped(_report(check, now).conditions)
 
 
-def _report(sign: Sign, now: Condition) -> Report:
-    rows = [Condition(**{**row, "state": State(row["state"])}) for row in sign.told["conditions"]]
+def _report(sign: Sign, now: Condition) -> SignsReport:
+    rows = [
+        Condition(**{**row, "state": HealthState(row["state"])}) for row in sign.told["conditions"]
+    ]
     rows = [now, *(row for row in rows if row.part != now.part)]
-    rows.sort(key=lambda row: list(State).index(row.state), reverse=True)
-    return Report(sign.at, tuple(rows))
+    rows.sort(key=lambda row: list(HealthState).index(row.state), reverse=True)
+    return SignsReport(sign.at, tuple(rows))
 
 
 def look_and_keep() -> list[Condition]:

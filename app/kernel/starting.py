@@ -22,7 +22,7 @@ from app import environment
 from app.config import COMMAND, Settings, SettingsError
 from app.kernel import db, errors, health
 from app.kernel.errors import DomainError
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.settings import settings
 
 log = logging.getLogger(__name__)
@@ -38,7 +38,7 @@ _ALIKE = str.maketrans("018", "OIB", "-–")  # the code has none of these
 
 
 @dataclass(frozen=True, slots=True)
-class Fault:
+class SettingFault:
     """A setting that is missing, weak or misspelt: in Swedish what is wrong and what to write."""
 
     name: str
@@ -47,7 +47,7 @@ class Fault:
     refused: bool = True  # a new installation does not start with it
 
 
-def faults(given: Settings) -> list[Fault]:
+def faults(given: Settings) -> list[SettingFault]:
     """Return what is amiss with the settings, worst first."""
     found = [*_of_production(given)] if given.production else [*_of_development(given)]
     return sorted([*found, *_misspelt(given)], key=lambda fault: not fault.refused)
@@ -57,9 +57,9 @@ def _left_out(given: Settings, name: str) -> bool:
     return given.given is not None and name not in given.given
 
 
-def _of_production(given: Settings) -> Iterator[Fault]:
+def _of_production(given: Settings) -> Iterator[SettingFault]:
     if _left_out(given, "SECRET_KEY") or environment.is_guessable(given.secret_key):
-        yield Fault(
+        yield SettingFault(
             "SECRET_KEY",
             "SECRET_KEY saknas eller går att gissa: då kan andra logga in som vem som helst.",
             f"{environment.HOW_TO_MAKE_ONE} När den byts loggar alla in på nytt och lägger till "
@@ -68,13 +68,13 @@ def _of_production(given: Settings) -> Iterator[Fault]:
     yield from _of_places(given)
     yield from _of_address(given)
     if given.smtp_security == "none" and given.smtp_host:
-        yield Fault(
+        yield SettingFault(
             "SMTP_SECURITY",
             "SMTP_SECURITY=none: brev och lösenord skickas så att andra kan läsa dem.",
             "Skriv SMTP_SECURITY=starttls eller SMTP_SECURITY=tls.",
         )
     if given.smtp_host and "." not in given.mail_from.rpartition("@")[2]:
-        yield Fault(
+        yield SettingFault(
             "MAIL_FROM",
             f"Brev skickas från {given.mail_from}, dit inga svar når.",
             "Skriv MAIL_FROM= och en adress som någon läser och som e-postservern låter oss "
@@ -83,7 +83,7 @@ def _of_production(given: Settings) -> Iterator[Fault]:
         )
 
 
-def _of_places(given: Settings) -> Iterator[Fault]:
+def _of_places(given: Settings) -> Iterator[SettingFault]:
     if not _left_out(given, "KLUBBA_HOME"):
         return
     moved = "eller KLUBBA_HOME= och en mapp för allt. Finns det redan data? Flytta den dit först."
@@ -91,15 +91,15 @@ def _of_places(given: Settings) -> Iterator[Fault]:
         place = make_url(given.database_url).database
         sentence = f"DATABASE_URL saknas: databasen är {place}, som ingen har valt."
         advice = f"Skriv DATABASE_URL= och var den ska ligga, {moved}"
-        yield Fault("DATABASE_URL", sentence, advice)
+        yield SettingFault("DATABASE_URL", sentence, advice)
     if _left_out(given, "KLUBBA_FILES"):
         place = str(given.storage_dir)
         sentence = f"KLUBBA_FILES saknas: handlingarna ligger i {place}, som ingen har valt."
         advice = f"Skriv KLUBBA_FILES= och en mapp, {moved}"
-        yield Fault("KLUBBA_FILES", sentence, advice)
+        yield SettingFault("KLUBBA_FILES", sentence, advice)
 
 
-def _of_address(given: Settings) -> Iterator[Fault]:
+def _of_address(given: Settings) -> Iterator[SettingFault]:
     local = environment.is_local(given.base_url)
     example = "Skriv KLUBBA_URL=https:// och det namn som besökare ska använda."
     if _left_out(given, "KLUBBA_URL"):
@@ -108,19 +108,19 @@ def _of_address(given: Settings) -> Iterator[Fault]:
             example = f"Skriv KLUBBA_URL={given.base_url} om det är rätt adress."
         else:
             sentence = "KLUBBA_URL saknas: länkar i brev och på anslagstavlan leder ingenstans."
-        yield Fault("KLUBBA_URL", sentence, example)
+        yield SettingFault("KLUBBA_URL", sentence, example)
     elif not environment.origin(given.base_url):
-        yield Fault("KLUBBA_URL", f"KLUBBA_URL={given.base_url} är ingen adress.", example)
+        yield SettingFault("KLUBBA_URL", f"KLUBBA_URL={given.base_url} är ingen adress.", example)
     elif local:
         sentence = f"KLUBBA_URL={given.base_url} går bara att öppna på den här datorn."
-        yield Fault("KLUBBA_URL", sentence, example, refused=False)
+        yield SettingFault("KLUBBA_URL", sentence, example, refused=False)
     elif given.base_url.startswith("http:"):
         sentence = "KLUBBA_URL börjar med http: ingen kan logga in utan https."
-        yield Fault("KLUBBA_URL", sentence, example)
+        yield SettingFault("KLUBBA_URL", sentence, example)
     alone = given.given is not None and not given.proxies  # we listen to this machine only
     if alone and (not local or _left_out(given, "KLUBBA_URL")):
         written = "saknas" if _left_out(given, "KLUBBA_PROXIES") else "är 0"
-        yield Fault(
+        yield SettingFault(
             "KLUBBA_PROXIES",
             f"KLUBBA_PROXIES {written}: alla besökare ser ut att komma från samma dator, så en som "
             "skriver fel lösenord stänger ute de andra.",
@@ -130,32 +130,34 @@ def _of_address(given: Settings) -> Iterator[Fault]:
         )
 
 
-def _of_development(given: Settings) -> Iterator[Fault]:
+def _of_development(given: Settings) -> Iterator[SettingFault]:
     if given.unknown_kind:
-        yield Fault(
+        yield SettingFault(
             "KLUBBA_ENV",
             f"KLUBBA_ENV={given.unknown_kind} betyder ingenting: Klubba körs som ett prov, utan "
             "det skydd som skarp drift har.",
             "Skriv KLUBBA_ENV=production, eller KLUBBA_ENV=development om det är ett prov.",
         )
     elif _left_out(given, "KLUBBA_ENV") and given.base_url.startswith("https:"):
-        yield Fault(
+        yield SettingFault(
             "KLUBBA_ENV",
             f"KLUBBA_ENV saknas: {given.base_url} körs utan det skydd som skarp drift har.",
             "Skriv KLUBBA_ENV=production, eller KLUBBA_ENV=development om det är ett prov.",
         )
 
 
-def _misspelt(given: Settings) -> Iterator[Fault]:
+def _misspelt(given: Settings) -> Iterator[SettingFault]:
     for name, meant in environment.misspelt(given.given or (), _known()).items():
         advice = f"Menas {meant}?" if meant else "Ta bort den, eller rätta namnet."
-        yield Fault(name, f"{name} är ingen inställning.", advice, refused=meant in _DECISIVE)
+        yield SettingFault(
+            name, f"{name} är ingen inställning.", advice, refused=meant in _DECISIVE
+        )
 
 
 @cache
 def _known() -> frozenset[str]:
     """Return every name that settings are read from."""
-    asked = environment.Noting({"SECRET_KEY": "x" * environment.LEAST_SECRET})
+    asked = environment.WatchedEnvironment({"SECRET_KEY": "x" * environment.LEAST_SECRET})
     Settings.from_env(asked)
     return frozenset(asked.asked)
 
@@ -217,17 +219,17 @@ def _is_serving() -> bool:
     return command is None or command.info_name in {"run", "web"}
 
 
-def _is_about_places(given: Settings, fault: Fault) -> bool:
+def _is_about_places(given: Settings, fault: SettingFault) -> bool:
     """Say whether a command in production would begin an installation where nobody chose."""
     return given.production and fault.name in {"DATABASE_URL", "KLUBBA_FILES"}
 
 
-def _refusal(found: Iterable[Fault]) -> str:
+def _refusal(found: Iterable[SettingFault]) -> str:
     lines = (f"  {fault.name}\n    {fault.sentence}\n    {fault.advice}" for fault in found)
     return "\n".join(("Klubba startar inte, eftersom inställningar saknas eller är fel.", *lines))
 
 
-def _report(found: Iterable[Fault]) -> None:
+def _report(found: Iterable[SettingFault]) -> None:
     for fault in found:
         log.warning("%s %s", fault.sentence, fault.advice)
 
@@ -263,9 +265,9 @@ def conditions() -> Iterator[Condition]:
     """Say what is amiss with the settings."""
     found = faults(settings())
     for fault in found:
-        yield Condition(PART, State.WARNING, fault.sentence, fault.advice)
+        yield Condition(PART, HealthState.WARNING, fault.sentence, fault.advice)
     if not found:
-        yield Condition(PART, State.RIGHT, "Inget saknas bland inställningarna.")
+        yield Condition(PART, HealthState.RIGHT, "Inget saknas bland inställningarna.")
 
 
 def init_app(app: Flask, *, from_environment: bool) -> None:

@@ -84,7 +84,7 @@ def close_to_others(path: Path) -> None:
             raise
 
 
-class Trouble(Enum):
+class DiskTrouble(Enum):
     """Why a disk refused: in Swedish what is the matter, and what to do."""
 
     FULL = "Disken är full.", "Ta bort sådant som inte behövs, eller ge mer plats."
@@ -113,27 +113,31 @@ class Trouble(Enum):
 
 
 _BY_NUMBER = {
-    Trouble.FULL: (errno.ENOSPC, errno.EDQUOT),
-    Trouble.CLOSED: (errno.EACCES, errno.EPERM),
-    Trouble.READ_ONLY: (errno.EROFS,),
-    Trouble.GONE: (
+    DiskTrouble.FULL: (errno.ENOSPC, errno.EDQUOT),
+    DiskTrouble.CLOSED: (errno.EACCES, errno.EPERM),
+    DiskTrouble.READ_ONLY: (errno.EROFS,),
+    DiskTrouble.GONE: (
         *(errno.ENOENT, errno.ENODEV, errno.ENXIO),
         *(errno.ESTALE, errno.ENOTCONN, errno.EHOSTDOWN),  # a share that went away
     ),
-    Trouble.NO_FOLDER: (errno.ENOTDIR, errno.EEXIST, errno.EISDIR),
-    Trouble.TOO_LARGE: (errno.EFBIG,),
-    Trouble.BROKEN: (errno.EIO,),
+    DiskTrouble.NO_FOLDER: (errno.ENOTDIR, errno.EEXIST, errno.EISDIR),
+    DiskTrouble.TOO_LARGE: (errno.EFBIG,),
+    DiskTrouble.BROKEN: (errno.EIO,),
 }
 _BY_SQLITE = {
-    Trouble.FULL: (sqlite3.SQLITE_FULL,),
-    Trouble.CLOSED: (sqlite3.SQLITE_PERM, sqlite3.SQLITE_READONLY),
-    Trouble.GONE: (sqlite3.SQLITE_CANTOPEN,),
-    Trouble.BROKEN: (sqlite3.SQLITE_IOERR, sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB),
+    DiskTrouble.FULL: (sqlite3.SQLITE_FULL,),
+    DiskTrouble.CLOSED: (sqlite3.SQLITE_PERM, sqlite3.SQLITE_READONLY),
+    DiskTrouble.GONE: (sqlite3.SQLITE_CANTOPEN,),
+    DiskTrouble.BROKEN: (sqlite3.SQLITE_IOERR, sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB),
 }
-_BY_STATE = {Trouble.FULL: ("53100",), Trouble.READ_ONLY: ("25006",), Trouble.BROKEN: ("58030",)}
+_BY_STATE = {
+    DiskTrouble.FULL: ("53100",),
+    DiskTrouble.READ_ONLY: ("25006",),
+    DiskTrouble.BROKEN: ("58030",),
+}
 
 
-def trouble(error: BaseException, *places: Path) -> Trouble | None:
+def trouble(error: BaseException, *places: Path) -> DiskTrouble | None:
     """Return what a disk refused with, whoever tells it, or None when the error is another.
 
     SQLite says only that it could not open or write; the ``places`` that it writes in tell why.
@@ -151,20 +155,20 @@ def trouble(error: BaseException, *places: Path) -> Trouble | None:
     return None
 
 
-def look(place: Path) -> Trouble | None:
+def look(place: Path) -> DiskTrouble | None:
     """Say why nothing can be written in a directory, or in an existing file, if that is so."""
     try:
         disk = os.statvfs(place)
     except OSError as error:
-        return _known(_BY_NUMBER, error.errno) or Trouble.BROKEN
+        return _known(_BY_NUMBER, error.errno) or DiskTrouble.BROKEN
     if disk.f_flag & os.ST_RDONLY:
-        return Trouble.READ_ONLY
+        return DiskTrouble.READ_ONLY
     if not os.access(place, os.W_OK):
-        return Trouble.CLOSED
-    return Trouble.FULL if disk.f_bavail * disk.f_frsize < _ROOM else None
+        return DiskTrouble.CLOSED
+    return DiskTrouble.FULL if disk.f_bavail * disk.f_frsize < _ROOM else None
 
 
-def _known(table: Mapping[Trouble, Iterable[object]], code: object) -> Trouble | None:
+def _known(table: Mapping[DiskTrouble, Iterable[object]], code: object) -> DiskTrouble | None:
     return next((found for found, codes in table.items() if code in codes), None)
 
 

@@ -42,7 +42,7 @@ class TooManyRowsError(UnreadableError):
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class SheetCell:
     """``text`` is what a cell shows and ``value`` what a workbook stores in it."""
 
     text: str = ""
@@ -52,11 +52,11 @@ class Cell:
 
 
 @dataclass(frozen=True, slots=True)
-class Sheet:
+class FileSheet:
     """A sheet, or a text file; empty rows are there too, so that rows keep their numbers."""
 
     name: str
-    cells: list[list[Cell]]
+    cells: list[list[SheetCell]]
     hidden: bool = False
 
     @property
@@ -65,7 +65,7 @@ class Sheet:
         return [[clean(cell.text) for cell in row] for row in self.cells]
 
 
-def sheets(content: bytes) -> list[Sheet]:
+def sheets(content: bytes) -> list[FileSheet]:
     """Return the sheets of a workbook that are not hidden, or a text file as one sheet.
 
     Raises:
@@ -87,10 +87,10 @@ def sheets(content: bytes) -> list[Sheet]:
     except csv.Error as error:  # a cell longer than any list has
         raise UnreadableError(f"Filen är ingen tabell. {_SAVE_AS}") from error
     rows = rows or [[line] for line in text.split("\n")]
-    return [Sheet("", [[Cell(cell) for cell in row] for row in rows])]
+    return [FileSheet("", [[SheetCell(cell) for cell in row] for row in rows])]
 
 
-def _packed(content: bytes) -> list[Sheet]:
+def _packed(content: bytes) -> list[FileSheet]:
     try:
         with zipfile.ZipFile(io.BytesIO(content)) as archive:
             parts = {part.filename: part.file_size for part in archive.infolist()}
@@ -108,7 +108,7 @@ def _packed(content: bytes) -> list[Sheet]:
     raise UnreadableError(f"Filen är packad eller ingen tabell. Packa upp den. {_SAVE_AS}")
 
 
-def workbook(content: bytes) -> list[Sheet]:
+def workbook(content: bytes) -> list[FileSheet]:
     """Return every sheet; formulas give their last values. Raises TooManyRowsError."""
     import openpyxl  # noqa: PLC0415 -- only whoever reads a workbook pays for the library
 
@@ -118,7 +118,7 @@ def workbook(content: bytes) -> list[Sheet]:
     return [_sheet(sheet) for sheet in book.worksheets]
 
 
-def _sheet(sheet: Any) -> Sheet:
+def _sheet(sheet: Any) -> FileSheet:
     hidden = {row for row, one in sheet.row_dimensions.items() if one.hidden}
     # Only the cells that there are: one with a colour may stand in the millionth row.
     cells = {
@@ -131,15 +131,15 @@ def _sheet(sheet: Any) -> Sheet:
         raise TooManyRowsError
     for merged in sheet.merged_cells.ranges:
         for row in range(merged.min_row + 1, min(merged.max_row, last) + 1):
-            cells[row, merged.min_col] = cells.get((merged.min_row, merged.min_col), Cell())
+            cells[row, merged.min_col] = cells.get((merged.min_row, merged.min_col), SheetCell())
     widest = max((column for _, column in cells if column * last <= _MOST_CELLS), default=0)
     columns = range(1, widest + 1)
-    empty = Cell()
+    empty = SheetCell()
     rows = [[cells.get((row, n), empty) for n in columns] for row in range(1, last + 1)]
-    return Sheet(sheet.title, rows, hidden=sheet.sheet_state != "visible")
+    return FileSheet(sheet.title, rows, hidden=sheet.sheet_state != "visible")
 
 
-def _cell(cell: Any, *, hidden: bool) -> Cell:
+def _cell(cell: Any, *, hidden: bool) -> SheetCell:
     value = cell.value
     if isinstance(value, timedelta):
         value = (datetime.min + value % timedelta(days=1)).time()  # noqa: DTZ901 -- only the clock
@@ -151,7 +151,7 @@ def _cell(cell: Any, *, hidden: bool) -> Cell:
         value = "Ja" if value else "Nej"
     codes = _NOT_A_CODE.sub("", cell.number_format or "").lower()
     font = cell.font
-    return Cell(_shown(value, codes), value, bool(font.b), hidden or bool(font.strike))
+    return SheetCell(_shown(value, codes), value, bool(font.b), hidden or bool(font.strike))
 
 
 def _shown(value: object, codes: str) -> str:

@@ -11,7 +11,7 @@ from app.meetings.domain import StandingPart
 from app.minutes.domain import acts, freezing, outcomes, roster, sentences
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, lines_of
 from app.minutes.domain.freezing import AttestationDates
-from app.minutes.domain.roster import Entry, Roster
+from app.minutes.domain.roster import Roster, RosterLine
 from app.minutes.domain.terms import LISTS, runs, runs_label, signatures_at
 from app.minutes.models import MinutesVersion
 
@@ -136,7 +136,7 @@ def _rosters(lists: Roster) -> Context:
     }
 
 
-def _absent(entries: Sequence[Entry]) -> list[Value]:
+def _absent(entries: Sequence[RosterLine]) -> list[Value]:
     """Return those with a seat who never came."""
     return [
         {name: value for name, value in _person("franvarande", one).items() if name != "paragrafer"}
@@ -144,7 +144,7 @@ def _absent(entries: Sequence[Entry]) -> list[Value]:
     ]
 
 
-def _person(group: str, entry: Entry) -> Context:
+def _person(group: str, entry: RosterLine) -> Context:
     person: Context = {
         "namn": entry.name,
         "roll": entry.role,

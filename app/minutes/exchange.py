@@ -18,9 +18,9 @@ from app.documents.models import FileVersion
 from app.earlier import queries as earlier
 from app.kernel import counters, history, notation
 from app.kernel.actor import Actor
-from app.kernel.exchange import FilePart, Format, Json, Left, Parts, RowLink, moving
-from app.kernel.exchange.moving import Reading
-from app.kernel.json_files import Problem
+from app.kernel.exchange import FilePart, Format, Json, LeftOut, Parts, RowLink, moving
+from app.kernel.exchange.moving import FileReading
+from app.kernel.json_files import JsonProblem
 from app.kernel.occasion import Occasion
 from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, Hours, MeetingState
@@ -77,13 +77,13 @@ _VERSION = FilePart(
     whole=True,
     # As it happened: nothing is signed that has been unlocked (rule UNL).
     late=("voided_at", "void_reason"),
-    left={"sha256": Left("the file's own", FILES.sha256)},
+    left={"sha256": LeftOut("the file's own", FILES.sha256)},
     parts={
         "signers": FilePart(model=models.Signer, parent="minutes_version_id", least=1),
         "attestations": FilePart(
             model=models.Attestation,
             parent="minutes_version_id",
-            left={"sha256": Left("the version's own", lambda _, __, version: version.sha256)},
+            left={"sha256": LeftOut("the version's own", lambda _, __, version: version.sha256)},
         ),
         "extracts": FilePart(model=models.Extract, parent="minutes_version_id"),
     },
@@ -95,7 +95,7 @@ def _series(_file: object, given: Json, meeting: Meeting) -> str | None:
     return terms.series_of(meeting.body_id, meeting.held_on.year) if numbered else None
 
 
-def _day(file: Reading, given: Json, _: object) -> Occasion:
+def _day(file: FileReading, given: Json, _: object) -> Occasion:
     body = file.session.scalars(select(Body).where(Body.name == given["body"])).one()
     return meetings.free_occasion(file.session, body, date.fromisoformat(given["held_on"]))
 
@@ -116,7 +116,7 @@ MEETING = Format(
     key="meeting",
     root=FilePart(
         model=Meeting,
-        left={"day": Left("named apart from the day's other meetings here", _day)},
+        left={"day": LeftOut("named apart from the day's other meetings here", _day)},
         # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
         instead={MeetingState.POSTED: MeetingState.ATTESTED},
         parts={
@@ -143,7 +143,7 @@ MEETING = Format(
                 "recipients": FilePart(
                     model=SummonsRecipient,
                     parent="summons_id",
-                    left={"outbox_message_id": Left("mail stays where it was sent")},
+                    left={"outbox_message_id": LeftOut("mail stays where it was sent")},
                 )
             },
         ),
@@ -164,7 +164,7 @@ MEETING = Format(
             model=models.Paragraph,
             parent="meeting_id",
             place="position",
-            left={"series": Left("made of the body and the year", _series)},
+            left={"series": LeftOut("made of the body and the year", _series)},
             parts={
                 "clauses": FilePart(
                     model=models.DecisionClause,
@@ -223,7 +223,7 @@ MEETING = Format(
 _OUTSIDE = {"remote", "uploaded"}  # ways to sign that leave a file behind
 
 
-def _times(document: Json) -> Iterator[Problem]:
+def _times(document: Json) -> Iterator[JsonProblem]:
     """Report a meeting or a break that ends before it starts; past midnight is another day."""
     meeting, minutes = document["meeting"], document["minutes"] or {}
     ends_on = meeting.get("ends_on")
@@ -231,12 +231,12 @@ def _times(document: Json) -> Iterator[Problem]:
         yield from _backwards("$.meeting", meeting, another_day=False)
     elif ends_on <= meeting["held_on"]:
         expected = f"väntade en dag efter {meeting['held_on']}"
-        yield Problem("$.meeting.ends_on", f"{expected}, fann {ends_on}.")
+        yield JsonProblem("$.meeting.ends_on", f"{expected}, fann {ends_on}.")
     for place, one in enumerate(minutes.get("adjournments", ())):
         yield from _backwards(f"$.minutes.adjournments[{place}]", one, another_day=True)
 
 
-def _backwards(path: str, one: Json, *, another_day: bool) -> Iterator[Problem]:
+def _backwards(path: str, one: Json, *, another_day: bool) -> Iterator[JsonProblem]:
     starts_at, ends_at = notation.read_clock(one["starts_at"]), notation.read_clock(one["ends_at"])
     if (
         starts_at
@@ -244,51 +244,55 @@ def _backwards(path: str, one: Json, *, another_day: bool) -> Iterator[Problem]:
         and (ends_at == starts_at or (ends_at < starts_at and not another_day))
     ):
         expected = f"väntade ett klockslag efter {one['starts_at']}"
-        yield Problem(f"{path}.ends_at", f"{expected}, fann {one['ends_at']}.")
+        yield JsonProblem(f"{path}.ends_at", f"{expected}, fann {one['ends_at']}.")
 
 
-def _summonses(document: Json) -> Iterator[Problem]:
+def _summonses(document: Json) -> Iterator[JsonProblem]:
     for place, summons in enumerate(document["summonses"]):
         if (summons["kind"] == "cancellation") != (summons["file"] is None):
             expected = "väntade en fil, utom för ett inställt sammanträde."
-            yield Problem(f"$.summonses[{place}].file", expected)
+            yield JsonProblem(f"$.summonses[{place}].file", expected)
 
 
-def _attendance(document: Json) -> Iterator[Problem]:
+def _attendance(document: Json) -> Iterator[JsonProblem]:
     for place, one in enumerate(document["attendance"]):
         path = f"$.attendance[{place}]"
         if one["chairs"] and one["attests"]:
-            yield Problem(f"{path}.attests", "den som leder sammanträdet kan inte också justera.")
+            yield JsonProblem(
+                f"{path}.attests", "den som leder sammanträdet kan inte också justera."
+            )
         if one["replaces"] is not None and one["capacity"] != Capacity.SUBSTITUTE:
-            yield Problem(f"{path}.replaces", "bara en ersättare kan ersätta någon.")
+            yield JsonProblem(f"{path}.replaces", "bara en ersättare kan ersätta någon.")
         for number, change in enumerate(one["changes"]):
             inner = f"{path}.changes[{number}]"
             yield from _recused(inner, one, change)
             if change["to"] is not None and change["to"] < change["from"]:
-                yield Problem(f"{inner}.to", f"väntade minst {change['from']}.")
+                yield JsonProblem(f"{inner}.to", f"väntade minst {change['from']}.")
             if change["question"] and change["to"] != change["from"]:
-                yield Problem(f"{inner}.question", "en fråga hör till en enda paragraf.")
+                yield JsonProblem(f"{inner}.question", "en fråga hör till en enda paragraf.")
 
 
-def _recused(path: str, one: Json, change: Json) -> Iterator[Problem]:
+def _recused(path: str, one: Json, change: Json) -> Iterator[JsonProblem]:
     """Report a ruling without a matter of recusal, and the other way round (rules K12, K13)."""
     recusal = change["kind"] == ChangeKind.RECUSED
     if recusal != (change["ruling"] is not None):
-        yield Problem(f"{path}.ruling", "väntade ett utfall för en fråga om jäv, och bara då.")
+        yield JsonProblem(f"{path}.ruling", "väntade ett utfall för en fråga om jäv, och bara då.")
     if not recusal and (change["ground_kind"] or change["raised_by"]):
-        yield Problem(f"{path}.kind", "väntade recused, eftersom grund eller väckt av är ifyllt.")
+        yield JsonProblem(
+            f"{path}.kind", "väntade recused, eftersom grund eller väckt av är ifyllt."
+        )
     if change["raised_by"] == one["person"]:
-        yield Problem(f"{path}.raised_by", "väntade någon annan som står i $.attendance.")
+        yield JsonProblem(f"{path}.raised_by", "väntade någon annan som står i $.attendance.")
 
 
-def _outcomes(document: Json) -> Iterator[Problem]:
+def _outcomes(document: Json) -> Iterator[JsonProblem]:
     for place, one in enumerate(document["paragraphs"]):
         if one["tabled_until"] is not None and one["outcome"] != Outcome.TABLED:
             path = f"$.paragraphs[{place}].tabled_until"
-            yield Problem(path, "väntade null, eftersom ärendet inte är bordlagt.")
+            yield JsonProblem(path, "väntade null, eftersom ärendet inte är bordlagt.")
 
 
-def _ballots(document: Json) -> Iterator[Problem]:
+def _ballots(document: Json) -> Iterator[JsonProblem]:
     """Report what the database would refuse (rules F14, F15)."""
     for place, paragraph in enumerate(document["paragraphs"]):
         for number, ballot in enumerate(paragraph["deliberation"]["ballots"]):
@@ -297,73 +301,75 @@ def _ballots(document: Json) -> Iterator[Problem]:
             counted = [ballot[f"{choice}_count"] for choice in ("yes", "no", "abstain")]
             if not ballot["secret"] and counted != [None, None, None]:
                 words = "bara en sluten omröstning har antal i stället för röster."
-                yield Problem(f"{path}.secret", words)
+                yield JsonProblem(f"{path}.secret", words)
             if ballot["casting"] is not None and (election or ballot["casting"] == Choice.ABSTAINS):
-                yield Problem(f"{path}.casting", "väntade yes eller no, och bara i en sakfråga.")
+                yield JsonProblem(
+                    f"{path}.casting", "väntade yes eller no, och bara i en sakfråga."
+                )
             if ballot["lot_fell_on"] and not election:
-                yield Problem(f"{path}.lot_fell_on", "lotten avgör bara val.")
+                yield JsonProblem(f"{path}.lot_fell_on", "lotten avgör bara val.")
 
 
-def _versions(document: Json) -> Iterator[Problem]:
+def _versions(document: Json) -> Iterator[JsonProblem]:
     numbers = [(version["paragraph"], version["number"]) for version in document["versions"]]
     yield from twice("$.versions[{}].number", numbers, "versionen")
     for place, version in enumerate(document["versions"]):
         path = f"$.versions[{place}]"
         if (version["voided_at"] is None) != (version["void_reason"] == ""):
             expected = "väntade ett skäl när versionen är upplåst, och bara då."
-            yield Problem(f"{path}.void_reason", expected)
+            yield JsonProblem(f"{path}.void_reason", expected)
         signers = [one["person"] for one in version["signers"]]
         signed = [one["person"] for one in version["attestations"]]
         if version["voided_at"] is not None and set(signed) >= set(signers):
             expected = "väntade null, eftersom alla har justerat versionen."
-            yield Problem(f"{path}.voided_at", expected)
+            yield JsonProblem(f"{path}.voided_at", expected)
         for number, one in enumerate(version["attestations"]):
             inner = f"{path}.attestations[{number}]"
             if one["person"] not in signers:
-                yield Problem(f"{inner}.person", f"väntade någon ur {path}.signers.")
+                yield JsonProblem(f"{inner}.person", f"väntade någon ur {path}.signers.")
             if (one["method"] == "on_paper") != (one["scan"] is not None):
                 expected = "väntade en inläst sida för den som skrivit på papper, och bara då."
-                yield Problem(f"{inner}.scan", expected)
+                yield JsonProblem(f"{inner}.scan", expected)
             if (one["method"] in _OUTSIDE) != (one["evidence"] is not None):
                 expected = "väntade en fil för den som skrivit under hos en tjänst, och bara då."
-                yield Problem(f"{inner}.evidence", expected)
+                yield JsonProblem(f"{inner}.evidence", expected)
 
 
-def _state(document: Json) -> Iterator[Problem]:
+def _state(document: Json) -> Iterator[JsonProblem]:
     """Report a state that the minutes do not bear out."""
     state = MeetingState(document["meeting"]["state"])
     held = [name for name in ("attendance", "paragraphs", "versions") if document[name]]
     if state in AGENDA_OPEN or state is MeetingState.CANCELLED:
         if document["minutes"] is not None:
-            yield Problem("$.minutes", f"väntade null, eftersom läget är {state}.")
+            yield JsonProblem("$.minutes", f"väntade null, eftersom läget är {state}.")
         for name in held:
-            yield Problem(f"$.{name}", f"väntade en tom lista, eftersom läget är {state}.")
+            yield JsonProblem(f"$.{name}", f"väntade en tom lista, eftersom läget är {state}.")
         return
     if document["minutes"] is None:
-        yield Problem("$.minutes", f"väntade ett objekt, eftersom läget är {state}.")
+        yield JsonProblem("$.minutes", f"väntade ett objekt, eftersom läget är {state}.")
     whole = [version for version in document["versions"] if version["paragraph"] is None]
     standing = [version for version in whole if version["voided_at"] is None]
     if len(standing) != (0 if state in WRITING_STATES else 1):
         expected = "ingen" if state in WRITING_STATES else "en"
-        yield Problem("$.versions", f"väntade {expected} gällande version i läget {state}.")
+        yield JsonProblem("$.versions", f"väntade {expected} gällande version i läget {state}.")
     elif standing:
         yield from _standing(document, standing[0], state)
 
 
-def _standing(document: Json, version: Json, state: MeetingState) -> Iterator[Problem]:
+def _standing(document: Json, version: Json, state: MeetingState) -> Iterator[JsonProblem]:
     unsigned = len(version["signers"]) - len(version["attestations"])
     if (unsigned == 0) == (state is MeetingState.FROZEN):
         expected = "någon" if state is MeetingState.FROZEN else "ingen"
-        yield Problem(
+        yield JsonProblem(
             "$.meeting.state", f"läget {state} väntar att {expected} återstår att justera."
         )
     for place, paragraph in enumerate(document["paragraphs"]):
         if paragraph["number"] is None:
             path = f"$.paragraphs[{place}].number"
-            yield Problem(path, "väntade ett nummer, eftersom protokollet är låst.")
+            yield JsonProblem(path, "väntade ett nummer, eftersom protokollet är låst.")
 
 
-RULES: tuple[Callable[[Json], Iterator[Problem]], ...] = (
+RULES: tuple[Callable[[Json], Iterator[JsonProblem]], ...] = (
     _times,
     _summonses,
     _attendance,
@@ -395,7 +401,7 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
     document = moving.read(
         session, MEETING, content, rules=RULES, here=lambda found: _taken(session, found)
     )
-    file = moving.Reading(session, actor, MEETING, document)
+    file = moving.FileReading(session, actor, MEETING, document)
     made: Meeting = file.run()
     numbers = [one["number"] for one in document["paragraphs"] if one["number"] is not None]
     # The series goes on after these, so that no number is given twice (rule NUM).
@@ -406,13 +412,13 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
     return made
 
 
-def _taken(session: Session, document: Json) -> Iterator[Problem]:
+def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
     """Report what is something else here: cases, the day, and § numbers (rule NUM)."""
     for place, case in enumerate(document["cases"]):
         found = registry_queries.find_case(session, case["number"])
         if found is not None and found.heading != case["heading"]:
             words = f"ärendenumret {case['number']} är redan ett annat ärende här: {found.heading}."
-            yield Problem(f"$.cases[{place}].number", words)
+            yield JsonProblem(f"$.cases[{place}].number", words)
     meeting = document["meeting"]
     body = session.scalar(select(Body).where(Body.name == meeting["body"]))
     if body is None:
@@ -426,19 +432,21 @@ def _taken(session: Session, document: Json) -> Iterator[Problem]:
     )
     same_day = meetings.meetings_that_day(session, body_id=body.id, day=hours.held_on)
     if any(hours.overlaps(other.hours) for other in same_day):
-        yield Problem("$.meeting.held_on", f"{body.name} har redan ett sammanträde den {day}.")
+        yield JsonProblem("$.meeting.held_on", f"{body.name} har redan ett sammanträde den {day}.")
     same_uid = select(Meeting.held_on).where(Meeting.calendar_uid == meeting["calendar_uid"])
     if (other := session.scalar(same_uid)) is not None and other != day:
-        yield Problem("$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other}.")
+        yield JsonProblem(
+            "$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other}."
+        )
     series = body.id, hours.held_on.year
     used = numbers_in(session, *series) | earlier.numbers(session, *series)
     for place, paragraph in enumerate(document["paragraphs"]):
         if paragraph["number"] in used:
             words = f"§ {paragraph['number']} är redan använd i {body.name} det året."
-            yield Problem(f"$.paragraphs[{place}].number", words)
+            yield JsonProblem(f"$.paragraphs[{place}].number", words)
 
 
-def _note(file: moving.Reading, meeting: Meeting) -> None:
+def _note(file: moving.FileReading, meeting: Meeting) -> None:
     """Register what came in, and write in the log that it did (rules O1, O4)."""
     day, versions = meeting.day.text, list(file.kept[FILES].values())
     registry.register_record(

@@ -16,7 +16,7 @@ from app.kernel import db
 from app.kernel.errors import DomainError, sentence
 from app.moving_in import documents, queries
 from app.moving_in.domain import moves
-from app.moving_in.domain.rows import Context, Row, texts
+from app.moving_in.domain.rows import Context, ImportRow, texts
 from app.moving_in.services import KINDS, drafting, saving
 from app.moving_in.services.drafting import Reading
 from app.moving_in.services.kind import Kind
@@ -116,7 +116,7 @@ def _print_reading(kind: Kind, reading: Reading, *, whole: bool) -> bool:
     return not any(fault for row in reading.rows for fault in moves.faults(groups, row))
 
 
-def _where(kind: Kind, reading: Reading, row: Row) -> str:
+def _where(kind: Kind, reading: Reading, row: ImportRow) -> str:
     words = (reading.name, row.where, moves.title(kind.by_name[row.group], row))
     return ", ".join(dict.fromkeys(filter(None, words)))
 

@@ -11,8 +11,8 @@ from wtforms.validators import Optional
 
 from app.kernel.forms import Form
 from app.moving_in import documents
-from app.moving_in.domain.moves import Correction
-from app.moving_in.domain.rows import Field, Group, Row, Type, texts
+from app.moving_in.domain.moves import RowCorrection
+from app.moving_in.domain.rows import Field, Group, ImportRow, Type, texts
 from app.moving_in.services import KINDS
 
 LEFT_OUT = "left_out"
@@ -74,7 +74,7 @@ def field_id(place: str, name: str = "") -> str:
     return f"{_PREFIX}{place}.{name}" if name else f"{_PREFIX}{place}"
 
 
-def row_form(group: Group, row: Row, place: str) -> BaseForm:
+def row_form(group: Group, row: ImportRow, place: str) -> BaseForm:
     """Return a row's fields as the draft has them, with doubts as help and faults as errors."""
     shown = texts(group, row)
     fields = {
@@ -89,11 +89,11 @@ def row_form(group: Group, row: Row, place: str) -> BaseForm:
     return form
 
 
-def corrections(sent: Mapping[str, str]) -> dict[str, Correction]:
+def corrections(sent: Mapping[str, str]) -> dict[str, RowCorrection]:
     """Return what was sent for each row, by its place; a box that is not ticked sends nothing."""
     rows: dict[str, dict[str, str]] = {}
     for name, text in sent.items():
         place, dot, field = name.removeprefix(_PREFIX).partition(".")
         if dot:
             rows.setdefault(place, {})[field] = text
-    return {place: Correction(values, LEFT_OUT in values) for place, values in rows.items()}
+    return {place: RowCorrection(values, LEFT_OUT in values) for place, values in rows.items()}

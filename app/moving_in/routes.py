@@ -16,7 +16,7 @@ from app.kernel.web import BOTH, Answer, see_done, see_other, wants_json
 from app.moving_in import forms, queries
 from app.moving_in.domain import MOVE_IN, moves
 from app.moving_in.domain.moves import STATE_WORDS, MoveState
-from app.moving_in.domain.rows import Row, Type, texts
+from app.moving_in.domain.rows import ImportRow, Type, texts
 from app.moving_in.models import Move, MovePart
 from app.moving_in.services import KINDS, drafting, saving, taking_back
 from app.moving_in.services.kind import Kind, Saving
@@ -94,7 +94,7 @@ class _Placed:
 
     part: MovePart
     kind: Kind
-    row: Row
+    row: ImportRow
     place: str
     page: int
 
@@ -197,7 +197,7 @@ def _known(session: Session, one: _Placed) -> str:
         return ""
 
 
-def _view(kind: Kind, row: Row, place: str, known: str) -> dict[str, Any]:
+def _view(kind: Kind, row: ImportRow, place: str, known: str) -> dict[str, Any]:
     """Return a row as the page shows it."""
     group = kind.by_name[row.group]
     shown = texts(group, row)

@@ -64,7 +64,7 @@ class Paper:
 
 
 @dataclass(frozen=True, slots=True)
-class Chapter:
+class PacketChapter:
     """One agenda item with its annexes; annexes without an item make the last, unnumbered one."""
 
     label: str
@@ -89,7 +89,7 @@ class Contents:
     held_on: date
     summons_version: int | None
     summons_sha256: str
-    chapters: tuple[Chapter, ...]
+    chapters: tuple[PacketChapter, ...]
 
     @property
     def papers(self) -> tuple[Paper, ...]:

@@ -32,7 +32,7 @@ class CaseEvent(StrEnum):
     REOPEN = "reopen"
 
 
-class Direction(StrEnum):
+class RecordDirection(StrEnum):
     """Where a record comes from: in, out, or made inside the association."""
 
     IN = "in"
@@ -42,11 +42,15 @@ class Direction(StrEnum):
 
 STATE_WORDS = {CaseState.OPEN: "Pågår", CaseState.CLOSED: "Avslutat"}
 DIRECTION_WORDS = {
-    Direction.IN: "Inkommen",
-    Direction.OUT: "Utgående",
-    Direction.INTERNAL: "Upprättad",
+    RecordDirection.IN: "Inkommen",
+    RecordDirection.OUT: "Utgående",
+    RecordDirection.INTERNAL: "Upprättad",
 }
-COUNTERPART_WORDS = {Direction.IN: "Från", Direction.OUT: "Till", Direction.INTERNAL: "Av"}
+COUNTERPART_WORDS = {
+    RecordDirection.IN: "Från",
+    RecordDirection.OUT: "Till",
+    RecordDirection.INTERNAL: "Av",
+}
 
 CASE_MACHINE: Machine[CaseState, CaseEvent, None] = Machine(
     "case",
@@ -214,7 +218,7 @@ def check_confidentiality(mark: Confidentiality, *, today: date) -> None:
 class RecordFacts:
     """What the law asks of every record: date, other party, content (rule O2)."""
 
-    direction: Direction
+    direction: RecordDirection
     dated: date
     counterpart: str
     content: str
@@ -228,7 +232,7 @@ def check_record(facts: RecordFacts, *, today: date) -> None:
     """
     if facts.dated > today:
         raise DomainError("registry.dated_in_future", field="dated", day=facts.dated)
-    if facts.direction is not Direction.INTERNAL and not facts.counterpart.strip():
+    if facts.direction is not RecordDirection.INTERNAL and not facts.counterpart.strip():
         raise DomainError("registry.counterpart_missing", field="counterpart")
     if not facts.content.strip():
         raise DomainError("registry.content_missing", field="content")
@@ -239,13 +243,13 @@ def should_be_registered_by(dated: date) -> date:
     return next_working_day(dated)
 
 
-def days_late(direction: Direction, *, dated: date, registered_on: date) -> int:
+def days_late(direction: RecordDirection, *, dated: date, registered_on: date) -> int:
     """Return how many working days too late a record was registered; 0 when in time (rule O1).
 
     What is made inside the association becomes a record when the matter is finished, so only
     what came in or went out has a day to count from.
     """
-    if direction is Direction.INTERNAL:
+    if direction is RecordDirection.INTERNAL:
         return 0
     return max(0, working_days_after(dated, registered_on) - 1)
 
@@ -278,7 +282,7 @@ class CasePanel:
     links: tuple[PanelLink, ...] = ()
 
 
-class Deadline(NamedTuple):
+class CaseDeadline(NamedTuple):
     """What a case waits for, in a word or two; ``ours`` when the office is to do it."""
 
     text: str

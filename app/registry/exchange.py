@@ -21,9 +21,19 @@ from app.documents.domain import clean_filename
 from app.documents.models import Document, FileVersion
 from app.kernel import exchange
 from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import PLACE, FilePart, Json, Left, Link, Listed, Survey, closed, described
-from app.kernel.exchange.moving import Reading, Writing
-from app.kernel.json_files import Problem
+from app.kernel.exchange import (
+    PLACE,
+    FilePart,
+    FileSurvey,
+    Json,
+    LeftOut,
+    ListedRows,
+    Reference,
+    closed,
+    described,
+)
+from app.kernel.exchange.moving import FileReading, Writing
+from app.kernel.json_files import JsonProblem
 from app.kernel.notation import keys_for
 from app.kernel.storage import storage
 from app.registry import queries, services
@@ -33,21 +43,21 @@ TEXT: Json = {"type": "string"}
 WORDS: Json = {"$ref": "#/$defs/words"}
 
 _MARKED = {
-    f"confidentiality_{name}": Left("an authority marks its own register")
+    f"confidentiality_{name}": LeftOut("an authority marks its own register")
     for name in ("provision", "authority", "marked_on")
 }
 
-_STRUCK = Left("what is struck is in no file")
-_SORTED = Left("made from the name")
-_OWN = Left("told by the person where the file is read")
+_STRUCK = LeftOut("what is struck is in no file")
+_SORTED = LeftOut("made from the name")
+_OWN = LeftOut("told by the person where the file is read")
 PERSON = FilePart(model=Person, left={"sort_key": _SORTED})
 SOMEBODY_ROW = FilePart(model=Person, left={"sort_key": _SORTED, "telephone": _OWN, "title": _OWN})
 CASE = FilePart(
     model=Case,
     left={
-        "responsible_id": Left("whoever has the case where the file is read"),
+        "responsible_id": LeftOut("whoever has the case where the file is read"),
         "struck_at": _STRUCK,
-        "state": Left("the case is open where the file is read"),
+        "state": LeftOut("the case is open where the file is read"),
         **_MARKED,
     },
 )
@@ -56,17 +66,17 @@ RECORD = FilePart(
     parent="case_id",
     left={
         "struck_at": _STRUCK,
-        "moved_in": Left("told by the register where the file is read"),
-        "serial": Left("given by the register where the file is read"),
-        "registered_at": Left("given by the register where the file is read"),
-        "registered_by": Left("given by the register where the file is read"),
+        "moved_in": LeftOut("told by the register where the file is read"),
+        "serial": LeftOut("given by the register where the file is read"),
+        "registered_at": LeftOut("given by the register where the file is read"),
+        "registered_by": LeftOut("given by the register where the file is read"),
         **_MARKED,
     },
 )
 VERSION = FilePart(
-    model=FileVersion, parent="document_id", left={"size": Left("the content's own")}
+    model=FileVersion, parent="document_id", left={"size": LeftOut("the content's own")}
 )
-_ALONE = Left("each file is a document of its own, with one version")
+_ALONE = LeftOut("each file is a document of its own, with one version")
 SINGLE = FilePart(
     model=FileVersion,
     parent="document_id",
@@ -98,19 +108,19 @@ def shape_of(part: FilePart, **more: Json) -> Json:
     return closed({name: described(one) for name, one in columns.items()} | more, [*needed, *more])
 
 
-def twice(path: str, values: Iterable[Any], what: str) -> Iterator[Problem]:
+def twice(path: str, values: Iterable[Any], what: str) -> Iterator[JsonProblem]:
     """Report every value that has been there before; ``{}`` in the path is the place."""
     seen: set[Any] = set()
     for place, value in enumerate(values):
         if value in seen:
-            yield Problem(path.format(place), f"{what} finns redan i listan. Behåll en av dem.")
+            yield JsonProblem(path.format(place), f"{what} finns redan i listan. Behåll en av dem.")
         seen.add(value)
 
 
 KEY: Json = {"type": "string", "minLength": 1}
 
 
-class Named(Link):
+class Named(Reference):
     """What every association sets up for itself: found by name, never made."""
 
     shape = WORDS
@@ -122,7 +132,7 @@ class Named(Link):
         """Return the name."""
         return str(file.session.get_one(self._model, own).name)
 
-    def missing(self, file: Survey, given: Any) -> str | None:
+    def missing(self, file: FileSurvey, given: Any) -> str | None:
         """Say that there is no such one here, and which there are."""
         ask = select(self._model.name).order_by(self._model.id)
         names = file.once(self, lambda: file.session.scalars(ask).all())
@@ -131,13 +141,13 @@ class Named(Link):
         known = f" Nu finns: {', '.join(names) or 'inget'}."
         return f"{self._what} {given} finns inte här. Lägg till {self._add} under Förbundet.{known}"
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the one with the name."""
         found = select(self._model.id).where(self._model.name == given)
         return int(file.session.scalars(found).one())
 
 
-class Somebody(Link):
+class Somebody(Reference):
     """A person written out where she or he is named; the same names, address and workplace."""
 
     same = ("given_name", "family_name", "email", "organisation")
@@ -147,7 +157,7 @@ class Somebody(Link):
         """Return what tells the person from others."""
         return written_row(file, SOMEBODY_ROW, file.session.get_one(Person, own))
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the same person here, or of a new one."""
         same = (getattr(Person, name) == given[name] for name in self.same)
         found = file.session.scalar(select(Person.id).where(*same).order_by(Person.id).limit(1))
@@ -159,24 +169,24 @@ class Somebody(Link):
         return made.id
 
 
-class _Keyed(Listed):
+class _Keyed(ListedRows):
     """Rows in a list that are named by what they say under ``key``; ``one`` finds or makes each."""
 
     key: str
     expected: str  # "en nyckel"
-    one: Link
+    one: Reference
 
-    def fault(self, file: Survey, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:  # noqa: ARG002
         """Report a name that nothing in the list has."""
         known = given in file.places(self.name, self.key)
         return None if known else f"väntade {self.expected} ur $.{self.name}, fann {given}."
 
-    def arrive(self, file: Reading) -> None:
+    def arrive(self, file: FileReading) -> None:
         """Find or make all of them."""
         for given in file.document[self.name]:
             file.kept[self][given[self.key]] = self.one.read(file, given, None)
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the one that is named."""
         return int(file.kept[self][given])
 
@@ -215,7 +225,7 @@ class People(_Keyed):
             for own, key in self._keys(file).items()
         ]
 
-    def problems(self, document: Json) -> Iterator[Problem]:
+    def problems(self, document: Json) -> Iterator[JsonProblem]:
         """Report who stands there twice."""
         people = document[self.name]
         yield from twice("$.people[{}].key", [one["key"] for one in people], "nyckeln")
@@ -227,7 +237,7 @@ def _identity(person: Person) -> tuple[str, str, str, str]:
     return (person.family_name, person.given_name, person.email, person.organisation)
 
 
-class OneCase(Link):
+class OneCase(Reference):
     """A case written out where it is named; it is opened here, under the same number."""
 
     shape = shape_of(CASE)
@@ -236,7 +246,7 @@ class OneCase(Link):
         """Return the case."""
         return written_row(file, CASE, file.session.get_one(Case, own))
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the case with its number here, or of a new one."""
         found = queries.find_case(file.session, given["number"])
         if found is None:
@@ -268,7 +278,7 @@ class Cases(_Keyed):
             written_row(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)
         ]
 
-    def problems(self, document: Json) -> Iterator[Problem]:
+    def problems(self, document: Json) -> Iterator[JsonProblem]:
         """Report numbers that stand there twice."""
         numbers = [case["number"] for case in document[self.name]]
         yield from twice("$.cases[{}].number", numbers, "ärendenumret")
@@ -278,7 +288,7 @@ _CONTENT: Json = {"type": "string", "contentEncoding": "base64", "minLength": 4}
 _SCAN = "skanning"  # a later version replaces the one that a signature names
 
 
-class Files(Listed):
+class Files(ListedRows):
     """Every file with its bytes, as documents of one or more versions."""
 
     name = "documents"
@@ -313,7 +323,7 @@ class Files(Listed):
             for versions in [sorted(named, key=lambda one: one.number)]
         ]
 
-    def problems(self, document: Json) -> Iterator[Problem]:
+    def problems(self, document: Json) -> Iterator[JsonProblem]:
         """Report files that are not what the file says."""
         for place, one in enumerate(document[self.name]):
             path = f"$.documents[{place}].versions"
@@ -322,32 +332,32 @@ class Files(Listed):
             for number, version in enumerate(one["versions"]):
                 yield from self.wrong(f"{path}[{number}]", version)
 
-    def wrong(self, path: str, version: Json) -> Iterator[Problem]:
+    def wrong(self, path: str, version: Json) -> Iterator[JsonProblem]:
         """Report a file that is not what is said of it, or that nobody may upload."""
         if version["filename"] != clean_filename(version["filename"]):
-            yield Problem(f"{path}.filename", f"väntade {clean_filename(version['filename'])}.")
+            yield JsonProblem(f"{path}.filename", f"väntade {clean_filename(version['filename'])}.")
         content = decoded(version["content"])
         if content is None:
-            yield Problem(f"{path}.content", self.no_bytes)
+            yield JsonProblem(f"{path}.content", self.no_bytes)
             return
         found = hashlib.sha256(content).hexdigest()
         if found != version["sha256"]:
-            yield Problem(f"{path}.sha256", self.other_bytes.format(found))
+            yield JsonProblem(f"{path}.sha256", self.other_bytes.format(found))
         try:
             media_type = documents.check_upload(version["filename"], content)
         except DomainError as refusal:
-            yield Problem(f"{path}.content", sentence(refusal))
+            yield JsonProblem(f"{path}.content", sentence(refusal))
             return
         if media_type != version["media_type"]:
-            yield Problem(f"{path}.media_type", f"väntade {media_type}.")
+            yield JsonProblem(f"{path}.media_type", f"väntade {media_type}.")
 
-    def fault(self, file: Survey, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:  # noqa: ARG002
         """Report a place where there is no file."""
         known = file.once(self, lambda: set(_numbered(file.document[self.name])))
         place = given["document"], given["version"]
         return None if place in known else "väntade ett dokument och en version ur $.documents."
 
-    def arrive(self, file: Reading) -> None:
+    def arrive(self, file: FileReading) -> None:
         """Keep every file, with the day and the name that it was first kept with."""
         for place, one in enumerate(file.document[self.name], start=1):
             document = file.add(Document(kind=one["kind"], title=one["title"]))
@@ -355,16 +365,16 @@ class Files(Listed):
                 made = _keep(file, document, version)
                 file.kept[self][place, version["number"]] = made
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the version."""
         return int(self.row(file, given).id)
 
-    def row(self, file: Reading, given: Json) -> FileVersion:
+    def row(self, file: FileReading, given: Json) -> FileVersion:
         """Return the version."""
         found: FileVersion = file.kept[self][given["document"], given["version"]]
         return found
 
-    def sha256(self, file: Reading, given: Json, _parent: object) -> str:
+    def sha256(self, file: FileReading, given: Json, _parent: object) -> str:
         """Return the SHA-256 of the bytes that a row names as its file."""
         return self.row(file, given["file"]).sha256
 
@@ -389,24 +399,24 @@ class SingleFiles(Files):
         found = [file.session.get_one(FileVersion, own) for own in file.kept[self]]
         return [_titled(one) | _file(file, one, SINGLE) for one in found]
 
-    def problems(self, document: Json) -> Iterator[Problem]:
+    def problems(self, document: Json) -> Iterator[JsonProblem]:
         """Report files that are not what the file says."""
         for place, one in enumerate(document[self.name]):
             yield from self.wrong(f"$.documents[{place}]", one)
 
-    def fault(self, file: Survey, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:  # noqa: ARG002
         """Report a place after the last."""
         most = len(file.document[self.name])
         words = f"väntade en plats bland $.documents, högst {most}, fann {given}."
         return None if given <= most else words
 
-    def arrive(self, file: Reading) -> None:
+    def arrive(self, file: FileReading) -> None:
         """Keep every file."""
         for place, one in enumerate(file.document[self.name], start=1):
             document = file.add(Document(kind=one["kind"], title=one["title"]))
             file.kept[self][place] = _keep(file, document, one)
 
-    def row(self, file: Reading, given: Any) -> FileVersion:
+    def row(self, file: FileReading, given: Any) -> FileVersion:
         """Return the file."""
         found: FileVersion = file.kept[self][given]
         return found
@@ -426,7 +436,7 @@ def _file(file: Writing, version: FileVersion, part: FilePart = VERSION) -> Json
     return written_row(file, part, version) | {"content": content}
 
 
-def _keep(file: Reading, document: Document, given: Json) -> FileVersion:
+def _keep(file: FileReading, document: Document, given: Json) -> FileVersion:
     content = decoded(given["content"]) or b""
     facts = {"number": 1, "edited_by_hand": False} | read_row(VERSION, given)
     facts |= {"sha256": storage().put(content), "size": len(content)}

@@ -11,7 +11,7 @@ from wtforms import MultipleFileField, RadioField, SearchField, SelectField
 from app.kernel import clock, texts
 from app.kernel.forms import Day, Form, Text, VersionForm
 from app.registry import domain
-from app.registry.domain import CaseState, Direction
+from app.registry.domain import CaseState, RecordDirection
 from app.registry.models import Case, Record
 from app.registry.queries import CaseFilter
 
@@ -90,7 +90,7 @@ class RecordForm(Form):
     direction = RadioField(
         "Vilken sorts handling är det?",
         choices={str(value): word for value, word in domain.DIRECTION_WORDS.items()},
-        default=str(Direction.IN),
+        default=str(RecordDirection.IN),
     )
     dated = Day("Datum", "Fyll i den dag då handlingen kom in, skickades eller upprättades.")
     counterpart = Text(

@@ -11,7 +11,7 @@ from app.accounts.models import Person
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only
 from app.kernel.db import Base, in_enum
-from app.registry.domain import CaseState, Direction
+from app.registry.domain import CaseState, RecordDirection
 
 _O3 = (
     "(confidentiality_provision = '') = (confidentiality_authority = '') AND "
@@ -60,7 +60,7 @@ class Record(Base):
 
     __tablename__ = "record"
     __table_args__ = (
-        in_enum("direction", Direction),
+        in_enum("direction", RecordDirection),
         UniqueConstraint("case_id", "serial"),
         CheckConstraint("content <> ''", name="has_content"),  # rule O2
         CheckConstraint("direction = 'internal' OR counterpart <> ''", name="has_counterpart"),
@@ -71,7 +71,7 @@ class Record(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))
     serial: Mapped[int]  # within the case: 2017/0003-2
-    direction: Mapped[Direction]
+    direction: Mapped[RecordDirection]
     dated: Mapped[date]  # received, sent or made
     counterpart: Mapped[str]  # sender or receiver
     content: Mapped[str]  # shortly what it is about

@@ -17,7 +17,7 @@ from app.kernel.db import Base, Statement, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
 from app.registry import domain
-from app.registry.domain import CaseState, Direction, days_late
+from app.registry.domain import CaseState, RecordDirection, days_late
 from app.registry.models import Case, Record, RecordFile
 
 PAGE = 50
@@ -39,7 +39,7 @@ class Latest(NamedTuple):
 
     case_id: int
     dated: date
-    direction: Direction
+    direction: RecordDirection
     content: str
 
 
@@ -79,7 +79,7 @@ class RecordRow:
 
     id: int
     serial: int
-    direction: Direction
+    direction: RecordDirection
     dated: date
     counterpart: str
     content: str
@@ -97,7 +97,7 @@ class RecordRow:
         return 0 if self.moved_in else _days_late(self.direction, self.dated, self.registered_at)
 
 
-def _days_late(direction: Direction, dated: date, registered_at: datetime) -> int:
+def _days_late(direction: RecordDirection, dated: date, registered_at: datetime) -> int:
     registered_on = clock.day_of(registered_at)
     return days_late(direction, dated=dated, registered_on=registered_on)
 
@@ -230,7 +230,7 @@ def _registered_after(*, case_ids: Sequence[int] | None = None) -> Statement:
     statement = select(
         Record.case_id, Record.direction, Record.dated, Record.registered_at
     ).where(  # the database sorts out what cannot be late; working days are counted here
-        Record.direction != Direction.INTERNAL,
+        Record.direction != RecordDirection.INTERNAL,
         ~Record.moved_in,
         func.date(Record.registered_at, type_=Date) > Record.dated,
     )

@@ -16,7 +16,7 @@ from app.kernel import clock, db, finding, history, ui
 from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer, download, download_stored, see_done, see_other
 from app.registry import domain, queries, services
-from app.registry.domain import CaseState, Deadline, Direction
+from app.registry.domain import CaseDeadline, CaseState, RecordDirection
 from app.registry.forms import CaseForm, FilterForm, MarkForm, RecordForm
 from app.registry.models import Case, Record
 from app.registry.queries import CaseFilter, CaseRow
@@ -82,7 +82,7 @@ def _tabs() -> dict[str, ColumnElement[bool]]:
 
 
 def _list_page(
-    wanted: CaseFilter, tab: str = "", waits: dict[int, Deadline] | None = None, **values: str
+    wanted: CaseFilter, tab: str = "", waits: dict[int, CaseDeadline] | None = None, **values: str
 ) -> Answer:
     session, tabs, today = db.session(), _tabs(), clock.today()
     among = [tabs[tab]] if tab else []
@@ -107,7 +107,7 @@ def _list_page(
 
 # The same facts and the same choices always look the same: each is rendered once (ADR 13).
 @lru_cache(maxsize=4096)
-def _case_part(row: CaseRow, waits: Deadline | None, today: date, *, state: bool) -> Markup:
+def _case_part(row: CaseRow, waits: CaseDeadline | None, today: date, *, state: bool) -> Markup:
     facts = {"case": row, "waits": waits, "today": today, "state": state}
     return ui.part("registry/_case_row.html", directions=domain.DIRECTION_WORDS, **facts)
 
@@ -228,7 +228,7 @@ def _register(
         session,
         actor=acting(),
         case_id=case_id,
-        direction=Direction(form.direction.data),
+        direction=RecordDirection(form.direction.data),
         dated=form.dated.data or clock.today(),
         counterpart=form.counterpart.data or "",
         content=form.content.data or "",

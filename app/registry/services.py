@@ -45,7 +45,7 @@ case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook("registry.cas
 meeting_cases: Hook[[], Select[int]] = Hook("registry.meeting_cases")
 unregistered_cases: Hook[[], Select[int | None]] = Hook("registry.unregistered_cases")
 
-case_deadlines: Hook[[Session], dict[int, domain.Deadline]] = Hook("registry.case_deadlines")
+case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook("registry.case_deadlines")
 """Answers with what open cases wait for, by their ids."""
 
 matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook("registry.matter_panels")
@@ -325,7 +325,7 @@ def register_record(
     actor: Actor | None,
     case_id: int,
     content: str,
-    direction: domain.Direction = domain.Direction.INTERNAL,
+    direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
     dated: date | None = None,
     counterpart: str = "",
     file_version_ids: Sequence[int] = (),
@@ -358,7 +358,7 @@ def register_document(
     case_id: int,
     content: str,
     after: FileVersion | None = None,
-    direction: domain.Direction = domain.Direction.INTERNAL,
+    direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
     dated: date | None = None,
     counterpart: str = "",
 ) -> FileVersion:
@@ -425,7 +425,7 @@ def record_decision(
         NotFound: when there is no such case.
     """
     what = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
-    facts = domain.RecordFacts(domain.Direction.INTERNAL, meeting_on, body_name, what)
+    facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, what)
     files = () if file_version_id is None else (file_version_id,)
     made = _register(session, actor, queries.case(session, case_id), facts, files)
     session.flush()

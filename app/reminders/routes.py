@@ -31,7 +31,7 @@ def index() -> Answer:
     )
 
 
-def _key(one: services.Standing) -> str:
+def _key(one: services.AwaitedState) -> str:
     return "{}:{}".format(*one.awaited.key)
 
 

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 from app.association.domain import Letterhead, letterhead
 from app.documents.engine import prose
 from app.figures import domain
-from app.figures.domain import Choice, Count, Listing, Measure
-from app.figures.domain.goals import VERDICT_WORDS, JudgedGoal, Verdict, summary
+from app.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
+from app.figures.domain.goals import VERDICT_WORDS, GoalVerdict, JudgedGoal, summary
 from app.figures.domain.showing import HIDDEN, number
 from app.kernel import clock
 from app.kernel.money import kronor
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from app.followup.models import Initiative
 
 Context = dict[str, Any]
-_SIGNS = {Verdict.REACHED: "✔ ", Verdict.MISSED: "✘ ", Verdict.OPEN: ""}
+_SIGNS = {GoalVerdict.REACHED: "✔ ", GoalVerdict.MISSED: "✘ ", GoalVerdict.OPEN: ""}
 _FLOW = {
     "carried": "Pågående vid början",
     "new": "Nya",
@@ -100,7 +100,7 @@ def _by_gender(label: str, row: Sequence[int]) -> Context:
 
 
 def _participants(
-    heading: str, sheet: Sheet, flow: Mapping[str, Sequence[int]], counts: Sequence[Count]
+    heading: str, sheet: Sheet, flow: Mapping[str, Sequence[int]], counts: Sequence[FigureCount]
 ) -> Context:
     reasons = {
         one.name: [
@@ -188,7 +188,7 @@ def _deviations(found: Situation) -> Iterator[str]:
     for one in found.standings:
         name = one.initiative.name
         for goal in one.goals:
-            if goal.verdict is Verdict.MISSED:
+            if goal.verdict is GoalVerdict.MISSED:
                 yield f"{name} har inte nått målet ”{goal.text.rstrip('.')}”."
         for decision in one.unsigned:
             yield f"Ändringen av {name} ({decision}) räknas här först när den är undertecknad."
@@ -301,7 +301,9 @@ def charts_table(found: Situation) -> Iterator[Row]:
 
 
 def figures_table(
-    every: Sequence[Schedule], counts: Mapping[int, Sequence[Count]], choices: Sequence[Choice]
+    every: Sequence[Schedule],
+    counts: Mapping[int, Sequence[FigureCount]],
+    choices: Sequence[BreakdownChoice],
 ) -> Iterator[Row]:
     """Yield the head and every figure that holds, with who gave it and when."""
     yield (

@@ -10,11 +10,11 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.applications import queries as applications
-from app.applications.domain import Direction, WriterPart, agreeing
+from app.applications.domain import InitiativeDirection, WriterPart, agreeing
 from app.applications.models import AgreementReport, Collaborator
 from app.applications.queries import changing
 from app.figures import queries as figures
-from app.figures.domain import Count, Measure, total
+from app.figures.domain import FigureCount, Measure, total
 from app.figures.domain.goals import JudgedGoal, recounted
 from app.followup import queries as followup
 from app.followup.domain import InitiativeAccess, InitiativeState
@@ -24,7 +24,7 @@ from app.kernel.words import counted, day_words
 from app.registry.models import Record, RecordFile
 from app.reports import domain
 from app.reports.domain import Period, ReportState
-from app.reports.domain.results import Results, results
+from app.reports.domain.results import ParticipantResults, results
 from app.reports.domain.sheet import Sheet, used
 from app.reports.models import ProgressReport, ReportVersion
 
@@ -46,7 +46,7 @@ class Schedule:
     @property
     def individual(self) -> bool:
         """Say whether the initiative has participants of its own."""
-        return self.initiative.direction is Direction.INDIVIDUAL
+        return self.initiative.direction is InitiativeDirection.INDIVIDUAL
 
     @property
     def owed(self) -> Period | None:
@@ -254,7 +254,7 @@ def marked() -> ColumnElement[bool]:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class InitiativeYear:
     """One initiative in a year; money is öre, and None where no report says anything."""
 
     initiative: Initiative
@@ -274,11 +274,13 @@ class Situation:
     """Läget i insatserna."""
 
     year: int
-    standings: Sequence[Standing]
-    results: Results
+    standings: Sequence[InitiativeYear]
+    results: ParticipantResults
     summary: str
     outside: Sequence[str]  # initiatives of the year that have reported it outside Klubba
-    before: Results | None  # last year, when this one is whole and can be compared with it
+    before: (
+        ParticipantResults | None
+    )  # last year, when this one is whole and can be compared with it
 
 
 def years_of(own: Schedule) -> range:
@@ -296,10 +298,10 @@ def situation(
     counts, goals = figures.counts(session, batches), figures.goals(session, batches)
     choices = figures.choices(session)
 
-    def of_year(wanted: int) -> Results:
+    def of_year(wanted: int) -> ParticipantResults:
         return results(_reported(near, counts, wanted), choices, year=wanted, least=least)
 
-    def standing(own: Schedule) -> Standing:
+    def standing(own: Schedule) -> InitiativeYear:
         sent = _sent_about(own, year)
         reports = [
             [c for c in counts[one.batch_id] if c.ends_on.year == year] for one in own.sent.values()
@@ -309,7 +311,7 @@ def situation(
             c for one in own.sent.values() for c in counts[one.batch_id] if c.ends_on.year <= year
         ]
         changes = changing.under_way(session, followup.application_ids(own.initiative))
-        return Standing(
+        return InitiativeYear(
             initiative=own.initiative,
             latest=sent[-1] if sent else None,
             reporting=" ".join(_reporting(own, year, today)),
@@ -342,7 +344,9 @@ def situation(
     return Situation(year, standings, found, summary, list(dict.fromkeys(outside)), before)
 
 
-def reported(session: Session, every: Sequence[Schedule], year: int) -> dict[int, list[Count]]:
+def reported(
+    session: Session, every: Sequence[Schedule], year: int
+) -> dict[int, list[FigureCount]]:
     """Return by initiative all figures of those that have reported participants of a year."""
     near = [own for own in every if _sent_about(own, year)]
     batches = [one.batch_id for own in near for one in own.sent.values()]
@@ -350,8 +354,8 @@ def reported(session: Session, every: Sequence[Schedule], year: int) -> dict[int
 
 
 def _reported(
-    every: Sequence[Schedule], counts: Mapping[int, Sequence[Count]], year: int
-) -> dict[int, list[Count]]:
+    every: Sequence[Schedule], counts: Mapping[int, Sequence[FigureCount]], year: int
+) -> dict[int, list[FigureCount]]:
     return {
         own.initiative.id: [c for one in own.sent.values() for c in counts[one.batch_id]]
         for own in every
@@ -383,7 +387,7 @@ def _sent_about(own: Schedule, year: int) -> list[Period]:
     return [one for one in map(own.period, own.sent) if one.ends_on.year == year]
 
 
-def _latest(reports: Sequence[Sequence[Count]], measure: Measure) -> int | None:
+def _latest(reports: Sequence[Sequence[FigureCount]], measure: Measure) -> int | None:
     saying = [one for one in reports if any(count.measure is measure for count in one)]
     return total(saying[-1], measure) if saying else None
 
@@ -409,7 +413,7 @@ class SoFar:
     since: date
     until: date
     final: bool
-    results: Results
+    results: ParticipantResults
     attended: int
     goals: Sequence[JudgedGoal]
 

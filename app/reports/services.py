@@ -19,7 +19,7 @@ from app.kernel.editing import ensure_current, shown
 from app.kernel.errors import DomainError
 from app.kernel.finding import numbers_shown
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.reminders.services.arriving import arrived
 from app.reports import documents, domain, notifications, queries
 from app.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
@@ -158,7 +158,7 @@ def send(
         case_id=initiative.case_id,
         content=f"{title} om {initiative.name}, {sheet.period.span}",
         after=before.file_version if before else None,
-        direction=Direction.IN,
+        direction=RecordDirection.IN,
         counterpart=initiative.owner,
     )
     # The reason belongs to this version: the next correction has to give its own.

@@ -9,7 +9,7 @@ from app.applications.policies import MANAGE_CALLS
 from app.decisions.services import announced_grants
 from app.kernel import db, texts
 from app.kernel.authz import PUBLIC, current_actor, requires
-from app.kernel.lemmas import Token
+from app.kernel.lemmas import WordToken
 from app.kernel.web import Answer
 from app.publication.domain import DecisionLine
 from app.search import queries
@@ -62,7 +62,7 @@ def index() -> Answer:
     )
 
 
-def _announced(words: list[Token]) -> list[DecisionLine]:
+def _announced(words: list[WordToken]) -> list[DecisionLine]:
     """Return the grants that the public reads of before any minutes are published."""
     return [
         line
@@ -87,7 +87,7 @@ def _choices(
             }
 
 
-def _hit(kind: Kind, told: Told, words: list[Token]) -> Hit:
+def _hit(kind: Kind, told: Told, words: list[WordToken]) -> Hit:
     # What the case number or § is stands before the heading; a passage is shown on one line.
     body = " · ".join(" ".join(line.split()) for line in told.text.splitlines() if line.strip())
     found = queries.spans(body, words)

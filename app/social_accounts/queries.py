@@ -12,14 +12,14 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.association.domain import PartyType
 from app.books import queries as books
-from app.books.domain.lines import INDIVIDUAL, STRUCTURAL, Section
+from app.books.domain.lines import INDIVIDUAL, STRUCTURAL, StatementSection
 from app.books.domain.outcome import whole_kronor
 from app.budget import queries as budget
 from app.budget.domain.plan import is_contribution
 from app.figures import queries as figures
 from app.figures.domain import Gender, keeping, prose, showing
-from app.figures.domain.exhibits import Chapter, Paper, Table
-from app.figures.domain.goals import JudgedGoal, Verdict
+from app.figures.domain.exhibits import Chapter, Table, WholeDocument
+from app.figures.domain.goals import GoalVerdict, JudgedGoal
 from app.indicators import queries as indicators
 from app.indicators.domain import KeyFigure
 from app.kernel import clock, db
@@ -28,7 +28,7 @@ from app.kernel.words import listed
 from app.reports import queries as reports
 from app.reports.queries import Schedule, awaited, reported
 from app.social_accounts import models
-from app.social_accounts.domain import DOCUMENT_WORDS, Document, equivalents, gender, goals
+from app.social_accounts.domain import DOCUMENT_WORDS, GoalDocument, equivalents, gender, goals
 from app.social_accounts.domain import chapters as telling
 from app.social_accounts.domain.examples import CHAIRS, ExampleState
 from app.social_accounts.domain.gender import Compared, Pair
@@ -38,7 +38,7 @@ from app.social_accounts.models import EquivalentsFile, GoalArea, GoalYear, Good
 from app.surveys import queries as surveys
 from app.surveys.domain import catalogue
 
-_SPENT = (Section.COST, Section.DEPRECIATION)  # the costs of the driftredovisning
+_SPENT = (StatementSection.COST, StatementSection.DEPRECIATION)  # the costs of the driftredovisning
 
 
 def places(session: Session) -> list[str]:
@@ -263,7 +263,7 @@ def areas(session: Session, year: int) -> list[Area]:
 
 
 def _outcome(kept: dict[str, Any]) -> JudgedGoal:
-    return JudgedGoal(**kept | {"verdict": Verdict(kept["verdict"])})
+    return JudgedGoal(**kept | {"verdict": GoalVerdict(kept["verdict"])})
 
 
 def measures(session: Session, found: GoalYear) -> list[Compared]:
@@ -290,7 +290,7 @@ def _participants(sources: Sources) -> list[str | Table]:
     return [" ".join(said).strip(), *found.tables(names)]
 
 
-def fields_of(sources: Sources, found: Sequence[Area]) -> dict[str, prose.Field]:
+def fields_of(sources: Sources, found: Sequence[Area]) -> dict[str, prose.ProseField]:
     """Return what the prose may hold, as today's figures make it."""
     by_id = dict(zip((one.id for one in sources.plan.goals), goals.goals_in(found), strict=True))
     return telling.fields(sources.year, by_id, sources.participants, sources.measures)
@@ -303,10 +303,10 @@ def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | No
     return [(area, one) for area, text in texts for one in prose.remarks(text, known)]
 
 
-def live_paper(sources: Sources, document: Document, found: Sequence[Area]) -> Paper:
+def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) -> WholeDocument:
     """Return a document as today's figures make it."""
     session, year, kind = sources.session, sources.year, DOCUMENT_WORDS[document]
-    if document is Document.SCORECARD:
+    if document is GoalDocument.SCORECARD:
         told = telling.scorecard(found, year)
     else:
         known = fields_of(sources, found)
@@ -322,12 +322,12 @@ def live_paper(sources: Sources, document: Document, found: Sequence[Area]) -> P
                 examples=[one.texts for one in sources.examples],
             )
         )
-    return Paper(kind, f"{kind} {year}", clock.today(), tuple(told), state="Utkast")
+    return WholeDocument(kind, f"{kind} {year}", clock.today(), tuple(told), state="Utkast")
 
 
 def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
     """Return the goals and both documents as they are kept."""
-    papers = {one: replace(live_paper(sources, one, found), state="") for one in Document}
+    papers = {one: replace(live_paper(sources, one, found), state="") for one in GoalDocument}
     kept = {
         "areas": [asdict(one) for one in found],
         "measures": [asdict(one) for one in sources.measures],
@@ -336,7 +336,7 @@ def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
     return json.dumps(kept, ensure_ascii=False)
 
 
-def paper(session: Session, year: int, document: Document) -> Paper | None:
+def paper(session: Session, year: int, document: GoalDocument) -> WholeDocument | None:
     """Return a document; None for a year without goals."""
     found = plan(session, year)
     if found is None or not found.goals:
@@ -347,7 +347,7 @@ def paper(session: Session, year: int, document: Document) -> Paper | None:
     return live_paper(sources, document, live_areas(sources))
 
 
-def chapters(session: Session, year: int, document: Document) -> list[Chapter]:
+def chapters(session: Session, year: int, document: GoalDocument) -> list[Chapter]:
     """Return a document as an annex wants it; nothing for a year without goals."""
     found = paper(session, year, document)
     return list(found.chapters) if found else []
@@ -356,8 +356,8 @@ def chapters(session: Session, year: int, document: Document) -> list[Chapter]:
 def is_outdated(session: Session, found: GoalYear) -> bool:
     """Say whether a final year would come out otherwise today."""
     sources = Sources(session, found)
-    now = live_paper(sources, Document.ACCOUNTS, live_areas(sources))
-    return list(now.chapters) != chapters(session, found.year, Document.ACCOUNTS)
+    now = live_paper(sources, GoalDocument.ACCOUNTS, live_areas(sources))
+    return list(now.chapters) != chapters(session, found.year, GoalDocument.ACCOUNTS)
 
 
 def examples(session: Session, year: int) -> Sequence[GoodExample]:

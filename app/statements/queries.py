@@ -9,10 +9,10 @@ from sqlalchemy.orm import Session, selectinload
 
 from app.association import queries as association
 from app.books import queries as books
-from app.books.domain.outcome import Outcome
+from app.books.domain.outcome import BookOutcome
 from app.budget import queries as budget
-from app.budget.domain.outlook import Column
-from app.budget.domain.plan import Plan
+from app.budget.domain.outlook import OutlookColumn
+from app.budget.domain.plan import BudgetPlan
 from app.budget.queries.outlook import equity, outlook
 from app.economy.models import Payment, PaymentPart
 from app.figures.domain.exhibits import Chart, Table
@@ -103,7 +103,7 @@ def of_money(
         own += fields.of_whole_year(made.tables)
     else:
         period = f"1 januari–{day_words(found.now.ends_on)}" if found else None
-        own.append(domain.Field("period", "Tiden som rapporten gäller", period))
+        own.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
         own += fields.expected("Prognos", forecast.operations(lines) if forecast else {})
     faults = _faults(session, found.now, made.tables, signed, names) if found else ()
     return replace(
@@ -123,7 +123,7 @@ def _printed(part: domain.Exhibit) -> domain.Exhibit:
     )
 
 
-def _by_name(*every: domain.Field) -> dict[str, domain.Field]:
+def _by_name(*every: domain.ProseField) -> dict[str, domain.ProseField]:
     return {one.name: one for one in every}
 
 
@@ -136,17 +136,17 @@ def _named() -> db.Statement:
     return select(Initiative.id, Initiative.name).order_by(Initiative.name, Initiative.id)
 
 
-def _periods(session: Session, year: int) -> dict[date, Outcome]:
+def _periods(session: Session, year: int) -> dict[date, BookOutcome]:
     return db.remembered(
         session, f"periods {year}", lambda: books.periods(session, [year - 1, year])
     )
 
 
-def _own(session: Session, year: int) -> list[Outcome]:
+def _own(session: Session, year: int) -> list[BookOutcome]:
     return [one for one in _periods(session, year).values() if one.year == year]
 
 
-def booked(session: Session, year: int) -> Outcome | None:
+def booked(session: Session, year: int) -> BookOutcome | None:
     """Return the books that a year's tables are made of, as far as they go."""
     return next(reversed(_own(session, year)), None)
 
@@ -175,7 +175,7 @@ def ending_on(session: Session, year: int, day: str) -> Books | None:
     return Books(found, every.get(date(year - 1, 12, 31)), books.lines(session)) if found else None
 
 
-def _expected(plan: Plan, year: int) -> Expected:
+def _expected(plan: BudgetPlan, year: int) -> Expected:
     ore = {item: years[year - plan.year] for item, years in plan.amounts.items()}
     word = "Budget" if year == plan.year else "Plan"
     return Expected(f"{word} {year}", ore, f"/budget/{plan.year}/{plan.number}")
@@ -183,7 +183,7 @@ def _expected(plan: Plan, year: int) -> Expected:
 
 def _forecast(session: Session, year: int, found: Books | None) -> Expected:
     foreseen = outlook(session, year, outcome=found.now if found else None)
-    ore = {one.item: one.sum(Column.FORECAST) or 0 for one in foreseen.entries}
+    ore = {one.item: one.sum(OutlookColumn.FORECAST) or 0 for one in foreseen.entries}
     return Expected(f"Prognos {year}", ore, f"/ekonomi/{year}")
 
 
@@ -206,11 +206,11 @@ def _exhibits(
 
 def _faults(
     session: Session,
-    outcome: Outcome,
+    outcome: BookOutcome,
     tables: Sequence[Table],
     signed: Sequence[Table],
     names: Mapping[int, str],
-) -> Iterator[domain.Fault]:
+) -> Iterator[domain.FailedCheck]:
     year = outcome.year
     yield from checks.added(tables)
     if waiting := books.waiting(session, year):
@@ -226,7 +226,7 @@ def _faults(
         yield from checks.large_equity(tables, association.charter(session).equity_percent)
 
 
-def _paid(session: Session, outcome: Outcome) -> dict[int, int]:
+def _paid(session: Session, outcome: BookOutcome) -> dict[int, int]:
     """Return öre paid of the year's grants, by each initiative whose payments are known.
 
     What is paid after the turn of the year belongs to the year's books all the same.
@@ -251,20 +251,22 @@ def _paid_until(*, year: int, last: date) -> db.Statement:
 
 def _lacks(
     session: Session, year: int, found: Books | None, planned: Expected | None, *, whole: bool
-) -> Iterator[domain.Lack]:
+) -> Iterator[domain.MissingInput]:
     if found is None and (waiting := books.waiting(session, year)):
-        yield domain.Lack(f"En fil för {year} är inläst, men den används inte ännu.", waiting.place)
+        yield domain.MissingInput(
+            f"En fil för {year} är inläst, men den används inte ännu.", waiting.place
+        )
     elif found is None:
         part = "hela" if whole else "en del av"
-        yield domain.Lack(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
+        yield domain.MissingInput(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
     if planned is None:
         why = "att jämföra med" if whole else "att jämföra med och göra en prognos av"
         text = f"Det finns ingen fastställd budget för {year} {why}."
-        yield domain.Lack(text, f"/budget/{year}", stops=False)
+        yield domain.MissingInput(text, f"/budget/{year}", stops=False)
     if found and found.before is None:
         what = "resultaträkningens jämförelsetal" if found.now.opening else "jämförelsetalen"
         text = f"Bokföringen för {year - 1} saknas, så {what} är tomma."
-        yield domain.Lack(text, "/bokforing", stops=False)
+        yield domain.MissingInput(text, "/bokforing", stops=False)
 
 
 def _participation(session: Session, year: int) -> Participation:
@@ -312,14 +314,14 @@ def _plan(session: Session, year: int) -> domain.Statements:
         if left := equity(session, plan):
             exhibits["budget"] += (left.words,)
             if left.warning:
-                lacks.append(domain.Lack(left.warning, f"/budget/{year}", stops=False))
+                lacks.append(domain.MissingInput(left.warning, f"/budget/{year}", stops=False))
     else:
-        lacks.append(domain.Lack(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
+        lacks.append(domain.MissingInput(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
     if contributions := budget.contributions_table(session, year):
         exhibits["contributions"] = (contributions,)
     else:
         text = f"Medlemmarnas bidrag för {year} är inte fördelade."
-        lacks.append(domain.Lack(text, f"/bidrag/{year}", stops=False))
+        lacks.append(domain.MissingInput(text, f"/bidrag/{year}", stops=False))
     named = _by_name(*fields.of_year(year), *fields.expected("Budget", ore))
     made = domain.Statements(domain.PaperKind.PLAN, year, exhibits, named, lacks=tuple(lacks))
     return replace(made, faults=tuple(checks.added(made.tables)))

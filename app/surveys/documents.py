@@ -7,7 +7,7 @@ from typing import Any
 
 from app.association.domain import Letterhead, letterhead
 from app.kernel.spreadsheets import Row
-from app.surveys.domain import Group, Question, pasting
+from app.surveys.domain import AskedQuestion, Group, pasting
 from app.surveys.domain.wording import GENDER_ANSWERS, WORDS, Voice
 
 _LINE = 85  # characters; a line that breaks would put the best answer under the worst
@@ -31,7 +31,7 @@ def _worded(text: str, say: Voice) -> str:
 
 
 def form_context(
-    questions: Sequence[Question],
+    questions: Sequence[AskedQuestion],
     group: Group,
     say: Voice,
     *,
@@ -65,7 +65,7 @@ def form_context(
     }
 
 
-def counting_rows(questions: Sequence[Question]) -> list[Row]:
+def counting_rows(questions: Sequence[AskedQuestion]) -> list[Row]:
     """Return a sheet to count paper forms on, as the page of a bundle reads it back."""
     rows: list[Row] = [[pasting.SHEETS_WORD]]
     for answers, run in groupby(enumerate(questions, 1), key=lambda one: one[1].answers):

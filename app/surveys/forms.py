@@ -12,7 +12,7 @@ from app.figures.domain import GENDERS, Gender
 from app.kernel.errors import DomainError, sentence
 from app.kernel.forms import Day, Form, LongText, Text, VersionForm, Whole, chosen_id
 from app.kernel.texts import BULLET
-from app.surveys.domain import Group, Question, catalogue, counting, pasting, seems_best_first
+from app.surveys.domain import AskedQuestion, Group, catalogue, counting, pasting, seems_best_first
 from app.surveys.domain.counting import SHEETS, Counts
 from app.surveys.domain.wording import field_of
 
@@ -73,7 +73,7 @@ class KeyFigureForm(VersionForm):
     )
 
     @classmethod
-    def of(cls, question: Question, version: int) -> Self:
+    def of(cls, question: AskedQuestion, version: int) -> Self:
         """Return the form, filled from a question when nothing has been sent."""
         scales = {one.answers: key for key, one in catalogue.SCALES.items()}
         usual = question.positive == _usually_positive(question.answers)
@@ -88,7 +88,7 @@ class KeyFigureForm(VersionForm):
             version=version,
         )
 
-    def question(self, before: Question) -> Question:
+    def question(self, before: AskedQuestion) -> AskedQuestion:
         """Return the question as it was typed."""
         typed = self.positive.data
         positive = _usually_positive(before.answers) if typed is None else typed
@@ -127,7 +127,7 @@ class QuestionForm(KeyFigureForm):
     def _typed(self) -> tuple[str, ...]:
         return tuple(filter(None, map(_plain, (self.answers.data or "").splitlines())))
 
-    def question(self, before: Question) -> Question:
+    def question(self, before: AskedQuestion) -> AskedQuestion:
         """Return the question as it was typed."""
         scale = catalogue.SCALES.get(self.scale.data)
         answers = scale.answers if scale else self._typed()
@@ -188,10 +188,12 @@ class BundleForm(VersionForm):
 
     ticket = HiddenField(default=secrets.token_hex)
     genders: tuple[Gender, ...]
-    questions: Sequence[Question]
+    questions: Sequence[AskedQuestion]
 
     @classmethod
-    def of(cls, group: Group, questions: Sequence[Question], before: Counts, version: int) -> Self:
+    def of(
+        cls, group: Group, questions: Sequence[AskedQuestion], before: Counts, version: int
+    ) -> Self:
         """Return the form of a group's questions, filled from a bundle's counts."""
         empty = counting.nothing(group, questions)
         labels = {SHEETS: (pasting.SHEETS_WORD,)} | {one.key: one.answers for one in questions}

@@ -9,7 +9,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.kernel.db import Base, in_enum
-from app.surveys.domain import Group, Question, SurveyState
+from app.surveys.domain import AskedQuestion, Group, SurveyState
 
 _OWNED = "all, delete-orphan"
 
@@ -46,7 +46,7 @@ class Survey(Base):
         return {one["key"]: Group(**one) for one in self.group_list}
 
     @property
-    def questions(self) -> list[Question]:
+    def questions(self) -> list[AskedQuestion]:
         """Return its questions, in their order."""
         return [one.question for one in self.question_rows]
 
@@ -69,10 +69,10 @@ class SurveyQuestion(Base):
     help: Mapped[str]
 
     @property
-    def question(self) -> Question:
+    def question(self) -> AskedQuestion:
         """Return it as the rules know it."""
         answers = tuple(self.answers)
-        return Question(
+        return AskedQuestion(
             self.key, self.group, self.text, answers, self.positive, self.indicator, self.help
         )
 

@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, contains_eager, selectinload
 
-from app.applications.domain import Direction
+from app.applications.domain import InitiativeDirection
 from app.followup.models import Initiative
 from app.followup.queries import owned_by
 from app.kernel import clock, db
@@ -111,7 +111,7 @@ def with_participants(session: Session, year: int) -> Sequence[Initiative]:
     """Return the initiatives that have participants in a year."""
     return session.scalars(
         select(Initiative)
-        .where(Initiative.direction == Direction.INDIVIDUAL)
+        .where(Initiative.direction == InitiativeDirection.INDIVIDUAL)
         .where(Initiative.starts_on <= date(year, 12, 31), Initiative.ends_on >= date(year, 1, 1))
         .order_by(Initiative.name, Initiative.id)
     ).all()

@@ -9,7 +9,7 @@ from playwright.sync_api import Locator, expect
 
 from app.applications.domain.budget import FINANCIER_WORDS
 from app.applications.domain.form import BUDGET, COST_CATEGORIES, LATEST_FORM, Field, Section, Sort
-from app.applications.domain.tailoring import Form, sections
+from app.applications.domain.tailoring import TailoredForm, sections
 from tests.browser.acts import Visitor
 
 Answers = Mapping[str, Any]
@@ -17,7 +17,7 @@ Answers = Mapping[str, Any]
 
 def fill_form(visitor: Visitor, answers: Mapping[str, Answers]) -> None:
     """Answer every page, beginning on the first one."""
-    pages = sections(Form(LATEST_FORM))
+    pages = sections(TailoredForm(LATEST_FORM))
     for page, following in zip(pages, [*pages[1:], None], strict=True):
         fill_page(visitor, page, answers[page.key])
         visitor.press("Spara och fortsätt", following.title if following else "")

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.social_accounts.domain import Document
+from app.social_accounts.domain import GoalDocument
 from app.social_accounts.models import EquivalentsFile, GoalYear, GoodExample
 
 Maker = Callable[[Session], Iterable[dict[str, Any]]]
@@ -42,7 +42,7 @@ def _each(*makers: Maker) -> Maker:
 
 
 _YEARS = _of_years(lambda _plan: [{}])
-_DOCUMENTS = _of_years(lambda _plan: [{"name": one.value} for one in Document])
+_DOCUMENTS = _of_years(lambda _plan: [{"name": one.value} for one in GoalDocument])
 
 BY_ENDPOINT: dict[str, Maker] = {
     "social_accounts.area": _of_years(lambda plan: [{}, {"area_id": plan.areas[0].id}]),

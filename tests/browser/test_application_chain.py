@@ -10,7 +10,7 @@ import pytest
 from docx import Document
 from playwright.sync_api import expect
 
-from app.applications.domain.tailoring import Form, section
+from app.applications.domain.tailoring import TailoredForm, section
 from app.devtools.seed_applications import SeedInitiative, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
 from tests.browser import acts
@@ -123,7 +123,7 @@ def draft(fatima):
     fatima.link("Börja på en ansökan", "Börja på en ansökan")
     fatima.choose("Ny insats")
     fatima.press("Börja skriva", "")
-    first = section(Form(1), "organisation")
+    first = section(TailoredForm(1), "organisation")
     if fatima.page.get_by_role("heading", level=1).inner_text() != first.title:
         fatima.link(first.title, first.title)
     fill_form(fatima, answers_for(SEED))

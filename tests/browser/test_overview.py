@@ -13,21 +13,21 @@ from app.commissions import services
 from app.commissions.models import Commission
 from app.kernel import signs
 from app.kernel.actor import Role
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.minutes.services import freezing
 from tests.browser.looks import Looks
 from tests.factories import cycle
 from tests.factories.people import create_world
 
 FOUND = [
-    Condition("Databas", State.RIGHT, "PostgreSQL 16.4 svarar och har rätt schema (002)."),
+    Condition("Databas", HealthState.RIGHT, "PostgreSQL 16.4 svarar och har rätt schema (002)."),
     Condition(
         "LibreOffice",
-        State.STOPPED,
+        HealthState.STOPPED,
         "LibreOffice saknas: inga PDF:er kan göras.",
         "Installera libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui.",
     ),
-    Condition("Disk", State.WARNING, "900 MB är ledigt i /srv/klubba.", "Ge mer plats."),
+    Condition("Disk", HealthState.WARNING, "900 MB är ledigt i /srv/klubba.", "Ge mer plats."),
 ]
 
 

@@ -14,10 +14,10 @@ from sqlalchemy.orm import Session
 from app.accounts.models import Person
 from app.applications.domain import (
     ApplicationKind,
+    ApplicationOutcome,
     ApplicationState,
     DecisionKind,
-    Direction,
-    Outcome,
+    InitiativeDirection,
     Stage,
     WriterPart,
 )
@@ -57,7 +57,7 @@ def create_application(
     actor: Actor | None = None,
     state: ApplicationState = ApplicationState.DRAFT,
     answers: dict[str, dict[str, Any]] | None = None,
-    outcome: Outcome = Outcome.GRANTED,
+    outcome: ApplicationOutcome = ApplicationOutcome.GRANTED,
     **values: Any,
 ) -> Application:
     """Make an application with its answers, its case, submission and decision as the state asks."""
@@ -71,7 +71,7 @@ def create_application(
         organisation=organisation.get("name", ""),
         organisation_number=organisation.get("organisation_number", ""),
         kind=ApplicationKind(head.get("kind", ApplicationKind.NEW)),
-        direction=Direction(head["direction"]) if head.get("direction") else None,
+        direction=InitiativeDirection(head["direction"]) if head.get("direction") else None,
         starts_on=_day(head.get("starts_on")),
         ends_on=_day(head.get("ends_on")),
         applied_ore=budget.total_applied,
@@ -182,13 +182,13 @@ def _decide(
     session: Session,
     application: Application,
     state: ApplicationState,
-    outcome: Outcome,
+    outcome: ApplicationOutcome,
     actor: Actor | None,
 ) -> None:
     granted = {
-        Outcome.GRANTED: application.applied_ore,
-        Outcome.GRANTED_IN_PART: application.applied_ore // 2,
-        Outcome.REJECTED: 0,
+        ApplicationOutcome.GRANTED: application.applied_ore,
+        ApplicationOutcome.GRANTED_IN_PART: application.applied_ore // 2,
+        ApplicationOutcome.REJECTED: 0,
     }[outcome]
     assert application.case_id is not None
     today = clock.today()
@@ -207,9 +207,9 @@ def _decide(
     application.paragraph_label, application.decided_on = "§ 62", today
     application.decision_record_id = record.id
     kinds = {
-        Outcome.GRANTED: DecisionKind.GRANT,
-        Outcome.GRANTED_IN_PART: DecisionKind.GRANT_IN_PART,
-        Outcome.REJECTED: DecisionKind.REJECT,
+        ApplicationOutcome.GRANTED: DecisionKind.GRANT,
+        ApplicationOutcome.GRANTED_IN_PART: DecisionKind.GRANT_IN_PART,
+        ApplicationOutcome.REJECTED: DecisionKind.REJECT,
     }
     left = granted
     lines: list[tuple[int, int]] = []
@@ -228,7 +228,9 @@ def _decide(
                 round=1,
                 stage=stage,
                 kind=kinds[outcome],
-                reasons="Insatsen ryms inte i ramen." if outcome is Outcome.REJECTED else "",
+                reasons="Insatsen ryms inte i ramen."
+                if outcome is ApplicationOutcome.REJECTED
+                else "",
                 record_id=record.id if stage is Stage.DECISION else None,
                 written_at=clock.now(),
                 written_by="Kansliet",

@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from app.books.domain.lines import Section
-from app.books.domain.outcome import Outcome
+from app.books.domain.lines import StatementSection
+from app.books.domain.outcome import BookOutcome
 
 DATA = Path(__file__).parents[1] / "data" / "books"
 BUREAU, KOMMUN = "forbund-2024-typ4.se", "forbund-2018-kommunbas.se"
@@ -39,35 +39,41 @@ def printed_rows(name: str) -> dict[str, list[int]]:
     return json.loads((DATA / "rows.json").read_text())[name]
 
 
-def rows_of(years: list[Outcome], notes: dict[str, str]) -> dict[str, list[int]]:
+def rows_of(years: list[BookOutcome], notes: dict[str, str]) -> dict[str, list[int]]:
     """Return the same rows from outcomes; ``notes`` gives the key of each note's line."""
     rows: dict[str, list[int]] = {}
     for year in years:
         total = year.total
         found = {name: year.lines.get(key, 0) for name, key in notes.items()} | {
             "balance_sheet.assets": year.assets,
-            "balance_sheet.cash": total(Section.CASH),
+            "balance_sheet.cash": total(StatementSection.CASH),
             "balance_sheet.equity": year.equity,
-            "balance_sheet.equity_and_liabilities": year.equity + total(Section.LIABILITIES),
+            "balance_sheet.equity_and_liabilities": year.equity
+            + total(StatementSection.LIABILITIES),
             "balance_sheet.equity_brought": year.lines["equity_brought"],
-            "balance_sheet.liabilities": total(Section.LIABILITIES),
-            "balance_sheet.receivables": total(Section.RECEIVABLES),
+            "balance_sheet.liabilities": total(StatementSection.LIABILITIES),
+            "balance_sheet.receivables": total(StatementSection.RECEIVABLES),
             "balance_sheet.result": year.result,
-            "income_statement.cost": -total(Section.COST),
-            "income_statement.fin_cost": -total(Section.FIN_COST),
-            "income_statement.fin_income": total(Section.FIN_INCOME),
-            "income_statement.income": total(Section.INCOME),
-            "income_statement.operating_result": total(Section.INCOME) - total(Section.COST),
+            "income_statement.cost": -total(StatementSection.COST),
+            "income_statement.fin_cost": -total(StatementSection.FIN_COST),
+            "income_statement.fin_income": total(StatementSection.FIN_INCOME),
+            "income_statement.income": total(StatementSection.INCOME),
+            "income_statement.operating_result": total(StatementSection.INCOME)
+            - total(StatementSection.COST),
             "income_statement.result": year.result,
         }
         for name, ore in found.items():
             rows.setdefault(name, []).append(ore)
     end, start = years[0].total, years[0].opening.total
     return rows | {
-        "cash_flow.change": [end(Section.CASH) - start(Section.CASH)],
-        "cash_flow.closing": [end(Section.CASH)],
-        "cash_flow.liabilities": [end(Section.LIABILITIES) - start(Section.LIABILITIES)],
-        "cash_flow.opening": [start(Section.CASH)],
-        "cash_flow.receivables": [start(Section.RECEIVABLES) - end(Section.RECEIVABLES)],
+        "cash_flow.change": [end(StatementSection.CASH) - start(StatementSection.CASH)],
+        "cash_flow.closing": [end(StatementSection.CASH)],
+        "cash_flow.liabilities": [
+            end(StatementSection.LIABILITIES) - start(StatementSection.LIABILITIES)
+        ],
+        "cash_flow.opening": [start(StatementSection.CASH)],
+        "cash_flow.receivables": [
+            start(StatementSection.RECEIVABLES) - end(StatementSection.RECEIVABLES)
+        ],
         "cash_flow.result": [years[0].result],
     }

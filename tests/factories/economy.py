@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts.models import User
 from app.applications.domain import SignedBy
-from app.applications.domain.agreeing import Payment, Report
+from app.applications.domain.agreeing import PlannedPayment, PlannedReport
 from app.applications.domain.budget import budget_of
 from app.applications.services import agreeing
 from app.economy.domain.account import Key
@@ -53,9 +53,9 @@ def financed(session: Session, world: World) -> tuple[Initiative, User]:
         terms = replace(
             agreeing.terms_of(row),
             budget=budget_of({"periods": ["2017"], "costs": costs}),
-            reports=(Report(date(2017, 8, 15)), Report(date(2018, 3, 1), final=True)),
+            reports=(PlannedReport(date(2017, 8, 15)), PlannedReport(date(2018, 3, 1), final=True)),
             payments=tuple(
-                Payment(day, 50_000 * KR) for day in (date(2017, 4, 3), date(2017, 9, 1))
+                PlannedPayment(day, 50_000 * KR) for day in (date(2017, 4, 3), date(2017, 9, 1))
             ),
             owner_signatory="Gunvor Hedlund",
             our_signatory="Maj Ek",

@@ -6,11 +6,11 @@ from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
 from app.surveys import services
-from app.surveys.domain import Question, SurveyEvent, catalogue
+from app.surveys.domain import AskedQuestion, SurveyEvent, catalogue
 from app.surveys.services import answering
 
 _FIRST = catalogue.NATIONAL["1.ongoing"]
-_OWN = Question("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)
+_OWN = AskedQuestion("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)
 
 
 def _counts(part: int, whole: int) -> dict[str, list[int]]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import date
 
-from app.books.domain.lines import BookLine, Section, all_lines, member_line
-from app.books.domain.outcome import Outcome, Post
+from app.books.domain.lines import BookLine, StatementSection, all_lines, member_line
+from app.books.domain.outcome import AccountPost, BookOutcome
 from app.figures.domain.exhibits import Chart, Table, Unit
 from app.statements.domain import accounts, operations
 
@@ -15,25 +15,26 @@ MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Bodens kommun
 LINES = all_lines(
     [
         *(member_line(number, name) for number, name in enumerate(MEMBERS, 1)),
-        BookLine("own-vat", "Momsfordran förra året", Section.RECEIVABLES),
-        BookLine("own-salaries", "Upplupna löner", Section.LIABILITIES),
-        BookLine("own-10", "Arena Ungdom", Section.COST),
-        BookLine("own-20", "Rehab Team 30+", Section.COST),
-        BookLine("own-30", "På rätt väg", Section.COST),
+        BookLine("own-vat", "Momsfordran förra året", StatementSection.RECEIVABLES),
+        BookLine("own-salaries", "Upplupna löner", StatementSection.LIABILITIES),
+        BookLine("own-10", "Arena Ungdom", StatementSection.COST),
+        BookLine("own-20", "Rehab Team 30+", StatementSection.COST),
+        BookLine("own-30", "På rätt väg", StatementSection.COST),
     ]
 )
 
 
-def booked(year, *posts, month=12, opening=None, **kronor) -> Outcome:
+def booked(year, *posts, month=12, opening=None, **kronor) -> BookOutcome:
     """Return books with kronor on some lines."""
     own = (
-        Post(f"{n}", key, LINES[key], value * KR) for n, (key, value) in enumerate(kronor.items())
+        AccountPost(f"{n}", key, LINES[key], value * KR)
+        for n, (key, value) in enumerate(kronor.items())
     )
-    return Outcome(year, date(year, month, 31), 1, False, (*own, *posts), opening)
+    return BookOutcome(year, date(year, month, 31), 1, False, (*own, *posts), opening)
 
 
-def on_initiative(number, kronor) -> Post:
-    return Post("4010", "Insatser", LINES["individual"], kronor * KR, number)
+def on_initiative(number, kronor) -> AccountPost:
+    return AccountPost("4010", "Insatser", LINES["individual"], kronor * KR, number)
 
 
 def tables(now, before=None, *, budget=None, forecast=None, years=(), names=None) -> list[Table]:

@@ -13,7 +13,7 @@ from app.annual_report.models import YearDocument
 from app.annual_report.services import adopting, signing, writing
 from app.books import queries as book_queries
 from app.books import services as books
-from app.books.domain import Chart
+from app.books.domain import AccountChart
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel import clock
 from app.registry import services as registry
@@ -44,7 +44,7 @@ def book(session: Session, world: World, year: int = 2016, month: int = 12, **am
     """Read in a year's books and use them."""
     actor = office(world)
     made = books.add(session, actor=actor, brought=books.read("bok.se", sie(year, **amounts)))
-    period = books.Period(date(year, month, 31), Chart.BAS, made.dimension)
+    period = books.Period(date(year, month, 31), AccountChart.BAS, made.dimension)
     books.confirm(session, actor=actor, book=made, version=made.version_id, period=period)
     places = book_queries.suggestions(session, made)
     books.place(session, actor=actor, book=made, version=made.version_id, places=places)

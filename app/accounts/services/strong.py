@@ -30,7 +30,7 @@ from app.kernel import clock, db, health, hiding
 from app.kernel.actor import Actor
 from app.kernel.conditions import reading
 from app.kernel.errors import DomainError
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.settings import settings
 
 # OWASP's second choice: strong enough, and four logins at once stay under a worker's memory.
@@ -328,10 +328,10 @@ def authenticator_apps() -> Iterator[Condition]:
         secrets = session.scalars(select(Totp.secret).where(Totp.confirmed_at.is_not(None))).all()
     lost = sum(not _readable(secret) for secret in secrets)
     if not lost:
-        yield Condition(PART, State.RIGHT, "Koderna kan kontrolleras.")
+        yield Condition(PART, HealthState.RIGHT, "Koderna kan kontrolleras.")
         return
     # Somebody who has added the app anew has seen that the old key is gone.
-    state = State.STOPPED if lost == len(secrets) else State.WARNING
+    state = HealthState.STOPPED if lost == len(secrets) else HealthState.WARNING
     said = (
         f"{lost} av {len(secrets)} kodappar kan inte kontrolleras, eftersom SECRET_KEY har bytts. "
         "De som har dem kan inte skriva under."

@@ -178,7 +178,7 @@ def decided_in(paragraph_label: str, day: date) -> str:
 REGULARS = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
 
 
-class Way(StrEnum):
+class SignatureAnswer(StrEnum):
     """How a member of the board has answered for her signature."""
 
     LOGIN = "login"

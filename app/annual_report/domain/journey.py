@@ -24,7 +24,7 @@ _OF_ANNUAL_ONLY = (Stage.SIGN, Stage.AUDIT, Stage.DISCHARGE)
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class DocumentProgress:
     """What tells how far a document has come."""
 
     kind: PaperKind
@@ -53,7 +53,7 @@ def stages(kind: PaperKind) -> list[Stage]:
     return [one for one in Stage if kind is PaperKind.ANNUAL or one not in _OF_ANNUAL_ONLY]
 
 
-def next_step(now: Standing) -> Next:
+def next_step(now: DocumentProgress) -> Next:
     """Return what is to happen next; no stage when everything is done."""
     if now.state is DocumentState.DRAFTING:
         text = "När texten är klar låses dokumentet, så att styrelsen läser det som fastställs."
@@ -67,7 +67,7 @@ def next_step(now: Standing) -> Next:
     return Next(Stage.SEND, "Dokumentet är fastställt.", "Skicka till medlemmarna", "skicka")
 
 
-def _before_decision(now: Standing) -> Next:
+def _before_decision(now: DocumentProgress) -> Next:
     if now.unread:
         text = f"{now.unread} är justerad, men det framgår inte att den fastställer just detta."
         return Next(Stage.DECIDE, text, "Ange vad styrelsen beslutade", "beslut")
@@ -81,7 +81,7 @@ def _before_decision(now: Standing) -> Next:
     )
 
 
-def _after_decision(now: Standing) -> Next:
+def _after_decision(now: DocumentProgress) -> Next:
     if now.state is DocumentState.ADOPTED:
         return Next(Stage.SIGN, f"Väntar på underskrift av {listed(now.unsigned) or 'styrelsen'}.")
     if now.state is DocumentState.SIGNED and not now.sent:

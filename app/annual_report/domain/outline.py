@@ -10,7 +10,7 @@ from app.figures.domain import prose
 from app.figures.domain.exhibits import Chapter, Table, tables_in
 from app.kernel import finding
 from app.kernel.words import listed
-from app.statements.domain import HEADINGS, Exhibit, Fault, PaperKind, Statements
+from app.statements.domain import HEADINGS, Exhibit, FailedCheck, PaperKind, Statements
 
 T = TypeVar("T")
 
@@ -149,7 +149,7 @@ def usual(kind: PaperKind, key: str) -> Usual:
     return next((one for one in OUTLINES[kind] if one.key == key), OWN)
 
 
-class Annex(StrEnum):
+class AnnexKind(StrEnum):
     """What may follow a document."""
 
     INITIATIVES = "initiatives"
@@ -160,16 +160,21 @@ class Annex(StrEnum):
 
 
 ANNEX_WORDS = {
-    Annex.INITIATIVES: HEADINGS["initiatives"],
-    Annex.INDICATORS: "Indikatorrapport",
-    Annex.SOCIAL: "Socialt bokslut",
-    Annex.SCORECARD: "Styrkort",
-    Annex.VIEWS: "Medlemmarnas synpunkter vid samrådet",
+    AnnexKind.INITIATIVES: HEADINGS["initiatives"],
+    AnnexKind.INDICATORS: "Indikatorrapport",
+    AnnexKind.SOCIAL: "Socialt bokslut",
+    AnnexKind.SCORECARD: "Styrkort",
+    AnnexKind.VIEWS: "Medlemmarnas synpunkter vid samrådet",
 }
 ANNEXES = {  # a first document has the first of them
-    PaperKind.ANNUAL: (Annex.INITIATIVES, Annex.INDICATORS, Annex.SOCIAL, Annex.SCORECARD),
-    PaperKind.INTERIM: (Annex.INITIATIVES, Annex.SCORECARD),
-    PaperKind.PLAN: (Annex.VIEWS, Annex.SCORECARD),
+    PaperKind.ANNUAL: (
+        AnnexKind.INITIATIVES,
+        AnnexKind.INDICATORS,
+        AnnexKind.SOCIAL,
+        AnnexKind.SCORECARD,
+    ),
+    PaperKind.INTERIM: (AnnexKind.INITIATIVES, AnnexKind.SCORECARD),
+    PaperKind.PLAN: (AnnexKind.VIEWS, AnnexKind.SCORECARD),
 }
 
 
@@ -213,14 +218,14 @@ class Draft:
     sections: Sequence[Written]
     computed: Statements
     goals: Table | None
-    annexes: Mapping[Annex, tuple[Chapter, ...]]  # those chosen, also when they are empty
+    annexes: Mapping[AnnexKind, tuple[Chapter, ...]]  # those chosen, also when they are empty
     explanations: Mapping[str, str]
 
     @property
-    def checks(self) -> tuple[Fault, ...]:
+    def checks(self) -> tuple[FailedCheck, ...]:
         """Return the failed checks; what the tables lack is one, since the reader must be told."""
         lacking = (
-            Fault(f"lack:{one.text}", "", one.text, one.href, one.stops)
+            FailedCheck(f"lack:{one.text}", "", one.text, one.href, one.stops)
             for one in self.computed.lacks
         )
         return (*lacking, *self.computed.faults)

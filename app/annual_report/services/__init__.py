@@ -11,22 +11,22 @@ from sqlalchemy.orm import Session
 
 from app.annual_report import documents, domain, queries
 from app.annual_report.domain import DOCUMENT_MACHINE, DocumentState, PaperKind
-from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, Annex, Draft, Written
+from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, AnnexKind, Draft, Written
 from app.annual_report.models import YearDocument
 from app.budget import queries as budget
 from app.documents.services import check_upload, store
 from app.figures.domain import keeping
-from app.figures.domain.exhibits import Chapter, Paper, as_annex, tables_in
+from app.figures.domain.exhibits import Chapter, WholeDocument, as_annex, tables_in
 from app.indicators.services import report_chapters
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.social_accounts import domain as social_domain
 from app.social_accounts import queries as social
-from app.statements.domain import Lack, Statements, checks
+from app.statements.domain import MissingInput, Statements, checks
 from app.statements.queries import statements
 
 if TYPE_CHECKING:
@@ -96,7 +96,7 @@ def take_in(
         actor=actor,
         case_id=db.required(found.case_id),
         content=what,
-        direction=Direction.IN,
+        direction=RecordDirection.IN,
         counterpart=sender,
         file_version_ids=[stored.id],
     )
@@ -113,7 +113,7 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
     goals = social.goals_table(session, found.year, results=found.kind is not PaperKind.PLAN)
     annual = goals and found.kind is PaperKind.ANNUAL
     if annual and (text := _goals_lack(session, found, whole=annexes)):
-        open_goals = Lack(text, f"/mal/{found.year}", stops=False)
+        open_goals = MissingInput(text, f"/mal/{found.year}", stops=False)
         computed = replace(computed, lacks=(*computed.lacks, open_goals))
     chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
     return Draft(
@@ -137,23 +137,23 @@ def _goals_lack(session: Session, found: YearDocument, *, whole: bool) -> str:
     return ""
 
 
-def _annex(session: Session, annex: Annex, computed: Statements) -> tuple[Chapter, ...]:
+def _annex(session: Session, annex: AnnexKind, computed: Statements) -> tuple[Chapter, ...]:
     heading, year = ANNEX_WORDS[annex], computed.year
-    if annex is Annex.INITIATIVES:
+    if annex is AnnexKind.INITIATIVES:
         parts = computed.exhibits.get("initiatives")
         return (Chapter(heading, parts),) if parts else ()
-    if annex is Annex.VIEWS:
+    if annex is AnnexKind.VIEWS:
         return tuple(budget.views_chapters(session, year))
-    if annex is Annex.INDICATORS:
+    if annex is AnnexKind.INDICATORS:
         chapters = report_chapters(session, year)
     else:
-        papers = social_domain.Document
-        which = papers.ACCOUNTS if annex is Annex.SOCIAL else papers.SCORECARD
+        papers = social_domain.GoalDocument
+        which = papers.ACCOUNTS if annex is AnnexKind.SOCIAL else papers.SCORECARD
         chapters = social.chapters(session, year, which)
     return as_annex(heading, chapters) if chapters else ()
 
 
-def paper_of(session: Session, found: YearDocument) -> Paper:
+def paper_of(session: Session, found: YearDocument) -> WholeDocument:
     """Return a draft as it stands now, and any other document as it was frozen."""
     if found.state is not DocumentState.DRAFTING:
         return queries.frozen_paper(found)
@@ -162,7 +162,7 @@ def paper_of(session: Session, found: YearDocument) -> Paper:
     return documents.paper(found, draft_of(session, found), board, today, documents.DRAFT)
 
 
-def plan_for_members(session: Session, year: int) -> Paper | None:
+def plan_for_members(session: Session, year: int) -> WholeDocument | None:
     """Return a year's verksamhetsplan for samråd, unless something would stop its freezing."""
     found = queries.of_year(session, year).get(PaperKind.PLAN)
     if found is None:

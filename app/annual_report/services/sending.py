@@ -20,7 +20,7 @@ from app.kernel.actor import Actor, office
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words, listed
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.reminders.services.arriving import arrived
 
 if TYPE_CHECKING:
@@ -75,7 +75,7 @@ def send(
         actor=actor,
         case_id=db.required(found.case_id),
         content=f"{what}, skickad med e-post",
-        direction=Direction.OUT,
+        direction=RecordDirection.OUT,
         counterpart="; ".join(one.name for one in new),
         file_version_ids=[file.id for file in files],
     )

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts.services.strong import confirm_strongly
 from app.annual_report import documents, domain, queries
-from app.annual_report.domain import DocumentEvent, DocumentState, Signatory, Way
+from app.annual_report.domain import DocumentEvent, DocumentState, Signatory, SignatureAnswer
 from app.annual_report.models import YearDocument, YearSignature
 from app.annual_report.services import Upload, advance, check_day, note, take_in
 from app.documents.services import check_upload, fault
@@ -37,7 +37,12 @@ def _awaited(
 
 
 def _add(
-    found: YearDocument, who: Signatory, way: Way, how: str, day: date, paper_id: int | None = None
+    found: YearDocument,
+    who: Signatory,
+    way: SignatureAnswer,
+    how: str,
+    day: date,
+    paper_id: int | None = None,
 ) -> None:
     found.signatures.append(
         YearSignature(
@@ -67,7 +72,7 @@ def sign(
     if sha256 != db.required(found.frozen).sha256:
         raise DomainError("year_document.other_bytes")
     assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
-    _add(found, who, Way.LOGIN, assurance, clock.today())
+    _add(found, who, SignatureAnswer.LOGIN, assurance, clock.today())
     note(session, actor, found, "signed", f"skrev under som {who.function}", sha256=sha256)
     _finish(session, actor, found)
 
@@ -94,7 +99,7 @@ def sign_on_paper(
     what = f"Underskrifter på papper, {found.title.lower()}"
     stored = take_in(session, actor, found, file, what=what, sender=names)
     for who in chosen:
-        _add(found, who, Way.PAPER, actor.name, day, stored.id)
+        _add(found, who, SignatureAnswer.PAPER, actor.name, day, stored.id)
     note(session, actor, found, "signed_on_paper", f"förde in underskrift på papper av {names}")
     _finish(session, actor, found)
 
@@ -110,7 +115,7 @@ def excuse(
     found, (who,) = _awaited(session, document_id, [person_id])
     if not reason.strip():
         raise DomainError("year_document.no_reason", field="reason")
-    _add(found, who, Way.EXCUSED, reason.strip(), clock.today())
+    _add(found, who, SignatureAnswer.EXCUSED, reason.strip(), clock.today())
     if not _days(found) and not queries.awaited(session, found):
         raise DomainError("year_document.nobody_signs")
     sentence = f"antecknade att {who.name} inte skriver under: {reason.strip()}"
@@ -126,7 +131,7 @@ def take_back(session: Session, *, actor: Actor, document_id: int, signature_id:
     """
     found = queries.document(session, document_id, locked=True)
     noted = db.required(next((one for one in found.signatures if one.id == signature_id), None))
-    if noted.way is Way.LOGIN or found.state is not DocumentState.ADOPTED:
+    if noted.way is SignatureAnswer.LOGIN or found.state is not DocumentState.ADOPTED:
         raise DomainError("year_document.signature_stays")
     session.delete(noted)
     note(session, actor, found, "taken_back", f"tog tillbaka anteckningen om {noted.name}")
@@ -134,7 +139,7 @@ def take_back(session: Session, *, actor: Actor, document_id: int, signature_id:
 
 
 def _days(found: YearDocument) -> list[date]:
-    return [one.signed_on for one in found.signatures if one.way is not Way.EXCUSED]
+    return [one.signed_on for one in found.signatures if one.way is not SignatureAnswer.EXCUSED]
 
 
 def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:

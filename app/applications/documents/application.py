@@ -14,7 +14,7 @@ from app.applications.domain import ApplicationState, changing, completing, diff
 from app.applications.domain.budget import (
     ASSOCIATION,
     TOGETHER,
-    Budget,
+    ApplicationBudget,
     Cost,
     budget_of,
     category_words,
@@ -53,7 +53,7 @@ def amount(ore: int) -> str:
     return kronor(ore, unit=False)
 
 
-def _by_category(budget: Budget) -> list[Context]:
+def _by_category(budget: ApplicationBudget) -> list[Context]:
     """Return costs by category and period; more periods than fit go on in a table below."""
     chunks = [
         budget.periods[start : start + _PERIODS]
@@ -65,7 +65,9 @@ def _by_category(budget: Budget) -> list[Context]:
     ]
 
 
-def _category_table(budget: Budget, chunk: Sequence[str], *, first: bool, last: bool) -> Context:
+def _category_table(
+    budget: ApplicationBudget, chunk: Sequence[str], *, first: bool, last: bool
+) -> Context:
     totals = budget.by_category()
     rows = [
         [category_words(name), *(amount(_sum(budget, name, period)) for period in chunk)]
@@ -81,11 +83,11 @@ def _category_table(budget: Budget, chunk: Sequence[str], *, first: bool, last: 
     return amounts_part(title, heads, rows, [sums])
 
 
-def _sum(budget: Budget, category: str, period: str) -> int:
+def _sum(budget: ApplicationBudget, category: str, period: str) -> int:
     return sum(one.amounts.get(period, 0) for one in budget.costs if one.category == category)
 
 
-def _cost_rows(budget: Budget) -> list[Context]:
+def _cost_rows(budget: ApplicationBudget) -> list[Context]:
     """Return the rows behind the sums, when they say more than the categories do."""
     told = any(
         cost.financier != TOGETHER or cost.text not in {"", category_words(cost.category)}
@@ -107,7 +109,7 @@ def _cost_words(cost: Cost) -> str:
     return words if cost.financier == TOGETHER else f"{words}, betalas av {payer}"
 
 
-def _financing(budget: Budget) -> Context:
+def _financing(budget: ApplicationBudget) -> Context:
     payers = [(f"{one.financier}, {_form_words(one.form)}", one.ore) for one in budget.financing]
     payers.append((f"{OURS}, söks i den här ansökan", budget.total_applied))
     rows = [[words, _share(ore, budget), amount(ore)] for words, ore in payers]
@@ -124,7 +126,7 @@ def _form_words(form: str) -> str:
     return words if words[1:2].isupper() else f"{words[:1].lower()}{words[1:]}"
 
 
-def _share(ore: int, budget: Budget) -> str:
+def _share(ore: int, budget: ApplicationBudget) -> str:
     """Return a share of the costs in percent with two decimals: "66,54 %"."""
     if not budget.total_cost:
         return ""
@@ -132,7 +134,7 @@ def _share(ore: int, budget: Budget) -> str:
     return f"{hundredths // 100},{hundredths % 100:02d}{HARD_SPACE}%"
 
 
-def _adds_up(budget: Budget) -> str:
+def _adds_up(budget: ApplicationBudget) -> str:
     left = budget.total_cost - budget.total_financing
     if not left:
         return "Kostnader och finansiering går ihop."
@@ -140,7 +142,7 @@ def _adds_up(budget: Budget) -> str:
     return f"Kostnader och finansiering går inte ihop: {kronor(abs(left))} {word} i finansieringen."
 
 
-def _applied(budget: Budget) -> list[Context]:
+def _applied(budget: ApplicationBudget) -> list[Context]:
     if not budget.applied:
         return []
     rows = [[str(year), amount(ore)] for year, ore in sorted(budget.applied.items())]

@@ -10,7 +10,7 @@ from app.applications.domain.agreeing import USUAL_TERMS
 from app.applications.domain.asking import RHYTHM_WORDS
 from app.applications.domain.form import Field, Section, Sort
 from app.applications.domain.paper import OPTIONAL, printed
-from app.applications.domain.tailoring import Form, Start, attachments
+from app.applications.domain.tailoring import Start, TailoredForm, attachments
 from app.applications.models import Call
 from app.applications.queries.applicant import places
 from app.documents.engine import prose
@@ -36,7 +36,7 @@ _HINTS = {
 _ROWS, _ROWS_OF_COSTS = 3, 8
 
 
-def blank_context(session: Session, form: Form, call: Call | None) -> Context:
+def blank_context(session: Session, form: TailoredForm, call: Call | None) -> Context:
     """Return the data of the empty form, in the vocabulary of ANSOKNINGSBLANKETT."""
     closes_on = call.closes_on if call else None
     reports = f"Rapporter till förbundet: {RHYTHM_WORDS[form.reports].lower()}."

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.applications import domain, models, queries
 from app.applications.documents import Context, head, labelled
 from app.applications.domain import ApplicationState, DecisionKind, OpinionState, Stance, agreeing
-from app.applications.domain.budget import Budget, budget_of
+from app.applications.domain.budget import ApplicationBudget, budget_of
 from app.applications.domain.calls import FrameYear, YearWith
 from app.applications.domain.changing import CHANGE, Topic, applied_words, as_text
 from app.applications.domain.form import ShownTable
@@ -499,7 +499,7 @@ def _goal(answer: Mapping[str, Any]) -> dict[str, str]:
     }
 
 
-def _budget_rows(budget: Budget) -> list[dict[str, str]]:
+def _budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
     rows: list[dict[str, str]] = []
     for year in sorted(budget.periods):
         costs = [cost for cost in budget.costs if cost.amounts.get(year)]

@@ -96,7 +96,7 @@ class AgreementEvent(StrEnum):
     GIVE_UP = "give_up"
 
 
-class Outcome(StrEnum):
+class ApplicationOutcome(StrEnum):
     """What the board's decision made of an application; nothing else decides (rule DEC)."""
 
     GRANTED = "granted"
@@ -236,9 +236,9 @@ APPLICANT_WORDS = {
     _S.DISMISSED: "Avskriven",
 }
 OUTCOME_WORDS = {
-    Outcome.GRANTED: "Beviljad",
-    Outcome.GRANTED_IN_PART: "Beviljad till en del",
-    Outcome.REJECTED: "Avslagen",
+    ApplicationOutcome.GRANTED: "Beviljad",
+    ApplicationOutcome.GRANTED_IN_PART: "Beviljad till en del",
+    ApplicationOutcome.REJECTED: "Avslagen",
 }
 
 AFTER_SUBMISSION = frozenset(ApplicationState) - {ApplicationState.DRAFT}
@@ -250,7 +250,7 @@ UNDECIDED = PENDING | {_S.ON_AGENDA}
 
 ENDED = frozenset({_S.CLOSED, _S.WITHDRAWN, _S.DISMISSED})
 SETTLED = ENDED | {_S.DECIDED}
-GRANTED = frozenset({Outcome.GRANTED, Outcome.GRANTED_IN_PART})
+GRANTED = frozenset({ApplicationOutcome.GRANTED, ApplicationOutcome.GRANTED_IN_PART})
 
 
 DECLINED_WORD = "Avstådd"
@@ -290,7 +290,7 @@ KIND_WORDS = {
 INHERITING = frozenset({ApplicationKind.EXTENSION, ApplicationKind.CHANGE})
 
 
-class Direction(StrEnum):
+class InitiativeDirection(StrEnum):
     """An initiative is individual or structural, never both (rule TYPE)."""
 
     INDIVIDUAL = "individual"
@@ -298,8 +298,8 @@ class Direction(StrEnum):
 
 
 DIRECTION_WORDS = {
-    Direction.INDIVIDUAL: "Individinriktad",
-    Direction.STRUCTURAL: "Strukturövergripande",
+    InitiativeDirection.INDIVIDUAL: "Individinriktad",
+    InitiativeDirection.STRUCTURAL: "Strukturövergripande",
 }
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Protocol, TypeVar
 
-from app.applications.domain.budget import ASSOCIATION, Budget, Cost
+from app.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.applications.domain.changing import Grant, by_year, difference
 from app.applications.domain.granting import inside
 from app.applications.domain.tailoring import Rhythm
@@ -64,7 +64,7 @@ SENTENCES = {
 
 
 @dataclass(frozen=True, slots=True)
-class Report:
+class PlannedReport:
     """A day when the owner reports."""
 
     due_on: date
@@ -72,7 +72,7 @@ class Report:
 
 
 @dataclass(frozen=True, slots=True)
-class Payment:
+class PlannedPayment:
     """A planned payment in öre."""
 
     due_on: date
@@ -83,9 +83,9 @@ class Payment:
 class Terms:
     """Everything that an agreement says beside who it is with."""
 
-    budget: Budget
-    reports: tuple[Report, ...] = ()
-    payments: tuple[Payment, ...] = ()
+    budget: ApplicationBudget
+    reports: tuple[PlannedReport, ...] = ()
+    payments: tuple[PlannedPayment, ...] = ()
     terms: str = ""
     owner_signatory: str = ""
     our_signatory: str = ""
@@ -158,7 +158,7 @@ class GrantedLine:
     ore: int
 
 
-def granted_lines(budgets: Iterable[Budget]) -> tuple[GrantedLine, ...]:
+def granted_lines(budgets: Iterable[ApplicationBudget]) -> tuple[GrantedLine, ...]:
     """Return what several budgets come to, cost by cost and year by year; nothing is left out."""
     sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
     for cost in (cost for budget in budgets for cost in budget.costs):
@@ -187,7 +187,7 @@ def shortcomings(
     ]
 
 
-def _budget_faults(budget: Budget, granted: Mapping[int, int]) -> list[DomainError]:
+def _budget_faults(budget: ApplicationBudget, granted: Mapping[int, int]) -> list[DomainError]:
     if any(ore < 0 for cost in budget.costs for ore in cost.amounts.values()):
         return [DomainError("agreement.budget_negative", field="costs")]
     sums = {int(period): ore for period, ore in budget.by_period().items()}
@@ -202,7 +202,7 @@ def _budget_faults(budget: Budget, granted: Mapping[int, int]) -> list[DomainErr
     return found
 
 
-def _report_faults(reports: Sequence[Report], starts_on: date) -> list[DomainError]:
+def _report_faults(reports: Sequence[PlannedReport], starts_on: date) -> list[DomainError]:
     if not reports:
         return [DomainError("agreement.no_reports", field="reports")]
     found = []
@@ -216,7 +216,7 @@ def _report_faults(reports: Sequence[Report], starts_on: date) -> list[DomainErr
     return found
 
 
-def _payment_faults(payments: Sequence[Payment], granted: int) -> list[DomainError]:
+def _payment_faults(payments: Sequence[PlannedPayment], granted: int) -> list[DomainError]:
     if any(payment.ore <= 0 for payment in payments):
         return [DomainError("agreement.payment_positive", field="payments")]
     planned = sum(payment.ore for payment in payments)
@@ -245,7 +245,7 @@ _MONTHS = {
 
 def usual_reports(
     starts_on: date, ends_on: date, rhythm: Rhythm = Rhythm.HALF_YEAR
-) -> tuple[Report, ...]:
+) -> tuple[PlannedReport, ...]:
     """Return a report each half-year of the initiative, or as often as the call says.
 
     The final one comes two months after it.
@@ -253,17 +253,18 @@ def usual_reports(
     days = [date(year, month, 15) for year in range(starts_on.year, ends_on.year + 2)
             for month in _MONTHS[rhythm]]  # fmt: skip
     between = [day for day in days if starts_on + timedelta(days=60) <= day <= ends_on]
-    return (*map(Report, between), Report(ends_on + timedelta(days=60), final=True))
+    return (*map(PlannedReport, between), PlannedReport(ends_on + timedelta(days=60), final=True))
 
 
-def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[Payment, ...]:
+def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[PlannedPayment, ...]:
     """Return one payment a year, early in it but not before the initiative starts."""
     return tuple(
-        Payment(max(starts_on, date(year, 2, 15)), ore) for year, ore in sorted(granted.items())
+        PlannedPayment(max(starts_on, date(year, 2, 15)), ore)
+        for year, ore in sorted(granted.items())
     )
 
 
-def changed_budget(budget: Budget, after: Grant) -> Budget:
+def changed_budget(budget: ApplicationBudget, after: Grant) -> ApplicationBudget:
     """Return all that holds after a change as a budget; costs keep the kinds that they had."""
     kinds = {cost.words: cost.category for cost in budget.costs}
     costs = (
@@ -276,15 +277,15 @@ def changed_budget(budget: Budget, after: Grant) -> Budget:
         for text in after.texts
     )
     years = by_year(after.amounts)
-    return Budget(tuple(map(str, years)), tuple(costs), applied=years)
+    return ApplicationBudget(tuple(map(str, years)), tuple(costs), applied=years)
 
 
 _TIME_TO_REPORT = timedelta(days=30)
 
 
 def changed_reports(
-    reports: Sequence[Report], before: Grant, after: Grant, *, today: date, rhythm: Rhythm
-) -> tuple[Report, ...]:
+    reports: Sequence[PlannedReport], before: Grant, after: Grant, *, today: date, rhythm: Rhythm
+) -> tuple[PlannedReport, ...]:
     """Return the days of report after a change: one final report, after the new end.
 
     Days that have passed stay, since reports may have been made for them.
@@ -300,12 +301,12 @@ def changed_reports(
     }
     added = {one.due_on for one in usual if one.due_on > max(before.ends_on, today)}
     last = max(final.due_on, today + _TIME_TO_REPORT)
-    return (*map(Report, sorted(kept | added)), Report(last, final=True))
+    return (*map(PlannedReport, sorted(kept | added)), PlannedReport(last, final=True))
 
 
 def changed_payments(
-    payments: Sequence[Payment], before: Grant, after: Grant, *, today: date
-) -> tuple[Payment, ...]:
+    payments: Sequence[PlannedPayment], before: Grant, after: Grant, *, today: date
+) -> tuple[PlannedPayment, ...]:
     """Return the plan of payments after a change; it adds up to what then holds.
 
     What a year gives up is taken from its own last payments first; what it gets is a new payment.
@@ -324,7 +325,7 @@ def changed_payments(
     first = after.starts_on if after.starts_on > before.starts_on else date.min
     last = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
     inside_time = summed((min(max(day, first), last), ore) for day, ore in plan.items())
-    return tuple(Payment(day, ore) for day, ore in sorted(inside_time.items()) if ore)
+    return tuple(PlannedPayment(day, ore) for day, ore in sorted(inside_time.items()) if ore)
 
 
 # "bevilja … under förutsättning att X", "som villkor ange att X", "villkora beloppet med att X"

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from app.applications.domain import agreeing, tailoring
 from app.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Field, Section, Sort
-from app.applications.domain.tailoring import Ask, Form, OwnQuestion, Place, Rhythm, Start
+from app.applications.domain.tailoring import Ask, OwnQuestion, Place, Rhythm, Start, TailoredForm
 from app.kernel.errors import DomainError
 from app.kernel.texts import BULLET
 
@@ -49,12 +49,12 @@ _OWN = "own"
 _ASK = "ask_"  # before the names of questions: here they are no dates, ages or telephones
 
 
-def parts(form: Form) -> tuple[Section, ...]:
+def parts(form: TailoredForm) -> tuple[Section, ...]:
     """Return every part that can be looked into, the attachments last."""
     return (*tailoring.every_section(form.version), _FILES)
 
 
-def about_parts(form: Form) -> Section:
+def about_parts(form: TailoredForm) -> Section:
     """Return the page about which parts there are, and what the money comes with."""
     fixed = {page for page, _ in tailoring.always_asked(form.start)}
     free = {
@@ -99,7 +99,7 @@ def about_parts(form: Form) -> Section:
     )
 
 
-def answers_about_parts(form: Form) -> dict[str, object]:
+def answers_about_parts(form: TailoredForm) -> dict[str, object]:
     """Return how it is now."""
     free = about_parts(form).fields[0].choices or {}
     return {
@@ -110,7 +110,7 @@ def answers_about_parts(form: Form) -> dict[str, object]:
     }
 
 
-def with_parts(form: Form, answers: Answers) -> Form:
+def with_parts(form: TailoredForm, answers: Answers) -> TailoredForm:
     """Return the form as the page about its parts says."""
     free = about_parts(form).fields[0].choices or {}
     lines = (_unlisted(line.strip()) for line in (answers.get("categories") or "").splitlines())
@@ -133,17 +133,17 @@ def usual(page: Section, question: Field) -> Ask:
     return Ask.REQUIRED if required else Ask.OPTIONAL
 
 
-def _free(form: Form, page: Section) -> Iterator[Field]:
+def _free(form: TailoredForm, page: Section) -> Iterator[Field]:
     fixed = tailoring.always_asked(form.start)
     return (one for one in page.fields if (page.key, one.name) not in fixed)
 
 
-def fixed_questions(form: Form, page: Section) -> list[str]:
+def fixed_questions(form: TailoredForm, page: Section) -> list[str]:
     """Return the questions on a page that are always asked."""
     return [one.label for one in page.fields if one not in _free(form, page)]
 
 
-def about_part(form: Form, page: Section) -> Section:
+def about_part(form: TailoredForm, page: Section) -> Section:
     """Return the page about the questions of one part."""
     asks = [
         Field(f"{_ASK}{one.name}", one.label, Sort.CHOICE, choices=_choices(page, one))
@@ -181,7 +181,7 @@ def _own_rows(page: Section) -> Field:
     return Field(_OWN, label, Sort.ROWS, required=False, fields=tuple(columns), row_word=word)
 
 
-def answers_about_part(form: Form, page: Section) -> dict[str, object]:
+def answers_about_part(form: TailoredForm, page: Section) -> dict[str, object]:
     """Return how it is now."""
     asks = {
         f"{_ASK}{one.name}": str(form.ask(page.key, one.name) or usual(page, one))
@@ -200,7 +200,7 @@ def _row(one: OwnQuestion) -> dict[str, str]:
     }
 
 
-def with_part(form: Form, page: Section, answers: Answers) -> Form:
+def with_part(form: TailoredForm, page: Section, answers: Answers) -> TailoredForm:
     """Return the form as the page about one part says.
 
     Raises:

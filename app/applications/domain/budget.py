@@ -59,7 +59,7 @@ class Financing:
 
 
 @dataclass(frozen=True, slots=True)
-class Budget:
+class ApplicationBudget:
     """A whole budget. ``periods`` are years ("2017") or phases ("Genomförande")."""
 
     periods: tuple[str, ...] = ()
@@ -100,10 +100,10 @@ class Budget:
         return {name: sums[name] for name in [*COST_CATEGORIES, *sums] if sums[name]}
 
 
-def budget_of(answers: Mapping[str, Any] | None) -> Budget:
+def budget_of(answers: Mapping[str, Any] | None) -> ApplicationBudget:
     """Read the budget section's answers."""
     found = answers or {}
-    return Budget(
+    return ApplicationBudget(
         periods=tuple(found.get("periods") or ()),
         costs=tuple(
             Cost(
@@ -122,7 +122,7 @@ def budget_of(answers: Mapping[str, Any] | None) -> Budget:
     )
 
 
-def answers_of(budget: Budget) -> dict[str, Any]:
+def answers_of(budget: ApplicationBudget) -> dict[str, Any]:
     """Return the budget as the section's answers; reading them again gives the same budget."""
     return {
         "periods": list(budget.periods),
@@ -155,7 +155,7 @@ def lacks(answers: Answers | None, initiative: Answers) -> Iterator[Lack]:
     yield from _years(budget, initiative)
 
 
-def _new_money(budget: Budget) -> Lack:
+def _new_money(budget: ApplicationBudget) -> Lack:
     if budget.total_applied:
         text = f"Ni söker {kronor(budget.total_applied)} till, utöver det som redan är beviljat."
     else:
@@ -163,7 +163,7 @@ def _new_money(budget: Budget) -> Lack:
     return warning(BUDGET, "applied", "budget.new_money", text)
 
 
-def disagreement(budget: Budget) -> str:
+def disagreement(budget: ApplicationBudget) -> str:
     """Return by how much costs and financing differ, in words; nothing when they agree."""
     difference = budget.total_cost - budget.total_financing
     if not difference:
@@ -176,7 +176,7 @@ def disagreement(budget: Budget) -> str:
     )
 
 
-def _years(budget: Budget, initiative: Answers) -> Iterator[Lack]:
+def _years(budget: ApplicationBudget, initiative: Answers) -> Iterator[Lack]:
     first, last = initiative.get("starts_on"), initiative.get("ends_on")
     if not first or not last:
         return
@@ -236,7 +236,7 @@ def form_words(form: str) -> str:
     return FINANCING_FORMS.get(form, form)
 
 
-def _costs(budget: Budget) -> ShownTable | None:
+def _costs(budget: ApplicationBudget) -> ShownTable | None:
     if not budget.costs:
         return None
     sums = budget.by_period()
@@ -253,7 +253,7 @@ def _costs(budget: Budget) -> ShownTable | None:
     )
 
 
-def _cost(budget: Budget, cost: Cost) -> tuple[str, ...]:
+def _cost(budget: ApplicationBudget, cost: Cost) -> tuple[str, ...]:
     category = category_words(cost.category)
     return (
         category,
@@ -264,7 +264,7 @@ def _cost(budget: Budget, cost: Cost) -> tuple[str, ...]:
     )
 
 
-def _financing(budget: Budget) -> ShownTable:
+def _financing(budget: ApplicationBudget) -> ShownTable:
     return ShownTable(
         (Column("Finansiär"), Column("Form"), Column("Belopp", num=True)),
         (
@@ -275,7 +275,7 @@ def _financing(budget: Budget) -> ShownTable:
     )
 
 
-def _applied(budget: Budget) -> ShownTable | None:
+def _applied(budget: ApplicationBudget) -> ShownTable | None:
     if not budget.applied:
         return None
     return ShownTable(

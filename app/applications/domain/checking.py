@@ -16,12 +16,12 @@ from app.applications.domain import ApplicationKind, budget, tailoring
 from app.applications.domain.answering import CUT
 from app.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, Section, Sort
 from app.applications.domain.refusals import Lack, error, warning
-from app.applications.domain.tailoring import Ask, Form, section
+from app.applications.domain.tailoring import Ask, TailoredForm, section
 from app.kernel.money import HARD_SPACE
 
 
 def missing(
-    form: Form,
+    form: TailoredForm,
     content: Content,
     *,
     today: date,
@@ -49,7 +49,7 @@ def missing(
     return tuple(sorted(found, key=lambda lack: order.index(lack.section)))
 
 
-def _is_asked(form: Form, lack: Lack) -> bool:
+def _is_asked(form: TailoredForm, lack: Lack) -> bool:
     """Say whether the form has the question, and asks for an answer when one is missing."""
     page = section(form, lack.section)
     names = {field.name for field in page.fields} if page else set()
@@ -268,7 +268,7 @@ class SectionState(StrEnum):
 
 
 def section_states(
-    form: Form, content: Content, lacks: Sequence[Lack]
+    form: TailoredForm, content: Content, lacks: Sequence[Lack]
 ) -> Mapping[str, SectionState]:
     """Return how far each page has come; an empty page is untouched, not wrong."""
     levels: dict[str, set[str]] = {}

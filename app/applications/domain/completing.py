@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from app.applications.domain import PENDING, ApplicationState, changing
-from app.applications.domain.tailoring import FILES, Form, every_section, sections
+from app.applications.domain.tailoring import FILES, TailoredForm, every_section, sections
 from app.kernel.errors import DomainError
 from app.kernel.occasion import working_day_from
 
@@ -62,7 +62,7 @@ SENTENCES = {
 }
 
 
-def titles(form: Form) -> dict[str, str]:
+def titles(form: TailoredForm) -> dict[str, str]:
     """Return what can be asked about: the title of each page of the form, then the attachments."""
     return {one.key: one.title for one in sections(form)} | {FILES: _FILES_TITLE}
 
@@ -80,7 +80,7 @@ def suggested_due(today: date) -> date:
 
 def check_request(
     *,
-    form: Form,
+    form: TailoredForm,
     state: ApplicationState,
     points: Sequence[tuple[str, str]],
     due_on: date,

@@ -26,7 +26,7 @@ from app.applications.domain.form import (
     ShownTable,
     Sort,
 )
-from app.applications.domain.tailoring import Form, as_answered, sections
+from app.applications.domain.tailoring import TailoredForm, as_answered, sections
 from app.kernel.money import kronor
 from app.kernel.words import day_words
 
@@ -49,14 +49,14 @@ class SectionChange:
     fields: tuple[FieldChange, ...]
 
 
-def changed(form: Form, before: Content, after: Content) -> tuple[SectionChange, ...]:
+def changed(form: TailoredForm, before: Content, after: Content) -> tuple[SectionChange, ...]:
     """Return what differs, page by page in the form's order; pages without change are left out."""
     pairs = zip(shown(form, before, empty=True), shown(form, after, empty=True), strict=True)
     found = [SectionChange(old.key, old.title, _changes(old, new)) for old, new in pairs]
     return tuple(change for change in found if change.fields)
 
 
-def asked_otherwise(form: Form, before: Content, after: Content) -> tuple[FieldChange, ...]:
+def asked_otherwise(form: TailoredForm, before: Content, after: Content) -> tuple[FieldChange, ...]:
     """Return what an extension or a change would change in what was granted.
 
     Its budget is new money and no other budget, and that it is another kind is known.
@@ -78,7 +78,7 @@ def _changes(old: ShownSection, new: ShownSection) -> tuple[FieldChange, ...]:
     )
 
 
-def shown(form: Form, content: Content, *, empty: bool = False) -> tuple[ShownSection, ...]:
+def shown(form: TailoredForm, content: Content, *, empty: bool = False) -> tuple[ShownSection, ...]:
     """Return every page with its answers in words, as label and text or table.
 
     ``empty`` also shows what has not been answered, as an empty text.

@@ -12,8 +12,8 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from types import MappingProxyType
 
-from app.applications.domain import ApplicationKind, DecisionKind, Outcome, changing
-from app.applications.domain.budget import ASSOCIATION, TOGETHER, Budget
+from app.applications.domain import ApplicationKind, ApplicationOutcome, DecisionKind, changing
+from app.applications.domain.budget import ASSOCIATION, TOGETHER, ApplicationBudget
 from app.applications.domain.changing import Change, Grant, Line, Topic
 from app.kernel import money
 from app.kernel.errors import DomainError
@@ -31,10 +31,10 @@ SHARED_COSTS = "Del av övriga kostnader"
 SHARED = 1000
 """The position of the part of the costs that are paid together: after the costs of its own."""
 GRANTING = frozenset({DecisionKind.GRANT, DecisionKind.GRANT_IN_PART})
-OUTCOMES: Mapping[DecisionKind, Outcome] = {
-    DecisionKind.GRANT: Outcome.GRANTED,
-    DecisionKind.GRANT_IN_PART: Outcome.GRANTED_IN_PART,
-    DecisionKind.REJECT: Outcome.REJECTED,
+OUTCOMES: Mapping[DecisionKind, ApplicationOutcome] = {
+    DecisionKind.GRANT: ApplicationOutcome.GRANTED,
+    DecisionKind.GRANT_IN_PART: ApplicationOutcome.GRANTED_IN_PART,
+    DecisionKind.REJECT: ApplicationOutcome.REJECTED,
 }
 
 SENTENCES = {
@@ -125,7 +125,7 @@ def _sums(pairs: Iterable[tuple[int, int]]) -> dict[int, int]:
     return {key: ore for key, ore in money.summed(pairs).items() if ore}
 
 
-def applied_lines(budget: Budget, *, in_one: bool = False) -> tuple[AppliedLine, ...]:
+def applied_lines(budget: ApplicationBudget, *, in_one: bool = False) -> tuple[AppliedLine, ...]:
     """Return what is applied for, by cost as far as the budget says so.
 
     The costs that name the association as the one who pays are lines of their own; what remains is
@@ -141,7 +141,7 @@ def applied_lines(budget: Budget, *, in_one: bool = False) -> tuple[AppliedLine,
     return (*own, AppliedLine(SHARED, _shared(budget), rest)) if rest else own
 
 
-def _own_lines(budget: Budget) -> tuple[AppliedLine, ...]:
+def _own_lines(budget: ApplicationBudget) -> tuple[AppliedLine, ...]:
     own = [
         cost
         for cost in budget.costs
@@ -157,7 +157,7 @@ def _own_lines(budget: Budget) -> tuple[AppliedLine, ...]:
     )
 
 
-def _shared(budget: Budget) -> str:
+def _shared(budget: ApplicationBudget) -> str:
     """Return the words for the costs that are paid together: the cost's own when it is one."""
     shared = [cost for cost in budget.costs if cost.financier == TOGETHER and cost.total]
     return shared[0].words if len(shared) == 1 else SHARED_COSTS

@@ -33,7 +33,7 @@ class Way:
     state: domain.ApplicationState
     begun_on: date
     taken: Mapping[domain.ApplicationEvent, date]
-    outcome: domain.Outcome | None = None
+    outcome: domain.ApplicationOutcome | None = None
     board_on: date | None = None
     agreed_on: date | None = None
     completion_open: bool = False
@@ -81,9 +81,9 @@ def _ended_early(label: str, day: date | None) -> Step:
 def _step(way: Way, number: int, day: date | None) -> Step:
     label = _STEPS[number][0]
     at = _AT[way.state]
-    if number == _AGREEMENT and (way.outcome is domain.Outcome.REJECTED or way.declined):
+    if number == _AGREEMENT and (way.outcome is domain.ApplicationOutcome.REJECTED or way.declined):
         return Step(label, "skipped")
-    if number == _END and at == _AGREEMENT and way.outcome is domain.Outcome.REJECTED:
+    if number == _END and at == _AGREEMENT and way.outcome is domain.ApplicationOutcome.REJECTED:
         return Step(label, "current")
     if number < at:
         passed_over = number == _PREPARATION and day is None
@@ -103,7 +103,7 @@ class Viewpoint(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class NextStepFacts:
     """What decides the next step.
 
     ``answer_unread``: a completion has come that the office has not read; ``opinion_waits``: the
@@ -120,7 +120,7 @@ class Standing:
     proposal_made: bool = False
     board_ahead: bool = False
     decision_stated: bool = False
-    outcome: domain.Outcome | None = None
+    outcome: domain.ApplicationOutcome | None = None
     letter_sent: bool = False
     agreement: domain.AgreementState | None = None
 
@@ -225,7 +225,7 @@ _OPINE = NextStep(
 )
 
 
-def next_steps(standing: Standing, seen_from: Viewpoint) -> tuple[NextStep, ...]:
+def next_steps(standing: NextStepFacts, seen_from: Viewpoint) -> tuple[NextStep, ...]:
     """Return the next step for somebody, then what can be done instead; empty for those who read.
 
     While a request for completion is open nothing else moves on.
@@ -242,7 +242,7 @@ def next_steps(standing: Standing, seen_from: Viewpoint) -> tuple[NextStep, ...]
     return (_READ_ANSWER, *usual) if unread else usual
 
 
-def _usual(standing: Standing) -> tuple[NextStep, ...]:
+def _usual(standing: NextStepFacts) -> tuple[NextStep, ...]:
     if standing.state is _S.DRAFT:
         return (_WRITE,) if standing.on_paper else ()
     if standing.state is _S.READY_FOR_BOARD:
@@ -255,12 +255,12 @@ def _usual(standing: Standing) -> tuple[NextStep, ...]:
     return _OFFICE.get(standing.state, ())
 
 
-def _after_decision(standing: Standing) -> tuple[NextStep, ...]:
+def _after_decision(standing: NextStepFacts) -> tuple[NextStep, ...]:
     """Tell the applicant first, then agree with the one who was granted something (rule AGR)."""
     if not standing.letter_sent:
         return (_LETTER,)
     if (
-        standing.outcome is domain.Outcome.REJECTED
+        standing.outcome is domain.ApplicationOutcome.REJECTED
         or standing.agreement is domain.AgreementState.SIGNED
     ):
         return ()
@@ -292,7 +292,7 @@ class Seen:
     taken: Mapping[domain.ApplicationEvent, date]
     promise: domain.Promise = _NOTHING
     completion_open: bool = False
-    outcome: domain.Outcome | None = None
+    outcome: domain.ApplicationOutcome | None = None
     decided_on: date | None = None
     agreement: domain.AgreementState | None = None
     agreed_on: date | None = None
@@ -346,10 +346,10 @@ def _days(seen: Seen) -> tuple[date | None, ...]:
 def _applicant_step(seen: Seen, number: int, label: str, day: date | None) -> Step:
     at = _APPLICANT_AT[seen.state]
     if number == _APPLICANT_AGREEMENT and (
-        seen.outcome is domain.Outcome.REJECTED or seen.declined
+        seen.outcome is domain.ApplicationOutcome.REJECTED or seen.declined
     ):
         return Step(label, "skipped")
-    if seen.state is _S.DECIDED and seen.outcome is domain.Outcome.REJECTED:
+    if seen.state is _S.DECIDED and seen.outcome is domain.ApplicationOutcome.REJECTED:
         at = len(_LABELS) - 1
     if number < at:
         return Step(label, "done", day)
@@ -392,7 +392,9 @@ def _of_a_draft(seen: Seen) -> Act:
 
 
 OUTCOME_SENTENCES = {
-    domain.Outcome.GRANTED: "Styrelsen har beslutat att bevilja er ansökan.",
-    domain.Outcome.GRANTED_IN_PART: "Styrelsen har beslutat att bevilja er ansökan till en del.",
-    domain.Outcome.REJECTED: "Styrelsen har beslutat att avslå er ansökan.",
+    domain.ApplicationOutcome.GRANTED: "Styrelsen har beslutat att bevilja er ansökan.",
+    domain.ApplicationOutcome.GRANTED_IN_PART: (
+        "Styrelsen har beslutat att bevilja er ansökan till en del."
+    ),
+    domain.ApplicationOutcome.REJECTED: "Styrelsen har beslutat att avslå er ansökan.",
 }

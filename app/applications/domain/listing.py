@@ -12,7 +12,7 @@ from app.applications.domain import ENDED, PENDING, applicants_word, changing
 from app.kernel.spreadsheets import Cell, Ore
 
 
-class Standing(StrEnum):
+class StateGroup(StrEnum):
     """Where an application stands, as one looks for it: a group of states, or an outcome."""
 
     PENDING = "pending"
@@ -23,20 +23,20 @@ class Standing(StrEnum):
 
 
 STANDING_WORDS = {
-    Standing.PENDING: "Under handläggning",
-    Standing.ON_AGENDA: "På dagordningen",
-    Standing.GRANTED: "Beviljade, helt eller till en del",
-    Standing.REJECTED: "Avslagna",
-    Standing.ENDED: "Avslutade, återtagna och avskrivna",
+    StateGroup.PENDING: "Under handläggning",
+    StateGroup.ON_AGENDA: "På dagordningen",
+    StateGroup.GRANTED: "Beviljade, helt eller till en del",
+    StateGroup.REJECTED: "Avslagna",
+    StateGroup.ENDED: "Avslutade, återtagna och avskrivna",
 }
 STATES_OF = {
-    Standing.PENDING: PENDING,
-    Standing.ON_AGENDA: frozenset({domain.ApplicationState.ON_AGENDA}),
-    Standing.ENDED: ENDED,
+    StateGroup.PENDING: PENDING,
+    StateGroup.ON_AGENDA: frozenset({domain.ApplicationState.ON_AGENDA}),
+    StateGroup.ENDED: ENDED,
 }
 OUTCOMES_OF = {
-    Standing.GRANTED: domain.GRANTED,
-    Standing.REJECTED: frozenset({domain.Outcome.REJECTED}),
+    StateGroup.GRANTED: domain.GRANTED,
+    StateGroup.REJECTED: frozenset({domain.ApplicationOutcome.REJECTED}),
 }
 # The board of the pipeline, from the left; what is decided leaves it.
 COLUMNS = tuple(state for state in domain.ApplicationState if state in domain.UNDECIDED)
@@ -48,9 +48,9 @@ class Wanted:
 
     text: str = ""
     year: int | None = None  # of submission
-    standing: Standing | None = None
+    standing: StateGroup | None = None
     kind: domain.ApplicationKind | None = None
-    direction: domain.Direction | None = None
+    direction: domain.InitiativeDirection | None = None
     municipality: str = ""
 
     @property
@@ -78,9 +78,9 @@ class Listed(NamedTuple):
     organisation: str
     organisation_number: str
     kind: domain.ApplicationKind
-    direction: domain.Direction | None
+    direction: domain.InitiativeDirection | None
     state: domain.ApplicationState
-    outcome: domain.Outcome | None
+    outcome: domain.ApplicationOutcome | None
     applied_ore: int
     granted_ore: int | None
     submitted_at: datetime | None
@@ -119,7 +119,7 @@ class Listed(NamedTuple):
     @property
     def mark(self) -> str:
         """Return the shape that goes with the word."""
-        if self.outcome is domain.Outcome.REJECTED:
+        if self.outcome is domain.ApplicationOutcome.REJECTED:
             return "rejected"
         if self.outcome and not self.declined_on:
             return "done"

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date
 
-from app.applications.domain import Direction, agreeing, budget, granting
+from app.applications.domain import InitiativeDirection, agreeing, budget, granting
 
 
 @dataclass(frozen=True, slots=True)
@@ -16,7 +16,7 @@ class EarlierGrant:
     ore: Mapping[int, int]
     starts_on: date
     ends_on: date
-    direction: Direction = Direction.INDIVIDUAL
+    direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL
     decided_on: date | None = None
     paragraph: int | None = None
     delegated: bool = False
@@ -40,7 +40,7 @@ class EarlierGrant:
         amounts = {str(year): ore for year, ore in years.items()}
         cost = budget.Cost("other", granting.WHOLE_AMOUNT, budget.ASSOCIATION, amounts)
         return agreeing.Terms(
-            budget=budget.Budget(tuple(amounts), (cost,), applied=years),
+            budget=budget.ApplicationBudget(tuple(amounts), (cost,), applied=years),
             reports=agreeing.usual_reports(self.starts_on, self.ends_on),
             payments=agreeing.usual_payments(years, self.starts_on),
             terms=agreeing.USUAL_TERMS,  # what the agreement about a change begins from

@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any
 
 from app.applications import domain
-from app.applications.domain import ApplicationKind, Direction, changing, form
+from app.applications.domain import ApplicationKind, InitiativeDirection, changing, form
 from app.kernel.money import to_kronor
 from app.kernel.spreadsheets import Cell, Ore
 
@@ -26,7 +26,7 @@ class Granted:
     organisation: str
     organisation_number: str
     kind: ApplicationKind
-    direction: Direction | None
+    direction: InitiativeDirection | None
     summary: str
     purposes: tuple[str, ...]
     municipalities: tuple[str, ...]

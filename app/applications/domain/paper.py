@@ -41,7 +41,7 @@ _BUDGET_HELP = {
 }
 
 
-def printed(form: tailoring.Form, places: Sequence[str]) -> tuple[Section, ...]:
+def printed(form: tailoring.TailoredForm, places: Sequence[str]) -> tuple[Section, ...]:
     """Return the pages with every alternative and column spelt out; ``places`` are kommuner."""
     return tuple(
         replace(page, fields=tuple(_printed(page, one, places) for one in page.fields))

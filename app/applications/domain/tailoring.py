@@ -11,7 +11,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Any
 
-from app.applications.domain import Direction, changing
+from app.applications.domain import InitiativeDirection, changing
 from app.applications.domain import form as whole
 from app.applications.domain.form import Content, Field, Section, Sort
 
@@ -82,7 +82,7 @@ Place = tuple[str, str]
 
 
 @dataclass(frozen=True, slots=True)
-class Form:
+class TailoredForm:
     """A version of the whole form, and what is changed in it; also what the money comes with."""
 
     version: int = whole.LATEST_FORM
@@ -105,14 +105,14 @@ class Form:
         return tuple(question for key, question in self.own if key == page)
 
 
-def section(form: Form, key: str) -> Section | None:
+def section(form: TailoredForm, key: str) -> Section | None:
     """Return one page of a form by its key, or None."""
     return next((one for one in sections(form) if one.key == key), None)
 
 
-def as_answered(form: Form, content: Content) -> Form:
+def as_answered(form: TailoredForm, content: Content) -> TailoredForm:
     """Return the form without the questions that other answers have made pointless."""
-    if (content.get("initiative") or {}).get("direction") != Direction.STRUCTURAL:
+    if (content.get("initiative") or {}).get("direction") != InitiativeDirection.STRUCTURAL:
         return form
     return replace(form, has_participants=False)
 
@@ -125,7 +125,7 @@ def every_section(version: int) -> tuple[Section, ...]:
 
 
 @lru_cache(maxsize=128)
-def sections(form: Form) -> tuple[Section, ...]:
+def sections(form: TailoredForm) -> tuple[Section, ...]:
     """Return the pages of a form, in order."""
     if form.change:
         return changing.pages(form.change, whole.FORMS[form.version])
@@ -138,12 +138,12 @@ def _without_participants(page: Section) -> Section:
     return replace(page, fields=tuple(one for one in page.fields if not one.of_participants))
 
 
-def _page(form: Form, page: Section) -> Section:
+def _page(form: TailoredForm, page: Section) -> Section:
     own = (question.field for question in form.own_of(page.key) if page.key != whole.BUDGET)
     return replace(page, fields=(*_fields(form, page), *own))
 
 
-def _fields(form: Form, page: Section) -> Iterator[Field]:
+def _fields(form: TailoredForm, page: Section) -> Iterator[Field]:
     for one in page.fields:
         found = one
         if (page.key, one.name) == (whole.BUDGET, "costs") and form.categories:
@@ -157,17 +157,17 @@ def _fields(form: Form, page: Section) -> Iterator[Field]:
             yield found
 
 
-def attachments(form: Form) -> tuple[OwnQuestion, ...]:
+def attachments(form: TailoredForm) -> tuple[OwnQuestion, ...]:
     """Return the attachments that are asked for by name."""
     return () if form.change else form.own_of(FILES)
 
 
-def attachments_missing(form: Form, attached: Collection[str]) -> list[OwnQuestion]:
+def attachments_missing(form: TailoredForm, attached: Collection[str]) -> list[OwnQuestion]:
     """Return the attachments that have to be there and are not; ``attached`` are titles."""
     return [one for one in attachments(form) if one.required and one.label not in attached]
 
 
-def cost_categories(form: Form) -> Mapping[str, str]:
+def cost_categories(form: TailoredForm) -> Mapping[str, str]:
     """Return the kinds of costs that can be chosen."""
     return whole.cost_kinds(section(replace(form, change=None), whole.BUDGET))
 
@@ -222,10 +222,10 @@ _READY: Mapping[Start, Mapping[str, str]] = {
 _THE_FILE = OwnQuestion("Ansökan", help="Er ansökan så som ni själva har skrivit den.")
 
 
-def ready(start: Start, version: int = whole.LATEST_FORM) -> Form:
+def ready(start: Start, version: int = whole.LATEST_FORM) -> TailoredForm:
     """Return one of the ready forms."""
     if start is Start.WHOLE:
-        return Form(version)
+        return TailoredForm(version)
     asked, asks = _READY[start], {}
     for page in whole.FORMS[version]:
         names = asked.get(page.key, "").split()
@@ -236,12 +236,12 @@ def ready(start: Start, version: int = whole.LATEST_FORM) -> Form:
                 asks[page.key, one.name] = Ask.OFF
     left_out = frozenset(page.key for page in whole.FORMS[version] if page.key not in asked)
     own = ((FILES, _THE_FILE),) if start is Start.FILE else ()
-    return Form(version, start, left_out, frozenset(asks.items()), own)
+    return TailoredForm(version, start, left_out, frozenset(asks.items()), own)
 
 
-def stored(form: Form) -> dict[str, Any] | None:
+def stored(form: TailoredForm) -> dict[str, Any] | None:
     """Return the changes as they are kept; None when there are none."""
-    if form == Form(form.version):
+    if form == TailoredForm(form.version):
         return None
     asks: dict[str, dict[str, str]] = {}
     for (page, name), ask in sorted(form.asks):
@@ -262,16 +262,16 @@ def stored(form: Form) -> dict[str, Any] | None:
     }
 
 
-def read(version: int, kept: Mapping[str, Any] | None) -> Form:
+def read(version: int, kept: Mapping[str, Any] | None) -> TailoredForm:
     """Return the form that was kept.
 
     Raises:
         ValueError: when it is no such thing, which only a file from elsewhere can hold.
     """
     if not kept:
-        return Form(version)
+        return TailoredForm(version)
     try:
-        return Form(
+        return TailoredForm(
             version,
             Start(kept["start"]),
             frozenset(kept["left_out"]),

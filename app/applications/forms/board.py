@@ -13,8 +13,8 @@ from wtforms import Form as Plain
 from wtforms.validators import InputRequired, Optional
 
 from app.applications.domain import DECISION_WORDS, SIGNED_WORDS, DecisionKind, SignedBy, granting
-from app.applications.domain.agreeing import Payment, Report, Terms
-from app.applications.domain.budget import ASSOCIATION, Budget, Cost, category_words
+from app.applications.domain.agreeing import PlannedPayment, PlannedReport, Terms
+from app.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost, category_words
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.domain.granting import AppliedLine, Cell, Ruling
 from app.applications.forms import NumbersForm
@@ -220,8 +220,8 @@ class AgreementForm(NumbersForm):
 
     def to_terms(self) -> Terms:
         """Return what was typed as a value; empty rows are left out."""
-        reports = (Report(**row) for row in self.reports.data if row["due_on"])
-        payments = (Payment(**row) for row in self.payments.data if all(row.values()))
+        reports = (PlannedReport(**row) for row in self.reports.data if row["due_on"])
+        payments = (PlannedPayment(**row) for row in self.payments.data if all(row.values()))
         return Terms(
             budget=self._budget(),
             reports=tuple(sorted(reports, key=lambda one: one.due_on)),
@@ -236,9 +236,9 @@ class AgreementForm(NumbersForm):
         """Return what was typed, as the service wants it."""
         return {"terms": self.to_terms(), "version": self.version.data or 0}
 
-    def _budget(self) -> Budget:
+    def _budget(self) -> ApplicationBudget:
         rows = [_cost(row, self.years) for row in self.costs.data]
-        return Budget(
+        return ApplicationBudget(
             periods=tuple(str(year) for year in self.years),
             costs=tuple(row for row in rows if row.text or row.amounts),
             applied=dict(self.granted),

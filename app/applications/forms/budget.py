@@ -13,10 +13,16 @@ from werkzeug.datastructures import MultiDict
 from wtforms import FieldList, FormField
 
 from app.applications.domain.answering import read_answers
-from app.applications.domain.budget import FINANCING_FORMS, Budget, budget_of, payer_of, payer_words
+from app.applications.domain.budget import (
+    FINANCING_FORMS,
+    ApplicationBudget,
+    budget_of,
+    payer_of,
+    payer_words,
+)
 from app.applications.domain.form import COST_CATEGORIES, Answers, Section, cost_kinds
 from app.applications.domain.refusals import Path
-from app.applications.forms.section import OneOf, RowForm, SectionForm, mark_optional
+from app.applications.forms.section import ListChoice, RowForm, SectionForm, mark_optional
 from app.kernel.forms import LONG_TEXT, Money, Text
 
 Posted = MultiDict[str, str]
@@ -80,7 +86,7 @@ def renumbered(posted: Posted, name: str, number_of: Callable[[int], int | None]
 class CostRow(RowForm):
     """One row of costs: an amount for each period."""
 
-    category = OneOf("Slag", COST_CATEGORIES)
+    category = ListChoice("Slag", COST_CATEGORIES)
     text = Text("Vad kostnaden är", limit=LONG_TEXT)
     financier = Text("Betalas av", limit=LONG_TEXT)
     amounts = FieldList(Money("Belopp"), "Belopp")
@@ -90,7 +96,7 @@ class PayerRow(RowForm):
     """Somebody else who pays."""
 
     financier = Text("Finansiär", limit=LONG_TEXT)
-    form = OneOf("Form", FINANCING_FORMS)
+    form = ListChoice("Form", FINANCING_FORMS)
     ore = Money("Belopp")
 
 
@@ -136,7 +142,7 @@ class BudgetForm(SectionForm):
         ]
         return super().field_at(tuple(steps))
 
-    def counted(self) -> Budget:
+    def counted(self) -> ApplicationBudget:
         """Return the sums of what is typed now, right or wrong."""
         return budget_of(read_answers(self.page, self.content())[0])
 
@@ -202,7 +208,7 @@ def budget_form(page: Section, answers: Answers, version: int, initiative: Answe
 
 
 def _class_of(page: Section) -> type[BudgetForm]:
-    category = _instead_of(CostRow.category, OneOf("Slag", cost_kinds(page)))
+    category = _instead_of(CostRow.category, ListChoice("Slag", cost_kinds(page)))
     row = type("OwnCostRow", (CostRow,), {"category": category})
     costs = _instead_of(BudgetForm.costs, FieldList(FormField(row), "Kostnader"))
     return type("PageForm", (BudgetForm,), {"page": page, "costs": costs})

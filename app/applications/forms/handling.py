@@ -11,8 +11,14 @@ from typing import Any, TypeVar
 from wtforms import BooleanField, Field, RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired
 
-from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, ApplicationKind, Direction, asking
-from app.applications.domain.listing import STANDING_WORDS, Standing, Wanted
+from app.applications.domain import (
+    DIRECTION_WORDS,
+    KIND_WORDS,
+    ApplicationKind,
+    InitiativeDirection,
+    asking,
+)
+from app.applications.domain.listing import STANDING_WORDS, StateGroup, Wanted
 from app.applications.domain.tailoring import Start
 from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call, Collaborator
@@ -245,9 +251,9 @@ class ListForm(Form):
         return Wanted(
             text=self.text.data or "",
             year=int(self.year.data) if self.year.data and self.year.data in years else None,
-            standing=_choice(Standing, self.standing.data),
+            standing=_choice(StateGroup, self.standing.data),
             kind=_choice(ApplicationKind, self.kind.data),
-            direction=_choice(Direction, self.direction.data),
+            direction=_choice(InitiativeDirection, self.direction.data),
             municipality=self.municipality.data if self.municipality.data in kommuner else "",
         )
 

@@ -54,7 +54,7 @@ class WholeAmount(Money):
         return super().read(text)
 
 
-class OneOf(SelectField):
+class ListChoice(SelectField):
     """One choice from a list; empty until something is chosen."""
 
     def __init__(self, label: str, choices: Mapping[str, str], **kwargs: Any) -> None:
@@ -230,13 +230,20 @@ def _value_of(field: Field, bound: Any) -> Any:
 
 
 @lru_cache(maxsize=256)
-def _class_of(asked: tailoring.Form, key: str, places: tuple[str, ...]) -> type[SectionForm]:
+def _class_of(
+    asked: tailoring.TailoredForm, key: str, places: tuple[str, ...]
+) -> type[SectionForm]:
     """Build the form once for each page and set of kommuner: a table of questions never changes."""
     return form_class(db.required(tailoring.section(asked, key)), places)
 
 
 def form_of(
-    asked: tailoring.Form, key: str, *, places: Sequence[str], answers: Answers, version: int
+    asked: tailoring.TailoredForm,
+    key: str,
+    *,
+    places: Sequence[str],
+    answers: Answers,
+    version: int,
 ) -> SectionForm:
     """Return the form of a page filled from stored answers, or from what was posted."""
     chosen = dict.fromkeys([*places, *(answers.get(_PLACES) or ())]) if places else ()
@@ -265,7 +272,7 @@ def _line(field: Field) -> Any:
 
 def _choice(field: Field) -> Any:
     choices = field.choices or {}
-    kind = OneOf if len(choices) > _MANY else Radios
+    kind = ListChoice if len(choices) > _MANY else Radios
     return kind(field.label, choices, description=field.help)
 
 

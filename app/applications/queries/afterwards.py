@@ -8,14 +8,20 @@ from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import Session, aliased
 
 from app.applications import domain, models
-from app.applications.domain import ApplicationState, DecisionKind, Outcome, Stage, changing
+from app.applications.domain import (
+    ApplicationOutcome,
+    ApplicationState,
+    DecisionKind,
+    Stage,
+    changing,
+)
 from app.applications.models import Agreement, Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import TOPIC
 from app.kernel import clock
 
 
 @dataclass(frozen=True, slots=True)
-class WaitingRow:
+class WaitingAfterRow:
     """An application, and the § that it waits after."""
 
     application_id: int
@@ -24,7 +30,7 @@ class WaitingRow:
     recorded_on: date
 
 
-def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[WaitingRow]:
+def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[WaitingAfterRow]:
     found = session.execute(
         statement.with_only_columns(
             Application.id,
@@ -34,7 +40,7 @@ def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[Waiting
         ).order_by(RecordedDecision.id, Application.id)
     )
     return [
-        WaitingRow(row.id, row.name, row.paragraph_label, clock.day_of(row.recorded_at))
+        WaitingAfterRow(row.id, row.name, row.paragraph_label, clock.day_of(row.recorded_at))
         for row in found
     ]
 
@@ -80,7 +86,7 @@ def ready(session: Session) -> list[ReadyRow]:
     ]
 
 
-def to_state(session: Session) -> list[WaitingRow]:
+def to_state(session: Session) -> list[WaitingAfterRow]:
     """Return the applications whose attested § the office has not stated the meaning of."""
     applied = exists().where(ApplicationDecision.record_id == RecordedDecision.record_id)
     return _rows(
@@ -95,7 +101,7 @@ def to_state(session: Session) -> list[WaitingRow]:
     )
 
 
-def without_letter(session: Session) -> list[WaitingRow]:
+def without_letter(session: Session) -> list[WaitingAfterRow]:
     """Return the applications whose decision nobody has told; tabling needs no letter."""
     told = exists().where(models.DecisionLetter.decision_id == ApplicationDecision.id)
     return _rows(
@@ -106,7 +112,7 @@ def without_letter(session: Session) -> list[WaitingRow]:
     )
 
 
-def to_agree(session: Session) -> list[WaitingRow]:
+def to_agree(session: Session) -> list[WaitingAfterRow]:
     """Return the granted applications whose agreement has not been sent for signature."""
     sent = exists().where(
         Agreement.application_id == Application.id, Agreement.state == domain.AgreementState.OFFERED
@@ -115,7 +121,9 @@ def to_agree(session: Session) -> list[WaitingRow]:
         session,
         _in_effect().where(
             Application.state == ApplicationState.DECIDED,
-            Application.outcome.in_((Outcome.GRANTED, Outcome.GRANTED_IN_PART)),
+            Application.outcome.in_(
+                (ApplicationOutcome.GRANTED, ApplicationOutcome.GRANTED_IN_PART)
+            ),
             ApplicationDecision.record_id == Application.decision_record_id,
             ~sent,
         ),

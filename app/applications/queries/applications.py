@@ -14,7 +14,12 @@ from sqlalchemy import ColumnElement, Select, Text, and_, case, cast, false, fun
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.applications import domain, models, queries
-from app.applications.domain import ApplicationKind, ApplicationState, CompletionState, Direction
+from app.applications.domain import (
+    ApplicationKind,
+    ApplicationState,
+    CompletionState,
+    InitiativeDirection,
+)
 from app.applications.domain.listing import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
 from app.applications.models import Application, AppliedYear, Call, SavedView, Submission
 from app.applications.queries.frame import standing_grants
@@ -226,7 +231,7 @@ class KindSum(NamedTuple):
     """What applications of one kind and direction sum to, in öre."""
 
     kind: ApplicationKind
-    direction: Direction | None
+    direction: InitiativeDirection | None
     applied: int
     granted: int
 

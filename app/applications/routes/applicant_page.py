@@ -8,7 +8,13 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.applications import domain, policies, queries
-from app.applications.domain import Access, AgreementState, ApplicationState, Outcome, journey
+from app.applications.domain import (
+    Access,
+    AgreementState,
+    ApplicationOutcome,
+    ApplicationState,
+    journey,
+)
 from app.applications.domain.checking import SectionState
 from app.applications.domain.completing import titles
 from app.applications.domain.journey import Act, NextStep, Seen, Step
@@ -137,13 +143,13 @@ def _mark(application: Application, act: Act) -> str:
         return "warning"
     if application.declined_on:
         return "skipped"
-    refused = application.outcome is Outcome.REJECTED
+    refused = application.outcome is ApplicationOutcome.REJECTED
     return "rejected" if refused else STATE_MARKS.get(application.state, "current")
 
 
 def _refused(session: Session, application: Application) -> dict[str, Any] | None:
     """Return why the board said no and the ways on, when the applicant has been told."""
-    rejected = application.outcome is Outcome.REJECTED
+    rejected = application.outcome is ApplicationOutcome.REJECTED
     sent = deciding.sent_letter(session, application.id) if rejected else None
     if sent is None or sent.file_version.data is None:
         return None

@@ -7,7 +7,14 @@ from werkzeug.datastructures import MultiDict
 
 from app.applications.domain import asking
 from app.applications.domain.form import Section
-from app.applications.domain.tailoring import FILES, Form, Start, attachments, section, sections
+from app.applications.domain.tailoring import (
+    FILES,
+    Start,
+    TailoredForm,
+    attachments,
+    section,
+    sections,
+)
 from app.applications.forms.budget import moved_form
 from app.applications.forms.handling import StartingForm
 from app.applications.forms.section import SectionForm, filled, form_class
@@ -60,7 +67,7 @@ def _changed(form: SectionForm, call: Call, part: Section | None) -> bool:
     )
 
 
-def counted(form: Form) -> str:
+def counted(form: TailoredForm) -> str:
     """Return how much is asked: "9 delar med 31 frågor"."""
     asked = sections(form)
     number = sum(len(page.fields) for page in asked) + len(attachments(form))

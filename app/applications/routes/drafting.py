@@ -15,7 +15,7 @@ from app.applications.domain.changing import AMOUNTS, Change, amount_name, by_ye
 from app.applications.domain.checking import Progress, SectionState, progress
 from app.applications.domain.completing import titles
 from app.applications.domain.form import BUDGET, Answers, Section, Sort
-from app.applications.domain.tailoring import FILES, Form, as_answered, attachments
+from app.applications.domain.tailoring import FILES, TailoredForm, as_answered, attachments
 from app.applications.forms.applying import AttachmentForm
 from app.applications.forms.budget import BudgetForm, budget_form, moved_form
 from app.applications.forms.section import SectionForm, form_of, packed
@@ -170,7 +170,7 @@ def save_section(application_id: int, key: str) -> Answer:
     return _shown(page, _parts(found, access, rows), form)
 
 
-def _asked(application: Application, rows: Rows) -> Form:
+def _asked(application: Application, rows: Rows) -> TailoredForm:
     return as_answered(application.form, {key: row.content for key, row in rows.items()})
 
 

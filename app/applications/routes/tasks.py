@@ -18,7 +18,7 @@ from app.kernel import clock
 from app.kernel.actor import Actor, applicant, office
 from app.kernel.hooks import Task
 from app.kernel.occasion import next_working_day
-from app.registry.domain import Deadline, should_be_registered_by
+from app.registry.domain import CaseDeadline, should_be_registered_by
 
 _AT_ONCE = "registreras utan dröjsmål, senast nästa arbetsdag"
 
@@ -224,20 +224,21 @@ def _position(one: Preparation) -> Task:
     )
 
 
-def deadlines(session: Session) -> dict[int, Deadline]:
+def deadlines(session: Session) -> dict[int, CaseDeadline]:
     """Return what the applications' cases wait for, for the register's list."""
     found = {
-        one.application_id: Deadline("Avtal saknas") for one in afterwards_queries.to_agree(session)
+        one.application_id: CaseDeadline("Avtal saknas")
+        for one in afterwards_queries.to_agree(session)
     }
     for one in afterwards_queries.without_letter(session):
-        found[one.application_id] = Deadline("Ge besked", next_working_day(one.recorded_on))
+        found[one.application_id] = CaseDeadline("Ge besked", next_working_day(one.recorded_on))
     for round_ in preparing.open_rounds(session):
-        found[round_.application_id] = Deadline("Bereds", round_.by_when, ours=False)
+        found[round_.application_id] = CaseDeadline("Bereds", round_.by_when, ours=False)
     for row in waiting(session):
         if row.answered_at is not None:
-            found[row.application_id] = Deadline("Granska svaret")
+            found[row.application_id] = CaseDeadline("Granska svaret")
         elif row.number is not None:
-            found[row.application_id] = Deadline("Svar", row.due_on, ours=False)
+            found[row.application_id] = CaseDeadline("Svar", row.due_on, ours=False)
         elif row.state is ApplicationState.SUBMITTED:
-            found[row.application_id] = Deadline("Registrera", _to_register(row).due)
+            found[row.application_id] = CaseDeadline("Registrera", _to_register(row).due)
     return {case_id: found[one] for one, case_id in cases_of(session, found) if case_id}

@@ -17,7 +17,7 @@ from app.applications.domain.completing import every_title, titles
 from app.applications.domain.differences import shown
 from app.applications.domain.form import BUDGET, CONTACT_ROLES, Content
 from app.applications.domain.granting import Ruling, in_full
-from app.applications.domain.journey import Standing, Viewpoint, Way, next_steps, steps
+from app.applications.domain.journey import NextStepFacts, Viewpoint, Way, next_steps, steps
 from app.applications.domain.tailoring import FILES, Start
 from app.applications.models import Application, CompletionRequest
 from app.applications.queries import changing, deciding, preparing, whole
@@ -75,7 +75,7 @@ def _next(
     waiting, unread = _open(asked), _unread(asked)
     viewpoint = _viewpoint(acting(), access)
     today = clock.today()
-    standing = Standing(
+    standing = NextStepFacts(
         state=application.state,
         completion_open=access.completion_open,
         answer_unread=unread is not None,

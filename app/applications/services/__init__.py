@@ -18,7 +18,7 @@ from app.kernel import clock, finding, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.release import queries as release_queries
 from app.release import services as release
 from app.reminders.services import arriving
@@ -81,7 +81,7 @@ def put_in_case(
     session: Session,
     actor: Actor | None,
     application: Application,
-    direction: Direction,
+    direction: RecordDirection,
     content: str,
     files: Sequence[int] = (),
     *,

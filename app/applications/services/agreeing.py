@@ -12,8 +12,14 @@ from app.applications import domain, notifications, queries, services
 from app.applications.documents import Context
 from app.applications.documents import board as papers
 from app.applications.domain import AgreementEvent, AgreementState, agreeing, budget
-from app.applications.domain.agreeing import Payment, Report, SignedAgreement, Terms, granted_lines
-from app.applications.domain.budget import Budget, Cost
+from app.applications.domain.agreeing import (
+    PlannedPayment,
+    PlannedReport,
+    SignedAgreement,
+    Terms,
+    granted_lines,
+)
+from app.applications.domain.budget import ApplicationBudget, Cost
 from app.applications.domain.changing import Change, Line, Topic, below_paid
 from app.applications.domain.changing import by_year as sums_by_year
 from app.applications.models import Agreement, AgreementPayment, AgreementReport, Application
@@ -27,7 +33,7 @@ from app.kernel import clock, db, editing, history, money
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook, PanelLink
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 
 
 def granted(session: Session, application: Application) -> dict[int, int]:
@@ -96,7 +102,9 @@ def _conditions(session: Session, application: Application) -> str:
     return "\n".join(["Styrelsens villkor:", *(f"- {one}" for one in found)]) if found else ""
 
 
-def _granted_budget(session: Session, application: Application, by_year: dict[int, int]) -> Budget:
+def _granted_budget(
+    session: Session, application: Application, by_year: dict[int, int]
+) -> ApplicationBudget:
     """Return the granted lines as costs that the association pays."""
     row = deciding.latest_in_effect(session, application.id)
     lines: dict[int, tuple[str, dict[str, int]]] = {}
@@ -105,7 +113,7 @@ def _granted_budget(session: Session, application: Application, by_year: dict[in
         amounts[str(line.year)] = line.ore
     applied = budget.budget_of(queries.answers(session, application.id).get("budget"))
     categories = {cost.words: cost.category for cost in applied.costs}
-    return Budget(
+    return ApplicationBudget(
         periods=tuple(str(year) for year in sorted(by_year)),
         costs=tuple(
             Cost(categories.get(text, "other"), text, budget.ASSOCIATION, amounts)
@@ -119,8 +127,8 @@ def terms_of(row: Agreement) -> Terms:
     """Return an agreement as a value."""
     return Terms(
         budget=budget.budget_of(row.budget),
-        reports=tuple(Report(one.due_on, one.final) for one in row.reports),
-        payments=tuple(Payment(one.due_on, one.ore) for one in row.payments),
+        reports=tuple(PlannedReport(one.due_on, one.final) for one in row.reports),
+        payments=tuple(PlannedPayment(one.due_on, one.ore) for one in row.payments),
         terms=row.terms,
         owner_signatory=row.owner_signatory,
         our_signatory=row.our_signatory,
@@ -302,7 +310,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         attached="Överenskommelsen är bifogad som Word-dokument.",
     )
     content = "Överenskommelse för underskrift"
-    services.put_in_case(session, actor, application, Direction.OUT, content, [file.id])
+    services.put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     sentence = "skickade överenskommelsen för underskrift"
     _step(session, actor, row, AgreementEvent.OFFER, "offered", sentence)
     return row
@@ -381,7 +389,7 @@ def sign_agreement(
         sentence = f"registrerade att överenskommelsen undertecknades {signed_on.isoformat()}"
         _step(session, actor, row, AgreementEvent.SIGN, "signed", sentence)
     label = "Undertecknad överenskommelse"
-    services.put_in_case(session, actor, application, Direction.IN, label, [file.id])
+    services.put_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
     agreement_signed(session, actor, SignedAgreement(row.id, application.id, signed_on))
     if application.state is domain.ApplicationState.DECIDED:  # from now on it is an initiative
         sentence = "avslutade ansökan: överenskommelsen är undertecknad"

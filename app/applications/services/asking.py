@@ -60,7 +60,9 @@ def change_form(
     return found
 
 
-def _keep(session: Session, actor: Actor, call: Call, form: tailoring.Form, sentence: str) -> None:
+def _keep(
+    session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, sentence: str
+) -> None:
     if form != call.form:
         before, call.own_form = call.own_form, tailoring.stored(form)
         note(session, actor, call, "change_form", sentence, before=before)

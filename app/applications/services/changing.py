@@ -20,7 +20,7 @@ from app.kernel.actor import Actor, office
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words
 from app.registry import services as registry
-from app.registry.domain import AgendaMatter, Direction
+from app.registry.domain import AgendaMatter, RecordDirection
 
 
 def begin_change(
@@ -129,7 +129,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         filename=f"{context['dokumenttyp']} {domain.in_a_name(application.name)}.docx",
         title=title,
     )
-    services.put_in_case(session, actor, application, Direction.IN, title, [file.id])
+    services.put_in_case(session, actor, application, RecordDirection.IN, title, [file.id])
     then = "Insatsen fortsätter som förut" if application.extends_id else "Ärendet är avslutat"
     notifications.mail(
         session,

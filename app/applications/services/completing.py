@@ -22,7 +22,7 @@ from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import counted
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 
 _note = history.Noting("completion")
 
@@ -128,7 +128,7 @@ def ask_for_whole(
     *,
     actor: Actor,
     application_id: int,
-    form: tailoring.Form,
+    form: tailoring.TailoredForm,
     due_on: date,
     message: str = "",
 ) -> CompletionRequest:
@@ -169,7 +169,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
         title=f"Begäran om komplettering {made.number}, {application.name}",
     )
     content = f"Begäran om komplettering, svar senast {due_on}"
-    put_in_case(session, actor, application, Direction.OUT, content, [file.id])
+    put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     notifications.mail(
         session,
         application,

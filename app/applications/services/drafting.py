@@ -11,7 +11,12 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.applications import domain, models, queries, services
-from app.applications.domain import ApplicationKind, ApplicationState, Direction, WriterPart
+from app.applications.domain import (
+    ApplicationKind,
+    ApplicationState,
+    InitiativeDirection,
+    WriterPart,
+)
 from app.applications.domain.answering import numbers_in, read_answers
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import (
@@ -278,7 +283,7 @@ def _write_initiative(session: Session, application: Application, content: Answe
     application.name = content.get("name") or ""
     application.kind = ApplicationKind(content.get("kind") or application.kind)
     direction = content.get("direction")
-    application.direction = Direction(direction) if direction else None
+    application.direction = InitiativeDirection(direction) if direction else None
     application.starts_on = _day(content.get("starts_on"))
     application.ends_on = _day(content.get("ends_on"))
     own = ApplicationPlace.application_id == application.id

@@ -9,7 +9,7 @@ from app.applications.services import advance, note, put_in_case, refuse_persona
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.registry import services as registry
-from app.registry.domain import CaseState, Direction
+from app.registry.domain import CaseState, RecordDirection
 
 
 def register(session: Session, *, actor: Actor, application_id: int) -> Application:
@@ -56,7 +56,7 @@ def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str)
         services.advance_request(session, actor, waiting, domain.CompletionEvent.WITHDRAW, sentence)
     application.reserved = False
     told = f"Besked om att ansökan är avskriven: {reason}"
-    put_in_case(session, actor, application, Direction.OUT, told)
+    put_in_case(session, actor, application, RecordDirection.OUT, told)
     if application.case and application.case.state is CaseState.OPEN:
         registry.close_case(session, actor=actor, case_id=application.case.id)
     notifications.mail(

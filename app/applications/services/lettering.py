@@ -22,7 +22,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import counted
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -114,7 +114,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     )
     session.add(made)
     content = f"Beslutsmeddelande, {context['beslutet']}"
-    put_in_case(session, actor, application, Direction.OUT, content, [file.id])
+    put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     sentence = (
         f"skickade beslutsmeddelandet till {counted(count, 'en person', 'personer')}"
         if count

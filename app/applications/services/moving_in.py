@@ -31,7 +31,7 @@ def carry(
         starts_on=grant.starts_on,
         ends_on=grant.ends_on,
         created_at=clock.now(),
-        outcome=domain.Outcome.GRANTED,
+        outcome=domain.ApplicationOutcome.GRANTED,
         applied_ore=total,
         granted_ore=total,
         paragraph_label=grant.label,
@@ -77,7 +77,7 @@ def describe(
     *,
     actor: Actor,
     carrier: models.Application,
-    direction: domain.Direction,
+    direction: domain.InitiativeDirection,
     goals: list[Any],
 ) -> None:
     """Keep the direction and the goals where a later change inherits them."""

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 
-def blank(session: Session, form: tailoring.Form, call: models.Call | None) -> RenderedFile:
+def blank(session: Session, form: tailoring.TailoredForm, call: models.Call | None) -> RenderedFile:
     """Return the empty Word form; nothing is kept."""
     context = blank_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)

@@ -26,7 +26,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words, moment_words
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -268,7 +268,7 @@ def register_sending(
     """Put a sending in the register with its attachments (rules O1, O2)."""
     attached = [one.file_version_id for one in queries.attached_files(session, application.id)]
     files, registrar = [made.file_version_id, *also, *attached], _registrar(actor, application)
-    put_in_case(session, registrar, application, Direction.IN, content, files, dated=dated)
+    put_in_case(session, registrar, application, RecordDirection.IN, content, files, dated=dated)
 
 
 def _came_on(
@@ -381,7 +381,7 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
     if application.case_id is None:
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
-    put_in_case(session, _registrar(actor, application), application, Direction.IN, content)
+    put_in_case(session, _registrar(actor, application), application, RecordDirection.IN, content)
     notifications.mail(
         session,
         application,

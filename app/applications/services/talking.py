@@ -14,7 +14,7 @@ from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 
 _ASKED, _ANSWERED = "Fråga från den sökande", "Svar på den sökandes fråga"
 
@@ -77,7 +77,9 @@ def _register_question(session: Session, actor: Actor | None, found: Question) -
     text = f"{found.asked_by}:\n\n{found.text}{until if found.wanted_until else ''}"
     file = keep_text(session, actor, _ASKED, text)
     dated = clock.day_of(found.asked_at)
-    put_in_case(session, None, found.application, Direction.IN, _ASKED, [file.id], dated=dated)
+    put_in_case(
+        session, None, found.application, RecordDirection.IN, _ASKED, [file.id], dated=dated
+    )
 
 
 def _register_answer(session: Session, actor: Actor | None, found: Question) -> None:
@@ -85,7 +87,9 @@ def _register_answer(session: Session, actor: Actor | None, found: Question) -> 
     text = f"{found.answered_by}:\n\n{found.answer}{until if found.given_until else ''}"
     file = keep_text(session, actor, _ANSWERED, text)
     dated = clock.day_of(found.answered_at or clock.now())
-    put_in_case(session, actor, found.application, Direction.OUT, _ANSWERED, [file.id], dated=dated)
+    put_in_case(
+        session, actor, found.application, RecordDirection.OUT, _ANSWERED, [file.id], dated=dated
+    )
 
 
 def register_earlier(session: Session, application: Application) -> None:

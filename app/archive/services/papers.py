@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.annual_report import queries as annual
-from app.annual_report.domain import Way
+from app.annual_report.domain import SignatureAnswer
 from app.archive import domain, queries
 from app.association import queries as association
 from app.correction import queries as correction
@@ -180,7 +180,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
         others.append(Other(one.audit, "revisionsberattelse", "Revisionsberättelse"))
     for number, file in enumerate(filter(None, (row.extract for row in one.discharges)), start=1):
         others.append(Other(file, f"ansvarsfrihet-{number}", f"Beslut om ansvarsfrihet {number}"))
-    signed = [row for row in one.signatures if row.way is not Way.EXCUSED]
+    signed = [row for row in one.signatures if row.way is not SignatureAnswer.EXCUSED]
     replaced = [f"Ersatt av en rättad version {one.replaced_on}"] if one.replaced_on else []
     paper = Paper(
         key=f"year_document {one.id}",
@@ -195,7 +195,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
             domain.AgentFacts("other_signatory", row.name, row.function) for row in signed
         ),
         notes=(f"Fastställd i {one.paragraph_label}", *replaced),
-        e_signed=any(row.way is Way.LOGIN for row in signed),
+        e_signed=any(row.way is SignatureAnswer.LOGIN for row in signed),
         sha256=frozen.sha256,
     )
     return _bundle(paper, association.board(session).name, one.case, f"{one.title} {one.id}")

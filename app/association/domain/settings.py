@@ -9,7 +9,7 @@ from app.association.domain import LOGIN_FACTOR_WORDS, Charter, as_written, chec
 from app.kernel.errors import DomainError
 
 
-class Setting(NamedTuple):
+class SettingDescription(NamedTuple):
     """What a setting is called and where it comes from; of a number the unit and the bounds."""
 
     label: str
@@ -22,82 +22,100 @@ class Setting(NamedTuple):
 _CHARTER, _PROCEDURE, _CHOICE = "Förbundsordningen", "Arbetsordningen", "Förbundets val"
 BY_HEADING = {
     "Kallelse och dagordning": {
-        "summons_days": Setting("Kallelse senast", _PROCEDURE, "dagar före", 0, 60),
-        "summons_reminder_days": Setting("Påminnelse om kallelsen", _CHOICE, "dagar före", 1, 30),
-        "papers_by_link": Setting(
+        "summons_days": SettingDescription("Kallelse senast", _PROCEDURE, "dagar före", 0, 60),
+        "summons_reminder_days": SettingDescription(
+            "Påminnelse om kallelsen", _CHOICE, "dagar före", 1, 30
+        ),
+        "papers_by_link": SettingDescription(
             "Länken i kallelsen öppnar handlingarna utan inloggning", _CHOICE
         ),
-        "opening_items": Setting("Fasta punkter först på dagordningen", _PROCEDURE),
-        "closing_items": Setting("Fasta punkter sist på dagordningen", _PROCEDURE),
+        "opening_items": SettingDescription("Fasta punkter först på dagordningen", _PROCEDURE),
+        "closing_items": SettingDescription("Fasta punkter sist på dagordningen", _PROCEDURE),
     },
     "Beslut och paragrafer": {
-        "proposal_words": Setting("Inledning till förslag", _PROCEDURE),
-        "decision_words": Setting("Inledning till beslut", _PROCEDURE),
-        "decision_first": Setting("Beslutet står först i paragrafen, före bakgrunden", _PROCEDURE),
-        "paragraph_pattern": Setting("Så skrivs paragrafens nummer", _PROCEDURE),
-        "qualified_majorities": Setting("Beslut som kräver kvalificerad majoritet", _CHARTER),
-        "per_capsulam": Setting("Beslut per capsulam används", _PROCEDURE),
+        "proposal_words": SettingDescription("Inledning till förslag", _PROCEDURE),
+        "decision_words": SettingDescription("Inledning till beslut", _PROCEDURE),
+        "decision_first": SettingDescription(
+            "Beslutet står först i paragrafen, före bakgrunden", _PROCEDURE
+        ),
+        "paragraph_pattern": SettingDescription("Så skrivs paragrafens nummer", _PROCEDURE),
+        "qualified_majorities": SettingDescription(
+            "Beslut som kräver kvalificerad majoritet", _CHARTER
+        ),
+        "per_capsulam": SettingDescription("Beslut per capsulam används", _PROCEDURE),
     },
     "Justering och anslag": {
-        "attestation_days": Setting(
+        "attestation_days": SettingDescription(
             "Justering senast", "5 kap. 69 § kommunallagen", "dagar efter", 1, 60
         ),
-        "attestation_reminder_days": Setting(
+        "attestation_reminder_days": SettingDescription(
             "Påminnelse om justering", "Regel K7", "dagar efter", 1, 60
         ),
-        "minutes_kept_at": Setting("Protokollet förvaras hos", _CHARTER),
-        "appeal_text": Setting("Så överklagar man", "13 kap. kommunallagen"),
-        "appeal_court": Setting(
+        "minutes_kept_at": SettingDescription("Protokollet förvaras hos", _CHARTER),
+        "appeal_text": SettingDescription("Så överklagar man", "13 kap. kommunallagen"),
+        "appeal_court": SettingDescription(
             "Förvaltningsrätten", "Den förvaltningsrätt som förbundets säte hör till"
         ),
-        "decisions_by_mail": Setting("Alla kan få nya beslut med e-post", _CHOICE),
-        "board_shown_tolerance_hours": Setting(
+        "decisions_by_mail": SettingDescription("Alla kan få nya beslut med e-post", _CHOICE),
+        "board_shown_tolerance_hours": SettingDescription(
             "Längsta avbrott på anslagstavlan", "Regel K20", "timmar", 1, 168
         ),
-        "published_months": Setting(
+        "published_months": SettingDescription(
             "Så länge är protokoll publicerade", _CHOICE, "månader", 0, 240
         ),
     },
     "Sammanträdesplan": {
-        "application_days": Setting("Sista dag att söka medel", _PROCEDURE, "dagar före", 0, 180),
-        "group_days": Setting("Beredande grupp sammanträder", _PROCEDURE, "dagar före", 0, 180),
+        "application_days": SettingDescription(
+            "Sista dag att söka medel", _PROCEDURE, "dagar före", 0, 180
+        ),
+        "group_days": SettingDescription(
+            "Beredande grupp sammanträder", _PROCEDURE, "dagar före", 0, 180
+        ),
     },
     "Ansökningar": {
-        "arrivals_by_mail": Setting("Brev till kansliet när något kommer in", _CHOICE),
-        "move_percent": Setting(
+        "arrivals_by_mail": SettingDescription("Brev till kansliet när något kommer in", _CHOICE),
+        "move_percent": SettingDescription(
             "Kansliet får omfördela", "Delegationsordningen", "procent", 0, 100
         ),
     },
     "Rapporter": {
-        "report_days_before": Setting(
+        "report_days_before": SettingDescription(
             "Första påminnelsen om en rapport", _CHOICE, "dagar före", 0, 60
         ),
-        "report_days_after": Setting("Påminnelse om en sen rapport", _CHOICE, "dagar efter", 0, 60),
-        "smallest_group": Setting("Minsta grupp deltagare som visas", _CHOICE, "personer", 3, 50),
-        "smallest_answers": Setting("Minsta antal enkätsvar som visas", _CHOICE, "svar", 3, 50),
+        "report_days_after": SettingDescription(
+            "Påminnelse om en sen rapport", _CHOICE, "dagar efter", 0, 60
+        ),
+        "smallest_group": SettingDescription(
+            "Minsta grupp deltagare som visas", _CHOICE, "personer", 3, 50
+        ),
+        "smallest_answers": SettingDescription(
+            "Minsta antal enkätsvar som visas", _CHOICE, "svar", 3, 50
+        ),
     },
     "Året": {
-        "interim_report": Setting("Förbundet gör en delårsrapport", _CHARTER),
-        "equity_percent": Setting("Gräns för eget kapital", _CHOICE, "procent", 0, 100),
+        "interim_report": SettingDescription("Förbundet gör en delårsrapport", _CHARTER),
+        "equity_percent": SettingDescription("Gräns för eget kapital", _CHOICE, "procent", 0, 100),
     },
     "Diarium": {
-        "case_pattern": Setting("Så skrivs ärendenummer", "Diarieplanen"),
+        "case_pattern": SettingDescription("Så skrivs ärendenummer", "Diarieplanen"),
     },
     "Inloggning": {
-        "login_second_factor": Setting("Tvåstegsinloggning", _CHOICE),
+        "login_second_factor": SettingDescription("Tvåstegsinloggning", _CHOICE),
     },
     "Personuppgifter": {
-        "data_protection_contact": Setting(
+        "data_protection_contact": SettingDescription(
             "Frågor om personuppgifter", "Artikel 13 i EU:s dataskyddsförordning"
         ),
-        "data_protection_officer": Setting(
+        "data_protection_officer": SettingDescription(
             "Dataskyddsombud", "Artikel 37 i EU:s dataskyddsförordning"
         ),
     },
     "Styrelsen": {
-        "board_seats": Setting("Ordinarie platser i styrelsen", _CHARTER, "platser", 0, 99),
-        "term_years": Setting("Mandatperiodens längd", _CHARTER, "år", 1, 10),
-        "term_starts": Setting("Mandatperioden börjar", _CHARTER),
+        "board_seats": SettingDescription(
+            "Ordinarie platser i styrelsen", _CHARTER, "platser", 0, 99
+        ),
+        "term_years": SettingDescription("Mandatperiodens längd", _CHARTER, "år", 1, 10),
+        "term_starts": SettingDescription("Mandatperioden börjar", _CHARTER),
     },
 }
 SETTINGS = {name: one for group in BY_HEADING.values() for name, one in group.items()}

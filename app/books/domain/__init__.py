@@ -56,14 +56,14 @@ STATE_TAGS = {
 }
 
 
-class Chart(StrEnum):
+class AccountChart(StrEnum):
     """The chart of accounts that the first suggestions follow."""
 
     BAS = "bas"
     KOMMUN_BAS = "kommunbas"
 
 
-CHART_WORDS = {Chart.BAS: "BAS", Chart.KOMMUN_BAS: "Kommun-Bas"}
+CHART_WORDS = {AccountChart.BAS: "BAS", AccountChart.KOMMUN_BAS: "Kommun-Bas"}
 
 _ASK_AGAIN = "Be den som bokför om en ny fil."
 _ASK_FOR_SIE = "Be den som bokför om en SIE-fil av typ 4 eller en saldolista i Excel."

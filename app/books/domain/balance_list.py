@@ -9,7 +9,7 @@ from decimal import Decimal
 
 from dateutil.relativedelta import relativedelta
 
-from app.books.domain.checks import Standing, standing
+from app.books.domain.checks import YearBalance, standing
 from app.books.domain.ledger import Balances, Ledger, is_balance, object_key
 from app.books.domain.outcome import is_year_end
 from app.kernel import reading, texts
@@ -307,11 +307,11 @@ def _turn_signs(year: Balances) -> Iterator[str]:
         for amounts in (year.results, *year.parts.values()):
             amounts.update({account: -ore for account, ore in amounts.items()})
         yield "Listan har intäkter med plus och kostnader med minus. Klubba har vänt tecknen."
-    if of("2") > 0 and standing(year) is Standing.BROKEN:
+    if of("2") > 0 and standing(year) is YearBalance.BROKEN:
         opening, closing = (
             {account: -ore if account[0] == "2" else ore for account, ore in amounts.items()}
             for amounts in (year.opening, year.closing)
         )
-        if standing(Balances(None, None, opening, closing, year.results)) is not Standing.BROKEN:
+        if standing(Balances(None, None, opening, closing, year.results)) is not YearBalance.BROKEN:
             year.opening, year.closing = opening, closing
             yield "Listan har skulder och eget kapital med plus. Klubba har vänt tecknen."

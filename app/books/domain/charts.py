@@ -4,9 +4,9 @@ import re
 from collections.abc import Mapping
 from typing import TypeVar
 
-from app.books.domain import Chart
+from app.books.domain import AccountChart
 from app.books.domain.ledger import Ledger, dimension_of, is_balance
-from app.books.domain.lines import NOTES, BookLine, Section, all_lines, is_member
+from app.books.domain.lines import NOTES, BookLine, StatementSection, all_lines, is_member
 
 K = TypeVar("K")
 # How an account's number begins, by line; the longest beginning wins.
@@ -27,7 +27,7 @@ _BOTH = {
     "other_cost": "4 5 6 7",
 }
 _OWN = {
-    Chart.BAS: {
+    AccountChart.BAS: {
         "vat": "164",
         "suppliers": "244",
         "taxes": "25",
@@ -47,7 +47,7 @@ _OWN = {
         "extraordinary": "87 88",
         "closing": "899",
     },
-    Chart.KOMMUN_BAS: {
+    AccountChart.KOMMUN_BAS: {
         "vat": "167",
         "suppliers": "241 251",
         "prepaid": "298",
@@ -94,25 +94,29 @@ _COMMON = {"driftbidrag", "från", "kommun", "stad", "region", "län", "landstin
 _STANDARD = all_lines()
 
 
-def chart_of(ledger: Ledger) -> Chart:
+def chart_of(ledger: Ledger) -> AccountChart:
     """Return the chart that a file names, or that its accounts look like."""
     if ledger.chart:
-        return Chart.KOMMUN_BAS if "kommun" in ledger.chart.lower() else Chart.BAS
+        return AccountChart.KOMMUN_BAS if "kommun" in ledger.chart.lower() else AccountChart.BAS
     starts = {account[:2] for account in ledger.years[0].amounts}
-    return Chart.KOMMUN_BAS if "35" in starts and "39" not in starts else Chart.BAS
+    return AccountChart.KOMMUN_BAS if "35" in starts and "39" not in starts else AccountChart.BAS
 
 
-def section_of(ledger: Ledger, chart: Chart, key: str) -> Section | None:
+def section_of(ledger: Ledger, chart: AccountChart, key: str) -> StatementSection | None:
     """Return the section that an account's number points at, or an object's accounts."""
     if dimension_of(key):
         accounts = [one for year in ledger.years.values() for one in year.parts.get(key, ())]
         sections = {section_of(ledger, chart, account) for account in accounts}
-        return Section.INCOME if sections == {Section.INCOME} else Section.COST
+        return (
+            StatementSection.INCOME
+            if sections == {StatementSection.INCOME}
+            else StatementSection.COST
+        )
     line = _by_number(chart, key)
     return line.section if line else None
 
 
-def _by_number(chart: Chart, account: str) -> BookLine | None:
+def _by_number(chart: AccountChart, account: str) -> BookLine | None:
     starts = _BEGINNINGS[chart]
     found = (starts[account[:size]] for size in (3, 2, 1) if account[:size] in starts)
     return _STANDARD.get(next(found, ""))
@@ -121,7 +125,11 @@ def _by_number(chart: Chart, account: str) -> BookLine | None:
 def fitting(ledger: Ledger, key: str, lines: Mapping[str, BookLine]) -> list[BookLine]:
     """Return the lines that an account or an object can stand on (rule PLACE)."""
     if dimension_of(key):
-        return [line for line in lines.values() if line.section in (Section.INCOME, Section.COST)]
+        return [
+            line
+            for line in lines.values()
+            if line.section in (StatementSection.INCOME, StatementSection.COST)
+        ]
     balance = is_balance(key) or (
         key[0] not in "345678" and not any(key in one.results for one in ledger.years.values())
     )
@@ -129,20 +137,22 @@ def fitting(ledger: Ledger, key: str, lines: Mapping[str, BookLine]) -> list[Boo
 
 
 def suggested_line(
-    ledger: Ledger, chart: Chart, key: str, lines: Mapping[str, BookLine]
+    ledger: Ledger, chart: AccountChart, key: str, lines: Mapping[str, BookLine]
 ) -> str | None:
     """Return the key of a line; an object gets one by its name only."""
     section, name = section_of(ledger, chart, key), ledger.names.get(key, "").lower()
-    if section is Section.RECEIVABLES and "koncernkonto" in name:  # a kommun is the bank
-        return Section.CASH.value
+    if section is StatementSection.RECEIVABLES and "koncernkonto" in name:  # a kommun is the bank
+        return StatementSection.CASH.value
     if not dimension_of(key):
         numbered = _by_number(chart, key)
         return line_by_name(name, section, lines) or (numbered.key if numbered else None)
-    is_state = section is Section.INCOME and re.search(_WORDS["state"], name)
+    is_state = section is StatementSection.INCOME and re.search(_WORDS["state"], name)
     return _named(name, _among(section, lines)) or ("state" if is_state else None)
 
 
-def line_by_name(name: str, section: Section | None, lines: Mapping[str, BookLine]) -> str | None:
+def line_by_name(
+    name: str, section: StatementSection | None, lines: Mapping[str, BookLine]
+) -> str | None:
     """Return the line of a section that a name in lower case points at."""
     among = _among(section, lines)
     keys = {line.key for line in among}
@@ -150,7 +160,7 @@ def line_by_name(name: str, section: Section | None, lines: Mapping[str, BookLin
     return _named(name, among) or next(worded, None)
 
 
-def _among(section: Section | None, lines: Mapping[str, BookLine]) -> list[BookLine]:
+def _among(section: StatementSection | None, lines: Mapping[str, BookLine]) -> list[BookLine]:
     return [line for line in lines.values() if line.section is section and section in NOTES]
 
 

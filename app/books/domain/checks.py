@@ -9,7 +9,7 @@ from dateutil.relativedelta import relativedelta
 
 from app.books.domain.ledger import Balances, Ledger, is_balance
 from app.books.domain.lines import ASSETS, DEBTS, SECTION_WORDS
-from app.books.domain.outcome import KeyFigures, Outcome, is_year_end
+from app.books.domain.outcome import BookOutcome, KeyFigures, is_year_end
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 
@@ -19,7 +19,7 @@ _IN_THOUSANDS = 50_000_00  # no association has a year that small, and few have 
 MOST_ACCOUNTS, MOST_OBJECTS = 1000, 500
 
 
-class Standing(StrEnum):
+class YearBalance(StrEnum):
     """How a year adds up: programs move the result to equity at different times, or never."""
 
     OPEN = "open"
@@ -30,22 +30,22 @@ class Standing(StrEnum):
 
 
 STANDING_WORDS = {
-    Standing.OPEN: "Går ihop. Årets resultat är inte fört till eget kapital.",
-    Standing.UNMOVED: "Går ihop. Ett tidigare års resultat är inte fört till eget kapital.",
-    Standing.CLOSED: "Går ihop. Året är avslutat.",
-    Standing.INTO_EQUITY: "Går ihop. Årets resultat ingår redan i eget kapital.",
-    Standing.BROKEN: "Går inte ihop.",
+    YearBalance.OPEN: "Går ihop. Årets resultat är inte fört till eget kapital.",
+    YearBalance.UNMOVED: "Går ihop. Ett tidigare års resultat är inte fört till eget kapital.",
+    YearBalance.CLOSED: "Går ihop. Året är avslutat.",
+    YearBalance.INTO_EQUITY: "Går ihop. Årets resultat ingår redan i eget kapital.",
+    YearBalance.BROKEN: "Går inte ihop.",
 }
 
 
-def standing(year: Balances) -> Standing:
+def standing(year: Balances) -> YearBalance:
     """Return how the year adds up; that everything sums to nothing is only one of the ways."""
     opening, closing, results = year.sums
     if closing == results == 0:
-        return Standing.CLOSED
+        return YearBalance.CLOSED
     if closing + results == opening:
-        return Standing.UNMOVED if opening else Standing.OPEN
-    return Standing.BROKEN if closing else Standing.INTO_EQUITY
+        return YearBalance.UNMOVED if opening else YearBalance.OPEN
+    return YearBalance.BROKEN if closing else YearBalance.INTO_EQUITY
 
 
 def _fault(year: Balances) -> DomainError | None:
@@ -55,7 +55,7 @@ def _fault(year: Balances) -> DomainError | None:
         return DomainError("books.no_balances")
     if not any(year.closing.values()) and results != opening:
         return DomainError("books.half", missing="balanskonton", difference=difference)
-    if standing(year) is not Standing.BROKEN:
+    if standing(year) is not YearBalance.BROKEN:
         return None
     if all(map(is_balance, year.amounts)):
         return DomainError("books.half", missing="resultatkonton", difference=difference)
@@ -86,7 +86,7 @@ def checked(ledger: Ledger) -> Ledger:
 def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
     if all(map(is_balance, own.amounts)):
         yield "Filen har varken intäkter eller kostnader. Kontrollera att den är hel."
-    if standing(own) is Standing.UNMOVED:
+    if standing(own) is YearBalance.UNMOVED:
         yield (
             f"Ett tidigare års resultat, {kronor(own.sums[0])}, är inte fört till eget kapital i "
             "bokföringen. Klubba räknar in det i balanserat resultat."
@@ -154,7 +154,7 @@ def check_typed(typed: KeyFigures) -> None:
 
 
 @dataclass(frozen=True, slots=True)
-class Break:
+class OpeningGap:
     """An account that opens a year with something else than it closed the last one with."""
 
     account: str
@@ -174,19 +174,19 @@ class Break:
 
 def breaks(
     closed: dict[str, int], opened: dict[str, int], names: dict[str, str], equity: Collection[str]
-) -> list[Break]:
+) -> list[OpeningGap]:
     """Compare account by account, but for ``equity``, where the result moves between the years."""
     return [
-        Break(key, names.get(key, ""), closed.get(key, 0), opened.get(key, 0))
+        OpeningGap(key, names.get(key, ""), closed.get(key, 0), opened.get(key, 0))
         for key in sorted(closed.keys() | opened.keys())
         if key not in equity and closed.get(key, 0) != opened.get(key, 0)
     ]
 
 
-def breaks_by_section(closed: Outcome, opened: Outcome) -> list[Break]:
+def breaks_by_section(closed: BookOutcome, opened: BookOutcome) -> list[OpeningGap]:
     """Compare the rows of the balansräkning, where the accounts are not the same."""
     return [
-        Break("", SECTION_WORDS[one], closed.total(one), opened.total(one))
+        OpeningGap("", SECTION_WORDS[one], closed.total(one), opened.total(one))
         for one in (*ASSETS, *DEBTS)
         if closed.total(one) != opened.total(one)
     ]

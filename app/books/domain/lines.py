@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 
-class Section(StrEnum):
+class StatementSection(StrEnum):
     """A row of resultaträkning or balansräkning, in the order of print; lines add up to it."""
 
     INCOME = "income"
@@ -26,7 +26,7 @@ class Section(StrEnum):
     @property
     def is_balance(self) -> bool:
         """Say whether it stands in the balansräkning."""
-        return self in ASSETS or self in DEBTS or self is Section.EQUITY
+        return self in ASSETS or self in DEBTS or self is StatementSection.EQUITY
 
     @property
     def sign(self) -> int:
@@ -34,34 +34,39 @@ class Section(StrEnum):
         return 1 if self in ASSETS or self in _COSTS else -1
 
 
-ASSETS = (Section.FIXED_ASSETS, Section.RECEIVABLES, Section.CASH)
-DEBTS = (Section.PROVISIONS, Section.LONG_DEBT, Section.LIABILITIES)
-_COSTS = (Section.COST, Section.DEPRECIATION, Section.FIN_COST)
-RESULTS = (Section.INCOME, *_COSTS, Section.FIN_INCOME, Section.EXTRAORDINARY)
+ASSETS = (StatementSection.FIXED_ASSETS, StatementSection.RECEIVABLES, StatementSection.CASH)
+DEBTS = (StatementSection.PROVISIONS, StatementSection.LONG_DEBT, StatementSection.LIABILITIES)
+_COSTS = (StatementSection.COST, StatementSection.DEPRECIATION, StatementSection.FIN_COST)
+RESULTS = (
+    StatementSection.INCOME,
+    *_COSTS,
+    StatementSection.FIN_INCOME,
+    StatementSection.EXTRAORDINARY,
+)
 
 SECTION_WORDS = {
-    Section.INCOME: "Verksamhetens intäkter",
-    Section.COST: "Verksamhetens kostnader",
-    Section.DEPRECIATION: "Avskrivningar",
-    Section.FIN_INCOME: "Finansiella intäkter",
-    Section.FIN_COST: "Finansiella kostnader",
-    Section.EXTRAORDINARY: "Extraordinära poster",
-    Section.CLOSING: "Bokslutsföring",
-    Section.FIXED_ASSETS: "Anläggningstillgångar",
-    Section.RECEIVABLES: "Kortfristiga fordringar",
-    Section.CASH: "Kassa och bank",
-    Section.EQUITY: "Eget kapital",
-    Section.PROVISIONS: "Avsättningar",
-    Section.LONG_DEBT: "Långfristiga skulder",
-    Section.LIABILITIES: "Kortfristiga skulder",
+    StatementSection.INCOME: "Verksamhetens intäkter",
+    StatementSection.COST: "Verksamhetens kostnader",
+    StatementSection.DEPRECIATION: "Avskrivningar",
+    StatementSection.FIN_INCOME: "Finansiella intäkter",
+    StatementSection.FIN_COST: "Finansiella kostnader",
+    StatementSection.EXTRAORDINARY: "Extraordinära poster",
+    StatementSection.CLOSING: "Bokslutsföring",
+    StatementSection.FIXED_ASSETS: "Anläggningstillgångar",
+    StatementSection.RECEIVABLES: "Kortfristiga fordringar",
+    StatementSection.CASH: "Kassa och bank",
+    StatementSection.EQUITY: "Eget kapital",
+    StatementSection.PROVISIONS: "Avsättningar",
+    StatementSection.LONG_DEBT: "Långfristiga skulder",
+    StatementSection.LIABILITIES: "Kortfristiga skulder",
 }
 # The sections whose lines are printed, by the number of their note; they take own lines too.
 NOTES = {
-    Section.INCOME: 1,
-    Section.COST: 2,
-    Section.RECEIVABLES: 3,
-    Section.LIABILITIES: 4,
-    Section.EQUITY: 5,
+    StatementSection.INCOME: 1,
+    StatementSection.COST: 2,
+    StatementSection.RECEIVABLES: 3,
+    StatementSection.LIABILITIES: 4,
+    StatementSection.EQUITY: 5,
 }
 
 
@@ -71,41 +76,45 @@ class BookLine:
 
     key: str
     name: str
-    section: Section
+    section: StatementSection
 
 
 STATE, INDIVIDUAL, STRUCTURAL = "state", "individual", "structural"
 EQUITY_BROUGHT = "equity_brought"
 
 _FIRST = (
-    BookLine(STATE, "Driftbidrag från staten", Section.INCOME),
-    BookLine(INDIVIDUAL, "Individinriktade insatser", Section.COST),
-    BookLine(STRUCTURAL, "Strukturella insatser", Section.COST),
-    BookLine("staff", "Personalkostnader", Section.COST),
-    BookLine("board", "Styrelsens arvoden och kostnader", Section.COST),
-    BookLine("administration", "Administration", Section.COST),
-    BookLine("rent", "Lokalhyra", Section.COST),
-    BookLine("audit", "Revisionsarvoden", Section.COST),
-    BookLine("accounting", "Redovisningstjänster", Section.COST),
-    BookLine("education", "Utbildningar och konferenser", Section.COST),
-    BookLine("customers", "Kundfordringar", Section.RECEIVABLES),
-    BookLine("vat", "Momsfordran", Section.RECEIVABLES),
-    BookLine("accrued_income", "Förutbetalda kostnader och upplupna intäkter", Section.RECEIVABLES),
-    BookLine(EQUITY_BROUGHT, "Balanserat resultat", Section.EQUITY),
-    BookLine("suppliers", "Leverantörsskulder", Section.LIABILITIES),
-    BookLine("taxes", "Skatter, moms och avgifter", Section.LIABILITIES),
-    BookLine("prepaid", "Förutbetalda bidrag", Section.LIABILITIES),
-    BookLine("accrued_projects", "Upplupna projektkostnader", Section.LIABILITIES),
-    BookLine("accrued_consultants", "Upplupna konsultarvoden", Section.LIABILITIES),
+    BookLine(STATE, "Driftbidrag från staten", StatementSection.INCOME),
+    BookLine(INDIVIDUAL, "Individinriktade insatser", StatementSection.COST),
+    BookLine(STRUCTURAL, "Strukturella insatser", StatementSection.COST),
+    BookLine("staff", "Personalkostnader", StatementSection.COST),
+    BookLine("board", "Styrelsens arvoden och kostnader", StatementSection.COST),
+    BookLine("administration", "Administration", StatementSection.COST),
+    BookLine("rent", "Lokalhyra", StatementSection.COST),
+    BookLine("audit", "Revisionsarvoden", StatementSection.COST),
+    BookLine("accounting", "Redovisningstjänster", StatementSection.COST),
+    BookLine("education", "Utbildningar och konferenser", StatementSection.COST),
+    BookLine("customers", "Kundfordringar", StatementSection.RECEIVABLES),
+    BookLine("vat", "Momsfordran", StatementSection.RECEIVABLES),
+    BookLine(
+        "accrued_income",
+        "Förutbetalda kostnader och upplupna intäkter",
+        StatementSection.RECEIVABLES,
+    ),
+    BookLine(EQUITY_BROUGHT, "Balanserat resultat", StatementSection.EQUITY),
+    BookLine("suppliers", "Leverantörsskulder", StatementSection.LIABILITIES),
+    BookLine("taxes", "Skatter, moms och avgifter", StatementSection.LIABILITIES),
+    BookLine("prepaid", "Förutbetalda bidrag", StatementSection.LIABILITIES),
+    BookLine("accrued_projects", "Upplupna projektkostnader", StatementSection.LIABILITIES),
+    BookLine("accrued_consultants", "Upplupna konsultarvoden", StatementSection.LIABILITIES),
 )
 # After the members' lines and the association's own.
 _LAST = (
-    BookLine("contributions", "Medlemmarnas bidrag, ej uppdelade", Section.INCOME),
-    BookLine("other_income", "Övriga intäkter", Section.INCOME),
-    BookLine("other_cost", "Övriga externa kostnader", Section.COST),
-    BookLine("other_receivables", "Övriga fordringar", Section.RECEIVABLES),
-    BookLine("other_accrued", "Övriga upplupna kostnader", Section.LIABILITIES),
-    BookLine("other_liabilities", "Övriga kortfristiga skulder", Section.LIABILITIES),
+    BookLine("contributions", "Medlemmarnas bidrag, ej uppdelade", StatementSection.INCOME),
+    BookLine("other_income", "Övriga intäkter", StatementSection.INCOME),
+    BookLine("other_cost", "Övriga externa kostnader", StatementSection.COST),
+    BookLine("other_receivables", "Övriga fordringar", StatementSection.RECEIVABLES),
+    BookLine("other_accrued", "Övriga upplupna kostnader", StatementSection.LIABILITIES),
+    BookLine("other_liabilities", "Övriga kortfristiga skulder", StatementSection.LIABILITIES),
     *(BookLine(one.value, name, one) for one, name in SECTION_WORDS.items() if one not in NOTES),
 )
 
@@ -122,7 +131,7 @@ def is_member(key: str) -> bool:
 
 def member_line(member_id: int, name: str) -> BookLine:
     """Return that line; the state's two members share ``STATE``."""
-    return BookLine(member_key(member_id), f"Driftbidrag från {name}", Section.INCOME)
+    return BookLine(member_key(member_id), f"Driftbidrag från {name}", StatementSection.INCOME)
 
 
 def own_key(line_id: int) -> str:
@@ -132,6 +141,6 @@ def own_key(line_id: int) -> str:
 
 def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
     """Return the lines that everybody has and those added, by key, in the order of print."""
-    order = list(Section)
+    order = list(StatementSection)
     found = sorted([*_FIRST, *added, *_LAST], key=lambda line: order.index(line.section))
     return {line.key: line for line in found}

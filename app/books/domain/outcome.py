@@ -12,7 +12,14 @@ from functools import cached_property
 from typing import NamedTuple
 
 from app.books.domain.ledger import Balances, dimension_of
-from app.books.domain.lines import ASSETS, DEBTS, EQUITY_BROUGHT, RESULTS, BookLine, Section
+from app.books.domain.lines import (
+    ASSETS,
+    DEBTS,
+    EQUITY_BROUGHT,
+    RESULTS,
+    BookLine,
+    StatementSection,
+)
 from app.kernel.money import kronor, summed
 from app.kernel.words import day_words
 
@@ -39,7 +46,7 @@ def period_words(ends_on: date) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class Belonging:
     """Where an account or an object belongs; an object without a line follows its accounts."""
 
     line: str | None = None
@@ -47,10 +54,10 @@ class Place:
     planned: str = ""  # instead: the name of an initiative that only the budget has
 
 
-_NOWHERE = Place()
+_NOWHERE = Belonging()
 
 
-class Post(NamedTuple):
+class AccountPost(NamedTuple):
     """What an account has on one object, or on none."""
 
     account: str
@@ -72,15 +79,15 @@ class Post(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Outcome:
+class BookOutcome:
     """A year of the books, or its first part."""
 
     year: int
     ends_on: date
     book_id: int
     compared: bool  # read from the comparison figures in next year's file
-    posts: tuple[Post, ...]
-    opening: "Outcome | None" = None  # the balansräkning at the start of the year, if known
+    posts: tuple[AccountPost, ...]
+    opening: "BookOutcome | None" = None  # the balansräkning at the start of the year, if known
 
     @property
     def whole_year(self) -> bool:
@@ -99,14 +106,14 @@ class Outcome:
 
         Programs move a result to equity at once, next year or never; assets less debts is certain.
         """
-        return self.equity - self.result - self._booked[Section.EQUITY]
+        return self.equity - self.result - self._booked[StatementSection.EQUITY]
 
-    def total(self, section: Section) -> int:
+    def total(self, section: StatementSection) -> int:
         """Return the sum of a section; that of equity holds the year's result."""
-        return self.equity if section is Section.EQUITY else self._booked[section]
+        return self.equity if section is StatementSection.EQUITY else self._booked[section]
 
     @cached_property
-    def _booked(self) -> Counter[Section]:
+    def _booked(self) -> Counter[StatementSection]:
         return summed((one.line.section, one.ore) for one in self.posts)
 
     @property
@@ -125,9 +132,9 @@ class Outcome:
         return self.assets - sum(self._booked[one] for one in DEBTS)
 
     @property
-    def costs(self) -> list[Post]:
+    def costs(self) -> list[AccountPost]:
         """Return the posts of verksamhetens kostnader."""
-        return [one for one in self.posts if one.line.section is Section.COST]
+        return [one for one in self.posts if one.line.section is StatementSection.COST]
 
     @cached_property
     def initiatives(self) -> dict[int, int]:
@@ -145,12 +152,12 @@ class Outcome:
 class Placing:
     """How one book is read. One dimension only: each of them parts the same kronor."""
 
-    places: Mapping[str, Place]
+    places: Mapping[str, Belonging]
     lines: Mapping[str, BookLine]
     names: Mapping[str, str]
     dimension: str
 
-    def posts(self, balances: Balances) -> tuple[Post, ...]:
+    def posts(self, balances: Balances) -> tuple[AccountPost, ...]:
         """Return every öre of a year once, on one line; what has no place is left out."""
         objects = {
             key: amounts
@@ -158,14 +165,14 @@ class Placing:
             if dimension_of(key) == self.dimension
         }
         parted = {account for amounts in objects.values() for account in amounts}
-        found: list[Post] = []
+        found: list[AccountPost] = []
         for account, ore in sorted(balances.amounts.items()):
             found += self._parted(account, ore, objects if account in parted else {})
         return tuple(post for post in found if post.ore)
 
     def _parted(
         self, account: str, ore: int, objects: Mapping[str, Mapping[str, int]]
-    ) -> Iterator[Post]:
+    ) -> Iterator[AccountPost]:
         place, name = self.places.get(account, _NOWHERE), self.names.get(account, "")
         line = self.lines.get(place.line or "")
         if line is None:
@@ -177,7 +184,7 @@ class Placing:
             own = self.places.get(key, _NOWHERE)
             wanted = self.lines.get(own.line or "", line)
             ore -= part
-            yield Post(
+            yield AccountPost(
                 account,
                 name,
                 # A project's line takes its costs and leaves its income, and the other way round.
@@ -186,7 +193,7 @@ class Placing:
                 own.initiative_id or place.initiative_id,
                 own.planned or self.names.get(key) or key.partition(":")[2],
             )
-        yield Post(account, name, line, sign * ore, place.initiative_id, place.planned)
+        yield AccountPost(account, name, line, sign * ore, place.initiative_id, place.planned)
 
 
 @dataclass(frozen=True, slots=True)

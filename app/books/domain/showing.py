@@ -3,15 +3,23 @@
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
-from app.books.domain.lines import ASSETS, DEBTS, NOTES, RESULTS, SECTION_WORDS, BookLine, Section
-from app.books.domain.outcome import Outcome, Post, period_words, whole_kronor
-from app.figures.domain.exhibits import Cell, Row, Table, Unit, Weight
+from app.books.domain.lines import (
+    ASSETS,
+    DEBTS,
+    NOTES,
+    RESULTS,
+    SECTION_WORDS,
+    BookLine,
+    StatementSection,
+)
+from app.books.domain.outcome import AccountPost, BookOutcome, period_words, whole_kronor
+from app.figures.domain.exhibits import Cell, Row, RowWeight, Table, Unit
 from app.figures.domain.showing import number
 from app.kernel.money import kronor, summed
 from app.kernel.words import day_words
 
 # The path of the accounts behind a line, a section or an initiative in one of the outcomes.
-Way = Callable[[Outcome, str], str]
+Way = Callable[[BookOutcome, str], str]
 
 ROUNDED = "Hela kronor. Summorna är räknade i ören och kan skilja en krona från sina delar."
 _RESULT = "Årets resultat"
@@ -32,18 +40,18 @@ def to_the_ore(ore: int | None, href: str = "") -> Cell:
     return Cell("–") if ore is None else Cell(exact(ore), ore, Unit.ORE, href if ore else "")
 
 
-def _columns(first: str, years: Sequence[Outcome]) -> tuple[str, ...]:
+def _columns(first: str, years: Sequence[BookOutcome]) -> tuple[str, ...]:
     return (first, *(period_words(one.ends_on) for one in years))
 
 
-def by_line(years: Sequence[Outcome], lines: Mapping[str, BookLine], way: Way) -> list[Table]:
+def by_line(years: Sequence[BookOutcome], lines: Mapping[str, BookLine], way: Way) -> list[Table]:
     """Return resultat and balans line by line, a column for each outcome."""
     amounts = [one.lines for one in years]
 
-    def total(label: str, ore: Callable[[Outcome], int]) -> Row:
-        return Row(label, label, tuple(printed(ore(one)) for one in years), Weight.SUM)
+    def total(label: str, ore: Callable[[BookOutcome], int]) -> Row:
+        return Row(label, label, tuple(printed(ore(one)) for one in years), RowWeight.SUM)
 
-    def rows(*sections: Section) -> Iterator[Row]:
+    def rows(*sections: StatementSection) -> Iterator[Row]:
         for section in sections:
             # As the resultaträkning has them, so that the column adds up to the result.
             sign = 1 if section.is_balance else -section.sign
@@ -59,21 +67,21 @@ def by_line(years: Sequence[Outcome], lines: Mapping[str, BookLine], way: Way) -
                 for key, line in lines.items()
                 if line.section is section and any(ore.get(key) for ore in amounts)
             ]
-            if section is Section.EQUITY:
+            if section is StatementSection.EQUITY:
                 own.append(Row("result", _RESULT, tuple(printed(one.result) for one in years)))
             yield from own
             if own and section in NOTES:
                 sums = tuple(printed(sign * one.total(section)) for one in years)
-                yield Row(section, f"Summa {SECTION_WORDS[section].lower()}", sums, Weight.SUM)
+                yield Row(section, f"Summa {SECTION_WORDS[section].lower()}", sums, RowWeight.SUM)
 
     result = [
-        *rows(*(one for one in Section if one in RESULTS)),
+        *rows(*(one for one in StatementSection if one in RESULTS)),
         total(_RESULT, lambda x: x.result),
     ]
     balance = [
         *rows(*ASSETS),
         total("Summa tillgångar", lambda one: one.assets),
-        *rows(Section.EQUITY, *DEBTS),
+        *rows(StatementSection.EQUITY, *DEBTS),
         total("Summa eget kapital och skulder", lambda one: one.assets),
     ]
     return [
@@ -83,7 +91,7 @@ def by_line(years: Sequence[Outcome], lines: Mapping[str, BookLine], way: Way) -
 
 
 def by_initiative(
-    year: Outcome, names: Mapping[int, str], paid: Mapping[int, int], way: Way
+    year: BookOutcome, names: Mapping[int, str], paid: Mapping[int, int], way: Way
 ) -> Table | None:
     """Return what is booked on each initiative beside what Klubba has paid it (rule PAID)."""
     booked, rows = year.initiatives, []
@@ -105,7 +113,11 @@ def by_initiative(
 
 
 def accounts(
-    caption: str, years: Sequence[Outcome], wanted: Callable[[Post], bool], *, equity: bool = False
+    caption: str,
+    years: Sequence[BookOutcome],
+    wanted: Callable[[AccountPost], bool],
+    *,
+    equity: bool = False,
 ) -> Table:
     """Return the accounts behind an amount; ``equity`` adds what no account of equity shows."""
     amounts: list[Counter[str]] = [Counter() for _ in years]
@@ -125,11 +137,13 @@ def accounts(
         Row(key, name, tuple(to_the_ore(one[key]) for one in amounts))
         for key, name in names.items()
     ]
-    rows.append(Row("sum", "Summa", tuple(to_the_ore(one.total()) for one in amounts), Weight.SUM))
+    rows.append(
+        Row("sum", "Summa", tuple(to_the_ore(one.total()) for one in amounts), RowWeight.SUM)
+    )
     return Table("accounts", caption, _columns("Konto", years), tuple(rows))
 
 
-def every_account(year: Outcome, initiatives: Mapping[int, str]) -> Table:
+def every_account(year: BookOutcome, initiatives: Mapping[int, str]) -> Table:
     """Return every post with its place, signed as in the books: for whoever checks in Excel."""
     rows = (
         Row(
@@ -150,13 +164,13 @@ def every_account(year: Outcome, initiatives: Mapping[int, str]) -> Table:
 _Key = tuple[str, str]  # an account, and the key of a line that it stands on
 
 
-def _booked(outcome: Outcome | None) -> Counter[_Key]:
+def _booked(outcome: BookOutcome | None) -> Counter[_Key]:
     """Return öre as they are booked: credit has a minus."""
     posts = outcome.posts if outcome else ()
     return summed(((one.account, one.line.key), one.line.section.sign * one.ore) for one in posts)
 
 
-def balances(outcome: Outcome) -> Table:
+def balances(outcome: BookOutcome) -> Table:
     """Return every account with the line that it is printed on, to the öre."""
     opening, closing = _booked(outcome.opening), _booked(outcome)
     began = outcome.opening.posts if outcome.opening else ()
@@ -164,7 +178,7 @@ def balances(outcome: Outcome) -> Table:
     rows = []
     for key, post in sorted(posts.items()):
         known = outcome.opening is not None and post.line.section.is_balance
-        printed = post.line.section is not Section.CLOSING
+        printed = post.line.section is not StatementSection.CLOSING
         cells = (
             Cell(post.line.name),
             to_the_ore(opening[key] if known else None),
@@ -174,7 +188,7 @@ def balances(outcome: Outcome) -> Table:
         )
         rows.append(Row("-".join(key), post.account_words, cells))
     sums = (to_the_ore(opening.total() if outcome.opening else None), to_the_ore(closing.total()))
-    rows.append(Row("total", "Summa", (Cell(""), *sums), Weight.SUM))
+    rows.append(Row("total", "Summa", (Cell(""), *sums), RowWeight.SUM))
     columns = ("Konto", "Står på raden", "Ingående balans", "Saldo")
     remark = f"Kronor den {day_words(outcome.ends_on)}. Kredit har minustecken."
     return Table("balances", f"Saldon {outcome.year}", columns, tuple(rows), remark)

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.budget.domain.plan import Plan
+from app.budget.domain.plan import BudgetPlan
 from app.figures.domain.exhibits import Cell, Chapter, Row, Table
 from app.kernel.money import kronor
 from app.kernel.words import day_words, listed
@@ -56,7 +56,7 @@ def summary(answers: Sequence[Answer | None]) -> str:
     return f"{len(given)} av {len(answers)} medlemmar har svarat{': ' if said else ''}{said}."
 
 
-def changes(sent: Plan, now: Plan) -> str:
+def changes(sent: BudgetPlan, now: BudgetPlan) -> str:
     """Say that the answers are about other amounts than the version now has, or nothing."""
     then, since = ({item[:2]: ore for item, ore in one.amounts.items()} for one in (sent, now))
     if then == since:

@@ -9,18 +9,18 @@ from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 
-from app.books.domain.lines import RESULTS, BookLine, Section
+from app.books.domain.lines import RESULTS, BookLine, StatementSection
 from app.books.domain.outcome import rounded
 from app.books.domain.showing import printed
 from app.budget.domain import plan
-from app.budget.domain.plan import Group, Item
-from app.figures.domain.exhibits import Cell, Row, Table, Weight
+from app.budget.domain.plan import BudgetItem, Group
+from app.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.figures.domain.showing import percent
 from app.kernel.money import HARD_SPACE
 from app.kernel.words import day_words
 
 
-class Column(StrEnum):
+class OutlookColumn(StrEnum):
     """A column of the table; what an owner or the office expects has none, but gives Prognos."""
 
     BUDGET = "budget"
@@ -34,23 +34,23 @@ class Column(StrEnum):
 
 
 COLUMN_WORDS = {
-    Column.BUDGET: "Budget",
-    Column.GRANTED: "Beviljat",
-    Column.PAID: "Utbetalt",
-    Column.BOOKED: "Bokfört",
-    Column.FORECAST: "Prognos",
-    Column.LEFT: "Kvar",
+    OutlookColumn.BUDGET: "Budget",
+    OutlookColumn.GRANTED: "Beviljat",
+    OutlookColumn.PAID: "Utbetalt",
+    OutlookColumn.BOOKED: "Bokfört",
+    OutlookColumn.FORECAST: "Prognos",
+    OutlookColumn.LEFT: "Kvar",
 }
 _TWICE = "Justering: bokfört utan insats, räknat på två rader"
 COSTS, RESULT = "kostnader", "resultat"
 
 
 @dataclass(frozen=True, slots=True)
-class Post:
+class OutlookPost:
     """Some öre in one cell: a row of the budget, a §, a payment, an account."""
 
-    item: Item
-    column: Column
+    item: BudgetItem
+    column: OutlookColumn
     text: str
     ore: int
     day: date | None = None
@@ -58,49 +58,49 @@ class Post:
 
 
 @dataclass(slots=True)
-class Entry:
+class OutlookRow:
     """One row with its posts."""
 
-    item: Item
+    item: BudgetItem
     line: BookLine
     label: str
-    posts: list[Post] = field(default_factory=list)
+    posts: list[OutlookPost] = field(default_factory=list)
 
     @property
     def is_real(self) -> bool:
         """Say whether something is granted or booked on it."""
-        return bool(self.of(Column.GRANTED) or self.of(Column.BOOKED))
+        return bool(self.of(OutlookColumn.GRANTED) or self.of(OutlookColumn.BOOKED))
 
-    def of(self, column: Column) -> list[Post]:
+    def of(self, column: OutlookColumn) -> list[OutlookPost]:
         """Return the posts of one cell."""
         return [one for one in self.posts if one.column is column]
 
-    def sum(self, column: Column) -> int | None:
+    def sum(self, column: OutlookColumn) -> int | None:
         """Return a cell; None when nothing is known."""
         posts = self.of(column)
         return sum(one.ore for one in posts) if posts else None
 
 
-def _entries(posts: Iterable[Post], lines: Mapping[str, BookLine]) -> list[Entry]:
+def _entries(posts: Iterable[OutlookPost], lines: Mapping[str, BookLine]) -> list[OutlookRow]:
     """Sort posts into rows: one for each initiative, and one for each line or the rest of it."""
-    found: dict[Item, Entry] = {}
-    rows: dict[Item, Item] = {}
+    found: dict[BudgetItem, OutlookRow] = {}
+    rows: dict[BudgetItem, BudgetItem] = {}
     every = sorted(posts, key=lambda one: not one.item.initiative_id)
     lumped = any(one.item.line == plan.LUMP for one in every)  # then no source is parted by member
     for post in every:
         line = plan.LUMP if lumped and plan.is_contribution(post.item.line) else post.item.line
-        item = post.item if line in plan.FRAME_LINES else Item(line)
+        item = post.item if line in plan.FRAME_LINES else BudgetItem(line)
         if item not in rows:
             rows[item] = next((one for one in found if one.is_same(item)), item)
         row = rows[item]
-        found.setdefault(row, Entry(row, lines[row.line], row.label(lines))).posts.append(post)
+        found.setdefault(row, OutlookRow(row, lines[row.line], row.label(lines))).posts.append(post)
     return [found[item] for item in plan.in_order(found, lines)]
 
 
-def _expected(entry: Entry) -> tuple[int, str]:
+def _expected(entry: OutlookRow) -> tuple[int, str]:
     """Return what a row will come to before the books are asked, and why."""
-    granted, said = entry.sum(Column.GRANTED), entry.of(Column.SAID)
-    if judged := entry.of(Column.JUDGED):
+    granted, said = entry.sum(OutlookColumn.GRANTED), entry.of(OutlookColumn.SAID)
+    if judged := entry.of(OutlookColumn.JUDGED):
         return judged[-1].ore, f"Kansliets bedömning {judged[-1].day}: {judged[-1].text}"
     if granted is not None and said and said[-1].ore < granted:
         return said[-1].ore, f"Huvudmannens besked: {said[-1].text}"
@@ -109,49 +109,53 @@ def _expected(entry: Entry) -> tuple[int, str]:
         return granted, f"Hela det {why}"
     if entry.line.key in plan.FRAME_LINES and not entry.item.name:
         return 0, "Det som inte är fördelat räknas in först när det beviljas"
-    return entry.sum(Column.BUDGET) or 0, "Budgeten"
+    return entry.sum(OutlookColumn.BUDGET) or 0, "Budgeten"
 
 
-def _forecast(entry: Entry, *, closed: bool) -> Post:
-    booked = entry.sum(Column.BOOKED)
+def _forecast(entry: OutlookRow, *, closed: bool) -> OutlookPost:
+    booked = entry.sum(OutlookColumn.BOOKED)
     ore, why = _expected(entry)
     if closed:
         ore, why = booked or 0, "Det bokförda: hela året är inläst"
-    elif booked is not None and (booked > ore or not (ore or entry.of(Column.JUDGED))):
+    elif booked is not None and (booked > ore or not (ore or entry.of(OutlookColumn.JUDGED))):
         ore, why = booked, "Det som redan är bokfört, eftersom det är mer än väntat"
-    return Post(entry.item, Column.FORECAST, why, ore)
+    return OutlookPost(entry.item, OutlookColumn.FORECAST, why, ore)
 
 
-def _left(entry: Entry, *, receipts: bool) -> Iterator[Post]:
+def _left(entry: OutlookRow, *, receipts: bool) -> Iterator[OutlookPost]:
     """Yield the budget, less what is spoken for: granted, paid and booked are the same kronor."""
-    words = {Column.BOOKED: "bokfört"}
+    words = {OutlookColumn.BOOKED: "bokfört"}
     if entry.line.section.sign > 0:
-        words = {Column.GRANTED: "beviljat"} | words
-    elif receipts and entry.of(Column.GRANTED):  # the books spread a contribution over the months
-        words = {Column.PAID: "inbetalt"}
-    yield Post(entry.item, Column.LEFT, "Budget", entry.sum(Column.BUDGET) or 0)
+        words = {OutlookColumn.GRANTED: "beviljat"} | words
+    elif receipts and entry.of(
+        OutlookColumn.GRANTED
+    ):  # the books spread a contribution over the months
+        words = {OutlookColumn.PAID: "inbetalt"}
+    yield OutlookPost(
+        entry.item, OutlookColumn.LEFT, "Budget", entry.sum(OutlookColumn.BUDGET) or 0
+    )
     known = {column: ore for column in words if (ore := entry.sum(column)) is not None}
     if known:
         most = max(known, key=known.__getitem__)
-        yield Post(entry.item, Column.LEFT, f"Minus {words[most]}", -known[most])
+        yield OutlookPost(entry.item, OutlookColumn.LEFT, f"Minus {words[most]}", -known[most])
 
 
 def _counted_twice(
-    entries: Sequence[Entry], column: Column, counted: Column, sign: int
-) -> Iterator[Post]:
+    entries: Sequence[OutlookRow], column: OutlookColumn, counted: OutlookColumn, sign: int
+) -> Iterator[OutlookPost]:
     """Even out what the books have on no initiative against initiatives that they do not name.
 
     Such initiatives stand in ``column`` with what they have in ``counted``: the same kronor.
     """
     frame = [one for one in entries if one.line.key in plan.FRAME_LINES]
     unbooked = sum(
-        one.sum(counted) or 0 for one in frame if one.item.name and not one.of(Column.BOOKED)
+        one.sum(counted) or 0 for one in frame if one.item.name and not one.of(OutlookColumn.BOOKED)
     )
     for rest in (one for one in frame if not one.item.name):
-        if (ore := min(unbooked, rest.sum(Column.BOOKED) or 0)) > 0:
+        if (ore := min(unbooked, rest.sum(OutlookColumn.BOOKED) or 0)) > 0:
             unbooked -= ore
             text = "Bokfört utan insats, och antas gälla de insatser som saknar eget bokfört belopp"
-            yield Post(Item(rest.line.key, _TWICE), column, text, sign * ore)
+            yield OutlookPost(BudgetItem(rest.line.key, _TWICE), column, text, sign * ore)
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,28 +164,28 @@ class Sum:
 
     key: str
     label: str
-    parts: Sequence[tuple[Entry, int]]
-    weight: Weight = Weight.SUM
-    columns: Sequence[Column] = tuple(COLUMN_WORDS)
+    parts: Sequence[tuple[OutlookRow, int]]
+    weight: RowWeight = RowWeight.SUM
+    columns: Sequence[OutlookColumn] = tuple(COLUMN_WORDS)
 
     @property
-    def entry(self) -> Entry | None:
+    def entry(self) -> OutlookRow | None:
         """Return the one thing that it is, unless it is a sum or a correction."""
-        plain = self.weight is Weight.PLAIN and self.label != _TWICE
+        plain = self.weight is RowWeight.PLAIN and self.label != _TWICE
         return self.parts[0][0] if plain else None
 
     @property
-    def planned(self) -> Item | None:
+    def planned(self) -> BudgetItem | None:
         """Return the budget's row, if this is one initiative that the budget has by name only."""
-        own = self.entry.of(Column.BUDGET) if self.entry else ()
+        own = self.entry.of(OutlookColumn.BUDGET) if self.entry else ()
         return next((post.item for post in own if post.item.is_planned), None)
 
-    def posts(self, column: Column) -> list[tuple[Entry, Post, int]]:
+    def posts(self, column: OutlookColumn) -> list[tuple[OutlookRow, OutlookPost, int]]:
         """Return the posts of one cell, each with the öre that it counts for."""
         parts = self.parts if column in self.columns else ()
         return [(one, post, sign * post.ore) for one, sign in parts for post in one.of(column)]
 
-    def sum(self, column: Column) -> int | None:
+    def sum(self, column: OutlookColumn) -> int | None:
         """Return a cell; None when nothing is known."""
         posts = self.posts(column)
         return sum(ore for *_, ore in posts) if posts else None
@@ -192,7 +196,7 @@ class Outlook:
     """A year's rows. Amounts have the sign of the notes: incomes and costs are both positive."""
 
     year: int
-    entries: Sequence[Entry]
+    entries: Sequence[OutlookRow]
     booked_to: date | None
     closed: bool  # the books of the whole year are in
     budget: str = ""  # which version
@@ -209,24 +213,26 @@ class Outlook:
     def unbudgeted(self) -> list[str]:
         """Return the initiatives that are granted or booked, and that the budget has no row for."""
         named = (one for one in self.entries if one.item.name and one.is_real)
-        return [one.label for one in named if not one.of(Column.BUDGET)]
+        return [one.label for one in named if not one.of(OutlookColumn.BUDGET)]
 
     @property
-    def doubles(self) -> list[tuple[Entry, str]]:
+    def doubles(self) -> list[tuple[OutlookRow, str]]:
         """Return rows that only the budget has, each with such an initiative of a similar name."""
         alone = [
             one
             for one in self.entries
-            if one.item.is_planned and one.of(Column.BUDGET) and not one.is_real
+            if one.item.is_planned and one.of(OutlookColumn.BUDGET) and not one.is_real
         ]
         others = self.unbudgeted
         return [(one, name) for one in alone for name in others if plan.are_alike(one.label, name)]
 
-    def total(self, section: Section, column: Column = Column.FORECAST) -> int:
+    def total(
+        self, section: StatementSection, column: OutlookColumn = OutlookColumn.FORECAST
+    ) -> int:
         """Return a column's sum for a row of the resultaträkning."""
         return sum(one.sum(column) or 0 for one in self.entries if one.line.section is section)
 
-    def result(self, column: Column = Column.FORECAST) -> int:
+    def result(self, column: OutlookColumn = OutlookColumn.FORECAST) -> int:
         """Return the year's result by a column: less than nothing for a loss."""
         return -sum(section.sign * self.total(section, column) for section in RESULTS)
 
@@ -239,22 +245,29 @@ class Outlook:
                 (e, plan.shown_sign(e.line)) for e in self.entries if plan.group_of(e.line) is group
             ]
             if own:
-                found.append(Sum(f"{group}-rubrik", heading, (), Weight.HEADING))
-                found += [Sum(e.item.key, e.label, [(e, sign)], Weight.PLAIN) for e, sign in own]
+                found.append(Sum(f"{group}-rubrik", heading, (), RowWeight.HEADING))
+                found += [Sum(e.item.key, e.label, [(e, sign)], RowWeight.PLAIN) for e, sign in own]
                 found.append(Sum(group, f"Summa {heading.lower()}", own))
             if group is Group.OWN:
-                costs = [(one, 1) for one in self.entries if one.line.section is Section.COST]
+                costs = [
+                    (one, 1) for one in self.entries if one.line.section is StatementSection.COST
+                ]
                 found.append(Sum(COSTS, "Summa kostnader", costs))
         every = [(one, -one.line.section.sign) for one in self.entries]
-        whole = (Column.BUDGET, Column.BOOKED, Column.FORECAST)
-        if not any(one.line.section is Section.INCOME for one in self.entries):
+        whole = (OutlookColumn.BUDGET, OutlookColumn.BOOKED, OutlookColumn.FORECAST)
+        if not any(one.line.section is StatementSection.INCOME for one in self.entries):
             return found  # grants alone would look like a loss
         return [*found, Sum(RESULT, "Resultat", every, columns=whole)]
 
     @property
     def grounds(self) -> Table:
         """Return every post of the four columns that are facts, for whoever checks the table."""
-        facts = [Column.BUDGET, Column.GRANTED, Column.PAID, Column.BOOKED]
+        facts = [
+            OutlookColumn.BUDGET,
+            OutlookColumn.GRANTED,
+            OutlookColumn.PAID,
+            OutlookColumn.BOOKED,
+        ]
         rows = tuple(
             Row(
                 entry.item.key,
@@ -272,14 +285,14 @@ class Outlook:
         )
         return Table("grounds", "Underlag", ("Post", "Kolumn", "Vad", "Datum", "Kronor"), rows)
 
-    def table(self, href: Callable[[str, Column], str] = lambda _row, _column: "") -> Table:
+    def table(self, href: Callable[[str, OutlookColumn], str] = lambda _row, _column: "") -> Table:
         """Return the table; ``href`` gives the address of the posts behind a cell."""
         rows = tuple(
             Row(
                 row.key,
                 row.label,
                 ()
-                if row.weight is Weight.HEADING
+                if row.weight is RowWeight.HEADING
                 else tuple(printed(row.sum(one), href(row.key, one)) for one in COLUMN_WORDS),
                 row.weight,
             )
@@ -297,7 +310,7 @@ class Outlook:
 
 def outlook(
     year: int,
-    posts: Iterable[Post],
+    posts: Iterable[OutlookPost],
     lines: Mapping[str, BookLine],
     booked_to: date | None = None,
     budget: str = "",
@@ -305,27 +318,33 @@ def outlook(
     """Return a year's rows with forecast and remainder; no remainder without a budget."""
     entries = _entries(posts, lines)
     closed = booked_to == date(year, 12, 31)
-    receipts = any(one.of(Column.PAID) for one in entries if plan.is_contribution(one.line.key))
+    receipts = any(
+        one.of(OutlookColumn.PAID) for one in entries if plan.is_contribution(one.line.key)
+    )
     for entry in entries:
         left = _left(entry, receipts=receipts) if budget else ()
         entry.posts += [_forecast(entry, closed=closed), *left]
     twice = [
-        *_counted_twice(entries, Column.FORECAST, Column.FORECAST, -1),
-        *(_counted_twice(entries, Column.LEFT, Column.GRANTED, 1) if budget else ()),
+        *_counted_twice(entries, OutlookColumn.FORECAST, OutlookColumn.FORECAST, -1),
+        *(_counted_twice(entries, OutlookColumn.LEFT, OutlookColumn.GRANTED, 1) if budget else ()),
     ]
     entries += _entries(twice, lines)
     return Outlook(year, entries, booked_to, closed, budget)
 
 
-def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, BookLine], day: date) -> str:
+def hindsight(
+    now: Outlook, known: Iterable[OutlookPost], lines: Mapping[str, BookLine], day: date
+) -> str:
     """Say how wrong a year's forecast of the costs was on a day, by what was known then.
 
     Until the whole year is booked, only the initiatives are compared, with what they were paid.
     """
     then = outlook(now.year, [one for one in known if (one.day or day) <= day], lines)
     key, what = (COSTS, "kostnaderna") if now.closed else (Group.INITIATIVES, "insatserna")
-    column, came = (Column.BOOKED, "Bokfört") if now.closed else (Column.PAID, "Utbetalt")
-    expected, outcome = _cell(then, key, Column.FORECAST), _cell(now, key, column)
+    column, came = (
+        (OutlookColumn.BOOKED, "Bokfört") if now.closed else (OutlookColumn.PAID, "Utbetalt")
+    )
+    expected, outcome = _cell(then, key, OutlookColumn.FORECAST), _cell(now, key, column)
     if not (expected and outcome):
         return ""
     off = abs(expected - outcome)
@@ -337,5 +356,5 @@ def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, BookLine]
     )
 
 
-def _cell(found: Outlook, key: str, column: Column) -> int | None:
+def _cell(found: Outlook, key: str, column: OutlookColumn) -> int | None:
     return next((one.sum(column) for one in found.rows if one.key == key), None)

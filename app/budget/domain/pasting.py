@@ -7,9 +7,17 @@ from dataclasses import dataclass
 from itertools import dropwhile
 
 from app.books.domain import charts, outcome
-from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, Section
+from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, StatementSection
 from app.budget.domain import plan
-from app.budget.domain.plan import FRAME_LINES, LUMP, MOST_ROWS, YEARS, Item, Plan, folded
+from app.budget.domain.plan import (
+    FRAME_LINES,
+    LUMP,
+    MOST_ROWS,
+    YEARS,
+    BudgetItem,
+    BudgetPlan,
+    folded,
+)
 from app.kernel import reading
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
@@ -192,13 +200,15 @@ def _mark_odd(block: Sequence[PastedRow]) -> Iterator[str]:
             )
 
 
-def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, BookLine]) -> Item | None:
+def likely(
+    row: PastedRow, items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
+) -> BudgetItem | None:
     """Return the initiative or the line that a row of an unknown name probably belongs to."""
     name = folded(row.label)
     if row.odd:
         other = "other_cost" if _INCOME.search(row.under) else "other_income"
         interest = "fin_cost" if "kostnad" in name else "fin_income"
-        return Item(interest if "ränt" in name else other)
+        return BudgetItem(interest if "ränt" in name else other)
     near = [
         one
         for one in items
@@ -207,20 +217,24 @@ def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, BookLine])
     if len(near) == 1 and not _INCOME.search(row.under):
         return near[0]
     if "insats" in row.under:
-        return Item(STRUCTURAL if "struktur" in f"{row.under} {name}" else INDIVIDUAL)
+        return BudgetItem(STRUCTURAL if "struktur" in f"{row.under} {name}" else INDIVIDUAL)
     if "ränt" in name:
-        return Item("fin_cost" if "kostnad" in name else "fin_income")
-    sides = {Section.INCOME: _INCOME, Section.COST: _COST}
+        return BudgetItem("fin_cost" if "kostnad" in name else "fin_income")
+    sides = {StatementSection.INCOME: _INCOME, StatementSection.COST: _COST}
     under = [one for one, words in sides.items() if words.search(row.under)]
-    wanted = under if len(under) == 1 else (Section.COST, Section.INCOME)
+    wanted = under if len(under) == 1 else (StatementSection.COST, StatementSection.INCOME)
     named = (charts.line_by_name(name, section, lines) for section in wanted)
     # An unknown cost may be an initiative as well as the association's own: somebody must say.
-    rest = "other_income" if under == [Section.INCOME] else "other_cost" * name.startswith("övri")
+    rest = (
+        "other_income"
+        if under == [StatementSection.INCOME]
+        else "other_cost" * name.startswith("övri")
+    )
     line = next(filter(None, named), rest)
-    return Item(line) if line else None
+    return BudgetItem(line) if line else None
 
 
-def apart(stated: str, budget: Plan) -> str:
+def apart(stated: str, budget: BudgetPlan) -> str:
     """Say so when a budget has not the result that its pasted table stated, in either sign."""
     if not re.fullmatch(r"-?\d{1,15}", stated) or abs(int(stated)) == abs(budget.result()):
         return ""
@@ -230,9 +244,9 @@ def apart(stated: str, budget: Plan) -> str:
     )
 
 
-def names(items: Iterable[Item], lines: Mapping[str, BookLine]) -> dict[str, Item]:
+def names(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> dict[str, BudgetItem]:
     """Return the rows of a budget by what a spreadsheet may call them, folded."""
-    found = {name: Item(line) for line, called in _ALSO_CALLED.items() for name in called}
+    found = {name: BudgetItem(line) for line, called in _ALSO_CALLED.items() for name in called}
     for item in items:
         whole = item.name or lines[item.line].name
         for name in (whole.removeprefix("Driftbidrag från "), whole, item.label(lines)):

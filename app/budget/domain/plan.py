@@ -16,11 +16,11 @@ from app.books.domain.lines import (
     STATE,
     STRUCTURAL,
     BookLine,
-    Section,
+    StatementSection,
     is_member,
 )
 from app.books.domain.showing import printed
-from app.figures.domain.exhibits import Row, Table, Weight
+from app.figures.domain.exhibits import Row, RowWeight, Table
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor, summed
 
@@ -66,9 +66,9 @@ GROUP_WORDS = {
 
 def group_of(line: BookLine) -> Group:
     """Return where a line of the resultaträkning stands."""
-    if line.section is Section.COST:
+    if line.section is StatementSection.COST:
         return Group.INITIATIVES if line.key in FRAME_LINES else Group.OWN
-    return Group.INCOME if line.section is Section.INCOME else Group.OTHER
+    return Group.INCOME if line.section is StatementSection.INCOME else Group.OTHER
 
 
 def shown_sign(line: BookLine) -> int:
@@ -83,7 +83,7 @@ def is_contribution(line: str) -> bool:
 
 def budgeted(lines: Mapping[str, BookLine]) -> dict[str, BookLine]:
     """Return the lines that a budget has; nobody plans what is extraordinary."""
-    wanted = set(RESULTS) - {Section.EXTRAORDINARY}
+    wanted = set(RESULTS) - {StatementSection.EXTRAORDINARY}
     return {key: one for key, one in lines.items() if one.section in wanted}
 
 
@@ -98,7 +98,7 @@ def are_alike(name: str, other: str) -> bool:
     return own <= others or others <= own
 
 
-class Item(NamedTuple):
+class BudgetItem(NamedTuple):
     """A row of a budget: a whole line, or a named part of it, such as an initiative."""
 
     line: str
@@ -128,7 +128,7 @@ class Item(NamedTuple):
         """Say whether it is an initiative that has a name, but no agreement in Klubba."""
         return self.line in FRAME_LINES and bool(self.name) and not self.initiative_id
 
-    def is_same(self, other: Item) -> bool:
+    def is_same(self, other: BudgetItem) -> bool:
         """Say whether two are one initiative; it is known by its name until it has been signed."""
         if self.initiative_id and other.initiative_id:
             return self.initiative_id == other.initiative_id
@@ -137,24 +137,28 @@ class Item(NamedTuple):
         return both and bool(own) and (own == others or folded(self.name) == folded(other.name))
 
 
-Amounts = Mapping[Item, tuple[int, ...]]
+Amounts = Mapping[BudgetItem, tuple[int, ...]]
 
 
-def in_order(items: Iterable[Item], lines: Mapping[str, BookLine]) -> list[Item]:
+def in_order(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> list[BudgetItem]:
     """Return rows as they are printed: by line, named parts before the rest of it."""
     order = list(lines)
     return sorted(items, key=lambda one: (order.index(one.line), not one.name, folded(one.name)))
 
 
-def grouped(items: Iterable[Item], lines: Mapping[str, BookLine]) -> dict[Group, list[Item]]:
+def grouped(
+    items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
+) -> dict[Group, list[BudgetItem]]:
     """Return the same under their headings."""
     every = in_order(items, lines)
     return {one: [item for item in every if group_of(lines[item.line]) is one] for one in Group}
 
 
-def to_write(amounts: Amounts, granted: Iterable[Item], lines: Mapping[str, BookLine]) -> Amounts:
+def to_write(
+    amounts: Amounts, granted: Iterable[BudgetItem], lines: Mapping[str, BookLine]
+) -> Amounts:
     """Return a draft with an empty row for every line, and for each initiative that it lacks."""
-    found = dict.fromkeys(map(Item, lines), NOTHING) | dict(amounts)
+    found = dict.fromkeys(map(BudgetItem, lines), NOTHING) | dict(amounts)
     lacking = [item for item in granted if not any(one.is_same(item) for one in found)]
     return dict.fromkeys(lacking, NOTHING) | found
 
@@ -162,8 +166,10 @@ def to_write(amounts: Amounts, granted: Iterable[Item], lines: Mapping[str, Book
 def sums(lines: Mapping[str, BookLine]) -> dict[str, dict[str, int]]:
     """Return the sums that are watched while a budget is written, each with its lines' signs."""
     return {
-        "Intäkter": {key: 1 for key, one in lines.items() if one.section is Section.INCOME},
-        "Kostnader": {key: 1 for key, one in lines.items() if one.section is Section.COST},
+        "Intäkter": {
+            key: 1 for key, one in lines.items() if one.section is StatementSection.INCOME
+        },
+        "Kostnader": {key: 1 for key, one in lines.items() if one.section is StatementSection.COST},
         "Varav insatser": dict.fromkeys(FRAME_LINES, 1),
         "Resultat": {key: -one.section.sign for key, one in lines.items()},
     }
@@ -183,7 +189,7 @@ def check(amounts: Amounts, lines: Mapping[str, BookLine]) -> None:
 
 
 @dataclass(frozen=True, slots=True)
-class Plan:
+class BudgetPlan:
     """One version. Amounts have the sign of the notes: incomes and costs are both positive."""
 
     id: int
@@ -212,11 +218,11 @@ class Plan:
         state = f"fastställd {self.decided_on}, {self.reference}" if self.adopted else "förslag"
         return f"version {self.number}, {state}"
 
-    def _of(self, year: int | None) -> Iterator[tuple[Item, int]]:
+    def _of(self, year: int | None) -> Iterator[tuple[BudgetItem, int]]:
         at = (year or self.year) - self.year
         return ((item, years[at]) for item, years in self.amounts.items() if at in YEARS)
 
-    def _summed(self, year: int | None, key: Callable[[Item], K | None]) -> dict[K, int]:
+    def _summed(self, year: int | None, key: Callable[[BudgetItem], K | None]) -> dict[K, int]:
         return summed((name, ore) for item, ore in self._of(year) if ore and (name := key(item)))
 
     def by_line(self, year: int | None = None) -> dict[str, int]:
@@ -231,7 +237,7 @@ class Plan:
         """Return öre of the initiatives that are only planned, or are not followed in Klubba."""
         return self._summed(year, lambda one: one.name if one.is_planned else "")
 
-    def total(self, section: Section, year: int | None = None) -> int:
+    def total(self, section: StatementSection, year: int | None = None) -> int:
         """Return the sum of a row of the resultaträkning."""
         return self._summed(year, lambda item: self.lines[item.line].section).get(section, 0)
 
@@ -270,15 +276,16 @@ class Plan:
         which = f" (version {self.number})" if self.number > 1 else ""
         return (
             f"fastställa budgeten för {self.year}{which} med intäkter på "
-            f"{kronor(self.total(Section.INCOME))} och kostnader på "
-            f"{kronor(self.total(Section.COST))}, varav {kronor(self.for_initiatives())} till "
+            f"{kronor(self.total(StatementSection.INCOME))} och kostnader på "
+            f"{kronor(self.total(StatementSection.COST))}, "
+            f"varav {kronor(self.for_initiatives())} till "
             f"insatser, och planen för {self.year + 1}–{self.year + 2}"
         )
 
     @property
     def in_short(self) -> str:
         """Return its sums as a table in running text."""
-        rows = [row for row in self.table.rows if row.weight is Weight.SUM]
+        rows = [row for row in self.table.rows if row.weight is RowWeight.SUM]
         cells = [self.table.columns, *((r.label, *(c.text for c in r.cells)) for r in rows)]
         return "\n".join(" | ".join(one) for one in cells).replace("Post", "Kronor", 1)
 
@@ -293,40 +300,40 @@ class Plan:
                 for item in items
             }
             if own:
-                rows.append(Row(f"{group}-rubrik", heading, weight=Weight.HEADING))
+                rows.append(Row(f"{group}-rubrik", heading, weight=RowWeight.HEADING))
                 rows += [_row(one.field(0), one.label(self.lines), own[one]) for one in own]
                 sums = [sum(years[at] for years in own.values()) for at in YEARS]
-                rows.append(_row(group, f"Summa {heading.lower()}", sums, Weight.SUM))
+                rows.append(_row(group, f"Summa {heading.lower()}", sums, RowWeight.SUM))
             if group is Group.OWN:
-                costs = [self.total(Section.COST, year) for year in self.years]
-                rows.append(_row("kostnader", "Summa kostnader", costs, Weight.SUM))
-        rows.append(_row("resultat", "Resultat", map(self.result, self.years), Weight.SUM))
+                costs = [self.total(StatementSection.COST, year) for year in self.years]
+                rows.append(_row("kostnader", "Summa kostnader", costs, RowWeight.SUM))
+        rows.append(_row("resultat", "Resultat", map(self.result, self.years), RowWeight.SUM))
         columns = ("Post", f"Budget {self.year}", *(f"Plan {one}" for one in self.years[1:]))
         caption = f"Budget {self.year} med plan för två år, kronor"
         return Table("budget", caption, columns, tuple(rows), f"Budgeten är {self.words}.")
 
 
-def _row(key: str, label: str, years: Iterable[int], weight: Weight = Weight.PLAIN) -> Row:
+def _row(key: str, label: str, years: Iterable[int], weight: RowWeight = RowWeight.PLAIN) -> Row:
     return Row(key, label, tuple(map(printed, years)), weight)
 
 
-def rolled(before: Plan, year: int) -> dict[Item, tuple[int, ...]]:
+def rolled(before: BudgetPlan, year: int) -> dict[BudgetItem, tuple[int, ...]]:
     """Return an earlier budget moved on to a year; where its plan ends, its last year goes on.
 
     An initiative ends with the plan, and leaves its money to the rest of its line.
     """
     last = before.planned_years[-1] - before.year
-    found: dict[Item, list[int]] = {}
+    found: dict[BudgetItem, list[int]] = {}
     for item, years in before.amounts.items():
         for at in YEARS:
             source = year + at - before.year
             ended = source > last and item.line in FRAME_LINES
-            row = found.setdefault(Item(item.line) if ended else item, [*NOTHING])
+            row = found.setdefault(BudgetItem(item.line) if ended else item, [*NOTHING])
             row[at] += years[min(source, last)]
     return {item: tuple(years) for item, years in found.items()}
 
 
-def with_granted(amounts: Amounts, granted: Amounts) -> dict[Item, tuple[int, ...]]:
+def with_granted(amounts: Amounts, granted: Amounts) -> dict[BudgetItem, tuple[int, ...]]:
     """Give each initiative what it is granted, out of what its line has not shared out."""
     found = dict(amounts)
     for item, years in granted.items():
@@ -335,17 +342,19 @@ def with_granted(amounts: Amounts, granted: Amounts) -> dict[Item, tuple[int, ..
         for at in YEARS:
             more = found[item][at] - had[at]
             for line in sorted(FRAME_LINES, key=lambda one: one != item.line):
-                rest = [*found.get(Item(line), NOTHING)]
+                rest = [*found.get(BudgetItem(line), NOTHING)]
                 taken = min(more, rest[at])
                 rest[at], more = rest[at] - taken, more - taken
-                found[Item(line)] = tuple(rest)
+                found[BudgetItem(line)] = tuple(rest)
     return found
 
 
-def with_contributions(amounts: Amounts, paid: Mapping[str, int]) -> dict[Item, tuple[int, ...]]:
+def with_contributions(
+    amounts: Amounts, paid: Mapping[str, int]
+) -> dict[BudgetItem, tuple[int, ...]]:
     """Put the members' contributions on their lines; plan years follow unless they differ."""
     found = dict(amounts)
-    theirs = [*(one for one in amounts if is_contribution(one.line)), *map(Item, paid)]
+    theirs = [*(one for one in amounts if is_contribution(one.line)), *map(BudgetItem, paid)]
     had = [[amounts.get(one, NOTHING)[at] for one in theirs] for at in YEARS]
     follows = [one == had[0] or not any(one) for one in had]
     for item in theirs if paid else ():

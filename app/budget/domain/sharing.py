@@ -10,7 +10,7 @@ from enum import StrEnum
 from app.association.domain import PartyType
 from app.books.domain.lines import STATE, member_key
 from app.books.domain.showing import printed
-from app.figures.domain.exhibits import Cell, Row, Table, Weight
+from app.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.figures.domain.showing import number
 from app.kernel import reading
 from app.kernel.errors import DomainError
@@ -225,7 +225,7 @@ def table(year: int, standings: Sequence[MemberShare], *, money: bool = True) ->
         for one, own in zip(standings, values, strict=True)
     ]
     sums = [printed(sum(own[at] for own in values)) for at in range(shown)]
-    rows.append(Row("total", "Summa", (Cell(""), *sums), Weight.SUM))
+    rows.append(Row("total", "Summa", (Cell(""), *sums), RowWeight.SUM))
     remark = " ".join(
         f"{one.name} har beslutat om ett annat belopp än nyckelns {kronor(one.by_key)}."
         for one in standings

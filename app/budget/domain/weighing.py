@@ -4,17 +4,17 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import accumulate
 
-from app.books.domain.lines import Section
+from app.books.domain.lines import StatementSection
 from app.books.domain.outcome import rounded, whole_kronor
 from app.books.domain.showing import printed
-from app.budget.domain.outlook import Column, Outlook
-from app.budget.domain.plan import NOTHING, Amounts, Plan, in_order
-from app.figures.domain.exhibits import Row, Table, Weight
+from app.budget.domain.outlook import Outlook, OutlookColumn
+from app.budget.domain.plan import NOTHING, Amounts, BudgetPlan, in_order
+from app.figures.domain.exhibits import Row, RowWeight, Table
 from app.kernel.money import kronor
 from app.kernel.words import listed
 
 
-def shortfalls(plan: Plan, granted: Amounts) -> Iterator[tuple[int, str]]:
+def shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
     """Yield the years in which a version and the grants do not meet, each with a sentence."""
     for at, year in enumerate(plan.years):
         if (taken := sum(one[at] for one in granted.values())) > plan.frame(year):
@@ -36,13 +36,16 @@ def shortfalls(plan: Plan, granted: Amounts) -> Iterator[tuple[int, str]]:
 def overspent(found: Outlook) -> Iterator[str]:
     """Yield the costs of which more is booked than a budget has for them."""
     for one in found.entries:
-        has, booked = one.sum(Column.BUDGET) or 0, whole_kronor(one.sum(Column.BOOKED) or 0) * 100
-        if one.line.section is Section.COST and 0 < has < booked:
+        has, booked = (
+            one.sum(OutlookColumn.BUDGET) or 0,
+            whole_kronor(one.sum(OutlookColumn.BOOKED) or 0) * 100,
+        )
+        if one.line.section is StatementSection.COST and 0 < has < booked:
             spent = f"{kronor(booked)} är redan bokfört"
             yield f"{one.label} har {kronor(has)} i budgeten, men {spent}."
 
 
-def changes(before: Plan, now: Plan) -> Table:
+def changes(before: BudgetPlan, now: BudgetPlan) -> Table:
     """Return the rows that a version changes in its own year, and what becomes of the result."""
     rows = [
         Row(item.key, item.label(now.lines), tuple(map(printed, (old, new, new - old))))
@@ -51,7 +54,7 @@ def changes(before: Plan, now: Plan) -> Table:
         != (new := now.amounts.get(item, NOTHING)[0])
     ]
     results = before.result(), now.result(), now.result() - before.result()
-    rows.append(Row("resultat", "Resultat", tuple(map(printed, results)), Weight.SUM))
+    rows.append(Row("resultat", "Resultat", tuple(map(printed, results)), RowWeight.SUM))
     columns = ("Post", f"Version {before.number}", f"Version {now.number}", "Ändring")
     return Table("revision", f"Det här ändras för {now.year}, kronor", columns, tuple(rows))
 
@@ -60,7 +63,7 @@ def changes(before: Plan, now: Plan) -> Table:
 class Equity:
     """Eget kapital when a version's year begins, and after each of its three years."""
 
-    plan: Plan
+    plan: BudgetPlan
     opening: int
     expected: bool  # by last year's forecast, since its books are not whole
 

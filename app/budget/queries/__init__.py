@@ -18,7 +18,7 @@ from app.books.domain.lines import BookLine
 from app.books.models import Book
 from app.budget import models
 from app.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing, weighing
-from app.budget.domain.plan import BudgetState, Item, Plan
+from app.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.budget.domain.sharing import EntryKind, Member, MemberShare
 from app.budget.models import Budget, BudgetYear, Consultation, Contribution, ContributionYear
 from app.figures.domain.exhibits import Chapter, Table
@@ -104,26 +104,26 @@ def latest_until(session: Session, year: int) -> Budget | None:
     return session.scalar(asked.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
 
 
-def as_plan(row: Budget, lines: Mapping[str, BookLine]) -> Plan:
+def as_plan(row: Budget, lines: Mapping[str, BookLine]) -> BudgetPlan:
     """Return a version as the rules read it."""
     amounts = {one.item: (one.ore, one.next_ore, one.last_ore) for one in row.lines}
     decided = row.state, row.reference, row.decided_on
-    return Plan(row.id, row.year, row.number, *decided, amounts, lines, row.reserved)
+    return BudgetPlan(row.id, row.year, row.number, *decided, amounts, lines, row.reserved)
 
 
-def plan_of(session: Session, row: Budget) -> Plan:
+def plan_of(session: Session, row: Budget) -> BudgetPlan:
     """Return a version with the lines of the books."""
     return as_plan(row, books.lines(session))
 
 
-def plan(session: Session, year: int, *, newest: bool = False) -> Plan | None:
+def plan(session: Session, year: int, *, newest: bool = False) -> BudgetPlan | None:
     """Return the budget that holds, else the draft; ``newest`` puts a draft before it."""
     every = versions(session, year)
     held = [one for one in every if newest or one.state is BudgetState.ADOPTED]
     return plan_of(session, (held or every)[0]) if every else None
 
 
-def revision(session: Session, found: Plan) -> Table | None:
+def revision(session: Session, found: BudgetPlan) -> Table | None:
     """Return what a version changes in the one before it."""
     if found.number == 1:
         return None
@@ -268,11 +268,13 @@ def consultation(session: Session, year: int) -> Consultation | None:
     return next(iter(_rows(session, Consultation, year)), None)
 
 
-def consulted_plan(session: Session, found: Consultation) -> Plan:
+def consulted_plan(session: Session, found: Consultation) -> BudgetPlan:
     """Return the proposal as the members got it."""
-    amounts = {Item(line, name, key): tuple(years) for line, name, key, *years in found.amounts}
+    amounts = {
+        BudgetItem(line, name, key): tuple(years) for line, name, key, *years in found.amounts
+    }
     row, lines = session.get_one(Budget, found.budget_id), books.lines(session)
-    return Plan(row.id, row.year, row.number, BudgetState.DRAFT, "", None, amounts, lines)
+    return BudgetPlan(row.id, row.year, row.number, BudgetState.DRAFT, "", None, amounts, lines)
 
 
 def view(found: Consultation, member_id: int) -> models.MemberView:

@@ -11,12 +11,12 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 from app.applications.models import Application, GrantLine
 from app.applications.queries import frame as frame_queries
 from app.books import queries as books
-from app.books.domain.lines import RESULTS, BookLine, Section
-from app.books.domain.outcome import Outcome
+from app.books.domain.lines import RESULTS, BookLine, StatementSection
+from app.books.domain.outcome import BookOutcome
 from app.budget import queries
 from app.budget.domain import outlook as rules
-from app.budget.domain.outlook import Column, Outlook, Post
-from app.budget.domain.plan import FRAME_LINES, YEARS, Item, Plan
+from app.budget.domain.outlook import Outlook, OutlookColumn, OutlookPost
+from app.budget.domain.plan import FRAME_LINES, YEARS, BudgetItem, BudgetPlan
 from app.budget.domain.sharing import EntryKind
 from app.budget.domain.weighing import Equity
 from app.budget.models import OwnForecast
@@ -29,7 +29,7 @@ from app.followup.models import Initiative
 from app.kernel import clock, db
 from app.reports.models import ProgressReport, ReportVersion
 
-_Posts = Iterator[tuple[int, Post]]  # each with its year
+_Posts = Iterator[tuple[int, OutlookPost]]  # each with its year
 _INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not under way
 
 
@@ -37,16 +37,16 @@ _INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not un
 class _Initiatives:
     """The row of every initiative, by its id and by those of its applications."""
 
-    by_id: Mapping[int, Item]
-    by_application: Mapping[int, Item]
-    paid_unknown: Sequence[Item]  # moved in, and nobody has said what was paid before
+    by_id: Mapping[int, BudgetItem]
+    by_application: Mapping[int, BudgetItem]
+    paid_unknown: Sequence[BudgetItem]  # moved in, and nobody has said what was paid before
 
-    def of(self, grant: Any) -> Item:
+    def of(self, grant: Any) -> BudgetItem:
         """Return the row of a grant; before its agreement is signed it has only a name."""
         return (
             self.by_application.get(grant.id)
             or self.by_application.get(grant.extends_id or 0)
-            or Item(books.line_of(grant.direction), grant.name)
+            or BudgetItem(books.line_of(grant.direction), grant.name)
         )
 
 
@@ -60,7 +60,7 @@ def _signed() -> db.Statement:
 def _initiatives(session: Session) -> _Initiatives:
     def ask() -> _Initiatives:
         rows = db.rows(session, _signed()).all()
-        by_id = {row.id: Item(books.line_of(row.direction), row.name, row.id) for row in rows}
+        by_id = {row.id: BudgetItem(books.line_of(row.direction), row.name, row.id) for row in rows}
         unknown = sorted({by_id[row.id] for row in rows if row.payments_missing})
         return _Initiatives(by_id, {row.application_id: by_id[row.id] for row in rows}, unknown)
 
@@ -95,10 +95,16 @@ def _granted(session: Session, years: Sequence[int], known: _Initiatives) -> _Po
     """Yield what the frame counts as decided: the §§, less what has gone back (rule FRAME)."""
     for row in db.rows(session, _grants(years=years)):
         text, href = f"Beslut {row.paragraph_label}", f"/ansokningar/{row.id}"
-        yield row.year, Post(known.of(row), Column.GRANTED, text, row.ore, row.decided_on, href)
+        yield (
+            row.year,
+            OutlookPost(known.of(row), OutlookColumn.GRANTED, text, row.ore, row.decided_on, href),
+        )
     for back in db.ask(session, _given_back(years=years)).scalars():
         item, href = known.by_id[back.initiative_id], _money_page(back.initiative_id)
-        yield back.year, Post(item, Column.GRANTED, back.name, -back.ore, back.made_on, href)
+        yield (
+            back.year,
+            OutlookPost(item, OutlookColumn.GRANTED, back.name, -back.ore, back.made_on, href),
+        )
 
 
 def _money_page(initiative_id: int) -> str:
@@ -126,7 +132,7 @@ def _paid(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts
     for row in db.rows(session, _payments(years=years)):
         text = f"Rekvisition {row.number}" if row.number else KIND_WORDS[row.kind]
         item, href = known.by_id[row.initiative_id], _money_page(row.initiative_id)
-        yield row.year, Post(item, Column.PAID, text, row.ore, row.paid_on, href)
+        yield row.year, OutlookPost(item, OutlookColumn.PAID, text, row.ore, row.paid_on, href)
 
 
 @db.prepared
@@ -155,7 +161,7 @@ def _expected(session: Session, years: Sequence[int], known: _Initiatives) -> _P
     for row in db.rows(session, _reported(last_days=[date(year, 12, 31) for year in years])):
         item, day = known.by_id[row.initiative_id], clock.day_of(row.given_at)
         text = f"{row.source.lower()}, inskickad {day}"
-        yield row.ends_on.year, Post(item, Column.SAID, text, row.ore, day)
+        yield row.ends_on.year, OutlookPost(item, OutlookColumn.SAID, text, row.ore, day)
 
 
 @db.prepared
@@ -171,10 +177,10 @@ def own_forecasts(session: Session, *years: int) -> Sequence[OwnForecast]:
 def _judged(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
     for one in own_forecasts(session, *years):
         item = known.by_id.get(one.initiative_id or 0, one.item)
-        yield one.year, Post(item, Column.JUDGED, one.why, one.ore, one.made_on)
+        yield one.year, OutlookPost(item, OutlookColumn.JUDGED, one.why, one.ore, one.made_on)
 
 
-def _budgeted(plan: Plan | None, known: _Initiatives) -> Iterator[Post]:
+def _budgeted(plan: BudgetPlan | None, known: _Initiatives) -> Iterator[OutlookPost]:
     if plan is None:
         return
     href = f"/budget/{plan.year}/{plan.number}"
@@ -183,43 +189,49 @@ def _budgeted(plan: Plan | None, known: _Initiatives) -> Iterator[Post]:
             part = "" if item.line in FRAME_LINES else item.name  # an initiative has its own row
             text = f"{part or 'Budget'}, {plan.words}"
             row = known.by_id.get(item.initiative_id or 0, item)
-            yield Post(row, Column.BUDGET, text, ore, href=href)
+            yield OutlookPost(row, OutlookColumn.BUDGET, text, ore, href=href)
 
 
-def _contributed(session: Session, year: int) -> Iterator[Post]:
+def _contributed(session: Session, year: int) -> Iterator[OutlookPost]:
     found = queries.contribution_year(session, year)
     if found is None:
         return
     for one in queries.standings(found):
-        item, href = Item(one.line), f"/bidrag/{year}/medlemmar/{one.member_id}"
-        yield Post(item, Column.GRANTED, f"Beslutat bidrag, {one.name}", one.decided, href=href)
+        item, href = BudgetItem(one.line), f"/bidrag/{year}/medlemmar/{one.member_id}"
+        yield OutlookPost(
+            item, OutlookColumn.GRANTED, f"Beslutat bidrag, {one.name}", one.decided, href=href
+        )
         for came in queries.contribution(found, one.member_id).standing(EntryKind.RECEIVED):
-            yield Post(item, Column.PAID, f"Inbetalt av {one.name}", came.ore, came.dated, href)
+            yield OutlookPost(
+                item, OutlookColumn.PAID, f"Inbetalt av {one.name}", came.ore, came.dated, href
+            )
 
 
-def _booked(outcome: Outcome | None, known: _Initiatives) -> Iterator[Post]:
+def _booked(outcome: BookOutcome | None, known: _Initiatives) -> Iterator[OutlookPost]:
     """Yield the accounts; a cost on an initiative stands there, and not on its line as well."""
     if outcome is None:
         return
     for post in (one for one in outcome.posts if one.line.section in RESULTS and one.ore):
-        item = Item(post.line.key, post.object_name if post.line.key in FRAME_LINES else "")
+        item = BudgetItem(post.line.key, post.object_name if post.line.key in FRAME_LINES else "")
         href = f"/bokforing/{outcome.year}/rader/{post.line.key}"
-        if post.initiative_id and post.line.section is Section.COST:
+        if post.initiative_id and post.line.section is StatementSection.COST:
             item = known.by_id[post.initiative_id]
             href = f"/bokforing/{outcome.year}/insatser/{post.initiative_id}"
         text = ", ".join(filter(None, [f"Konto {post.account} {post.name}", post.object_name]))
-        yield Post(item, Column.BOOKED, text, post.ore, href=href)
+        yield OutlookPost(item, OutlookColumn.BOOKED, text, post.ore, href=href)
 
 
 @dataclass(frozen=True, slots=True)
-class Money:
+class KnownMoney:
     """What is known of the money of some years, asked for once."""
 
     session: Session
     known: _Initiatives
     lines: Mapping[str, BookLine]
-    own: Mapping[int, Sequence[Post]]  # the posts that are neither the budget's nor the books'
-    booked: Mapping[date, Outcome]  # by the last day, in order
+    own: Mapping[
+        int, Sequence[OutlookPost]
+    ]  # the posts that are neither the budget's nor the books'
+    booked: Mapping[date, BookOutcome]  # by the last day, in order
 
     @classmethod
     def of(cls, session: Session, *years: int) -> Self:
@@ -231,12 +243,12 @@ class Money:
                 own[year].append(post)
         return cls(session, known, books.lines(session), own, books.periods(session, years))
 
-    def _booked_by(self, day: date) -> Outcome | None:
+    def _booked_by(self, day: date) -> BookOutcome | None:
         own = [one for end, one in self.booked.items() if end.year == day.year and end <= day]
         return own[-1] if own else None
 
     def outlook(
-        self, year: int, plan: Plan | None = None, outcome: Outcome | None = None
+        self, year: int, plan: BudgetPlan | None = None, outcome: BookOutcome | None = None
     ) -> Outlook:
         """Return one of them, by the budget that holds and the latest books, or those given."""
         outcome = outcome or self._booked_by(date(year, 12, 31))
@@ -259,22 +271,22 @@ class Money:
 
 
 def outlook(
-    session: Session, year: int, plan: Plan | None = None, outcome: Outcome | None = None
+    session: Session, year: int, plan: BudgetPlan | None = None, outcome: BookOutcome | None = None
 ) -> Outlook:
     """Return a year's money: budget, granted, paid, booked, forecast and remainder."""
-    return Money.of(session, year).outlook(year, plan, outcome)
+    return KnownMoney.of(session, year).outlook(year, plan, outcome)
 
 
-def granted(session: Session, year: int) -> dict[Item, tuple[int, ...]]:
+def granted(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:
     """Return what each initiative is granted for a year and the two after it."""
-    found: dict[Item, list[int]] = {}
+    found: dict[BudgetItem, list[int]] = {}
     for own, post in _granted(session, [year + at for at in YEARS], _initiatives(session)):
         row = next((one for one in found if one.is_same(post.item)), post.item)
         found.setdefault(row, [0 for _ in YEARS])[own - year] += post.ore
     return {item: tuple(years) for item, years in found.items() if any(years)}
 
 
-def equity(session: Session, plan: Plan) -> Equity | None:
+def equity(session: Session, plan: BudgetPlan) -> Equity | None:
     """Return what a version does to eget kapital, when last year's is known or can be expected."""
     last = plan.year - 1
     known = books.key_figures(session, (last - 1, last))

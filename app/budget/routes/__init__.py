@@ -8,7 +8,7 @@ from flask import Blueprint, flash, render_template, request, url_for
 
 from app.budget import queries, services
 from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET
-from app.budget.domain.outlook import COLUMN_WORDS, Column
+from app.budget.domain.outlook import COLUMN_WORDS, OutlookColumn
 from app.budget.forms import ForecastForm, Sent, TieForm
 from app.budget.queries import outlook
 from app.figures.services import as_workbook
@@ -53,7 +53,7 @@ def index() -> Answer:
 def year(year: int) -> Answer:
     """Show a year's money in one table."""
     session, around = db.session(), of_year("outlook.year", year)
-    money = outlook.Money.of(session, year - 1, year)
+    money = outlook.KnownMoney.of(session, year - 1, year)
     found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
     shown = {one.item.initiative_id for one in found.entries}
     return render_template(
@@ -114,7 +114,7 @@ class _Row:
 
     def page(self, tie: TieForm | None = None, forecast: ForecastForm | None = None) -> Answer:
         entry, handles = self.row.entry, acting().may(HANDLE_BUDGET)
-        judged = entry.of(Column.JUDGED) if entry else ()
+        judged = entry.of(OutlookColumn.JUDGED) if entry else ()
         own = {"ore": judged[-1].ore, "why": judged[-1].text} if judged else {}
         ties, expects = tie or self.tie_form(), forecast or ForecastForm(None, **own)
         expects.why.flags.optional = False  # but for when the forecast is taken away
@@ -135,7 +135,7 @@ class _Row:
 @requires(SEE_BUDGET)
 def workbook(year: int) -> Answer:
     """Give the table, and on a second sheet all that it is made of."""
-    money = outlook.Money.of(db.session(), year - 1, queries.known_year(year))
+    money = outlook.KnownMoney.of(db.session(), year - 1, queries.known_year(year))
     found = money.outlook(year)
     title, table = f"Budgetuppföljning {year}", found.table()
     remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()

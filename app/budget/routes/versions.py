@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.budget import documents, forms, queries, routes, services
 from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET, pasting, weighing
 from app.budget.domain import plan as rules
-from app.budget.domain.plan import BudgetState, Plan
+from app.budget.domain.plan import BudgetPlan, BudgetState
 from app.budget.models import Budget
 from app.budget.queries import outlook
 from app.budget.services import adopting
@@ -96,7 +96,7 @@ def _page(year: int, row: Budget | None = None) -> Answer:
     )
 
 
-def _weighed(session: Session, plan: Plan) -> dict[str, Any]:
+def _weighed(session: Session, plan: BudgetPlan) -> dict[str, Any]:
     """Return what should be known of the latest version: its equity, and what speaks against it."""
     equity = None if plan.adopted else outlook.equity(session, plan)
     cautions = [
@@ -108,7 +108,7 @@ def _weighed(session: Session, plan: Plan) -> dict[str, Any]:
     return {"cautions": cautions, "equity": equity}
 
 
-def _cautions(session: Session, plan: Plan) -> Iterator[tuple[str, str, int]]:
+def _cautions(session: Session, plan: BudgetPlan) -> Iterator[tuple[str, str, int]]:
     """Yield where a version differs from what is decided or booked, with the page that shows it."""
     for year, text in weighing.shortfalls(plan, outlook.granted(session, plan.year)):
         yield text, "outlook.year", year

@@ -13,8 +13,8 @@ from app.books.domain.lines import INDIVIDUAL
 from app.books.domain.outcome import whole_kronor
 from app.budget import queries
 from app.budget.domain import plan as rules
-from app.budget.domain.outlook import Column, Entry
-from app.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetState, Item
+from app.budget.domain.outlook import OutlookColumn, OutlookRow
+from app.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetItem, BudgetState
 from app.budget.models import Budget, BudgetLine, BudgetYear, OwnForecast
 from app.budget.queries import outlook
 from app.economy.domain import refuse_personal_numbers
@@ -95,13 +95,13 @@ def _first(session: Session, year: int) -> Amounts:
     booked = books.outcome(session, year - 1)
     lines = booked.lines if booked and booked.whole_year else {}
     found = {
-        Item(key): tuple(max(whole_kronor(lines.get(key, 0)), 0) * 100 for _ in YEARS)
+        BudgetItem(key): tuple(max(whole_kronor(lines.get(key, 0)), 0) * 100 for _ in YEARS)
         for key in rules.budgeted(books.lines(session))
     }
     frames = {one.year: whole_kronor(one.ore) * 100 for one in frame_queries.frames(session)}
     if year in frames:
-        found |= {Item(key): NOTHING for key in rules.FRAME_LINES}
-        found[Item(INDIVIDUAL)] = tuple(frames.get(year + at, frames[year]) for at in YEARS)
+        found |= {BudgetItem(key): NOTHING for key in rules.FRAME_LINES}
+        found[BudgetItem(INDIVIDUAL)] = tuple(frames.get(year + at, frames[year]) for at in YEARS)
     return found
 
 
@@ -176,7 +176,13 @@ def discard(session: Session, *, actor: Actor | None, row: Budget, version: int)
 
 
 def expect(
-    session: Session, *, actor: Actor | None, year: int, entry: Entry, ore: int | None, why: str
+    session: Session,
+    *,
+    actor: Actor | None,
+    year: int,
+    entry: OutlookRow,
+    ore: int | None,
+    why: str,
 ) -> None:
     """Give a row the office's own forecast for the whole year; None lets Klubba reckon again.
 
@@ -195,7 +201,7 @@ def expect(
         if had:
             log(session, actor, found, "expected", f"tog bort sin prognos för {entry.label}")
         return
-    if ore < (least := max(entry.sum(Column.BOOKED) or 0, 0)):
+    if ore < (least := max(entry.sum(OutlookColumn.BOOKED) or 0, 0)):
         raise DomainError("forecast.low", field="ore", least=kronor(least))
     if not why:
         raise DomainError("forecast.why", field="why")

@@ -9,7 +9,7 @@ from app.applications.queries import frame as frame_queries
 from app.applications.services import calls
 from app.budget import documents, queries
 from app.budget.domain import consulting
-from app.budget.domain.plan import BudgetState, Plan
+from app.budget.domain.plan import BudgetPlan, BudgetState
 from app.budget.models import Budget, BudgetYear
 from app.budget.services import case_of, locked, log
 from app.budget.services.consulting import close
@@ -24,7 +24,7 @@ from app.registry import services as registry
 from app.registry.domain import AgendaMatter, DecisionRecorded, MatterPaper
 
 
-def _open_plan(session: Session, row: Budget) -> Plan:
+def _open_plan(session: Session, row: Budget) -> BudgetPlan:
     """Return a version that can be decided on."""
     if row.state is BudgetState.ADOPTED:
         raise DomainError("budget.changed")

@@ -14,7 +14,7 @@ from app.budget.domain.consulting import NEEDS_TEXT, STANCE_WORDS, Answer
 from app.budget.models import BudgetYear, Consultation, MemberView
 from app.budget.services import case_of, locked
 from app.economy.domain import refuse_personal_numbers
-from app.figures.domain.exhibits import Paper
+from app.figures.domain.exhibits import WholeDocument
 from app.figures.services import keep_as_word
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
@@ -24,16 +24,16 @@ from app.kernel.words import listed
 from app.planning import services as planning
 from app.planning.domain import DutyKind
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 
-plan_papers: Hook[[Session, int], Paper | None] = Hook("budget.plan_papers")
+plan_papers: Hook[[Session, int], WholeDocument | None] = Hook("budget.plan_papers")
 """Answers with a year's whole verksamhetsplan och budget, when it is fit to leave the office."""
 
 _note = history.Noting("consultation")
 _SECRET = 32  # bytes, as the outbox knows a secret link
 
 
-def whole_plan(session: Session, year: int) -> Paper | None:
+def whole_plan(session: Session, year: int) -> WholeDocument | None:
     """Return the document that can be sent in the place of the budget alone."""
     return next(filter(None, plan_papers(session, year)), None)
 
@@ -69,7 +69,7 @@ def send_out(
         actor=actor,
         case_id=case_id,
         content=f"{paper.title}, förslag för samråd",
-        direction=Direction.OUT,
+        direction=RecordDirection.OUT,
         counterpart=listed(one.name for one in members),
         file_version_ids=[file.id],
     )
@@ -148,7 +148,7 @@ def answer(
         actor=actor,
         case_id=case_of(session, actor, year),
         content=title,
-        direction=Direction.IN,
+        direction=RecordDirection.IN,
         dated=said.answered_on,
         counterpart=view.member.name,
         file_version_ids=[keep_text(session, actor, title, said.words).id],

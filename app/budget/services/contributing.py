@@ -16,7 +16,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 
 _note = history.Noting("contribution")
 
@@ -142,7 +142,7 @@ def _ask(
         filename=f"{context['rubrik']}, {member.name}.docx",
         case_id=db.required(found.case_id),
         content=f"{context['rubrik']}: {kronor(ore)}",
-        direction=Direction.OUT,
+        direction=RecordDirection.OUT,
         counterpart=member.name,
     )
     made = ContributionEntry(

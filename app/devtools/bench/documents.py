@@ -14,9 +14,9 @@ from typing import Any
 
 from lxml import etree
 
-from app.devtools.bench import DOCUMENT_BUDGET, Row, median_ms
+from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, median_ms
 from app.documents.engine import Properties, fill, package, program, render
-from app.documents.engine.vocabulary import Place
+from app.documents.engine.vocabulary import ValuePath
 from app.documents.kinds import KALLELSE, PROTOKOLL, DocumentKind
 from app.documents.services import TEMPLATES, sample
 
@@ -24,7 +24,7 @@ _ROUNDS = 15
 _ABOUT = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UTC))
 
 
-def measure() -> list[Row]:
+def measure() -> list[BenchRow]:
     """Minutes of 20 §§, minutes of 100 §§, and a summons of 25 items with 60 annexes."""
     return [
         _measured("protokoll, 20 §§", PROTOKOLL, _minutes(20)),
@@ -55,7 +55,7 @@ def _summons(number: int, annexes: int) -> dict[str, Any]:
     return {**data, "arenden": items}
 
 
-def _measured(name: str, kind: DocumentKind, data: dict[str, Any]) -> Row:
+def _measured(name: str, kind: DocumentKind, data: dict[str, Any]) -> BenchRow:
     template = (TEMPLATES / kind.template).read_bytes()
     content = _own(kind, template, data)
     floor = _median(_floor(content))
@@ -63,7 +63,7 @@ def _measured(name: str, kind: DocumentKind, data: dict[str, Any]) -> Row:
     other = for_docxtpl(kind, template)
     dicts = as_dicts(data)
     docxtpl = _median(lambda: with_docxtpl(other, dicts))
-    return Row(name, floor, own, DOCUMENT_BUDGET, f"docxtpl {docxtpl:.1f} ms")
+    return BenchRow(name, floor, own, DOCUMENT_BUDGET, f"docxtpl {docxtpl:.1f} ms")
 
 
 def _own(kind: DocumentKind, template: bytes, data: dict[str, Any]) -> bytes:
@@ -149,7 +149,7 @@ def _opening(kind: str, paths: list[str], lists: frozenset[str]) -> tuple[str, s
 
 
 def _expression(path: str, lists: frozenset[str]) -> str:
-    place = Place.of(path, lists)
+    place = ValuePath.of(path, lists)
     return ".".join([_variable(place.anchor) if place.anchor else "d", *place.keys])
 
 

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.applications.domain.moving_in import EarlierGrant
 from app.budget import queries as budgets
 from app.budget import services
-from app.budget.domain.plan import Item
+from app.budget.domain.plan import BudgetItem
 from app.budget.services import adopting
 from app.devtools.demo import bookkeeping
 from app.economy import queries as economy
@@ -58,7 +58,7 @@ def _paid(session: Session, actor: Actor, year: int, number: int) -> Initiative:
     case = registry.open_case(session, actor=actor, heading=name)
     found = followup.move_in(session, actor=actor, grant=grant, case_id=case.id)
     amounts = {line.key: line.granted for line in economy.account(session, found).lines}
-    entry = adjusting.Entry(actor, found, economy.version(session, found), "")
+    entry = adjusting.Adjusting(actor, found, economy.version(session, found), "")
     adjusting.enter_earlier(session, entry, amounts=amounts, day=last)
     return found
 
@@ -71,8 +71,8 @@ def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiati
         return row.version_id if row else 0
 
     row = services.begin(session, actor=actor, year=year)
-    amounts = {Item("individual", one.name, one.id): (_GRANT * 100, 0, 0) for one in found}
-    amounts[Item("state")] = (_FEES * 100, 0, 0)
+    amounts = {BudgetItem("individual", one.name, one.id): (_GRANT * 100, 0, 0) for one in found}
+    amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
     services.write(session, actor=actor, row=row, version=version(), amounts=amounts)
     day = date(year - 1, 11, 25)
     adopting.enter_decision(

@@ -24,7 +24,7 @@ from reportlab.pdfgen.canvas import Canvas
 from sqlalchemy import select
 
 from app.config import ROOT
-from app.devtools.bench import DOCUMENT_BUDGET, Row, app_in, filling, large_meeting
+from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, app_in, filling, large_meeting
 from app.documents import services as documents
 from app.documents.domain import PDF
 from app.kernel import db
@@ -40,7 +40,7 @@ _ROUNDS = 3
 _MB = 1024  # kB
 
 
-def measure(folder: Path) -> Row:
+def measure(folder: Path) -> BenchRow:
     """Make the meeting and its packet: the first time, again, and in pypdf's own way."""
     with filling(app_in(folder)) as session:
         annexes = ((number % ITEMS, *_annex(number)) for number in range(ANNEXES))
@@ -57,7 +57,7 @@ def measure(folder: Path) -> Row:
         f"(peak {first['program'] / _MB:.0f} MB, a process of its own)"
     )
     what = f"packet PDF: {ITEMS} items, {ANNEXES} annexes"
-    return Row(what, floor["cpu_ms"], own["cpu_ms"], DOCUMENT_BUDGET, note)
+    return BenchRow(what, floor["cpu_ms"], own["cpu_ms"], DOCUMENT_BUDGET, note)
 
 
 def _in_own_process(way: str, folder: Path) -> dict[str, float]:

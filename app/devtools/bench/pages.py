@@ -21,7 +21,7 @@ from markupsafe import Markup
 from sqlalchemy import Engine, event
 
 from app.devtools import bench
-from app.devtools.bench import Row, figures, years
+from app.devtools.bench import BenchRow, figures, years
 from app.devtools.demo.people import load_association
 from app.kernel import clock
 from app.search import services as search
@@ -80,17 +80,17 @@ class Page:
         )
 
 
-def measure(folder: Path) -> Iterator[Row]:
+def measure(folder: Path) -> Iterator[BenchRow]:
     """Measure the pages of a large meeting, and each list after one year and after twenty."""
     large = _association(folder / "workspace")
     for page in (page for one in (WORKSPACE, PAPERS) for page in _measured(*one, large)):
-        yield Row(page.what, page.floor_ms, page.first_ms, PAGE_BUDGET, page.note)
+        yield BenchRow(page.what, page.floor_ms, page.first_ms, PAGE_BUDGET, page.note)
     both = [_after(folder / str(count), count) for count in (1, YEARS)]
     for what, path in (*LISTS, *SEARCHES):
         yield _list(YEARS, *_measured(what, path, *both))
 
 
-def measure_years(folder: Path) -> Iterator[Row]:
+def measure_years(folder: Path) -> Iterator[BenchRow]:
     """Measure the pages of last year, after one year of figures and after ten."""
     last = clock.today().year - 1
     both = []
@@ -104,15 +104,15 @@ def measure_years(folder: Path) -> Iterator[Row]:
         yield _list(figures.YEARS, *_measured(what, path.format(year=last), *both))
 
 
-def _list(count: int, young: Page, old: Page) -> Row:
+def _list(count: int, young: Page, old: Page) -> BenchRow:
     growth = old.first_ms / young.first_ms
     if old.what in dict(SEARCHES):  # its budget is one of time, since it counts all that it finds
         note = f"{old.note}; {growth:.2f} of its time after one year; budget {SEARCH_BUDGET} ms"
         budget = round(SEARCH_BUDGET / old.floor_ms, 1)
-        return Row(f"{old.what}, {count} years", old.floor_ms, old.first_ms, budget, note)
+        return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.first_ms, budget, note)
     many = "" if young.statements == old.statements else f", {young.statements} statements then"
     note = f"{old.note}; {growth:.2f} of its time after one year (budget {GROWTH_BUDGET}){many}"
-    return Row(f"{old.what}, {count} years", old.floor_ms, old.first_ms, LIST_BUDGET, note)
+    return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.first_ms, LIST_BUDGET, note)
 
 
 def _association(folder: Path) -> tuple[Flask, FlaskClient]:

@@ -18,7 +18,7 @@ from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
 from pyhanko.sign.validation import validate_pdf_signature
 from pyhanko_certvalidator import ValidationContext
 
-from app.devtools.bench import DOCUMENT_BUDGET, Row, median_ms
+from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, median_ms
 from app.devtools.bench.documents import minutes_of_twenty
 from app.documents.pdf import archival, to_archival_pdf, to_pdf
 from app.sealing.services import keys, pades
@@ -28,7 +28,7 @@ _ROUNDS = 5
 _NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
 
-def measure() -> list[Row]:
+def measure() -> list[BenchRow]:
     """Measure the way of the minutes from Word to a checked seal."""
     word = minutes_of_twenty()
     made = to_archival_pdf(word)
@@ -39,10 +39,10 @@ def measure() -> list[Row]:
     return [_making(word, made), _sealing(made, sealed, key), _checking(sealed, key)]
 
 
-def _making(word: bytes, made: bytes) -> Row:
+def _making(word: bytes, made: bytes) -> BenchRow:
     plain = to_pdf(word, suffix=".docx", options=archival.OPTIONS)
     fixing = _median(lambda: archival.finish(plain, word))
-    return Row(
+    return BenchRow(
         "protokoll, 20 §§ → PDF/A-2b and PDF/UA-1",
         _median(lambda: to_pdf(word, suffix=".docx")),
         _median(lambda: to_archival_pdf(word)),
@@ -51,9 +51,9 @@ def _making(word: bytes, made: bytes) -> Row:
     )
 
 
-def _sealing(made: bytes, sealed: bytes, key: SealKey) -> Row:
+def _sealing(made: bytes, sealed: bytes, key: SealKey) -> BenchRow:
     signer = PdfSigner(PdfSignatureMetadata(field_name="Sig"), pades.signer_of(key))
-    return Row(
+    return BenchRow(
         "protokoll, 20 §§: sealing",
         _median(lambda: signer.sign_pdf(IncrementalPdfFileWriter(BytesIO(made)))),
         _median(lambda: pades.seal(made, key=key, moment=_NOW)),
@@ -62,7 +62,7 @@ def _sealing(made: bytes, sealed: bytes, key: SealKey) -> Row:
     )
 
 
-def _checking(sealed: bytes, key: SealKey) -> Row:
+def _checking(sealed: bytes, key: SealKey) -> BenchRow:
     roots = [pades.asn1(other) for other in key.others]
 
     def bare() -> None:
@@ -70,7 +70,7 @@ def _checking(sealed: bytes, key: SealKey) -> Row:
         context = ValidationContext(trust_roots=roots, allow_fetching=False, moment=_NOW)
         validate_pdf_signature(found, context)
 
-    return Row(
+    return BenchRow(
         "protokoll, 20 §§: checking the seal",
         _median(bare),
         _median(lambda: pades.examine(sealed, roots=key.others)),

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from app.config import ROOT
-from app.devtools.bench import Row, documents, packets, pages, pdf
+from app.devtools.bench import BenchRow, documents, packets, pages, pdf
 
 LOG = ROOT / "docs" / "benchmarks.md"
 MEASURED = "## Pages and documents"
@@ -29,7 +29,7 @@ def main() -> None:
     note(rows)
 
 
-def note(rows: Sequence[Row]) -> None:
+def note(rows: Sequence[BenchRow]) -> None:
     """Print the table, and put it in the place of the last one in docs/benchmarks.md."""
     head = [
         MEASURED,

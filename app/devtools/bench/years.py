@@ -13,7 +13,13 @@ from sqlalchemy import func, insert, select
 from sqlalchemy.orm import Session
 
 from app.applications import domain, models
-from app.applications.domain import ApplicationKind, ApplicationState, DecisionKind, Outcome, Stage
+from app.applications.domain import (
+    ApplicationKind,
+    ApplicationOutcome,
+    ApplicationState,
+    DecisionKind,
+    Stage,
+)
 from app.association.models import Body, NoticeBoard
 from app.documents.domain import DOCX
 from app.documents.models import Document, FileVersion
@@ -24,7 +30,7 @@ from app.meetings.domain import ItemKind, MeetingState
 from app.meetings.models import Meeting
 from app.minutes.models import DecisionClause, MinutesVersion, Paragraph
 from app.publication.models import Posting
-from app.registry.domain import CaseState, Direction
+from app.registry.domain import CaseState, RecordDirection
 from app.registry.models import Case, Record
 
 MEETINGS, PARAGRAPHS, CASES, RECORDS, ENTRIES = 6, 20, 120, 1000, 3000
@@ -94,7 +100,7 @@ def _register(start: date, first: _First) -> Iterator[_Row]:
             id=first[Record] + n,
             case_id=first[Case] + n % CASES,
             serial=n // CASES + 1,
-            direction=(Direction.IN, Direction.OUT, Direction.INTERNAL)[n % 3],
+            direction=(RecordDirection.IN, RecordDirection.OUT, RecordDirection.INTERNAL)[n % 3],
             dated=day,
             counterpart="Region Västerbotten",
             content=f"Underlag {n + 1} om rehabilitering och planering",
@@ -201,7 +207,7 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
     for n in range(APPLICATIONS):
         key, case_id, record_id = (first[one] + n for one in (models.Application, Case, Record))
         pending, granted = newest and n >= APPLICATIONS - _PENDING, n % 4 != 0
-        outcome = Outcome.GRANTED if granted else Outcome.REJECTED
+        outcome = ApplicationOutcome.GRANTED if granted else ApplicationOutcome.REJECTED
         if not pending:
             yield _row(
                 models.RecordedDecision,
@@ -224,7 +230,9 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
             organisation="Medlefors folkhögskola" if n % 3 else "Norsjö kommun",
             organisation_number="894701-8480",
             kind=(ApplicationKind.NEW, ApplicationKind.EXTENSION, ApplicationKind.ESF)[n % 3],
-            direction=domain.Direction.STRUCTURAL if n % 5 == 0 else domain.Direction.INDIVIDUAL,
+            direction=domain.InitiativeDirection.STRUCTURAL
+            if n % 5 == 0
+            else domain.InitiativeDirection.INDIVIDUAL,
             starts_on=start + timedelta(days=220),
             ends_on=start + timedelta(days=580),
             applied_ore=_ORE,

@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
 
-from app.applications.domain import DecisionKind, Outcome, SignedBy, Stance, WriterPart
+from app.applications.domain import ApplicationOutcome, DecisionKind, SignedBy, Stance, WriterPart
 from app.applications.domain.granting import Cell, Ruling, in_full
 from app.applications.domain.preparing import Ground
 from app.applications.models import Application, Preparation
@@ -215,7 +215,7 @@ class Desk:
         made = self.made[key]
         with at(day):
             lettering.send_letter(**self.cast.about(made))
-            if made.outcome is Outcome.REJECTED:
+            if made.outcome is ApplicationOutcome.REJECTED:
                 return
             self._agree(made)
             agreeing.offer_agreement(**self.cast.about(made))

@@ -9,10 +9,10 @@ from app.devtools.demo import at
 from app.devtools.demo.earlier_years import YEARS, are_over, initiatives
 from app.devtools.seed_files import read
 from app.indicators import services as results
-from app.indicators.domain.entries import Entry, Source, fingerprint
+from app.indicators.domain.entries import FigureEntry, Source, fingerprint
 from app.kernel.actor import Actor
 from app.surveys import domain, services
-from app.surveys.domain import Question, SurveyEvent, catalogue, counting, wording
+from app.surveys.domain import AskedQuestion, SurveyEvent, catalogue, counting, wording
 from app.surveys.domain.counting import Counts
 from app.surveys.models import SurveyInvitation
 from app.surveys.services import answering, designing
@@ -28,7 +28,7 @@ _LINKS: dict[tuple[str, str], dict[int, tuple[int, tuple[int, ...]]]] = {
     ("board", ""): {2023: (8, (4,)), 2024: (8, (5,))},
 }
 _WEIGHTS = {2: (1, 5), 6: (1, 1, 3, 5, 10, 12)}  # by the number of answers
-_OWN = Question(
+_OWN = AskedQuestion(
     "own.recommend", "ongoing", "Skulle du tipsa en vän om insatsen?", catalogue.YES.answers, 1
 )
 _INTRO = "Vi vill veta hur stödet fungerar. Dina svar hjälper oss att göra det bättre."
@@ -103,8 +103,10 @@ def ask(session: Session, actor: Actor, today: date) -> None:
     answering.add_bundle(session, actor=actor, link=link, counts=_invented(link, (11, 10, 1)))
 
 
-def _entry(key: str, everybody: int, women: int | None = None, men: int | None = None) -> Entry:
-    return Entry(key, everybody, women_part=women, men_part=men)
+def _entry(
+    key: str, everybody: int, women: int | None = None, men: int | None = None
+) -> FigureEntry:
+    return FigureEntry(key, everybody, women_part=women, men_part=men)
 
 
 def compare_with_riket(session: Session, office: Actor) -> None:

@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.books import queries, services
-from app.books.domain import Chart
-from app.books.domain.outcome import Place
+from app.books.domain import AccountChart
+from app.books.domain.outcome import Belonging
 from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
 from app.economy import queries as economy
@@ -112,11 +112,11 @@ def read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> No
     """Take a SIE file the whole way, until its figures are used."""
     brought = services.read(f"Bokföring {ends_on:%Y-%m}.se", content)
     book = services.add(session, actor=actor, brought=brought)
-    period = services.Period(ends_on, Chart.BAS, book.dimension)
+    period = services.Period(ends_on, AccountChart.BAS, book.dimension)
     services.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
     places = queries.suggestions(session, book)
     if _OWN_LINE in places:
-        places[_OWN_LINE] = Place(services.NEW_LINE)
+        places[_OWN_LINE] = Belonging(services.NEW_LINE)
     services.place(session, actor=actor, book=book, version=book.version_id, places=places)
     services.use(session, actor=actor, book=book, version=book.version_id)
 

@@ -10,7 +10,7 @@ from app.books.domain.lines import INDIVIDUAL, STATE
 from app.budget import queries, services
 from app.budget.domain import plan as rules
 from app.budget.domain.consulting import Answer, Stance
-from app.budget.domain.plan import YEARS, Amounts, Item
+from app.budget.domain.plan import YEARS, Amounts, BudgetItem
 from app.budget.domain.sharing import Basis, Request, read_key
 from app.budget.models import Budget
 from app.budget.queries import outlook
@@ -22,7 +22,7 @@ from app.kernel.actor import Actor
 
 _WRITTEN = read("budgets")
 _RAISED = 150_000_00
-_TEAMS, _FREED = Item(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
+_TEAMS, _FREED = BudgetItem(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
 
 
 def keep_budgets(session: Session, actor: Actor, today: date) -> None:
@@ -51,7 +51,7 @@ def _granted_then(session: Session, year: int) -> Amounts:
         return {}
     first = earlier_years.YEARS.index(year)
     return {
-        Item(INDIVIDUAL, one["name"], known[one["name"]].id): tuple(
+        BudgetItem(INDIVIDUAL, one["name"], known[one["name"]].id): tuple(
             100 * kronor for kronor in [*one["granted"][first:], 0, 0][: len(YEARS)]
         )
         for one in earlier_years.WRITTEN["initiatives"]
@@ -94,7 +94,7 @@ class _Desk:
         contributing.share_out(session, ore=ore, basis=basis, keys=keys, **self.of_contributions)
         row = services.begin(session, actor=self.actor, year=self.year)
         own: Amounts = {
-            Item(line, name): tuple(100 * kronor for _ in YEARS)
+            BudgetItem(line, name): tuple(100 * kronor for _ in YEARS)
             for line, name, kronor in self.written["rows"]
         }
         paid = {one.line: one.decided for one in queries.contributions(session, self.year)}
@@ -108,7 +108,7 @@ class _Desk:
         freed = [_FREED * (self.year + at > self.present) for at in YEARS]
         return dict(own) | {
             item: tuple(ore + sign * more for ore, more in zip(own[item], freed, strict=True))
-            for item, sign in ((_TEAMS, -1), (Item(INDIVIDUAL), 1))
+            for item, sign in ((_TEAMS, -1), (BudgetItem(INDIVIDUAL), 1))
             if _TEAMS in own
         }
 
@@ -175,8 +175,8 @@ def _go_on(desk: _Desk, today: date) -> None:
             session = desk.session
             row = services.begin(session, actor=desk.actor, year=desk.year)
             amounts = dict(queries.plan_of(session, row).amounts)
-            first, *planned = amounts[Item(INDIVIDUAL)]
-            amounts[Item(INDIVIDUAL)] = (first + _RAISED, *planned)
+            first, *planned = amounts[BudgetItem(INDIVIDUAL)]
+            amounts[BudgetItem(INDIVIDUAL)] = (first + _RAISED, *planned)
             granted = {
                 item: (ore, 0, 0) for item, (ore, *_) in outlook.granted(session, desk.year).items()
             }

@@ -90,8 +90,8 @@ def _move_in(session: Session, office: Actor, seed: Earlier, paragraph: int) -> 
     return found
 
 
-def _entry(session: Session, office: Actor, found: Initiative) -> adjusting.Entry:
-    return adjusting.Entry(office, found, economy.version(session, found), "")
+def _entry(session: Session, office: Actor, found: Initiative) -> adjusting.Adjusting:
+    return adjusting.Adjusting(office, found, economy.version(session, found), "")
 
 
 def _pay(session: Session, office: Actor, found: Initiative, seed: Earlier) -> None:

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.devtools.demo import at, earlier_years
 from app.devtools.demo.people import Cast, acting
 from app.devtools.seed_files import read, row_of
-from app.figures.domain.goals import Verdict
+from app.figures.domain.goals import GoalVerdict
 from app.kernel import spreadsheets
 from app.kernel.actor import Actor, Role
 from app.social_accounts import queries, services
@@ -110,7 +110,7 @@ def _follow_up(session: Session, office: Actor, plan: GoalYear, place: int) -> N
         result = seed.results[place]
         typed = goals.Aim(row.text, row.measure, row.indicator, row.bound, row.target, result)
         outcome = goals.outcome(typed, {}, 0) if result else found
-        comment = seed.why if outcome.verdict is Verdict.MISSED else _NOT_JUDGED
+        comment = seed.why if outcome.verdict is GoalVerdict.MISSED else _NOT_JUDGED
         if result or goals.lack(outcome):
             services.follow_up(
                 **which,

@@ -48,7 +48,7 @@ def _earlier(session: Session, clerk: Actor, found: Initiative, today: date) -> 
     for number, (planned, ore) in enumerate(plan):
         day = max(planned, found.agreement_signed_on)
         if day.year < today.year and (amounts := spread(queries.account(session, found), ore)):
-            entry = adjusting.Entry(clerk, found, number, f"Verifikation A{found.id}{number}")
+            entry = adjusting.Adjusting(clerk, found, number, f"Verifikation A{found.id}{number}")
             adjusting.enter_earlier(session, entry, amounts=amounts, day=day)
 
 

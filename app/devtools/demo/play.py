@@ -28,7 +28,7 @@ from app.minutes.services import Proof, freezing, session, writing
 from app.publication import queries as publication_queries
 from app.publication import services as publication
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.signing import services as signing
 
 _S = MeetingState
@@ -139,7 +139,7 @@ class Player:
             registry.register_record(
                 **self.cast.office,
                 case_id=case.id,
-                direction=Direction.IN,
+                direction=RecordDirection.IN,
                 counterpart=item.counterpart,
                 content=item.case,
             )

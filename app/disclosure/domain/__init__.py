@@ -119,7 +119,7 @@ def mark_of(key: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class SecrecyFinding:
     """Something that a person must decide about: mask it, or let it stand.
 
     ``before``, ``text`` and ``after`` are shown to the office alone. ``grounds`` say why a § is

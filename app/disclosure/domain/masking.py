@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from app.disclosure import domain
-from app.disclosure.domain import Data, Decision, Finding, Kind, Passage, Verdict
+from app.disclosure.domain import Data, Decision, Kind, Passage, SecrecyFinding, Verdict
 from app.kernel.errors import DomainError
 from app.kernel.finding import personal_number_spans
 
@@ -36,7 +36,7 @@ _SECRET = re.compile(
 )
 
 
-def findings(data: Mapping[str, Any], marks: Marks | None = None) -> list[Finding]:
+def findings(data: Mapping[str, Any], marks: Marks | None = None) -> list[SecrecyFinding]:
     """Return everything that a person has to decide about, in the order of the minutes.
 
     ``data`` is what :func:`public_data` gave. A confidential § comes first of its own findings.
@@ -71,10 +71,10 @@ def numbers_left(data: Mapping[str, Any], held: Iterable[Decision] = ()) -> list
     ]
 
 
-def _numbers(data: Mapping[str, Any]) -> Iterator[Finding]:
+def _numbers(data: Mapping[str, Any]) -> Iterator[SecrecyFinding]:
     for path, text in domain.texts(data):
         for kind, (start, end) in spans(text):
-            yield Finding(
+            yield SecrecyFinding(
                 f"{kind}:{path}:{start}-{end}",
                 kind,
                 Passage(path, start, end),
@@ -111,7 +111,7 @@ def _is_telephone(found: re.Match[str]) -> bool:
     return len(national) in _NATIONAL
 
 
-def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[Finding]:
+def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[SecrecyFinding]:
     """Point out every § that may be secret: by its doors, its words or the register (rule O3)."""
     if data["dnr"] in marks:
         front = _register(data["dnr"], marks)
@@ -127,10 +127,10 @@ def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[Finding]:
 
 def _confidentiality(
     path: str, place: str, grounds: Sequence[str], provisions: Sequence[str]
-) -> Finding:
+) -> SecrecyFinding:
     # A new ground asks again: it is part of what the decision was about.
     digest = hashlib.sha256("\n".join(grounds).encode()).hexdigest()[:12]
-    return Finding(
+    return SecrecyFinding(
         f"{Kind.CONFIDENTIALITY}:{path}:{digest}",
         Kind.CONFIDENTIALITY,
         Passage(path),
@@ -169,13 +169,15 @@ def in_force(decisions: Iterable[Decision]) -> dict[str, Decision]:
     return {key: one for key, one in latest.items() if one.verdict is not Verdict.UNDONE}
 
 
-def undecided(found: Iterable[Finding], held: Mapping[str, Decision]) -> list[Finding]:
+def undecided(
+    found: Iterable[SecrecyFinding], held: Mapping[str, Decision]
+) -> list[SecrecyFinding]:
     """Return the findings that nobody has decided about."""
     return [one for one in found if one.key not in held]
 
 
 def check_verdict(
-    finding: Finding, verdict: Verdict, *, reason: str = "", provision: str = ""
+    finding: SecrecyFinding, verdict: Verdict, *, reason: str = "", provision: str = ""
 ) -> None:
     """Refuse a decision that the rules do not allow (rules GDPR, O3).
 
@@ -300,7 +302,7 @@ def _mask_paragraph(one: Data, decision: Decision) -> None:
 
 
 def check_publishable(
-    data: Mapping[str, Any], found: Sequence[Finding], held: Mapping[str, Decision]
+    data: Mapping[str, Any], found: Sequence[SecrecyFinding], held: Mapping[str, Decision]
 ) -> None:
     """Refuse to publish while anything is undecided, or a personnummer would be shown (rule GDPR).
 

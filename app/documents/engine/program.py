@@ -14,7 +14,7 @@ from lxml import etree
 from app.documents.engine import exhibits, vocabulary
 from app.documents.engine.package import Element, Parts, find, name, parsed, value
 from app.documents.engine.prose import inside_run, pieces, table_xml
-from app.documents.engine.vocabulary import Look, NewList, Place, Run, Shape, Value
+from app.documents.engine.vocabulary import Look, NewList, Run, Shape, Value, ValuePath
 
 CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
@@ -22,7 +22,7 @@ CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 Step = Callable[[Run], None]
 """Writes a piece of XML to ``run.out``."""
 
-Places = tuple[Place, ...]
+Places = tuple[ValuePath, ...]
 
 
 def write(steps: Iterable[Step], run: Run) -> None:
@@ -36,7 +36,7 @@ def _literal(xml: str, run: Run) -> None:
     run.out.append(xml)
 
 
-def _field(place: Place, run: Run) -> None:
+def _field(place: ValuePath, run: Run) -> None:
     """Write the present line of a long text, else the value or a visible gap."""
     xml = run.text(place) if run.line is None else run.line
     if (bookmark := run.block(place).get("bokmarke")) and bookmark not in run.bookmarks:
@@ -45,7 +45,7 @@ def _field(place: Place, run: Run) -> None:
     run.out.append(xml)
 
 
-def _words(place: Place, look: str, run: Run) -> None:
+def _words(place: ValuePath, look: str, run: Run) -> None:
     """Write a block of running text in as many runs as it has looks.
 
     ``look`` are the properties of the run around it.
@@ -217,12 +217,12 @@ def _obey(order: str, stack: list[list[Step]], shape: Shape, look: str) -> None:
     if word == "close":
         stack.pop()
     elif word == "open":
-        places = tuple(Place.of(path, shape.lists) for path in rest[1:])
+        places = tuple(ValuePath.of(path, shape.lists) for path in rest[1:])
         inside: list[Step] = []
         stack[-1].append(partial(_BRANCHES[rest[0]], places, inside))
         stack.append(inside)
     elif word == "field":
-        place = Place.of(rest[0], shape.lists)
+        place = ValuePath.of(rest[0], shape.lists)
         running = place.keys[-1] in vocabulary.BLOCKS or place.path in shape.running
         stack[-1].append(partial(_words, place, look) if running else partial(_field, place))
     elif word == "id":

@@ -134,7 +134,7 @@ Cell = tuple[Piece, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Table:
+class ProseTable:
     """Heads, none when the first row is like the others, and rows; all of them equally long."""
 
     heads: tuple[Cell, ...]
@@ -158,7 +158,7 @@ def words(cell: Cell) -> str:
     return "".join(piece.text for piece in cell)
 
 
-def table_of(block: Mapping[str, Any]) -> Table:
+def table_of(block: Mapping[str, Any]) -> ProseTable:
     """Return the table of a block; where a mask took a cell away there is an empty one."""
     start, rows, looks = 0, [], block.get("utseende", ())
     for line in clean(block.get("stycke") or block.get("text", "")).split("\n"):
@@ -172,7 +172,7 @@ def table_of(block: Mapping[str, Any]) -> Table:
     heads = whole.pop(0) if block["tabell"]["rubrikrad"] else ()
     columns = zip(*whole, strict=True)
     amounts = frozenset(n for n, column in enumerate(columns) if _has_amounts(column, first=not n))
-    return Table(heads, tuple(whole), amounts)
+    return ProseTable(heads, tuple(whole), amounts)
 
 
 def _within(looks: Sequence[Mapping[str, Any]], start: int, end: int) -> list[Mapping[str, Any]]:
@@ -538,7 +538,7 @@ def _row(
     return f"<w:tr><w:trPr><w:cantSplit/>{'<w:tblHeader/>' if head else ''}</w:trPr>{cells}</w:tr>"
 
 
-def _widths(table: Table) -> list[int]:
+def _widths(table: ProseTable) -> list[int]:
     """Return the width of each column by what stands in it; heads may be broken between words."""
     wanted = []
     for place, column in enumerate(zip(*table.rows, strict=True)):

@@ -140,7 +140,7 @@ MISSING = Missing()
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class ValuePath:
     """Where a value is found: below the present item of the list ``anchor``, or at the top."""
 
     path: str
@@ -148,7 +148,7 @@ class Place:
     keys: tuple[str, ...]
 
     @classmethod
-    def of(cls, path: str, lists: frozenset[str]) -> Place:
+    def of(cls, path: str, lists: frozenset[str]) -> ValuePath:
         """Split a path at the nearest list around it."""
         parts = path.split(".")
         for n in range(len(parts) - 1, 0, -1):
@@ -242,7 +242,7 @@ class Run:
     charts: list[str] = field(default_factory=list)  # the XML of each
     bookmarks: set[int] = field(default_factory=set)  # those that are written
 
-    def get(self, place: Place) -> Value | Missing:
+    def get(self, place: ValuePath) -> Value | Missing:
         """The value at a place, or ``MISSING``."""
         value: Value | Missing = self.context
         if place.anchor:
@@ -253,16 +253,16 @@ class Run:
             value = value.get(key, MISSING)
         return value
 
-    def block(self, place: Place) -> Mapping[str, Any]:
+    def block(self, place: ValuePath) -> Mapping[str, Any]:
         """The item of a list that a value belongs to, with what else it tells."""
         return self.bound.get(place.anchor) or {}
 
-    def text(self, place: Place) -> str:
+    def text(self, place: ValuePath) -> str:
         """The escaped text of a field, or a visible gap."""
         value = self.get(place)
         return escape(self.gap(place, value) if empty(value) else as_text(value))
 
-    def gap(self, place: Place, value: Value | Missing = None) -> str:
+    def gap(self, place: ValuePath, value: Value | Missing = None) -> str:
         """What is printed where there is nothing: remembered as a gap unless that is normal."""
         if place.path in self.shape.optional or place.path in self.shape.by_hand:
             return ""
@@ -270,7 +270,7 @@ class Run:
             self.gaps[self.named(place)] = None
         return f"[saknas: {place.path}]" if value is MISSING else GAP
 
-    def named(self, place: Place) -> str:
+    def named(self, place: ValuePath) -> str:
         """A path with the number of each item: ``paragrafer[3].rubrik``."""
         name = ""
         for n, part in enumerate(parts := place.path.split("."), start=1):

@@ -15,7 +15,7 @@ from threading import Lock
 from app.config import ROOT
 from app.kernel import health, storage
 from app.kernel.errors import DomainError
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.machine import Passing, Uncertain
 
 # A stranger's file may ask the program to fetch things or to run them; the profile says no.
@@ -253,15 +253,15 @@ def libreoffice() -> Iterator[Condition]:
     advice = f"Installera {packages}. Det som väntar görs sedan av sig själv."
     if program is None:
         sentence = "LibreOffice saknas: inga PDF:er kan göras."
-        yield Condition(PROGRAM, State.STOPPED, sentence, advice)
+        yield Condition(PROGRAM, HealthState.STOPPED, sentence, advice)
     elif missing:
         files = " och ".join(_MODULES[name] for name in missing)
-        state = State.STOPPED if "writer" in missing else State.WARNING
+        state = HealthState.STOPPED if "writer" in missing else HealthState.WARNING
         sentence = f"LibreOffice kan inte göra PDF:er av filer från {files}."
         yield Condition(PROGRAM, state, sentence, advice)
     else:
         sentence = "LibreOffice kan läsa filer från Word, Excel och PowerPoint."
-        yield Condition(PROGRAM, State.RIGHT, sentence)
+        yield Condition(PROGRAM, HealthState.RIGHT, sentence)
 
 
 @health.part(FONTS)
@@ -269,19 +269,21 @@ def fonts() -> Iterator[Condition]:
     """Say whether the letters of Word and of the templates are here, or others as wide."""
     if not shutil.which("fc-match"):
         sentence = "Det gick inte att se vilka teckensnitt som finns."
-        yield Condition(FONTS, State.WARNING, sentence, "Installera fontconfig.")
+        yield Condition(FONTS, HealthState.WARNING, sentence, "Installera fontconfig.")
         return
     named = _named((ROOT / "docs_templates").glob("*/*.docx")) | set(_SAME_WIDTHS)
     taken = {name: _match(name) for name in sorted(named)}
     missing = {name: found for name, found in taken.items() if not _as_wide(name, found)}
     if not missing:
         sentence = "De vanliga teckensnitten i Word och mallarna finns, eller andra lika breda."
-        yield Condition(FONTS, State.RIGHT, sentence)
+        yield Condition(FONTS, HealthState.RIGHT, sentence)
         return
     words = ", ".join(f"{name} blir {found}" for name, found in missing.items())
     packages = {_SAME_WIDTHS.get(name, (f"teckensnittet {name}",))[0] for name in missing}
     sentence = f"Rader och sidor bryts inte i PDF som i Word: {words}."
-    yield Condition(FONTS, State.WARNING, sentence, f"Installera {' '.join(sorted(packages))}.")
+    yield Condition(
+        FONTS, HealthState.WARNING, sentence, f"Installera {' '.join(sorted(packages))}."
+    )
 
 
 def _named(templates: Iterable[Path]) -> set[str]:

@@ -33,7 +33,7 @@ class Key(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class LineAccount:
     """What has happened to one granted line."""
 
     key: Key
@@ -86,7 +86,7 @@ class Line:
         return max(self.free - self.left, 0)
 
 
-class Part(NamedTuple):
+class GrantedPart(NamedTuple):
     """An amount on one line that comes from the § about one application."""
 
     key: Key
@@ -103,21 +103,21 @@ class Account:
     what each later § has added to a line, by (application id, line).
     """
 
-    lines: Sequence[Line]
+    lines: Sequence[LineAccount]
     grants: Mapping[tuple[int, int], int]
-    parts: Sequence[Part] = ()
+    parts: Sequence[GrantedPart] = ()
     raised: Mapping[tuple[int, Key], int] = field(default_factory=dict)
 
-    def line(self, key: Key) -> Line:
+    def line(self, key: Key) -> LineAccount:
         """Return a line; one that no agreement has any more is empty."""
-        return next((one for one in self.lines if one.key == key), Line(key))
+        return next((one for one in self.lines if one.key == key), LineAccount(key))
 
     @property
     def years(self) -> list[int]:
         """Return the years that have lines."""
         return sorted({one.key.year for one in self.lines})
 
-    def of(self, year: int) -> list[Line]:
+    def of(self, year: int) -> list[LineAccount]:
         """Return the lines of one year."""
         return [one for one in self.lines if one.key.year == year]
 
@@ -154,7 +154,7 @@ class Account:
         """Say whether the office has yet to tell what was paid before the upgrade."""
         return any(one.unknown for one in self.lines)
 
-    def paying(self, parts: Sequence[Part]) -> Account:
+    def paying(self, parts: Sequence[GrantedPart]) -> Account:
         """Return the account as it would be with some parts paid."""
         lines = [
             replace(one, paid=one.paid + sum(ore for key, _, ore in parts if key == one.key))
@@ -244,7 +244,7 @@ def beyond_paid(account: Account, amounts: Mapping[Key, int]) -> list[DomainErro
     ]
 
 
-def drawn(account: Account, amounts: Mapping[Key, int]) -> list[Part]:
+def drawn(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
     """Return which §§ pay amounts that fit: those that granted the line, the oldest first.
 
     What they lack, as after a move, comes from the year's other §§.
@@ -262,7 +262,7 @@ def drawn(account: Account, amounts: Mapping[Key, int]) -> list[Part]:
         for application_id, share in _in_turn(wanted[key], sources):
             room[application_id, key.year] -= share
             wanted[key] -= share
-            found.append(Part(key, application_id, share))
+            found.append(GrantedPart(key, application_id, share))
     return _summed(found)
 
 
@@ -275,24 +275,24 @@ def _left_of(account: Account, application_id: int, key: Key) -> int:
     return granted.get(application_id, 0) - sum(one.ore for one in own)
 
 
-def _summed(parts: Iterable[Part]) -> list[Part]:
+def _summed(parts: Iterable[GrantedPart]) -> list[GrantedPart]:
     sums = summed(((one.key, one.application_id), one.ore) for one in parts)
-    return [Part(key, application_id, ore) for (key, application_id), ore in sums.items()]
+    return [GrantedPart(key, application_id, ore) for (key, application_id), ore in sums.items()]
 
 
-def repaid(account: Account, amounts: Mapping[Key, int]) -> list[Part]:
+def repaid(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
     """Return which §§ get money back: those that paid the line, the latest first."""
     paid: dict[Key, Counter[int]] = {}
     for part in account.parts:
         paid.setdefault(part.key, Counter())[part.application_id] += part.ore
     return [
-        Part(key, application_id, -share)
+        GrantedPart(key, application_id, -share)
         for key, sources in paid.items()
         for application_id, share in _in_turn(amounts.get(key, 0), reversed(sources.items()))
     ]
 
 
-def set_off(account: Account) -> list[Part]:
+def set_off(account: Account) -> list[GrantedPart]:
     """Return the paid money that covers what is left to request, so that one sum is due (BACK)."""
     ore, owed = min(account.owed, account.left), [one for one in account.lines if one.owed]
     shares = _in_turn(ore, enumerate(one.owed for one in owed))
@@ -376,14 +376,14 @@ def check_move(account: Account, source: Key, target: Key, ore: int, percent: in
         raise DomainError("payment.move_limit", field="amount", year=year, **told)
 
 
-def rebooked(account: Account, source: Key, target: Key, ore: int) -> list[Part]:
+def rebooked(account: Account, source: Key, target: Key, ore: int) -> list[GrantedPart]:
     """Return the paid money that follows a move: what was not used, or what the line lacks."""
     line = account.line(source)
     back = repaid(account, {source: max(ore - max(line.free, 0), min(ore, line.owed))})
-    return [*back, *(Part(target, one.application_id, -one.ore) for one in back)]
+    return [*back, *(GrantedPart(target, one.application_id, -one.ore) for one in back)]
 
 
-def advances_moved(account: Account, application_id: int) -> list[Part]:
+def advances_moved(account: Account, application_id: int) -> list[GrantedPart]:
     """Return the paid money that follows a § from the lines it lowered to those it raised."""
     targets = [key for one, key in account.raised if one == application_id]
     room = [min(account.raised[application_id, key], account.line(key).free) for key in targets]

@@ -76,7 +76,7 @@ def _load(initiative_id: int) -> tuple[Initiative, rules.Account]:
 
 
 def _enters(form: forms.StepForm, act: Callable[..., Any], found: Initiative, **given: Any) -> bool:
-    entry = adjusting.Entry(acting(), found, form.seen, form.given.get("note", ""))
+    entry = adjusting.Adjusting(acting(), found, form.seen, form.given.get("note", ""))
     return form.does(act, entry, **given)
 
 
@@ -238,7 +238,7 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> Answer:
 def _confirm(found: Initiative, row: Payment) -> Answer:
     form, keeps = forms.StepForm(), request.form.get("do") == "keep"
     if form.validate_on_submit():
-        entry = adjusting.Entry(acting(), found, form.seen, "" if keeps else row.doubt)
+        entry = adjusting.Adjusting(acting(), found, form.seen, "" if keeps else row.doubt)
         if form.does(adjusting.let_stand if keeps else adjusting.strike, entry, row=row):
             told = "Posten står kvar." if keeps else "Posten är struken."
             return see_done(told, ".show", initiative_id=found.id)

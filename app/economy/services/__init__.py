@@ -13,13 +13,13 @@ from sqlalchemy.orm import Session
 
 from app.applications.services import keep_text
 from app.economy import domain, queries
-from app.economy.domain.account import Part
+from app.economy.domain.account import GrantedPart
 from app.economy.models import Payment, PaymentPart, PaymentRequest
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -51,7 +51,7 @@ def add_payment(
     actor: Actor,
     found: Initiative,
     kind: domain.PaymentKind,
-    parts: Iterable[Part],
+    parts: Iterable[GrantedPart],
     **more: Any,
 ) -> Payment:
     """Enter a payment with its parts."""
@@ -79,7 +79,7 @@ def register_letter(
         session,
         actor=actor,
         case_id=found.case_id,
-        direction=Direction.OUT,
+        direction=RecordDirection.OUT,
         counterpart=found.owner,
         content=title,
         file_version_ids=[keep_text(session, actor, title, text).id],

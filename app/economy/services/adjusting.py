@@ -30,7 +30,7 @@ _note = history.Noting("economy")
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class Adjusting:
     """Who enters something about which initiative and why; ``version`` is ``queries.version``."""
 
     actor: Actor
@@ -49,7 +49,7 @@ class Claim:
     giro: str
 
 
-def _open(session: Session, entry: Entry) -> Account:
+def _open(session: Session, entry: Adjusting) -> Account:
     queries.lock(session, entry.found)
     if entry.version != queries.version(session, entry.found):
         raise DomainError("payment.changed")
@@ -57,15 +57,15 @@ def _open(session: Session, entry: Entry) -> Account:
     return queries.account(session, entry.found)
 
 
-def _log(session: Session, entry: Entry, action: str, did: str) -> None:
+def _log(session: Session, entry: Adjusting, action: str, did: str) -> None:
     _note(session, entry.actor, entry.found, action, f"{did}: {entry.note}" if entry.note else did)
 
 
-def _mail_owner(session: Session, entry: Entry, heading: str, text: str) -> None:
+def _mail_owner(session: Session, entry: Adjusting, heading: str, text: str) -> None:
     notifications.mail_owner(session, entry.found, heading, f"{text}\n\n{entry.note}".strip())
 
 
-def _change(session: Session, entry: Entry, amounts: Mapping[Key, int], **more: Any) -> None:
+def _change(session: Session, entry: Adjusting, amounts: Mapping[Key, int], **more: Any) -> None:
     session.add_all(
         LineChange(
             initiative_id=entry.found.id,
@@ -94,7 +94,7 @@ def _refuse_while_signing(session: Session, found: Initiative) -> None:
         raise DomainError("payment.agreement_out")
 
 
-def move(session: Session, entry: Entry, *, source: Key, target: Key, ore: int) -> None:
+def move(session: Session, entry: Adjusting, *, source: Key, target: Key, ore: int) -> None:
     """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
     money = _open(session, entry)
     _refuse_while_signing(session, entry.found)
@@ -109,7 +109,7 @@ def move(session: Session, entry: Entry, *, source: Key, target: Key, ore: int) 
     _mail_owner(session, entry, "Budgeten är omfördelad", f"Kansliet har flyttat {what}.")
 
 
-def release(session: Session, entry: Entry, *, amounts: Mapping[Key, int]) -> None:
+def release(session: Session, entry: Adjusting, *, amounts: Mapping[Key, int]) -> None:
     """Give the frame back what will never be requested; raises DomainError on an amount."""
     services.raise_first(rules.beyond_grant(_open(session, entry), amounts))
     _change(session, entry, amounts)
@@ -126,7 +126,7 @@ def _check_day(found: Initiative, day: date) -> None:
 
 
 def enter_earlier(
-    session: Session, entry: Entry, *, amounts: Mapping[Key, int], day: date
+    session: Session, entry: Adjusting, *, amounts: Mapping[Key, int], day: date
 ) -> Payment:
     """Enter what was paid without a request here, so that it cannot be requested again.
 
@@ -144,7 +144,7 @@ def enter_earlier(
     return made
 
 
-def nothing_earlier(session: Session, entry: Entry) -> None:
+def nothing_earlier(session: Session, entry: Adjusting) -> None:
     """Note that nothing has been paid without a request here."""
     _open(session, entry)
     entry.found.payments_missing = False
@@ -152,7 +152,7 @@ def nothing_earlier(session: Session, entry: Entry) -> None:
 
 
 def enter_repayment(
-    session: Session, entry: Entry, *, amounts: Mapping[Key, int], day: date, to_frame: bool
+    session: Session, entry: Adjusting, *, amounts: Mapping[Key, int], day: date, to_frame: bool
 ) -> Payment:
     """Enter money that has come back: the frame gets it or the initiative keeps it, never both."""
     money, found = _open(session, entry), entry.found
@@ -177,12 +177,12 @@ def enter_repayment(
     return made
 
 
-def claim_back(session: Session, entry: Entry, *, claim: Claim) -> None:
+def claim_back(session: Session, entry: Adjusting, *, claim: Claim) -> None:
     """Ask the owner to pay money back (rule BACK); raises DomainError on amount, day or account."""
     _claim(session, entry, _open(session, entry), claim)
 
 
-def _claim(session: Session, entry: Entry, money: Account, claim: Claim) -> None:
+def _claim(session: Session, entry: Adjusting, money: Account, claim: Claim) -> None:
     if queries.claims(session, entry.found):
         raise DomainError("payment.claim_open")
     if not 0 < claim.ore <= money.paid:
@@ -204,7 +204,7 @@ def _claim(session: Session, entry: Entry, money: Account, claim: Claim) -> None
     notifications.mail_owner(session, entry.found, title, text)
 
 
-def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
+def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
     """Close the money against the final report (rule BACK).
 
     What is left to request on one line is set off against what is owed on another.
@@ -239,7 +239,7 @@ def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
         notifications.mail_owner(session, entry.found, "Rekvirera det sista", text)
 
 
-def ask_to_strike(session: Session, entry: Entry, *, row: Payment) -> None:
+def ask_to_strike(session: Session, entry: Adjusting, *, row: Payment) -> None:
     """Ask a second person to strike a payment: its money could be requested again (rule PAY)."""
     _open(session, entry)
     row.doubted_by_id, row.doubt = entry.actor.person_id, entry.note
@@ -249,7 +249,7 @@ def ask_to_strike(session: Session, entry: Entry, *, row: Payment) -> None:
     )
 
 
-def let_stand(session: Session, entry: Entry, *, row: Payment) -> None:
+def let_stand(session: Session, entry: Adjusting, *, row: Payment) -> None:
     """Keep a payment that somebody wanted struck."""
     _open(session, entry)
     row.doubted_by_id, row.doubt = None, ""
@@ -260,7 +260,7 @@ def _named(row: Strikable) -> str:
     return f"{row.name.lower()} på {kronor(abs(row.ore))}"
 
 
-def strike(session: Session, entry: Entry, *, row: Strikable) -> None:
+def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
     """Strike an entry of ``queries.strikable``; it stays to be read and counts no more.
 
     Raises:

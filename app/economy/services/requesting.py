@@ -26,7 +26,7 @@ from app.kernel.finding import without_numbers
 from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.reminders.services.arriving import arrived
 
 if TYPE_CHECKING:
@@ -118,7 +118,7 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
         raise DomainError("payment.no_original")
     row.sent_on = clock.today()
     sent = f"{row.sent_on} av {actor.name}" + ("" if own else ", kansliet, efter bifogat original")
-    _register(session, actor, row, sent, Direction.IN)
+    _register(session, actor, row, sent, RecordDirection.IN)
     name = without_numbers(found.name)
     arrived(session, actor=actor, text=f"Rekvisition {row.number} för {name}", place=row.place)
     # Everybody on the owner's side hears where the money is to go, so that a false account is seen.
@@ -134,10 +134,13 @@ def _filename(row: PaymentRequest) -> str:
 
 
 def _register(
-    session: Session, actor: Actor, row: PaymentRequest, sent: str, direction: Direction
+    session: Session, actor: Actor, row: PaymentRequest, sent: str, direction: RecordDirection
 ) -> None:
     """Freeze the request as it stands, and put it in the initiative's case (rule O2)."""
-    context, received = documents.request_context(session, row, sent), direction is Direction.IN
+    context, received = (
+        documents.request_context(session, row, sent),
+        direction is RecordDirection.IN,
+    )
     made = row.file_version = files.make(
         session,
         REKVISITION,
@@ -205,7 +208,7 @@ def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int
     advance(session, actor, row, RequestEvent.APPROVE, with_help_noted(session, actor, told))
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
-    _register(session, actor, row, row.frozen["inskickad"], Direction.INTERNAL)
+    _register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL)
     parts = account.drawn(queries.account(session, row.initiative), row.amounts)
     add_payment(session, actor, row.initiative, PaymentKind.REQUESTED, parts, request=row)
     text = f"Rekvisition {row.number} för {without_numbers(row.initiative.name)} är attesterad"

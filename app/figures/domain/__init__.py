@@ -97,7 +97,7 @@ WORK_OR_STUDIES = frozenset({Common.WORK, Common.STUDIES})
 
 
 @dataclass(frozen=True, slots=True)
-class Choice:
+class BreakdownChoice:
     """One breakdown: a reason to end, or somebody who refers."""
 
     key: str
@@ -115,32 +115,32 @@ class Choice:
 UNKNOWN = {
     one.key: one
     for one in (
-        Choice("unknown_reason", Listing.REASON, "Okänd"),
-        Choice("unknown_referrer", Listing.REFERRER, "Okänd"),
+        BreakdownChoice("unknown_reason", Listing.REASON, "Okänd"),
+        BreakdownChoice("unknown_referrer", Listing.REFERRER, "Okänd"),
     )
 }
 _USUAL = (
-    *(Choice(one.value, Listing.REASON, word, one) for one, word in COMMON_WORDS.items()),
-    Choice("af", Listing.REFERRER, "Arbetsförmedlingen"),
-    Choice("fk", Listing.REFERRER, "Försäkringskassan"),
-    Choice("municipality", Listing.REFERRER, "Kommunen"),
-    Choice("region", Listing.REFERRER, "Regionen"),
-    Choice("own_wish", Listing.REFERRER, "Eget initiativ"),
+    *(BreakdownChoice(one.value, Listing.REASON, word, one) for one, word in COMMON_WORDS.items()),
+    BreakdownChoice("af", Listing.REFERRER, "Arbetsförmedlingen"),
+    BreakdownChoice("fk", Listing.REFERRER, "Försäkringskassan"),
+    BreakdownChoice("municipality", Listing.REFERRER, "Kommunen"),
+    BreakdownChoice("region", Listing.REFERRER, "Regionen"),
+    BreakdownChoice("own_wish", Listing.REFERRER, "Eget initiativ"),
 )
 
 
-def with_usual(own: Iterable[Choice]) -> list[Choice]:
+def with_usual(own: Iterable[BreakdownChoice]) -> list[BreakdownChoice]:
     """Return the usual breakdowns as the association has changed them, its own, and "Okänd"."""
     return list({one.key: one for one in (*_USUAL, *own, *UNKNOWN.values())}.values())
 
 
-def keys_of(choices: Iterable[Choice], classes: Collection[Common]) -> set[str]:
+def keys_of(choices: Iterable[BreakdownChoice], classes: Collection[Common]) -> set[str]:
     """Return the reasons that count as one of some classes."""
     return {one.key for one in choices if one.common in classes}
 
 
 @dataclass(frozen=True, slots=True)
-class Count:
+class FigureCount:
     """One figure; ``breakdown`` is the key of a choice, or the text of a granted line."""
 
     measure: Measure
@@ -152,7 +152,7 @@ class Count:
 
 
 def total(
-    counts: Iterable[Count],
+    counts: Iterable[FigureCount],
     *measures: Measure,
     gender: Gender | None = None,
     among: Collection[str] | None = None,
@@ -167,7 +167,7 @@ def total(
     )
 
 
-def ongoing(counts: Collection[Count], gender: Gender | None = None) -> int:
+def ongoing(counts: Collection[FigureCount], gender: Gender | None = None) -> int:
     """Return how many have come and not ended (rule FLOW)."""
     came = total(counts, Measure.CARRIED, Measure.NEW, gender=gender)
     return came - total(counts, Measure.ENDED, gender=gender)

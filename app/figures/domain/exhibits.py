@@ -40,7 +40,7 @@ def count_cell(value: int | None) -> Cell:
     return Cell(number(value), value)
 
 
-class Weight(StrEnum):
+class RowWeight(StrEnum):
     """What a row is in its table."""
 
     PLAIN = "plain"
@@ -55,7 +55,7 @@ class Row:
     key: str
     label: str
     cells: tuple[Cell, ...] = ()
-    weight: Weight = Weight.PLAIN
+    weight: RowWeight = RowWeight.PLAIN
     note: str = ""
 
 
@@ -132,7 +132,7 @@ class Chart:
 
     def drawn(self, row: Row) -> list[Cell]:
         """Return a cell for each series; none for a row that has no bars."""
-        if row.weight is not Weight.PLAIN:
+        if row.weight is not RowWeight.PLAIN:
             return []
         return [self.table.cells_of(row)[place] for place in self.series]
 
@@ -164,7 +164,7 @@ class Chapter:
 
 
 @dataclass(frozen=True, slots=True)
-class Signer:
+class DocumentSigner:
     """Somebody who signs a document, and as what."""
 
     name: str
@@ -173,7 +173,7 @@ class Signer:
 
 
 @dataclass(frozen=True, slots=True)
-class Paper:
+class WholeDocument:
     """A whole document: front page, contents, chapters, signatures and annexes."""
 
     kind: str  # "Årsredovisning"
@@ -184,7 +184,7 @@ class Paper:
     subtitle: str = ""
     state: str = ""  # on the front page: "Utkast", "Fastställd av styrelsen 2025-03-20 § 14"
     case_number: str = ""
-    signers: tuple[Signer, ...] = ()
+    signers: tuple[DocumentSigner, ...] = ()
     signing: str = ""  # the sentence above their names
 
     @property

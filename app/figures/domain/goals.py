@@ -5,11 +5,19 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from app.figures.domain import WORK_OR_STUDIES, Choice, Common, Count, Measure, keys_of, total
+from app.figures.domain import (
+    WORK_OR_STUDIES,
+    BreakdownChoice,
+    Common,
+    FigureCount,
+    Measure,
+    keys_of,
+    total,
+)
 from app.figures.domain.showing import number, percent, share
 
 
-class Verdict(StrEnum):
+class GoalVerdict(StrEnum):
     """Whether a goal is reached."""
 
     REACHED = "reached"
@@ -18,11 +26,15 @@ class Verdict(StrEnum):
 
 
 VERDICT_WORDS = {
-    Verdict.REACHED: "Uppnått",
-    Verdict.MISSED: "Inte uppnått",
-    Verdict.OPEN: "För tidigt att säga",
+    GoalVerdict.REACHED: "Uppnått",
+    GoalVerdict.MISSED: "Inte uppnått",
+    GoalVerdict.OPEN: "För tidigt att säga",
 }
-VERDICT_MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected", Verdict.OPEN: "coming"}
+VERDICT_MARKS = {
+    GoalVerdict.REACHED: "done",
+    GoalVerdict.MISSED: "rejected",
+    GoalVerdict.OPEN: "coming",
+}
 COMPUTED = {
     "work": "Arbete eller studier, andel av de avslutade",
     "lasting": "Varaktig insats, arbete eller studier, andel av de avslutade",
@@ -42,12 +54,12 @@ class JudgedGoal:
     result: str
     value: int | None
     whole: int | None
-    verdict: Verdict | None
+    verdict: GoalVerdict | None
     comment: str
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class GoalResult:
     """A result in words and numbers; ``fault`` is the code of what is wrong with it."""
 
     words: str
@@ -56,14 +68,16 @@ class Result:
     fault: str = ""
 
 
-def computed(measure: str, counts: Collection[Count], choices: Iterable[Choice]) -> Result:
+def computed(
+    measure: str, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
+) -> GoalResult:
     """Return the result that the participants give."""
     if measure not in _CLASSES:
         value = total(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
-        return Result(f"{number(value)} deltagare", value)
+        return GoalResult(f"{number(value)} deltagare", value)
     part = total(counts, Measure.ENDED, among=keys_of(choices, _CLASSES[measure]))
     whole = total(counts, Measure.ENDED)
-    return Result(share(part, whole, "avslutade"), part, whole)
+    return GoalResult(share(part, whole, "avslutade"), part, whole)
 
 
 _NUMBER = r"(\d{1,3}(?:\s\d{3}){1,2}|\d{1,9})"
@@ -93,24 +107,28 @@ def suggested(indicator: str) -> str:
     return "participants" if words == "antal deltagare" else ""
 
 
-def typed(text: str) -> Result:
+def typed(text: str) -> GoalResult:
     """Read "28 av 92 svarande", "5" or words; per cent is counted, never typed (rule SHARE)."""
     found = _SHARE.fullmatch(_PER_CENT.sub("", text, count=1).strip(" ,()"))
     said = _PER_CENT.findall(text)
     if said and not (found and _agrees(said, _whole(found[1]), _whole(found[2]))):
-        return Result(text, fault="goal.per_cent")
+        return GoalResult(text, fault="goal.per_cent")
     if found is None:
-        return Result(text, _whole(text) if re.fullmatch(_NUMBER, text) else None)
+        return GoalResult(text, _whole(text) if re.fullmatch(_NUMBER, text) else None)
     part, whole, of = _whole(found[1]), _whole(found[2]), found[3].strip(" .,")
     if part > whole:
-        return Result(text, fault="goal.over_whole")
+        return GoalResult(text, fault="goal.over_whole")
     if not of:
-        return Result(text, fault="goal.no_whole")
+        return GoalResult(text, fault="goal.no_whole")
     # With further numbers in it, nobody could tell which of them the per cent is of.
-    return Result(text) if re.search(r"\d", of) else Result(share(part, whole, of), part, whole)
+    return (
+        GoalResult(text)
+        if re.search(r"\d", of)
+        else GoalResult(share(part, whole, of), part, whole)
+    )
 
 
-def reaches(target: str, result: Result) -> bool | None:
+def reaches(target: str, result: GoalResult) -> bool | None:
     """Say whether a result meets "40 %" or "högst 85"; None where it takes a person to say."""
     found = _TARGET.fullmatch(target.strip().lower())
     if found is None or result.value is None or result.whole == 0:
@@ -122,17 +140,19 @@ def reaches(target: str, result: Result) -> bool | None:
     return value <= limit if found[1] in {"högst", "max"} else value >= limit
 
 
-def recounted(goal: JudgedGoal, counts: Collection[Count], choices: Iterable[Choice]) -> JudgedGoal:
+def recounted(
+    goal: JudgedGoal, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
+) -> JudgedGoal:
     """Return a computed goal as the figures are now: an earlier report may have been corrected."""
     now = computed(goal.measure, counts, choices)
     if not goal.measure or (now.value, now.whole) == (goal.value, goal.whole):
         return goal
     met, verdict = reaches(goal.target, now), goal.verdict
     crossed = met is not None and met is not reaches(
-        goal.target, Result("", goal.value, goal.whole)
+        goal.target, GoalResult("", goal.value, goal.whole)
     )
-    if crossed and verdict is not Verdict.OPEN:
-        verdict = Verdict.REACHED if met else Verdict.MISSED
+    if crossed and verdict is not GoalVerdict.OPEN:
+        verdict = GoalVerdict.REACHED if met else GoalVerdict.MISSED
     comment = f"Omräknat efter en rättelse. Rapporten angav {goal.result}.\n{goal.comment}".strip()
     return replace(
         goal, result=now.words, value=now.value, whole=now.whole, verdict=verdict, comment=comment
@@ -141,7 +161,7 @@ def recounted(goal: JudgedGoal, counts: Collection[Count], choices: Iterable[Cho
 
 def summary(goals: Sequence[JudgedGoal]) -> str:
     """Write "3 av 5 uppnådda"; nothing without goals."""
-    reached = sum(one.verdict is Verdict.REACHED for one in goals)
-    early = sum(one.verdict is Verdict.OPEN for one in goals)
+    reached = sum(one.verdict is GoalVerdict.REACHED for one in goals)
+    early = sum(one.verdict is GoalVerdict.OPEN for one in goals)
     words = f"{reached} av {len(goals)} uppnådda" if goals else ""
     return f"{words}, {early} återstår att bedöma" if early else words

@@ -10,22 +10,22 @@ from typing import Any
 from app.figures.domain import exhibits
 
 
-def written(paper: exhibits.Paper) -> str:
+def written(paper: exhibits.WholeDocument) -> str:
     """Return the document as JSON."""
     return json.dumps(asdict(paper), ensure_ascii=False, default=date.isoformat)
 
 
-def read(text: str) -> exhibits.Paper:
+def read(text: str) -> exhibits.WholeDocument:
     """Return the document that :func:`written` wrote."""
     kept = json.loads(text)
     kept["day"] = date.fromisoformat(kept["day"])
-    kept["signers"] = tuple(exhibits.Signer(**one) for one in kept["signers"])
+    kept["signers"] = tuple(exhibits.DocumentSigner(**one) for one in kept["signers"])
     for name in ("chapters", "annexes"):
         kept[name] = tuple(
             exhibits.Chapter(**one | {"parts": tuple(map(_part, one["parts"]))})
             for one in kept[name]
         )
-    return exhibits.Paper(**kept)
+    return exhibits.WholeDocument(**kept)
 
 
 def _part(kept: str | dict[str, Any]) -> str | exhibits.Table | exhibits.Chart:
@@ -47,12 +47,12 @@ def _row(kept: dict[str, Any]) -> exhibits.Row:
     cells = tuple(
         exhibits.Cell(**one | {"unit": exhibits.Unit(one["unit"])}) for one in kept["cells"]
     )
-    return exhibits.Row(**kept | {"cells": cells, "weight": exhibits.Weight(kept["weight"])})
+    return exhibits.Row(**kept | {"cells": cells, "weight": exhibits.RowWeight(kept["weight"])})
 
 
 def _figures(table: exhibits.Table) -> str:
     """Return the numbers of a table; its words, links and sums may change without any harm."""
-    own = (row for row in table.rows if row.weight is not exhibits.Weight.SUM)
+    own = (row for row in table.rows if row.weight is not exhibits.RowWeight.SUM)
     rows = ((row.key, [cell.value for cell in row.cells]) for row in own)
     return json.dumps([table.key, [row for row in rows if any(row[1])]])
 

@@ -24,7 +24,7 @@ _MOST_NAMED = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Field:
+class ProseField:
     """What prose may hold as ``{{name}}``; ``value`` is None while the figure is not known."""
 
     name: str
@@ -38,7 +38,7 @@ def _name(written: str) -> str:
     return " ".join(written.casefold().split()).translate(_PLAIN)
 
 
-def filled(text: str, fields: Mapping[str, Field]) -> str:
+def filled(text: str, fields: Mapping[str, ProseField]) -> str:
     """Return the text with the values of its fields; one without a value stays as written."""
 
     def value(found: re.Match[str]) -> str:
@@ -59,7 +59,7 @@ class Remark:
     stops: bool = True
 
 
-def remarks(text: str, fields: Mapping[str, Field]) -> list[Remark]:
+def remarks(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
     """Return the fields that cannot be filled, and the figures that are typed by hand."""
     found, unknown_yet = [], {}
     for written in dict.fromkeys(_FIELD.findall(text)):

@@ -8,7 +8,7 @@ from enum import StrEnum
 from app.figures.domain import Gender, showing
 from app.indicators.domain import Ask, Share
 from app.kernel.money import HARD_SPACE
-from app.surveys.domain import Question, catalogue
+from app.surveys.domain import AskedQuestion, catalogue
 
 GROUP_WORDS = {one.key: one.name for one in catalogue.GROUPS}
 BY_GENDER = {one.key for one in catalogue.GROUPS if one.asks_gender}
@@ -23,7 +23,7 @@ class Source(StrEnum):
     NATIONAL = "national"
 
 
-def ask_of(question: Question, group_word: str) -> Ask:
+def ask_of(question: AskedQuestion, group_word: str) -> Ask:
     """Return a survey's question as results know it."""
     return Ask(
         question.key,
@@ -53,7 +53,7 @@ LABELS = {RESPONSES + key: f"{word}: svarsfrekvens" for key, word in GROUP_WORDS
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class FigureEntry:
     """The figures of one question, or of one group's responses.
 
     Riket's parts are ready-made per cent, the only shares without a whole (rule SHARE).
@@ -101,7 +101,7 @@ class Entry:
         return f"{part} av {whole}" if whole else str(part)
 
 
-def fingerprint(stored: Mapping[str, Entry], keys: Iterable[str]) -> str:
+def fingerprint(stored: Mapping[str, FigureEntry], keys: Iterable[str]) -> str:
     """Return what tells whether the figures of some keys are still the same."""
     return hashlib.sha256(repr([stored.get(key) for key in sorted(keys)]).encode()).hexdigest()
 
@@ -111,12 +111,12 @@ def per_cent(value: object) -> str:
     return f"{value}{HARD_SPACE}%"
 
 
-def impossible(entry: Entry, source: Source) -> str:
+def impossible(entry: FigureEntry, source: Source) -> str:
     """Return why an entry cannot be true, or nothing (rule SHARE)."""
     return next(_faults(entry, source), "")
 
 
-def _faults(entry: Entry, source: Source) -> Iterator[str]:
+def _faults(entry: FigureEntry, source: Source) -> Iterator[str]:
     if entry.key not in LABELS:
         yield "Frågan finns inte bland de nationella indikatorerna."
     for part, whole in entry.pairs.values():

@@ -12,14 +12,14 @@ from app.figures.domain.showing import without_small
 from app.indicators.domain import FEWEST
 
 
-class Place(NamedTuple):
+class Origin(NamedTuple):
     """An initiative, or without a name none in particular."""
 
     name: str = ""
 
 
-Margin = Gender | Place  # Gender.ALL stands for everybody
-Grid = Mapping[tuple[Place, Gender], int]
+Margin = Gender | Origin  # Gender.ALL stands for everybody
+Grid = Mapping[tuple[Origin, Gender], int]
 _TOGETHER = "hidden"  # hidden margins can be worked out as one, from the whole
 
 
@@ -34,7 +34,7 @@ def _hidden(grid: Grid, least: int, already: Collection[Margin]) -> set[Margin]:
     for (place, gender), answers in grid.items():
         sizes.update({place: answers, gender: answers, Gender.ALL: answers})
     sizes.update(dict.fromkeys(already, 0))
-    places: list[Margin] = [one for one in sizes if isinstance(one, Place)]
+    places: list[Margin] = [one for one in sizes if isinstance(one, Origin)]
     genders: list[Margin] = [one for one in sizes if one not in {Gender.ALL, *places}]
     sums = [(Gender.ALL, genders), (Gender.ALL, places)]
     gone = set(already)

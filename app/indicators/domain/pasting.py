@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from app.figures.domain import Gender
 from app.indicators.domain import Ask, columns, values
 from app.indicators.domain.columns import OPTIONS, YEAR, Column
-from app.indicators.domain.entries import ASKS, LABELS, REGISTER, RESPONSES, Entry, Source
+from app.indicators.domain.entries import ASKS, LABELS, REGISTER, RESPONSES, FigureEntry, Source
 from app.indicators.domain.values import Written
 from app.kernel import texts
 from app.kernel.reading import UnreadableError
@@ -42,7 +42,7 @@ _Cells = Mapping[Column, str]
 class Understood:
     """What a paste says: the rows that can be kept, those that cannot, and what to look at."""
 
-    entries: dict[str, Entry] = field(default_factory=dict)
+    entries: dict[str, FigureEntry] = field(default_factory=dict)
     left: list[str] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
 

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from app.figures.domain import GENDERS, Gender, exhibits
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Unit, Weight
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
 from app.figures.domain.showing import HIDDEN, number, percent
 from app.indicators.domain import Ask, KeyFigure, Share, entries
-from app.indicators.domain.hiding import Margin, Place
+from app.indicators.domain.hiding import Margin, Origin
 from app.indicators.domain.results import Results, Trend, Turnout, trend
 from app.kernel.money import HARD_SPACE
 from app.kernel.words import counted, listed
@@ -62,12 +62,12 @@ def _arrow(now: Share | None, other: Share | int | None, same: str) -> Cell:
 
 
 def _margins(figure: KeyFigure | None) -> dict[Margin, Share | None]:
-    places = {Place(name): share for name, share in figure.initiatives.items()} if figure else {}
+    places = {Origin(name): share for name, share in figure.initiatives.items()} if figure else {}
     return dict([*(figure.genders.items() if figure else ()), *places.items()])
 
 
 def _label(margin: Margin) -> str:
-    return margin.name if isinstance(margin, Place) else GENDERS.get(margin, "Alla")
+    return margin.name if isinstance(margin, Origin) else GENDERS.get(margin, "Alla")
 
 
 @dataclass(frozen=True, slots=True)
@@ -178,7 +178,9 @@ class Report:
         for group, turnout in self.now.turnouts.items():
             earlier = self.before.turnouts.get(group)
             places = [
-                one for one, n in turnout.parts.items() if n and isinstance(one, Place) and one.name
+                one
+                for one, n in turnout.parts.items()
+                if n and isinstance(one, Origin) and one.name
             ]
             rows.append(Row(group, turnout.word, _responded(turnout, earlier, Gender.ALL)))
             rows += [
@@ -189,7 +191,7 @@ class Report:
             sum(t.answers for t in one.turnouts.values()) for one in (self.now, self.before)
         )
         both = exhibits.count_cell(now), exhibits.count_cell(then) if then else _NONE
-        rows.append(Row("all", "Alla", both, Weight.SUM))
+        rows.append(Row("all", "Alla", both, RowWeight.SUM))
         years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
         columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
         return Table("svar", "Svarsfrekvens", columns, tuple(rows), _FEW_LEFT_OUT)
@@ -214,7 +216,7 @@ class Report:
 
     def _cells(self, figure: KeyFigure, margin: Margin) -> tuple[Cell, ...]:
         now, then = _margins(figure), _margins(self.before.figures.get(figure.ask))
-        riket = None if isinstance(margin, Place) else figure.national.get(margin)
+        riket = None if isinstance(margin, Origin) else figure.national.get(margin)
         return (
             *_result(now, margin),
             *_result(then, margin),
@@ -266,7 +268,10 @@ def sheets(chapters: Iterable[Chapter]) -> list[Table]:
     rows = tuple(
         row
         for one in questions
-        for row in (Row(one.key, f"{one.caption} {one.remark}", weight=Weight.HEADING), *one.rows)
+        for row in (
+            Row(one.key, f"{one.caption} {one.remark}", weight=RowWeight.HEADING),
+            *one.rows,
+        )
     )
     together = [Table("fragor", "Per kön och insats", one.columns, rows) for one in questions[:1]]
     return [*(one for one in tables if one not in questions), *together]

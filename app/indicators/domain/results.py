@@ -8,8 +8,8 @@ from fractions import Fraction
 
 from app.figures.domain import Gender
 from app.indicators.domain import Ask, KeyFigure, Share, entries
-from app.indicators.domain.entries import ASKS, GROUP_WORDS, REGISTER, RESPONSES, Entry
-from app.indicators.domain.hiding import Margin, Place, hidden
+from app.indicators.domain.entries import ASKS, GROUP_WORDS, REGISTER, RESPONSES, FigureEntry
+from app.indicators.domain.hiding import Margin, Origin, hidden
 from app.surveys.domain.counting import Counted
 
 _POINTS = 2
@@ -66,7 +66,7 @@ class Results:
         return [one for one in self.figures.values() if one.genders]
 
 
-_Cell = tuple[Place, Gender]
+_Cell = tuple[Origin, Gender]
 
 
 @dataclass
@@ -90,7 +90,7 @@ class _Heap:
         default_factory=lambda: defaultdict(lambda: defaultdict(_Given))
     )
     sheets: defaultdict[str, Counter[_Cell]] = field(default_factory=lambda: defaultdict(Counter))
-    asked: defaultdict[str, list[tuple[Place, int | None]]] = field(
+    asked: defaultdict[str, list[tuple[Origin, int | None]]] = field(
         default_factory=lambda: defaultdict(list)
     )
     words: dict[str, str] = field(default_factory=lambda: dict(GROUP_WORDS))
@@ -100,7 +100,7 @@ class _Heap:
         self.words |= {key: one.name for key, one in groups.items()}
         for link in survey.links:
             group = groups[link.group]
-            place = Place("" if link.initiative_id in secret else link.name)
+            place = Origin("" if link.initiative_id in secret else link.name)
             if link.asked is not None or link.sheets():
                 self.asked[group.key].append((place, link.asked))
             for gender in group.genders:
@@ -113,23 +113,23 @@ class _Heap:
                     given.spread.update(dict(enumerate(row)))
                     given.sheets[cell] += link.sheets(gender)
 
-    def add_entry(self, entry: Entry) -> None:
+    def add_entry(self, entry: FigureEntry) -> None:
         group = entry.key.removeprefix(RESPONSES)
         if entry.is_responses:
-            self.asked[group].append((Place(), entry.whole))
+            self.asked[group].append((Origin(), entry.whole))
         for gender, share in entry.shares.items():
             if entry.is_responses:
-                self.sheets[group][Place(), gender] += share.whole
+                self.sheets[group][Origin(), gender] += share.whole
             else:
-                self.given[ASKS[entry.key]][None].cells[Place(), gender] += share
+                self.given[ASKS[entry.key]][None].cells[Origin(), gender] += share
 
 
 def results(
     year: int,
     *,
     surveys: Iterable[Counted] = (),
-    own: Iterable[Entry] = (),
-    national: Iterable[Entry] = (),
+    own: Iterable[FigureEntry] = (),
+    national: Iterable[FigureEntry] = (),
     secret: Collection[int] = (),
     least: int,
     fewest_persons: int = 0,
@@ -206,7 +206,7 @@ def _figure(ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int) -
     return KeyFigure(
         ask,
         {one: shown[one] for one in (Gender.ALL, Gender.WOMEN, Gender.MEN) if one in shown},
-        {key.name: one for key, one in shown.items() if isinstance(key, Place) and key.name},
+        {key.name: one for key, one in shown.items() if isinstance(key, Origin) and key.name},
         national,
         tuple(spread[at] for at in range(len(ask.answers))) if known else (),
         some_left_out=len(sources) < len(every),
@@ -230,8 +230,8 @@ def overanswered(found: Results) -> Iterator[str]:
     """Yield the groups and initiatives that have more answers than people who were asked."""
     for one in found.turnouts.values():
         for margin, asked in one.asked.items():
-            if (answers := one.parts.get(margin) or 0) > asked and margin != Place():
-                who = f"{one.word}, {margin.name}" if isinstance(margin, Place) else one.word
+            if (answers := one.parts.get(margin) or 0) > asked and margin != Origin():
+                who = f"{one.word}, {margin.name}" if isinstance(margin, Origin) else one.word
                 yield f"{who}: {answers} har svarat, men bara {asked} är tillfrågade."
 
 

@@ -8,7 +8,7 @@ from decimal import ROUND_HALF_UP, Decimal
 from app.figures.domain import Gender
 from app.figures.domain.showing import percent
 from app.indicators.domain import entries
-from app.indicators.domain.entries import ASKS, RESPONSES, Entry, Source, per_cent
+from app.indicators.domain.entries import ASKS, RESPONSES, FigureEntry, Source, per_cent
 from app.kernel import reading, texts
 from app.kernel.reading import UnreadableError
 
@@ -50,7 +50,7 @@ class Written:
     remarks: list[str] = field(default_factory=list)
     dropped: list[str] = field(default_factory=list)  # why some cells are not in the entry
 
-    def entry(self, source: Source) -> Entry | None:
+    def entry(self, source: Source) -> FigureEntry | None:
         """Return what the cells say, None when they are empty; raises UnreadableError."""
         read = self._national if source is Source.NATIONAL else self._own
         given = {gender: plain(text) for gender, text in self.parts.items() if plain(text)}
@@ -65,7 +65,7 @@ class Written:
             raise UnreadableError(f"{error} {doubt}".strip()) from None
         part, whole = pairs[Gender.ALL]
         women, men = (pairs.get(one, (None, None)) for one in _WHO)
-        entry = Entry(self.key, part or 0, whole, *women, *men)
+        entry = FigureEntry(self.key, part or 0, whole, *women, *men)
         if fault := entries.impossible(entry, source) or self._sum_fault(entry, pairs):
             raise UnreadableError(fault)
         self.remarks += filter(None, [doubt])
@@ -123,7 +123,9 @@ class Written:
             self.remarks.append(f"{said} läses som {parts[0]} svar, som avrundas till {rounded}.")
         return parts[0]
 
-    def _sum_fault(self, entry: Entry, pairs: Mapping[Gender, tuple[int | None, object]]) -> str:
+    def _sum_fault(
+        self, entry: FigureEntry, pairs: Mapping[Gender, tuple[int | None, object]]
+    ) -> str:
         if Gender.NOT_STATED not in pairs or not self.key.startswith(RESPONSES):
             return ""
         added = sum(part or 0 for gender, (part, _) in pairs.items() if gender is not Gender.ALL)

@@ -6,7 +6,7 @@ from flask import Blueprint, render_template, request, url_for
 
 from app.documents.domain import DOCX
 from app.figures import services as figures
-from app.figures.domain.exhibits import Paper
+from app.figures.domain.exhibits import WholeDocument
 from app.indicators import documents, queries, services
 from app.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS
 from app.indicators.domain.report import SUMMARY, Report, chapter_key, heading, sheets
@@ -131,9 +131,9 @@ def comment(year: int, key: str) -> Answer:
     return _chapter(year, key, CommentForm())
 
 
-def _paper(year: int) -> Paper:
+def _paper(year: int) -> WholeDocument:
     chapters = db.required(tuple(documents.report_chapters(db.session(), year)) or None)
-    return Paper("Indikatorrapport", f"Indikatorrapport {year}", clock.today(), chapters)
+    return WholeDocument("Indikatorrapport", f"Indikatorrapport {year}", clock.today(), chapters)
 
 
 @pages.get("/<int:year>/indikatorrapport.docx")

@@ -9,7 +9,7 @@ from flask import Blueprint, request, url_for
 from app.figures.domain import Gender
 from app.indicators import documents, queries, routes, services
 from app.indicators.domain import EDIT_RESULTS, entries, pasting
-from app.indicators.domain.entries import ASKS, GROUP_WORDS, LABELS, REGISTER, Entry, Source
+from app.indicators.domain.entries import ASKS, GROUP_WORDS, LABELS, REGISTER, FigureEntry, Source
 from app.indicators.forms import COLUMNS, PasteForm, typed_form
 from app.kernel import clock, db, spreadsheets
 from app.kernel.authz import acting, requires
@@ -42,7 +42,7 @@ def _frame(year: int, whose: str, group: str = "") -> dict[str, Any]:
     }
 
 
-def _save(form: Form, year: int, source: Source, given: Mapping[str, Entry | None]) -> str:
+def _save(form: Form, year: int, source: Source, given: Mapping[str, FigureEntry | None]) -> str:
     """Save figures, and return what was done; nothing when it was refused."""
     seen = form["seen"].data
     rows = form.makes(

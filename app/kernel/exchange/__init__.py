@@ -19,13 +19,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar, cast
 from sqlalchemy import BigInteger, CheckConstraint, Column, Table, UniqueConstraint, inspect, select
 
 from app.kernel.db import UTCDateTime
-from app.kernel.json_files import Problem
+from app.kernel.json_files import JsonProblem
 from app.kernel.notation import clock_text, moment_text
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from app.kernel.exchange.moving import Reading, Writing
+    from app.kernel.exchange.moving import FileReading, Writing
 
 Json = dict[str, Any]
 Parts = Mapping[str, "FilePart | Parts"]  # by the file's names; those within others are objects
@@ -33,14 +33,14 @@ Parts = Mapping[str, "FilePart | Parts"]  # by the file's names; those within ot
 _IDENTITIES = {"id", "version_id"}  # of rows and of their locks; they mean nothing elsewhere
 
 
-class Left(NamedTuple):
+class LeftOut(NamedTuple):
     """Why the file leaves a column out, and what it is where the file is read.
 
     ``made`` is given the reading, the row as the file has it, and the row that it belongs to.
     """
 
     reason: str
-    made: Callable[[Reading, Json, Any], Any] | None = None
+    made: Callable[[FileReading, Json, Any], Any] | None = None
 
 
 class Field(NamedTuple):
@@ -49,7 +49,7 @@ class Field(NamedTuple):
     name: str
     key: str
     column: Column[Any]
-    link: Link | None
+    link: Reference | None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -61,7 +61,7 @@ class FilePart:
     through: str = "id"  # what of the row above the parent column holds
     place: str = ""  # the column that is the place in the list, from 1
     order: tuple[str, ...] = ("id",)
-    left: Mapping[str, Left] = field(default_factory=dict)
+    left: Mapping[str, LeftOut] = field(default_factory=dict)
     instead: Mapping[Any, Any] = field(default_factory=dict)  # values written as others
     parts: Parts = field(default_factory=dict)
     least: int = 0
@@ -100,8 +100,8 @@ class Format:
     key: str
     root: FilePart
     parts: dict[str, FilePart | Parts]
-    links: Mapping[type[Any], Link]
-    lists: tuple[Listed, ...]
+    links: Mapping[type[Any], Reference]
+    lists: tuple[ListedRows, ...]
     names: Mapping[str, str] = field(default_factory=dict)
     later: dict[str, int] = field(default_factory=dict)
 
@@ -110,7 +110,7 @@ class Format:
         """Return the newest version."""
         return max([1, *self.later.values()])
 
-    def link(self, column: Column[Any]) -> Link | None:
+    def link(self, column: Column[Any]) -> Reference | None:
         """Return how the file names the row that a column points at.
 
         Raises:
@@ -133,7 +133,7 @@ class Format:
             for link in [self.link(column)]
         )
 
-    def _key(self, part: FilePart, column: Column[Any], link: Link | None) -> str:
+    def _key(self, part: FilePart, column: Column[Any], link: Reference | None) -> str:
         if column.name in self.names or link is None:
             return self.names.get(column.name, column.name)
         stem = column.name.removesuffix("_id")
@@ -270,7 +270,7 @@ T = TypeVar("T")
 PLACE: Json = {"$ref": "#/$defs/place"}
 
 
-class Survey:
+class FileSurvey:
     """A file that is looked through, and what has been found out about it once and for all."""
 
     def __init__(self, session: Session, document: Json) -> None:
@@ -292,7 +292,7 @@ class Survey:
         )
 
 
-class Link:
+class Reference:
     """The way one kind of row is named; one object serves every file, and keeps nothing."""
 
     shape: Json = PLACE
@@ -305,20 +305,20 @@ class Link:
         """Return what a list is sorted by that is sorted by such rows."""
         return self.written(file, own)
 
-    def fault(self, file: Survey, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:  # noqa: ARG002
         """Say what is wrong with a name by what else is in the file; ``around`` holds its list."""
         return None
 
-    def missing(self, file: Survey, given: Any) -> str | None:  # noqa: ARG002
+    def missing(self, file: FileSurvey, given: Any) -> str | None:  # noqa: ARG002
         """Say what is missing here that the file names."""
         return None
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:
         """Return the id of the row that is named, which may be made."""
         raise NotImplementedError
 
 
-class Listed(Link):
+class ListedRows(Reference):
     """Rows that the file has in a list of their own, beside its parts."""
 
     name: str
@@ -332,16 +332,16 @@ class Listed(Link):
         """Return the list of those that the file has named."""
         raise NotImplementedError
 
-    def problems(self, document: Json) -> Iterator[Problem]:
+    def problems(self, document: Json) -> Iterator[JsonProblem]:
         """Report what is wrong in the list itself."""
         raise NotImplementedError
 
-    def arrive(self, file: Reading) -> None:
+    def arrive(self, file: FileReading) -> None:
         """Find or make every row of the list."""
         raise NotImplementedError
 
 
-class RowLink(Link):
+class RowLink(Reference):
     """A row of a list in the file, by its place from 1, or by a name that it has there.
 
     The list is one of the file's own, or with ``near`` one beside that of the row that names it.
@@ -359,7 +359,7 @@ class RowLink(Link):
         """Return the place."""
         return file.place(self._model, own)
 
-    def fault(self, file: Survey, around: Json, given: Any) -> str | None:
+    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:
         """Report a place after the last, or a name that nobody in the list has."""
         if self._by:
             known = given in file.places(self._name, self._by)
@@ -367,7 +367,7 @@ class RowLink(Link):
         rows = (around if self._near else file.document)[self._name]
         return None if given <= len(rows) else f"väntade högst {len(rows)}, fann {given}."
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:
         """Return the id of the row that was made for it."""
         rows = file.made[self._model, parent.id if self._near else None]
         if self._by:
@@ -375,7 +375,7 @@ class RowLink(Link):
         return int(rows[given - 1].id)
 
 
-class Inline(Link):
+class Inline(Reference):
     """A row that is written out where it is named, and found again by what it says."""
 
     def __init__(self, part: FilePart, same: tuple[str, ...]) -> None:
@@ -386,7 +386,7 @@ class Inline(Link):
         """Return the row."""
         return file.row(self.part, file.session.get_one(self.part.model, own))
 
-    def read(self, file: Reading, given: Any, parent: Any) -> int:
+    def read(self, file: FileReading, given: Any, parent: Any) -> int:
         """Return the id of the same row here, or of a new one."""
         model, values = self.part.model, file.values(self.part, given, parent)
         same = (getattr(model, name) == values[name] for name in self._same)

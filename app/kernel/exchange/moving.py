@@ -13,8 +13,8 @@ from sqlalchemy.orm import Session
 from app.kernel import exchange
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import Field, FilePart, Format, Inline, Json, Link, Parts, Survey
-from app.kernel.json_files import ImportRefused, Problem, follow, refuse_if_any
+from app.kernel.exchange import Field, FilePart, FileSurvey, Format, Inline, Json, Parts, Reference
+from app.kernel.json_files import ImportRefused, JsonProblem, follow, refuse_if_any
 from app.kernel.json_files import read as read_json
 from app.kernel.notation import written
 
@@ -29,7 +29,7 @@ class Writing:
 
     def __init__(self, session: Session, form: Format, root: Any) -> None:
         self.session = session
-        self.kept: dict[Link, Any] = defaultdict(dict)  # what the links remember of this file
+        self.kept: dict[Reference, Any] = defaultdict(dict)  # what the links remember of this file
         self._form = form
         self._root = root
         self._version = 1
@@ -141,7 +141,7 @@ class Writing:
         field = next(one for one in self._form.fields(part) if one.key == key)
         return self._value(field, getattr(row, field.name))
 
-    def ids(self, link: Link) -> Iterator[int]:
+    def ids(self, link: Reference) -> Iterator[int]:
         """Yield the id of every row that the file names by a link."""
         for part, found in self._rows.items():
             names = [field.name for field in self._form.fields(part) if field.link is link]
@@ -149,7 +149,7 @@ class Writing:
                 yield from (own for name in names if (own := getattr(row, name)) is not None)
 
 
-Rule = Callable[[Json], Iterator[Problem]]
+Rule = Callable[[Json], Iterator[JsonProblem]]
 _Found = tuple[str, FilePart, Json, Json]
 
 _TWICE = {"person": "personen", "number": "numret", "version": "versionen", "item": "ärendet"}
@@ -161,7 +161,7 @@ def read(
     source: bytes | BinaryIO,
     *,
     rules: Iterable[Rule] = (),
-    here: Callable[[Json], Iterator[Problem]] = lambda _: iter(()),
+    here: Callable[[Json], Iterator[JsonProblem]] = lambda _: iter(()),
 ) -> Json:
     """Return what a file holds, whole: what it need not say is there with what that means.
 
@@ -177,7 +177,7 @@ def read(
     follow(document, exchange.schema(form))
     _complete(form, document)
     refuse_if_any(problem for one in form.lists for problem in one.problems(document))
-    survey = Survey(session, document)
+    survey = FileSurvey(session, document)
     refuse_if_any(_faults(form, document, lambda link, *given: link.fault(survey, *given)))
     refuse_if_any([*_doubles(form, document), *(p for rule in rules for p in rule(document))])
     missing = _faults(form, document, lambda link, _, given: link.missing(survey, given))
@@ -190,11 +190,13 @@ def _refuse_other(form: Format, name: Any, version: Any) -> None:
     if name != form.name:
         found = json.dumps(name, ensure_ascii=False)[:80]
         words = f"väntade {json.dumps(form.name)}, fann {found}."
-        raise ImportRefused([Problem("$.format", f"{words} Läs in filen med dess eget kommando.")])
+        raise ImportRefused(
+            [JsonProblem("$.format", f"{words} Läs in filen med dess eget kommando.")]
+        )
     if isinstance(version, int) and version > form.version:
         words = f"väntade {form.version}, fann {version}. Filen är skriven av en nyare Klubba."
         advice = "Uppgradera den här, och läs in filen igen."
-        raise ImportRefused([Problem("$.version", f"{words} {advice}")])
+        raise ImportRefused([JsonProblem("$.version", f"{words} {advice}")])
 
 
 def rows(form: Format, document: Json) -> Iterator[_Found]:
@@ -249,17 +251,17 @@ def _fill(parts: Parts, around: Json) -> None:
 
 
 def _faults(
-    form: Format, document: Json, ask: Callable[[Link, Json, Any], str | None]
-) -> Iterator[Problem]:
+    form: Format, document: Json, ask: Callable[[Reference, Json, Any], str | None]
+) -> Iterator[JsonProblem]:
     """Report names that lead nowhere."""
     for path, part, one, around in rows(form, document):
         for field in form.fields(part):
             given = one[field.key] if field.link else None
             if field.link and given is not None and (said := ask(field.link, around, given)):
-                yield Problem(f"{path}.{field.key}", said)
+                yield JsonProblem(f"{path}.{field.key}", said)
 
 
-def _doubles(form: Format, document: Json) -> Iterator[Problem]:
+def _doubles(form: Format, document: Json) -> Iterator[JsonProblem]:
     """Report what stands twice in a list where the database lets it stand once."""
     seen: set[tuple[Any, ...]] = set()
     for path, part, one, around in rows(form, document):
@@ -271,7 +273,7 @@ def _doubles(form: Format, document: Json) -> Iterator[Problem]:
             if mark in seen:
                 what = _TWICE.get(keys[0], "raden") if len(keys) == 1 else "raden"
                 where = f"{path}.{keys[0]}" if len(keys) == 1 else path
-                yield Problem(where, f"{what} finns redan i listan. Behåll en av dem.")
+                yield JsonProblem(where, f"{what} finns redan i listan. Behåll en av dem.")
             seen.add(mark)
 
 
@@ -288,15 +290,15 @@ def _once(form: Format, part: FilePart) -> tuple[tuple[str, ...], ...]:
     return tuple(sorted(found - {()}))
 
 
-class Reading:
+class FileReading:
     """One file whose rows are being made, those that others point at before them."""
 
     def __init__(self, session: Session, actor: Actor | None, form: Format, document: Json) -> None:
         self.session = session
         self.actor = actor
         self.document = document
-        self.survey = Survey(session, document)
-        self.kept: dict[Link, Any] = defaultdict(dict)  # what the links remember of this file
+        self.survey = FileSurvey(session, document)
+        self.kept: dict[Reference, Any] = defaultdict(dict)  # what the links remember of this file
         # The rows of each list by model and, within other rows, the id of what they belong to.
         self.made: dict[tuple[type[Any], Any], list[Any]] = {}
         self.root: Any = None
@@ -313,12 +315,12 @@ class Reading:
         try:
             self._run()
         except DomainError as error:
-            raise ImportRefused([Problem("$", sentence(error))]) from error
+            raise ImportRefused([JsonProblem("$", sentence(error))]) from error
         except DBAPIError as error:
             words = (
                 f"databasen tar inte emot {self._form.what}, eftersom uppgifterna inte går ihop."
             )
-            raise ImportRefused([Problem("$", f"{words} ({error.orig})")]) from error
+            raise ImportRefused([JsonProblem("$", f"{words} ({error.orig})")]) from error
         return self.root
 
     def _run(self) -> None:

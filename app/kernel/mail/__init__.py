@@ -12,7 +12,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from app.config import Settings
 from app.kernel import clock, health, outbox
 from app.kernel.conditions import reading
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.mail.letters import Mailer, WholeHeadings, ascii_domain
 from app.kernel.mail.problems import HaltedError, MailError
 from app.kernel.mail.smtp import Patience, SmtpMailer
@@ -69,16 +69,18 @@ def condition() -> Iterator[Condition]:
     wanted = settings()
     if not wanted.smtp_host:
         if wanted.production:
-            yield Condition(PART, State.STOPPED, NO_SERVER, _WAITING)
+            yield Condition(PART, HealthState.STOPPED, NO_SERVER, _WAITING)
         else:
             sentence = f"Brev skickas inte, utan sparas som filer i {mail_folder(wanted)}."
-            yield Condition(PART, State.WARNING, sentence, "Ange en e-postserver i SMTP_HOST.")
+            yield Condition(
+                PART, HealthState.WARNING, sentence, "Ange en e-postserver i SMTP_HOST."
+            )
         return
     mailer = SmtpMailer(wanted, Patience.brief(_SECONDS))
     try:
         mailer.try_sender(parseaddr(ascii_domain(wanted.mail_from))[1])
     except MailError as error:
-        yield Condition(PART, State.STOPPED, str(error), _WAITING)
+        yield Condition(PART, HealthState.STOPPED, str(error), _WAITING)
     else:
         yield _taken(f"{wanted.smtp_host} tar emot brev från {wanted.mail_from}")
     finally:
@@ -91,10 +93,10 @@ def _taken(sentence: str) -> Condition:
     with suppress(SQLAlchemyError), reading() as session:  # told of the database itself
         resting = outbox.at_rest(session)
     if resting is None:
-        return Condition(PART, State.RIGHT, f"{sentence}.")
+        return Condition(PART, HealthState.RIGHT, f"{sentence}.")
     why, until = resting
     advice = (
         f"Nästa försök är kl. {until.astimezone(clock.STOCKHOLM):%H.%M}. Har inställningarna "
         "ändrats? Starta om worker, så skickas breven genast."
     )
-    return Condition(PART, State.WARNING, f"{sentence}, men brev väntar: {why}", advice)
+    return Condition(PART, HealthState.WARNING, f"{sentence}, men brev väntar: {why}", advice)

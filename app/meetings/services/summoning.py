@@ -39,7 +39,7 @@ from app.meetings.services import by_link
 from app.meetings.services.agenda import begin_agenda, case_left, following, step, wait_again
 from app.meetings.services.replying import LinkOf, ask
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.release import queries as release_queries
 from app.release import services as release
 
@@ -264,7 +264,7 @@ def _record(
         session,
         actor=actor,
         case_id=meeting.case_id,
-        direction=Direction.OUT,
+        direction=RecordDirection.OUT,
         counterpart=f"{recipients} sammankallade",
         content=f"{domain.SUMMONS_WORDS[kind]}, sammanträde {meeting.day.text}",
         file_version_ids=tuple(dict.fromkeys([file.id, *annexes])) if file else (),

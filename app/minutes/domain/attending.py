@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, recused
 from app.minutes.domain.sentences import at_distance
-from app.minutes.domain.terms import ChangeKind, Mode, Place, Problem
+from app.minutes.domain.terms import ChangeKind, MendedAt, Mode, Problem
 
 _DUTIES = {
     ChangeKind.CHAIRING: ("leda", Presence.WHOLE),
@@ -40,7 +40,7 @@ def _distance(facts: MinutesFacts) -> Iterator[Problem]:
             None,
             "Någon deltar på distans men det framgår inte vilket beslut som tillåter det. Ange "
             "beslutet.",
-            Place.DISTANCE,
+            MendedAt.DISTANCE,
         )
     for person in people:
         if person.mode is Mode.AUDIO and not person.mode_reason.strip():
@@ -48,7 +48,7 @@ def _distance(facts: MinutesFacts) -> Iterator[Problem]:
                 "freeze.mode_reason",
                 None,
                 f"{person.name} deltar med enbart ljud. Ange varför.",
-                Place.DISTANCE,
+                MendedAt.DISTANCE,
                 attendee_id=person.id,
             )
 
@@ -64,7 +64,7 @@ def _while_away(facts: MinutesFacts, person: Attendee, change: Change) -> Iterat
             places[0],
             f"{person.name} ska {verb} {facts.spans(places)} men {why} då. Välj någon annan "
             "eller ta bort undantaget.",
-            Place.ATTENDANCE,
+            MendedAt.ATTENDANCE,
             attendee_id=person.id,
         )
 
@@ -104,7 +104,7 @@ def _in_vain(facts: MinutesFacts, person: Attendee, change: Change) -> Iterator[
             places[0],
             f"{person.name} ska tjänstgöra vid {facts.spans(places)} men {why} då. "
             "Ange vem som inte var med, eller ta bort undantaget.",
-            Place.ATTENDANCE,
+            MendedAt.ATTENDANCE,
             attendee_id=person.id,
         )
 
@@ -115,10 +115,10 @@ def duties_at(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     for question in asked:
         if facts.table.chairs and facts.table.chair(one.place, question) is None:
             sentence = f"ingen ledde ärendet{about(question)}. Rätta närvaron."
-            yield one.problem("nobody_led", sentence, Place.ATTENDANCE)
+            yield one.problem("nobody_led", sentence, MendedAt.ATTENDANCE)
     if len(asked) > 1:
         sentence = f"olika personer deltar i olika frågor. {SILENT}"
-        yield one.warning("part_of_matter", sentence, Place.ATTENDANCE)
+        yield one.warning("part_of_matter", sentence, MendedAt.ATTENDANCE)
     if facts.secretary is not None and not all(facts.table.secretary(one.place, q) for q in asked):
         sentence = f"{facts.secretary.name} är inte med. Ange i närvaron vem som förde protokollet."
-        yield one.problem("nobody_wrote", sentence, Place.ATTENDANCE)
+        yield one.problem("nobody_wrote", sentence, MendedAt.ATTENDANCE)

@@ -17,7 +17,7 @@ from app.association.domain import Charter
 from app.meetings.domain import Hours, ItemKind, MeetingState, StandingPart
 from app.minutes.domain import terms
 from app.minutes.domain.presence import Attendee, PresenceTable, presence_table
-from app.minutes.domain.terms import Place, Problem, Weight
+from app.minutes.domain.terms import MendedAt, Problem, Weight
 
 _LEAD = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)
 
@@ -225,13 +225,13 @@ class ParagraphFacts:
         self,
         code: str,
         sentence: str,
-        place: Place = Place.PARAGRAPH,
+        place: MendedAt = MendedAt.PARAGRAPH,
         weight: Weight = Weight.ERROR,
     ) -> Problem:
         """Return something about this § that stops the freezing."""
         return Problem(f"freeze.{code}", self.place, f"{self.label}: {sentence}", place, weight)
 
-    def warning(self, code: str, sentence: str, place: Place = Place.PARAGRAPH) -> Problem:
+    def warning(self, code: str, sentence: str, place: MendedAt = MendedAt.PARAGRAPH) -> Problem:
         """Return something about this § that is only pointed out."""
         return self.problem(code, sentence, place, Weight.WARNING)
 

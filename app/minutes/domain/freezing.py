@@ -15,7 +15,7 @@ from app.minutes.domain.attending import duties_at, roster_problems
 from app.minutes.domain.facts import ASKS_FOR_DECISION, NOTHING, MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.outcomes import break_problems, outcome_problems
 from app.minutes.domain.presence import Attendee, PresenceTable, recused
-from app.minutes.domain.terms import SIGNER_WORDS, Outcome, Place, Problem, SignerRole, Weight
+from app.minutes.domain.terms import SIGNER_WORDS, MendedAt, Outcome, Problem, SignerRole, Weight
 from app.minutes.domain.wall import decides, lacks_decision
 
 
@@ -65,7 +65,7 @@ def _not_frozen(day: date) -> Problem:
         1,
         f"Protokollet från den {day_words(day)} är inte låst. Lås det först, annars får "
         "det sammanträdet högre paragrafnummer än det här.",
-        Place.PARAGRAPH,
+        MendedAt.PARAGRAPH,
         Weight.WARNING,
         held_on=day,
     )
@@ -77,7 +77,7 @@ def _not_held(day: date) -> Problem:
         None,
         f"Sammanträdet den {day_words(day)} har inte hållits. Ställ in det om det inte blev av, så "
         "att paragrafen om föregående protokoll nämner rätt sammanträde.",
-        Place.MEETING,
+        MendedAt.MEETING,
         Weight.WARNING,
         held_on=day,
     )
@@ -173,7 +173,7 @@ def _attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
             None,
             f"{person.name} ska justera men var inte närvarande. Ändra närvaron eller utse någon "
             "annan.",
-            Place.ATTENDANCE,
+            MendedAt.ATTENDANCE,
             attendee_id=person.id,
         )
 
@@ -198,7 +198,7 @@ def paragraph_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Pro
             "den som justerar ledde ärendet, förde protokollet eller var jävig. Utse ytterligare "
             "en justerare."
         )
-        yield one.problem("nobody_to_attest", sentence, Place.DUTIES)
+        yield one.problem("nobody_to_attest", sentence, MendedAt.DUTIES)
     yield from outcome_problems(one)
     yield from break_problems(facts, one.place)
     yield from deliberation_problems(facts, one)
@@ -224,7 +224,7 @@ def _attested_by_the_absent(facts: MinutesFacts) -> Iterator[Problem]:
             None,
             f"{facts.spans(places)}: den som ska justera var inte med. Utse också någon som "
             "var det.",
-            Place.DUTIES,
+            MendedAt.DUTIES,
             Weight.WARNING,
         )
 
@@ -235,7 +235,7 @@ def _left_out(items: Sequence[tuple[int, str]]) -> Iterator[Problem]:
             "freeze.item_left_out",
             position,
             f"Ärendet ”{heading}” på dagordningen har ingen paragraf.",
-            Place.NEW_PARAGRAPH,
+            MendedAt.NEW_PARAGRAPH,
             Weight.WARNING,
         )
 
@@ -254,7 +254,7 @@ def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
     ):
         if places:
             sentence = f"{facts.spans(places)}: {words}"
-            yield Problem(f"freeze.{code}", places[0], sentence, Place.PARAGRAPH, Weight.WARNING)
+            yield Problem(f"freeze.{code}", places[0], sentence, MendedAt.PARAGRAPH, Weight.WARNING)
 
 
 def _only_heading(one: ParagraphFacts) -> bool:
@@ -271,10 +271,10 @@ def _only_heading(one: ParagraphFacts) -> bool:
 def _whole(facts: MinutesFacts) -> Iterator[Problem]:
     if not facts.paragraphs:
         sentence = "Protokollet har inga paragrafer."
-        yield Problem("freeze.no_paragraphs", None, sentence, Place.NEW_PARAGRAPH)
+        yield Problem("freeze.no_paragraphs", None, sentence, MendedAt.NEW_PARAGRAPH)
     if facts.closed_at is None:
         sentence = "Det saknas klockslag för när sammanträdet avslutades."
-        yield Problem("freeze.not_closed", None, sentence, Place.CLOSING)
+        yield Problem("freeze.not_closed", None, sentence, MendedAt.CLOSING)
     if not facts.attestation_place:
         sentence = "Platsen för justeringen saknas. Den står på protokollets första sida."
         yield Problem("freeze.no_attestation_place", None, sentence, weight=Weight.WARNING)

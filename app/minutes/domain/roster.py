@@ -21,7 +21,7 @@ _GUESTS = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class RosterLine:
     """One line on the front page: "Rolf Hedqvist, ersättare för Anneli Nyhlén, §§ 57–60"."""
 
     person: Attendee
@@ -44,10 +44,10 @@ class Entry:
 class Roster:
     """Everybody who was there, in exactly one of the lists."""
 
-    deciding: tuple[Entry, ...]
-    not_serving: tuple[Entry, ...]
-    others: tuple[Entry, ...]
-    absent: tuple[Entry, ...] = ()  # those with a seat who never came
+    deciding: tuple[RosterLine, ...]
+    not_serving: tuple[RosterLine, ...]
+    others: tuple[RosterLine, ...]
+    absent: tuple[RosterLine, ...] = ()  # those with a seat who never came
 
 
 def roster(facts: MinutesFacts) -> Roster:
@@ -62,9 +62,9 @@ def roster(facts: MinutesFacts) -> Roster:
     rest = [p for p in there if p not in deciding and p not in idle]
     return Roster(
         tuple(_deciding(facts, person) for person in deciding),
-        tuple(Entry(p, _with_duties(facts, p, _role(p)), spans_of(facts, p)) for p in idle),
-        tuple(Entry(p, _with_duties(facts, p, p.role), spans_of(facts, p)) for p in rest),
-        tuple(Entry(p, _role(p)) for p in away),
+        tuple(RosterLine(p, _with_duties(facts, p, _role(p)), spans_of(facts, p)) for p in idle),
+        tuple(RosterLine(p, _with_duties(facts, p, p.role), spans_of(facts, p)) for p in rest),
+        tuple(RosterLine(p, _role(p)) for p in away),
     )
 
 
@@ -83,7 +83,7 @@ def roster_at(facts: MinutesFacts, place: int) -> Roster:
     here = f"del av {facts.spans([place])}"
     return Roster(
         tuple(
-            Entry(
+            RosterLine(
                 p,
                 _with_duties(facts, p, _role(p, serving=True), place),
                 here if facts.table.serves_partly(p, place) else "",
@@ -91,9 +91,9 @@ def roster_at(facts: MinutesFacts, place: int) -> Roster:
             )
             for p in sorted(serving, key=lambda p: (_RANK[p.capacity], p.position))
         ),
-        tuple(Entry(p, _role(p), _part(facts, p, place)) for p in rest if p.substitute),
+        tuple(RosterLine(p, _role(p), _part(facts, p, place)) for p in rest if p.substitute),
         tuple(
-            Entry(p, _with_duties(facts, p, p.role, place), _part(facts, p, place))
+            RosterLine(p, _with_duties(facts, p, p.role, place), _part(facts, p, place))
             for p in rest
             if not p.substitute
         ),
@@ -152,7 +152,7 @@ def _part(facts: MinutesFacts, person: Attendee, place: int) -> str:
     return f"del av {facts.spans([place])}" if partly else ""
 
 
-def _deciding(facts: MinutesFacts, person: Attendee) -> Entry:
+def _deciding(facts: MinutesFacts, person: Attendee) -> RosterLine:
     served = facts.table.places_served(person)
     replaced: dict[str, list[int]] = {}
     for place, regular in served:
@@ -161,7 +161,7 @@ def _deciding(facts: MinutesFacts, person: Attendee) -> Entry:
     places = list(dict.fromkeys(place for place, _ in served))
     partly = [place for place in places if facts.table.serves_partly(person, place)]
     several = len(replaced) > 1
-    return Entry(
+    return RosterLine(
         person,
         _with_duties(facts, person, _role(person, serving=True)),
         _spans(facts, [place for place in places if place not in partly], partly),

@@ -210,7 +210,7 @@ class ParagraphNote:
     text: str
 
 
-class Place(StrEnum):
+class MendedAt(StrEnum):
     """Where a problem is mended."""
 
     PARAGRAPH = "paragraph"
@@ -236,7 +236,7 @@ class Problem:
     code: str
     position: int | None
     sentence: str
-    place: Place = Place.DUTIES
+    place: MendedAt = MendedAt.DUTIES
     weight: Weight = Weight.ERROR
     attendee_id: int | None = None  # whom it is about, on a page of several
     held_on: date | None = None  # when it is mended in the minutes of another meeting

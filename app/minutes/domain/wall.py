@@ -23,7 +23,7 @@ _LONG = 420  # characters that fit in large type on a screen of 1080 lines
 
 
 @dataclass(frozen=True, slots=True)
-class Ballot:
+class WallBallot:
     """One ballot as it is read out: what was voted on, and what it came to."""
 
     about: str
@@ -31,7 +31,7 @@ class Ballot:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class WallLine:
     """One § of the whole meeting, beside the one that is dealt with."""
 
     label: str
@@ -65,10 +65,10 @@ class Wall:
     proposal: tuple[str, ...]
     motions: tuple[str, ...]
     recused: tuple[str, ...]
-    ballots: tuple[Ballot, ...]
+    ballots: tuple[WallBallot, ...]
     ended: str = ""  # "Beslutat", once it has been said what became of the matter
     decision: tuple[str, ...] = ()
-    agenda: tuple[Line, ...] = ()
+    agenda: tuple[WallLine, ...] = ()
 
     @property
     def long(self) -> bool:
@@ -107,7 +107,8 @@ def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wa
         ended=ended,
         decision=paragraph.clauses if ended else (),  # until then it is a draft
         agenda=tuple(
-            Line(one.label, _heading(one), one.place, one is paragraph) for one in facts.paragraphs
+            WallLine(one.label, _heading(one), one.place, one is paragraph)
+            for one in facts.paragraphs
         ),
     )
 
@@ -121,10 +122,10 @@ def recused_at(facts: MinutesFacts, place: int) -> tuple[str, ...]:
     return tuple(f"{person.name}{where}" for person, where in out_at(facts, place))
 
 
-def _ballots(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[Ballot, ...]:
+def _ballots(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[WallBallot, ...]:
     held = paragraph.deliberation.ballots
     found = (
-        Ballot(introduction(one), result(facts, paragraph.place, one).sentence) for one in held
+        WallBallot(introduction(one), result(facts, paragraph.place, one).sentence) for one in held
     )
     return tuple(ballot for ballot in found if ballot.outcome)
 

@@ -248,7 +248,7 @@ class Count(Whole):
         super().__init__(label, validators=_COUNT, **kwargs)
 
 
-class VoteRow(PlainForm):
+class VoteForm(PlainForm):
     """How one person voted; nothing chosen is no vote yet."""
 
     person = Whole("Person", widget=HiddenInput())
@@ -282,7 +282,7 @@ class BallotForm(ActForm):
         coerce=terms.Majority,
         default=terms.Majority.SIMPLE,
     )
-    votes = FieldList(FormField(VoteRow))
+    votes = FieldList(FormField(VoteForm))
     yes_count = Count("Ja-röster")
     no_count = Count("Nej-röster")
     abstain_count = Count("Avstår eller blank")

@@ -19,7 +19,7 @@ from app.minutes import documents, queries, routes
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, Service, recused, tried
 from app.minutes.domain.sentences import additions, agenda_clause
-from app.minutes.domain.terms import CAPACITY_WORDS, Place, Problem, Weight
+from app.minutes.domain.terms import CAPACITY_WORDS, MendedAt, Problem, Weight
 from app.minutes.domain.wall import first_unfinished, mark_of
 from app.minutes.forms import NewParagraphForm, ParagraphForm
 from app.minutes.models import Paragraph
@@ -82,12 +82,12 @@ IMMEDIATE = "omedelbar"  # the section of an immediate attestation there
 QUORUM = "kvorum"
 
 _PAGES = {
-    Place.ATTENDANCE: ("minutes.attendance", "people"),
-    Place.DISTANCE: ("minutes.distance", "basis"),
-    Place.DUTIES: ("minutes.duties", "attesters"),
-    Place.CLOSING: ("minutes.close_meeting", "closed_at"),
-    Place.NEW_PARAGRAPH: ("minutes.add_paragraph", "heading"),
-    Place.MEETING: ("meetings.workspace", "innehall"),
+    MendedAt.ATTENDANCE: ("minutes.attendance", "people"),
+    MendedAt.DISTANCE: ("minutes.distance", "basis"),
+    MendedAt.DUTIES: ("minutes.duties", "attesters"),
+    MendedAt.CLOSING: ("minutes.close_meeting", "closed_at"),
+    MendedAt.NEW_PARAGRAPH: ("minutes.add_paragraph", "heading"),
+    MendedAt.MEETING: ("meetings.workspace", "innehall"),
 }
 ANCHORS = {
     "no_chair": "chair",
@@ -119,7 +119,7 @@ def place_of(day: date, problem: Problem) -> str:
     """Return the address where a problem is mended, with what takes focus there."""
     day = problem.held_on or day
     anchor = ANCHORS.get(problem.code.partition(".")[2])
-    if problem.place is Place.PARAGRAPH:  # most that is missing there is something that happened
+    if problem.place is MendedAt.PARAGRAPH:  # most that is missing there is something that happened
         return url_for(
             "minutes.edit", day=day, place=problem.position, _anchor=anchor or deliberating.SECTION
         )

@@ -27,7 +27,7 @@ from app.minutes.documents import signed_context
 from app.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import stops
 from app.minutes.domain.immediate import immediate_problems, signers_at
-from app.minutes.domain.terms import SIGNER_WORDS, Place, Problem, label
+from app.minutes.domain.terms import SIGNER_WORDS, MendedAt, Problem, label
 from app.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.minutes.models import MinutesVersion
 from app.minutes.queries.frozen import WaitingRow
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 _PAGE = "/<day:day>/paragraf/<int(max=999999):number>/omedelbar"
 _RULE = "omedelbar justering"
-_PAGES = {Place.ATTENDANCE: "minutes.attendance", Place.DUTIES: "minutes.duties"}
+_PAGES = {MendedAt.ATTENDANCE: "minutes.attendance", MendedAt.DUTIES: "minutes.duties"}
 
 
 @dataclass(frozen=True, slots=True)

@@ -135,7 +135,7 @@ def decisions(year: int) -> Answer:
 
 def _listed(
     rows: Sequence[DecisionRow],
-    before: Sequence[earlier.DecisionRow],
+    before: Sequence[earlier.EarlierDecisionRow],
     missing: Sequence[UnlistedNumber],
     charter: Charter,
     year: int,
@@ -190,7 +190,7 @@ def _decision_part(
 
 
 @lru_cache(maxsize=4096)
-def _earlier_part(row: earlier.DecisionRow, *, several: bool, register: bool) -> Markup:
+def _earlier_part(row: earlier.EarlierDecisionRow, *, several: bool, register: bool) -> Markup:
     """Return a row of the list for a § from before Klubba."""
     return ui.part(
         "minutes/_decision_row.html",

@@ -41,7 +41,7 @@ _PAGE = "/<day:day>/motet"
 _BY_HAND = {"save", "next"}  # somebody has read the decision and pressed the button
 
 
-class Room:
+class RoomView:
     """The meeting as the page shows it right now."""
 
     def __init__(self, meeting: Meeting) -> None:
@@ -131,7 +131,7 @@ def room(day: date) -> Answer:
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return see_other("minutes.attendance", day=day)
-    here = Room(meeting)
+    here = RoomView(meeting)
     if not here.facts.writable:
         return see_other("signing.attestation", day=day)
     if not here.facts.paragraphs:
@@ -139,7 +139,7 @@ def room(day: date) -> Answer:
     return _page(here, here.paragraph)
 
 
-def _page(here: Room, paragraph: ParagraphFacts, form: ParagraphForm | None = None) -> Answer:
+def _page(here: RoomView, paragraph: ParagraphFacts, form: ParagraphForm | None = None) -> Answer:
     page = render_template(
         "minutes/room.html", rows=here.rows(paragraph), **here.sheet(paragraph, form)
     )
@@ -174,7 +174,7 @@ def room_save(day: date) -> Answer:
             return done or see_other("minutes.room", day=day)
     if wants_json():
         return unsaved(form)
-    return _page(Room(meeting), paragraph, form)
+    return _page(RoomView(meeting), paragraph, form)
 
 
 def _target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int | None:
@@ -197,7 +197,7 @@ def room_go(day: date) -> Answer:
     routes.do(access.go_to, meeting, paragraph_id=wanted)
     if not wants_json():
         return see_other("minutes.room", day=day)
-    here = Room(meeting)
+    here = RoomView(meeting)
     rows = render_template("minutes/_room_list.html", rows=here.rows(here.paragraph))
     return jsonify(sheets=_sheets(here, [here.paragraph]), rows=rows)
 
@@ -207,11 +207,11 @@ def room_go(day: date) -> Answer:
 def room_sheets(day: date) -> Answer:
     """Give a script every §, so that one can go on writing when the network has gone."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
-    here = Room(meeting)
+    here = RoomView(meeting)
     return jsonify(sheets=_sheets(here, here.facts.paragraphs))
 
 
-def _sheets(here: Room, paragraphs: Iterable[ParagraphFacts]) -> dict[str, str]:
+def _sheets(here: RoomView, paragraphs: Iterable[ParagraphFacts]) -> dict[str, str]:
     return {
         str(one.id): render_template("minutes/_room_sheet.html", **here.sheet(one))
         for one in paragraphs
@@ -242,7 +242,7 @@ def lead_state(day: date) -> Response:
 
 
 def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
-    here, actor = Room(meeting), acting()
+    here, actor = RoomView(meeting), acting()
     facts, paragraph = here.facts, here.paragraph
     notes = [
         note for answer in own_notes(db.session(), meeting.id, actor.person_id) for note in answer

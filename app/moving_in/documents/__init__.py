@@ -7,7 +7,7 @@ from app.documents.domain import MAX_UPLOAD, clean_filename, extension_of
 from app.kernel import tables
 from app.kernel.errors import DomainError
 from app.moving_in.documents import plain, word
-from app.moving_in.domain.source import Form, Source, kept
+from app.moving_in.domain.source import Source, SourceFormat, kept
 
 PASTED = "Inklistrad text"
 
@@ -43,7 +43,7 @@ def read(filename: str, content: bytes) -> Source:
         if instead := _INSTEAD.get(extension_of(name)):
             raise DomainError("moving_in.other_format", name=name, instead=instead)
         raise DomainError("moving_in.not_a_document", name=name)
-    if source.form is not Form.PDF and not source.text.strip():
+    if source.form is not SourceFormat.PDF and not source.text.strip():
         raise DomainError("moving_in.empty", name=name)
     return source
 

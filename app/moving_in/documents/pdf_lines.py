@@ -6,7 +6,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from app.moving_in.domain.flow import is_cut, together
-from app.moving_in.domain.source import Cell, Paragraph, kept
+from app.moving_in.domain.source import SourceCell, SourceParagraph, kept
 
 _GAP = 0.75  # of a line's height: wider than any space
 _SPACE = 0.25  # of its height too
@@ -57,7 +57,7 @@ def is_close(line: Letters, following: Letters) -> bool:
     return -height < line[-1].bottom - following[0].top < height * _CLOSE
 
 
-def paragraphs_of(lines: Sequence[Letters], page: int, edge: float) -> Iterator[Paragraph]:
+def paragraphs_of(lines: Sequence[Letters], page: int, edge: float) -> Iterator[SourceParagraph]:
     """Yield the lines; one that ends inside a word, an address or a number gets its rest."""
     text = ""
     for line, following in zip(lines, [*lines[1:], []], strict=False):
@@ -67,7 +67,7 @@ def paragraphs_of(lines: Sequence[Letters], page: int, edge: float) -> Iterator[
             wrapped = close and _had_no_room(line, following, edge)
             starts = tuple(one.left for one in line if one is line[0] or one.sign[0] == "\t")
             bold = is_bold(line)
-            yield Paragraph(kept(text), bold=bold, page=page, wrapped=wrapped, starts=starts)
+            yield SourceParagraph(kept(text), bold=bold, page=page, wrapped=wrapped, starts=starts)
             text = ""
 
 
@@ -82,13 +82,13 @@ def _had_no_room(line: Letters, following: Letters, edge: float) -> bool:
     return line[-1].right + space + end - following[0].left > edge
 
 
-def cell_of(lines: Sequence[Letters], edge: float, page: int = 0) -> Cell:
+def cell_of(lines: Sequence[Letters], edge: float, page: int = 0) -> SourceCell:
     """Return lines as a cell has them in Word: whole, where only its width has parted them."""
     found = tuple(paragraphs_of(lines, page, edge))
     full = {text_of(line) for line, below in pairwise(lines) if _is_full(line, below[0], edge)}
     between = ["", *(_between(last, one, full) for last, one in pairwise(found))]
     text = "".join(sign + one.text for sign, one in zip(between, found, strict=False))
-    return Cell(text, bold=bool(lines) and all(map(is_bold, lines)), paragraphs=found)
+    return SourceCell(text, bold=bool(lines) and all(map(is_bold, lines)), paragraphs=found)
 
 
 def _is_full(line: Letters, following: Letter, edge: float) -> bool:
@@ -97,7 +97,7 @@ def _is_full(line: Letters, following: Letter, edge: float) -> bool:
     return " " not in text_of(line) and -1 < room < following.right - following.left
 
 
-def _between(line: Paragraph, following: Paragraph, full: set[str]) -> str:
+def _between(line: SourceParagraph, following: SourceParagraph, full: set[str]) -> str:
     if not line.wrapped or line.bold != following.bold or following.text.startswith("• "):
         return "\n"
     broken = line.text in full and line.text[-1].isalnum() and _A_REST.match(following.text)

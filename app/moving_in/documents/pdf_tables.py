@@ -9,7 +9,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from app.moving_in.documents.pdf_lines import Letter, Letters, cell_of, is_bold, lines_of, text_of
-from app.moving_in.domain.source import Cell
+from app.moving_in.domain.source import SourceCell
 
 NEAR = 3.0  # points: what lies nearer is the same rule, or the same edge
 _PADDING = 5.0  # points, between a cell's text and its rule
@@ -52,7 +52,7 @@ class Grid:
         """Say whether a letter stands inside."""
         return self.ys[0] < one.bottom < self.ys[-1] and self.xs[0] < one.right <= self.xs[-1]
 
-    def rows(self, letters: Iterable[Letter], page: int) -> list[list[Cell]]:
+    def rows(self, letters: Iterable[Letter], page: int) -> list[list[SourceCell]]:
         """Return the cells from the top; those merged downwards are repeated."""
         columns, rows = range(len(self.xs) - 1), range(len(self.ys) - 1)
         first = {(x, y): self._first(x, y) for x in columns for y in rows}
@@ -63,7 +63,7 @@ class Grid:
         edges = {place: self.xs[x + 1] - _PADDING for (x, _), place in first.items()}
         cells = {at: cell_of(lines_of(inside[at]), edge, page) for at, edge in edges.items()}
         return [
-            [cells[first[x, y]] if first[x, y][0] == x else Cell() for x in columns]
+            [cells[first[x, y]] if first[x, y][0] == x else SourceCell() for x in columns]
             for y in reversed(rows)
         ]
 
@@ -94,9 +94,9 @@ def grids(upright: Sequence[Rule], level: Sequence[Rule], height: float) -> list
     ]
 
 
-def aligned(pages: Iterable[Sequence[Letters]]) -> list[list[Cell]]:
+def aligned(pages: Iterable[Sequence[Letters]]) -> list[list[SourceCell]]:
     """Return lines as rows with each cell under its head, so that an empty one leaves its trace."""
-    found: list[list[Cell]] = []
+    found: list[list[SourceCell]] = []
     lefts: list[float] = []
     for row in (row for lines in pages for row in _rows(lines)):
         lines = [line for cell in row for line in cell]

@@ -5,7 +5,15 @@ import re
 
 from app.kernel import tables
 from app.kernel.errors import DomainError
-from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, kept, table_of
+from app.moving_in.domain.source import (
+    Source,
+    SourceCell,
+    SourceFormat,
+    SourceParagraph,
+    SourceTable,
+    kept,
+    table_of,
+)
 
 _A_MAIL = re.compile(rb"(?im)^MIME-Version: ")
 
@@ -18,9 +26,9 @@ def read(name: str, content: bytes) -> Source | None:
     if text.count("\n") > tables.MOST_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1):
         raise _too_long(name)
     text, rows = tables.separated(text)
-    lines = tuple(Paragraph(line) for line in map(kept, text.split("\n")) if line)
+    lines = tuple(SourceParagraph(line) for line in map(kept, text.split("\n")) if line)
     table = table_of(rows) if rows else None
-    return Source(name, Form.TEXT, lines, separated=table, raw=kept(text))
+    return Source(name, SourceFormat.TEXT, lines, separated=table, raw=kept(text))
 
 
 def read_workbook(name: str, content: bytes) -> Source:
@@ -29,11 +37,14 @@ def read_workbook(name: str, content: bytes) -> Source:
         found = map(_table, tables.workbook(content))
     except tables.TooManyRowsError:
         raise _too_long(name) from None
-    return Source(name, Form.WORKBOOK, tuple(table for table in found if table.lines))
+    return Source(name, SourceFormat.WORKBOOK, tuple(table for table in found if table.lines))
 
 
-def _table(sheet: tables.Sheet) -> Table:
-    rows = ([Cell(one.text, one.value, one.bold, one.struck) for one in row] for row in sheet.cells)
+def _table(sheet: tables.FileSheet) -> SourceTable:
+    rows = (
+        [SourceCell(one.text, one.value, one.bold, one.struck) for one in row]
+        for row in sheet.cells
+    )
     return table_of(rows, sheet.name, hidden=sheet.hidden)
 
 

@@ -7,7 +7,15 @@ from collections.abc import Iterator
 from app.documents.domain import strangers_xml
 from app.documents.engine.blocks import inside, text_of
 from app.documents.engine.package import Element
-from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, kept, table_of
+from app.moving_in.domain.source import (
+    Source,
+    SourceCell,
+    SourceFormat,
+    SourceParagraph,
+    SourceTable,
+    kept,
+    table_of,
+)
 
 _W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 _OFF = {"0", "false", "off"}
@@ -33,7 +41,7 @@ def read(name: str, archive: zipfile.ZipFile) -> Source | None:
         if re.fullmatch(r"word/(header|footer)\d*\.xml", path)
         for one in reader.paragraphs(part(path))
     )
-    return Source(name, Form.WORD, blocks, margins=tuple(margins))
+    return Source(name, SourceFormat.WORD, blocks, margins=tuple(margins))
 
 
 def _value(element: Element | None, path: str) -> str | None:
@@ -56,7 +64,7 @@ class _Reader:
         self._counts: dict[str | None, dict[int, int]] = {}
         self._begun: set[tuple[str | None, int]] = set()
 
-    def blocks(self, parent: Element) -> Iterator[Paragraph | Table]:
+    def blocks(self, parent: Element) -> Iterator[SourceParagraph | SourceTable]:
         for one in inside(parent, f"{_W}p", f"{_W}tbl"):
             if one.tag == f"{_W}tbl":
                 if (table := table_of(self._rows(one))).lines:
@@ -64,40 +72,40 @@ class _Reader:
             elif (paragraph := self._paragraph(one)).whole:
                 yield paragraph
 
-    def paragraphs(self, parent: Element) -> Iterator[Paragraph]:
+    def paragraphs(self, parent: Element) -> Iterator[SourceParagraph]:
         """Yield a table inside as lines with tabs."""
         for block in self.blocks(parent):
-            if isinstance(block, Paragraph):
+            if isinstance(block, SourceParagraph):
                 yield block
             else:
-                yield from (Paragraph("\t".join(line.filled)) for line in block.lines)
+                yield from (SourceParagraph("\t".join(line.filled)) for line in block.lines)
 
-    def _rows(self, table: Element) -> Iterator[list[Cell]]:
-        above: list[Cell] = []
+    def _rows(self, table: Element) -> Iterator[list[SourceCell]]:
+        above: list[SourceCell] = []
         for row in inside(table, f"{_W}tr"):
-            cells = [Cell()] * min(int(_value(row, "trPr/gridBefore") or 0), 63)
+            cells = [SourceCell()] * min(int(_value(row, "trPr/gridBefore") or 0), 63)
             for cell in inside(row, f"{_W}tc"):
                 goes_on = _value(cell, "tcPr/vMerge") not in {None, "restart"}
                 cells.append(
                     above[len(cells)] if goes_on and above[len(cells) :] else self._cell(cell)
                 )
-                cells += [Cell()] * (min(int(_value(cell, "tcPr/gridSpan") or 1), 63) - 1)
+                cells += [SourceCell()] * (min(int(_value(cell, "tcPr/gridSpan") or 1), 63) - 1)
             above = cells
             yield cells
 
-    def _cell(self, cell: Element) -> Cell:
+    def _cell(self, cell: Element) -> SourceCell:
         found = tuple(self.paragraphs(cell))
         bold = bool(found) and all(one.bold for one in found)
         runs = [run for run in cell.iter(f"{_W}r") if run.findtext(f"{_W}t", "").strip()]
         struck = all(_value(run, "rPr/strike") not in {None, *_OFF} for run in runs)
         text = "\n".join(one.whole for one in found)
-        return Cell(text, bold=bold, struck=struck and bool(runs), paragraphs=found)
+        return SourceCell(text, bold=bold, struck=struck and bool(runs), paragraphs=found)
 
-    def _paragraph(self, paragraph: Element) -> Paragraph:
+    def _paragraph(self, paragraph: Element) -> SourceParagraph:
         styles = self._chain(_value(paragraph, "pPr/pStyle"))
         runs = [run for run in inside(paragraph, f"{_W}r") if run.findtext(f"{_W}t", "").strip()]
         names = [(_value(style, "name") or "").lower() for style in styles]
-        return Paragraph(
+        return SourceParagraph(
             kept(text_of(paragraph)),
             label=self._label([paragraph, *styles]),
             bold=bool(runs) and all(self._is_bold(run, styles) for run in runs),

@@ -8,8 +8,8 @@ from datetime import date, time
 from typing import Any
 
 from app.moving_in.domain import day_lists, icalendar_file
-from app.moving_in.domain.icalendar_file import Entry
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, taken, texts
+from app.moving_in.domain.icalendar_file import CalendarEntry
+from app.moving_in.domain.rows import Context, Field, Group, ImportRow, Type, taken, texts
 from app.moving_in.domain.source import Source
 
 MEETING = Group(
@@ -76,7 +76,7 @@ def _names_the_board(text: str) -> bool:
     return bool(board["surely"]) and board.start() < other.start()
 
 
-def _split(entry: Entry) -> None:
+def _split(entry: CalendarEntry) -> None:
     """Part a line's words into what it is and where, if any of them says what it is."""
     entry.what = _ABOUT_IT.sub("", entry.what)
     parts = _APART.split(entry.what)
@@ -95,10 +95,10 @@ def _place(words: str) -> str:
     return re.sub(r"[\s,]*\t[\s,]*", ", ", plain)
 
 
-def read(source: Source, context: Context) -> list[Row]:
+def read(source: Source, context: Context) -> list[ImportRow]:
     """Return the meetings, and apart from them every other day."""
     if icalendar_file.is_one(source.raw):
-        entries, usual = icalendar_file.read(source.name, source.raw), Entry("")
+        entries, usual = icalendar_file.read(source.name, source.raw), CalendarEntry("")
     else:
         entries, usual = day_lists.read(source), day_lists.usual(source)
     for entry in entries:
@@ -106,7 +106,7 @@ def read(source: Source, context: Context) -> list[Row]:
             _split(entry)
     named = any(_names_the_board(one.what) for one in entries)
     timed = any(one.starts_at for one in entries)
-    rows: dict[tuple[object, ...], Row] = {}
+    rows: dict[tuple[object, ...], ImportRow] = {}
     names = Counter(one.what for one in entries if not one.loose and _names_the_board(one.what))
     off = {one.day for one in entries if one.loose and _GOES.search(one.what)}
     told = {one.day for one in entries if one.starts_at}
@@ -124,7 +124,7 @@ def read(source: Source, context: Context) -> list[Row]:
     return list(rows.values())
 
 
-def _row(entry: Entry, usual: Entry, *, named: bool, timed: bool) -> Row:
+def _row(entry: CalendarEntry, usual: CalendarEntry, *, named: bool, timed: bool) -> ImportRow:
     """In a list that has never ``named`` the board, what is called nothing else is its meeting."""
     if _names_the_board(entry.what):
         return _meeting(entry, usual)
@@ -137,10 +137,10 @@ def _row(entry: Entry, usual: Entry, *, named: bool, timed: bool) -> Row:
             return _meeting(entry, usual, unsure=True)
     values = {"day": entry.day, "what": entry.what.partition("\t")[0] or entry.under}
     meeting = {"group": MEETING.name, "values": texts(MEETING, _meeting(entry, usual))}
-    return Row(OTHER.name, values, entry.read, entry.where, extra={"rather": meeting})
+    return ImportRow(OTHER.name, values, entry.read, entry.where, extra={"rather": meeting})
 
 
-def _meeting(entry: Entry, usual: Entry, *, unsure: bool = False) -> Row:
+def _meeting(entry: CalendarEntry, usual: CalendarEntry, *, unsure: bool = False) -> ImportRow:
     off = entry.cancelled or _OFF.search(f"{entry.what} {entry.place}") is not None
     doubts = {"": "Det står inte att det är styrelsen som sammanträder."} if unsure else {}
     hours = entry if entry.starts_at else usual
@@ -160,7 +160,7 @@ def _meeting(entry: Entry, usual: Entry, *, unsure: bool = False) -> Row:
     }
     if off:
         doubts = {"": "Det står att det är inställt, flyttat eller en reservdag."}
-    return Row(MEETING.name, values, entry.read, entry.where, doubts, left_out=off)
+    return ImportRow(MEETING.name, values, entry.read, entry.where, doubts, left_out=off)
 
 
 def recognise(source: Source) -> float:
@@ -180,7 +180,7 @@ def recognise(source: Source) -> float:
     return 0.5 if only_days or (rows and told) else 0.2 * bool(timed)
 
 
-def as_json(rows: Sequence[Row]) -> dict[str, Any]:
+def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     """Return the meetings and the other days."""
     return {
         "meetings": [

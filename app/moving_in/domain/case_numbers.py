@@ -7,7 +7,7 @@ from itertools import product
 
 from app.kernel import reading, texts
 from app.moving_in.domain.rows import day_of
-from app.moving_in.domain.source import Cell
+from app.moving_in.domain.source import SourceCell
 from app.registry.domain import read_others_number
 
 _AS_A_MONTH = re.compile(r"(?:0?1[ -])?([A-Za-z]{3}[ -](?:20)?\d\d)")  # feb-25
@@ -20,7 +20,7 @@ def is_a_lost_day(text: str) -> bool:
     return re.fullmatch(r"4\d{4}", text) is not None and day_of(text).day == 1
 
 
-def case_number_in(cell: Cell) -> str:
+def case_number_in(cell: SourceCell) -> str:
     """Return a cell's case number; Excel makes the first of a month of one such as 2025-02."""
     if isinstance(cell.value, date) and cell.value.day == 1:
         return f"{cell.value:%Y-%m}"

@@ -8,8 +8,8 @@ from itertools import pairwise
 
 from app.moving_in.domain import flow, times
 from app.moving_in.domain.heads import Head, find_head, parted, synonyms, upright
-from app.moving_in.domain.icalendar_file import Entry
-from app.moving_in.domain.source import Form, Line, Source, Table
+from app.moving_in.domain.icalendar_file import CalendarEntry
+from app.moving_in.domain.source import Source, SourceFormat, SourceLine, SourceTable
 
 _COLUMNS = synonyms(
     day="startdatum, start date, datum, mötesdatum, sammanträdesdag, start, dag",
@@ -59,7 +59,7 @@ _ABOUT_THE_LIST = re.compile(
 )
 
 
-def read(source: Source) -> list[Entry]:
+def read(source: Source) -> list[CalendarEntry]:
     """Return the days of the tables that name their columns, or else of all lines."""
     titles = [one.text for one in source.paragraphs if not times.DAY.search(times.flat(one.text))]
     found = [
@@ -74,14 +74,14 @@ def read(source: Source) -> list[Entry]:
     found = found or [
         entry for table in source.tables for entry in _of_months(table, [*titles, source.name])
     ]
-    if found and source.form is not Form.TEXT:  # "Presidiet: 29 maj" below the table
+    if found and source.form is not SourceFormat.TEXT:  # "Presidiet: 29 maj" below the table
         lines = _of_lines(replace(source, blocks=tuple(source.paragraphs)))
         known = {one.day for one in found}
         found += [one for one in lines if one.day not in known and not source.separated]
     return found or list(_of_lines(source))
 
 
-def _head(table: Table) -> Head | None:
+def _head(table: SourceTable) -> Head | None:
     """Return the head; a column called "Sammanträde" may hold the days themselves."""
     head = find_head(table, _COLUMNS)
     if head and "month" in head.columns:  # then "Start" is an hour
@@ -133,7 +133,7 @@ def _only_hours(line: str) -> bool:
     return not _has_a_day(line) and isinstance(times.hours(times.flat(line))[0], time)
 
 
-def _of_months(table: Table, titles: list[str]) -> Iterator[Entry]:
+def _of_months(table: SourceTable, titles: list[str]) -> Iterator[CalendarEntry]:
     """Yield the days of a table with a column for each month and a row for each body."""
     for place, head in enumerate(table.lines[:_TITLES]):
         months = [n for n, one in enumerate(head.cells) if times.MONTH.fullmatch(one.text)]
@@ -146,7 +146,7 @@ def _of_months(table: Table, titles: list[str]) -> Iterator[Entry]:
             for column in months:
                 for found in _IN_A_MONTH.finditer(times.flat(line.at(column).text)):
                     day = f"{found['day']} {head.at(column).text}"
-                    entry = Entry(times.day(day, year), "", *times.hours(found["rest"])[:2])
+                    entry = CalendarEntry(times.day(day, year), "", *times.hours(found["rest"])[:2])
                     if not entry.starts_at:
                         entry.starts_at, entry.ends_at = starts_at, ends_at
                     entry.what, entry.loose = words.strip(_AROUND), True
@@ -157,9 +157,9 @@ def _of_months(table: Table, titles: list[str]) -> Iterator[Entry]:
         return
 
 
-def usual(source: Source) -> Entry:
+def usual(source: Source) -> CalendarEntry:
     """Return the hours and the place that a list says once, for all its meetings."""
-    found = Entry("")
+    found = CalendarEntry("")
     hours, places = set(), set()
     for line in map(times.flat, _lines(source)):
         if not times.DAY.search(line) and not re.search(r"[\t;]", line):
@@ -174,7 +174,7 @@ def usual(source: Source) -> Entry:
     return found
 
 
-def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
+def _of_table(head: Head, titles: list[str]) -> Iterator[CalendarEntry]:
     year = times.year_in(*(one.text for one in head.above), head.table.name, *titles)
     own = "day" if "day" in head.columns else "board"
     in_english = head.text(head.line, own).lower() == "start date" and not any(
@@ -206,7 +206,7 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
             yield from _beside(head, line, year)
 
 
-def _odd(entry: Entry, written: str, year: int | None) -> str:
+def _odd(entry: CalendarEntry, written: str, year: int | None) -> str:
     """Ask about a cell with two days, and about a year that Excel may have put in by itself."""
     if len(times.DAY.findall(written)) > 1:
         return "Rutan har flera dagar. Vilken gäller?"
@@ -214,7 +214,7 @@ def _odd(entry: Entry, written: str, year: int | None) -> str:
     return f"Rubriken gäller {year}. Har Excel lagt till fel år?" if earlier else ""
 
 
-def _crossed(head: Head, line: Line) -> str:
+def _crossed(head: Head, line: SourceLine) -> str:
     """Return the name of the column that has a cross; without one, that of the board's column."""
     crosses = (n for n, one in enumerate(line.cells) if one.text.lower() in {"x", "✓", "✔"})
     return ", ".join(head.line.at(n).text for n in crosses) or head.text(head.line, "board")
@@ -224,9 +224,11 @@ def _month_first(text: str) -> str:
     return re.sub(r"^(\d\d?)/(\d\d?)/(\d{4})", r"\3-\1-\2", text)
 
 
-def _of_cells(when: str, cells: dict[str, str], year: int | None) -> Entry:
+def _of_cells(when: str, cells: dict[str, str], year: int | None) -> CalendarEntry:
     found = times.DAY.search(when)
-    entry = _entry(found, when[found.end() :], year) if found else Entry(times.day(when, year))
+    entry = (
+        _entry(found, when[found.end() :], year) if found else CalendarEntry(times.day(when, year))
+    )
     entry.place, entry.what = entry.what, ""
     for name in ("starts_at", "ends_at"):  # 15.30 is the number 15,3 to Excel
         cells[name] = re.sub(r"^(\d\d?),3$", r"\1.30", cells[name])
@@ -245,7 +247,7 @@ def _of_cells(when: str, cells: dict[str, str], year: int | None) -> Entry:
     return entry
 
 
-def _beside(head: Head, line: Line, year: int | None) -> Iterator[Entry]:
+def _beside(head: Head, line: SourceLine, year: int | None) -> Iterator[CalendarEntry]:
     """Yield the other days of a table that has a column for each body or deadline."""
     for column, cell in enumerate(line.cells):
         month = head.text(line, "month") if cell.text.isdecimal() else ""
@@ -253,10 +255,10 @@ def _beside(head: Head, line: Line, year: int | None) -> Iterator[Entry]:
         if found and column not in head.columns.values():
             what = head.line.at(column).text
             if not re.match(r"(?i)vecka|v\.?$|nr", what):
-                yield Entry(times.day(found["day"], year), what, read=line.text)
+                yield CalendarEntry(times.day(found["day"], year), what, read=line.text)
 
 
-def _of_lines(source: Source) -> Iterator[Entry]:
+def _of_lines(source: Source) -> Iterator[CalendarEntry]:
     year, under = times.year_in(source.name), ""
     for line in _lines(source):
         text = times.flat(line)
@@ -280,12 +282,12 @@ def _of_lines(source: Source) -> Iterator[Entry]:
             yield entry
 
 
-def _entry(found: re.Match[str], rest: str, year: int | None) -> Entry:
+def _entry(found: re.Match[str], rest: str, year: int | None) -> CalendarEntry:
     """Return a day with the hours beside it; all else that is said stands as ``what``."""
     starts_at, ends_at, rest = times.hours(rest)
     words = "\t".join(filter(None, (one.strip(_AROUND) for one in re.split(r"[\t\n]", rest))))
     weekday = "" if found["first"] else (found["weekday"] or "").replace(",", "")
-    entry = Entry(times.day(weekday + found["day"], year), words, starts_at, ends_at)
+    entry = CalendarEntry(times.day(weekday + found["day"], year), words, starts_at, ends_at)
     if isinstance(entry.day, str) and year and not times.YEAR.search(entry.day[-5:]):
         entry.day = f"{entry.day} {year}" if weekday else entry.day  # so that its fault is told
     if found["first"] and isinstance(entry.day, date):  # "11–12 juni"

@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 
-from app.moving_in.domain.source import Paragraph, Source, Table
+from app.moving_in.domain.source import Source, SourceParagraph, SourceTable
 
 _CUT = re.compile(r"(?:\w[-–]|\d/)$")
 _MARKED = re.compile(r"•|[-–*] |\d\d?[.)] ")
@@ -33,10 +33,10 @@ def together(line: str, following: str) -> str:
 
 def flowed(source: Source, anew: Callable[[str, str], object]) -> Source:
     """Return a PDF with whole paragraphs; ``anew`` tells a line that is not the rest of another."""
-    found: list[Paragraph | Table] = []
+    found: list[SourceParagraph | SourceTable] = []
     for one in source.blocks:
         last = found[-1] if found else None
-        if isinstance(last, Paragraph) and isinstance(one, Paragraph) and last.wrapped:
+        if isinstance(last, SourceParagraph) and isinstance(one, SourceParagraph) and last.wrapped:
             apart = last.bold != one.bold or "\t" in one.text or _MARKED.match(one.text)
             if not apart and not anew(last.text, one.text):
                 found[-1] = replace(one, text=together(last.text, one.text))
@@ -50,10 +50,12 @@ def unwrapped(source: Source) -> Source:
     return replace(source, blocks=tuple(_letter(source.blocks)))
 
 
-def _letter(blocks: Iterable[Paragraph | Table]) -> Iterator[Paragraph | Table]:
+def _letter(
+    blocks: Iterable[SourceParagraph | SourceTable],
+) -> Iterator[SourceParagraph | SourceTable]:
     left = 0  # lines that may still be of a signature
     for one in blocks:
-        text = one.text if isinstance(one, Paragraph) else ""
+        text = one.text if isinstance(one, SourceParagraph) else ""
         envelope = _ENVELOPE.match(text)  # also of a mail that is quoted below the signature
         left = max(left - 1, 0) if text and not envelope else 0
         left = _SIGNATURE if _FAREWELL.match(text) else left

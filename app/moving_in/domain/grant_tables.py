@@ -10,7 +10,7 @@ from app.moving_in.domain import case_numbers, grant_facts, times
 from app.moving_in.domain.grant_facts import Amount, Facts
 from app.moving_in.domain.heads import Head, find_head, parted, synonyms, upright
 from app.moving_in.domain.rows import day_of
-from app.moving_in.domain.source import Line, Paragraph, Source, Table, key
+from app.moving_in.domain.source import Source, SourceLine, SourceParagraph, SourceTable, key
 
 COLUMNS = synonyms(
     owner="ägare, insatsägare, projektägare, huvudman, ansvarig part, ansvarig organisation, "
@@ -72,19 +72,19 @@ def _named(head: Head) -> Head:
     return head if head.line.at(0).text else replace(head, columns={**head.columns, "name": 0})
 
 
-def _by_year(source: Source) -> list[Table]:
+def _by_year(source: Source) -> list[SourceTable]:
     """Return the tables; when each stands under its own year, they are named as sheets would be."""
     years = {
         table: times.year_in(above.text)
         for above, table in pairwise(source.blocks)
-        if isinstance(above, Paragraph) and isinstance(table, Table)
+        if isinstance(above, SourceParagraph) and isinstance(table, SourceTable)
     }
     if len(set(years.values()) - {None}) <= 1:
         return source.tables
     return [replace(one, name=str(years.get(one) or "")) for one in source.tables]
 
 
-def _head(table: Table) -> Head | None:
+def _head(table: SourceTable) -> Head | None:
     """Return the head, which in a budget may name nothing but the initiative and the years."""
     head = find_head(table, COLUMNS) or find_head(table, COLUMNS, at_least=1)
     return (
@@ -113,7 +113,7 @@ class _Sheet:
         self.head, self.lines = head, head.below
         lone = [one.text for one in head.below if len(one.filled) == 1]
         self.titles = [head.table.name, *(one.text for one in head.above[::-1]), *lone, *notes]
-        upper, lower = head.above[-1] if head.above else Line(0, ()), head.line
+        upper, lower = head.above[-1] if head.above else SourceLine(0, ()), head.line
         if self.lines and self._names_years(self.lines[0]):
             upper, lower, self.lines = head.line, self.lines[0], self.lines[1:]
         self.doubt = ""
@@ -131,7 +131,7 @@ class _Sheet:
                 )
             yield from parts or columns[:1]
 
-    def _names_years(self, line: Line) -> bool:
+    def _names_years(self, line: SourceLine) -> bool:
         """Say whether a row is the lower half of the head."""
         own = [one for one in line.filled if one not in self.head.line.filled]
         words = (_SUM.match(one) or _OURS.match(one) or _OTHER_MONEY.search(one) for one in own)
@@ -139,7 +139,7 @@ class _Sheet:
             word or times.year_in(one) for word, one in zip(words, own, strict=True)
         )
 
-    def _year_columns(self, upper: Line, lower: Line) -> Iterator[_Column]:
+    def _year_columns(self, upper: SourceLine, lower: SourceLine) -> Iterator[_Column]:
         """Yield each column that may hold a year's grant."""
         over = ""
         for column, cell in enumerate(lower.cells):
@@ -157,7 +157,7 @@ class _Sheet:
                 unit = grant_facts.unit_in(cell.text, over, *self.titles)
                 yield _Column(column, named.strip(), year, unit)
 
-    def text(self, line: Line, name: str) -> str:
+    def text(self, line: SourceLine, name: str) -> str:
         return times.flat(self.head.text(line, name))
 
     def rows(self) -> Iterator[Facts]:
@@ -177,7 +177,7 @@ class _Sheet:
                     last = facts
                     yield facts
 
-    def _is_a_sum(self, line: Line) -> bool:
+    def _is_a_sum(self, line: SourceLine) -> bool:
         """Tell "Totalt" from an initiative called "Total rehab", which has a period or an owner."""
         owner = self.text(line, "owner")
         owned = owner and not _SUM.match(owner) and owner not in self.text(line, "name")
@@ -185,7 +185,7 @@ class _Sheet:
         said = [self.text(line, "year")] if dated or owned else line.filled[:3]
         return any(_SUM.match(one) for one in said)
 
-    def _facts(self, line: Line) -> Facts:
+    def _facts(self, line: SourceLine) -> Facts:
         name, _, under = self.head.text(line, "name").partition("\n")
         if "owner" not in self.head.columns and (both := _WITH_OWNER.fullmatch(name)):
             name, under = both[1], both[2]
@@ -213,12 +213,12 @@ class _Sheet:
         facts.doubt = self._unlike_its_sum(line, facts) or self._remark(line) or facts.doubt
         return facts
 
-    def _remark(self, line: Line) -> str:
+    def _remark(self, line: SourceLine) -> str:
         """Quote what a row says in a column for remarks, which may change all the rest."""
         remark = self.text(line, "remark")
         return remark and f"Det står också ”{remark[:80]}”. Stämmer belopp och period?"
 
-    def _unlike_its_sum(self, line: Line, facts: Facts) -> str:
+    def _unlike_its_sum(self, line: SourceLine, facts: Facts) -> str:
         name, text = self.text(self.head.line, "amount"), self.text(line, "amount")
         if not (self.years and text and re.search(r"(?i)summa|total", name)):
             return ""
@@ -226,7 +226,7 @@ class _Sheet:
         same = whole == sum(ore for _, ore in facts.amounts if isinstance(ore, int))
         return "" if same else f"Åren blir inte {text} tillsammans, som det står under ”{name}”."
 
-    def _decision(self, facts: Facts, line: Line) -> None:
+    def _decision(self, facts: Facts, line: SourceLine) -> None:
         number = self.text(line, "paragraph")
         decided = str(times.or_text(day_of, self.text(line, "decided_on")))
         decided = re.sub(r", (\d{1,3})$", r" § \1", decided)
@@ -234,7 +234,7 @@ class _Sheet:
         grant_facts.take_day(facts, grant_facts.take_decision(facts, f"{decided} ; {number}"))
         facts.case = case_numbers.case_number_in(self.head.cell(line, "case")) or facts.case
 
-    def _amounts(self, line: Line, facts: Facts) -> Iterator[Amount]:
+    def _amounts(self, line: SourceLine, facts: Facts) -> Iterator[Amount]:
         for column, name, year, unit in self.years:
             if not _NOTHING.fullmatch(text := times.flat(line.at(column).text)):
                 if _PLANNED.search(name):

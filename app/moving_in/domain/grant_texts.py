@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from app.moving_in.domain import flow, grant_facts, grant_tables, times
 from app.moving_in.domain.grant_facts import A_PARTY, Facts
-from app.moving_in.domain.source import Paragraph, Source, Table, key
+from app.moving_in.domain.source import Source, SourceParagraph, SourceTable, key
 
 _LABELS = {key(word): name for name, words in grant_tables.COLUMNS.items() for word in words}
 _LABELLED = re.compile(r"([^:\t]{1,30})[:\t]\s*(.*)", re.DOTALL)
@@ -59,13 +59,13 @@ def _lines(source: Source) -> Iterator[str]:
     for block in flow.flowed(
         flow.unwrapped(source), lambda line, _: re.search(r"\d\.$", line)
     ).blocks:
-        if not isinstance(block, Paragraph):
+        if not isinstance(block, SourceParagraph):
             yield from _of_table(block)
         else:
             yield from _BULLET.sub("", _NEXT_LABEL.sub("\n", block.text)).split("\n")
 
 
-def _of_table(table: Table) -> Iterator[str]:
+def _of_table(table: SourceTable) -> Iterator[str]:
     """Yield each row as a line, or each amount with the year that stands above it."""
     head, *below = table.lines
     years = [n for n, cell in enumerate(head.cells) if times.YEAR.fullmatch(cell.text)]

@@ -7,24 +7,24 @@ from functools import lru_cache
 from itertools import pairwise
 from operator import contains, eq
 
-from app.moving_in.domain.source import Cell, Line, Source, Table, key, table_of
+from app.moving_in.domain.source import Source, SourceCell, SourceLine, SourceTable, key, table_of
 
 
 @dataclass(frozen=True, slots=True)
 class Head:
     """The row that names a table's columns, what stands above it, and the rows below it."""
 
-    table: Table
-    line: Line
+    table: SourceTable
+    line: SourceLine
     columns: Mapping[str, int]
-    above: tuple[Line, ...]
-    below: tuple[Line, ...]
+    above: tuple[SourceLine, ...]
+    below: tuple[SourceLine, ...]
 
-    def cell(self, line: Line, name: str) -> Cell:
+    def cell(self, line: SourceLine, name: str) -> SourceCell:
         """Return a row's cell in a named column, an empty one if the table lacks the column."""
         return line.at(self.columns.get(name))
 
-    def text(self, line: Line, name: str) -> str:
+    def text(self, line: SourceLine, name: str) -> str:
         """Return what that cell shows."""
         return self.cell(line, name).text
 
@@ -47,7 +47,7 @@ _DOTLESS = str.maketrans("åäö", "aao")
 _LONGEST_NAME = 50  # characters of a column's name
 
 
-def find_head(table: Table, called: Synonyms, *, at_least: int = 2) -> Head | None:
+def find_head(table: SourceTable, called: Synonyms, *, at_least: int = 2) -> Head | None:
     """Return the first row that names the most columns; a head that comes again is left out."""
     named = [(_columns(line, called), line) for line in table.lines[:_TITLES]]
     columns, line = max(named, key=lambda one: len(one[0]), default=({}, None))
@@ -58,9 +58,9 @@ def find_head(table: Table, called: Synonyms, *, at_least: int = 2) -> Head | No
     return Head(table, line, columns, table.lines[:place], _without_dittos(below))
 
 
-def _without_dittos(given: Iterable[Line]) -> tuple[Line, ...]:
+def _without_dittos(given: Iterable[SourceLine]) -> tuple[SourceLine, ...]:
     """Write out what a ditto mark repeats."""
-    lines: list[Line] = []
+    lines: list[SourceLine] = []
     for line in given:
         same = [bool(lines) and _DITTO.fullmatch(one.text) for one in line.cells]
         cells = (lines[-1].at(n) if again else line.at(n) for n, again in enumerate(same))
@@ -75,7 +75,7 @@ def heads(source: Source, called: Synonyms, *, at_least: int = 2) -> Iterator[He
             yield head
 
 
-def parted(table: Table, called: Synonyms) -> list[Table]:
+def parted(table: SourceTable, called: Synonyms) -> list[SourceTable]:
     """Return the lists that stand below each other, each with its own head and titles."""
     starts, last = [0], None
     for place, line in enumerate(table.lines):
@@ -90,7 +90,7 @@ def parted(table: Table, called: Synonyms) -> list[Table]:
     return [replace(table, lines=table.lines[start:end]) for start, end in spans]
 
 
-def _columns(line: Line, called: Synonyms) -> dict[str, int]:
+def _columns(line: SourceLine, called: Synonyms) -> dict[str, int]:
     """Give each column one name: whole names first, then first words, then parts of words."""
     texts = {n: one.text for n, one in enumerate(line.cells) if 0 < len(one.text) <= _LONGEST_NAME}
     whole = {n: _bare(text) for n, text in texts.items()}
@@ -115,10 +115,10 @@ def _bare(name: str) -> str:
     return key(_SHORTENED.sub("dokument", name)).translate(_DOTLESS)
 
 
-def upright(table: Table, called: Synonyms, *, at_least: int = _WIDE) -> Table:
+def upright(table: SourceTable, called: Synonyms, *, at_least: int = _WIDE) -> SourceTable:
     """Return a table that has its head in the first column as one that has it in the first row."""
     lines = [line for line in table.lines[:_TITLES] if line.filled[1:]]
-    side = Line(0, tuple(line.cells[0] for line in lines))
+    side = SourceLine(0, tuple(line.cells[0] for line in lines))
     named = len(_columns(side, called))
     across = max((len(_columns(line, called)) for line in lines), default=0)
     if named < max(at_least, across + 1) or len(set(side.filled)) < len(side.filled):

@@ -18,7 +18,7 @@ _OFTEN = {"SECONDLY", "MINUTELY", "HOURLY"}
 
 
 @dataclass(slots=True)
-class Entry:
+class CalendarEntry:
     """One day of a calendar or a list; a day or a clock that is text could not be read."""
 
     day: date | str
@@ -40,7 +40,7 @@ def is_one(text: str) -> bool:
     return text.lstrip().upper().startswith("BEGIN:VCALENDAR")
 
 
-def read(name: str, text: str) -> list[Entry]:
+def read(name: str, text: str) -> list[CalendarEntry]:
     """Return every event; raises DomainError when the file is damaged."""
     trimmed = re.sub(r"(?<! ) +\n(?![ \t])", "\n", text)  # but not where a line goes on below
     try:
@@ -115,14 +115,16 @@ def _repeated(event: Any, first: datetime) -> Iterator[datetime]:
         yield one
 
 
-def _entry(event: Any, start: datetime) -> Entry:
+def _entry(event: Any, start: datetime) -> CalendarEntry:
     what, place = (" ".join(str(event.get(name, "")).split()) for name in ("SUMMARY", "LOCATION"))
     first = event["DTSTART"].dt
     lasts = event["DURATION"].dt if "DURATION" in event else timedelta()
     if "DTEND" in event:
         lasts = _swedish(event["DTEND"].dt) - _swedish(first)
     end = start + lasts
-    entry = Entry(start.date(), what, place=place, cancelled=event.get("STATUS") == "CANCELLED")
+    entry = CalendarEntry(
+        start.date(), what, place=place, cancelled=event.get("STATUS") == "CANCELLED"
+    )
     when = f"{start:%Y-%m-%d}"
     if start.time() != time() or end.time() != time():
         entry.starts_at, entry.ends_at = start.time(), end.time() if lasts else ""

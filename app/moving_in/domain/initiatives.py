@@ -5,13 +5,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from datetime import date
 from typing import Any
 
-from app.applications.domain import DIRECTION_WORDS, Direction
+from app.applications.domain import DIRECTION_WORDS, InitiativeDirection
 from app.applications.domain.moving_in import EarlierGrant
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 from app.moving_in.domain import grant_tables, grant_texts
 from app.moving_in.domain.grant_facts import Amount, Facts
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
+from app.moving_in.domain.rows import Context, Field, Group, ImportRow, Type, plain, taken
 from app.moving_in.domain.source import Source, key
 
 INITIATIVE = Group(
@@ -60,7 +60,7 @@ _FILLED = ("owner", "decided_on", "paragraph", "delegated", "case", "direction")
 _MINUTES = re.compile(r"justera|närvarande|tjänstgörande", re.IGNORECASE)
 
 
-def read(source: Source, _context: Context) -> list[Row]:
+def read(source: Source, _context: Context) -> list[ImportRow]:
     """Return each initiative once, however many rows and sheets it stands in."""
     tables = _with_money(list(grant_tables.read(source)))
     same: dict[tuple[str, str, bool], list[Facts]] = {}
@@ -98,7 +98,7 @@ def recognise(source: Source) -> float:
     return 0.6 if dated and not _MINUTES.search(source.text) else 0.0
 
 
-def _row(rows: Sequence[Facts]) -> Row:
+def _row(rows: Sequence[Facts]) -> ImportRow:
     facts = rows[0]
     decisions = {(one.decided_on, one.paragraph) for one in rows if one.decided_on or one.paragraph}
     for more in rows[1:]:
@@ -111,7 +111,7 @@ def _row(rows: Sequence[Facts]) -> Row:
     doubts = dict(_doubts(facts))
     if len(decisions) > 1:
         doubts["decided_on"] = "Insatsen har flera beslut. Beloppen räknas till det första."
-    return Row(
+    return ImportRow(
         INITIATIVE.name,
         values | {"direction": _direction(facts.direction)},
         read="\n".join(one.read for one in rows),
@@ -128,8 +128,8 @@ def _days(found: Iterable[date | str]) -> list[date]:
 
 def _direction(text: str) -> str:
     if re.search("struktur", text, re.IGNORECASE):
-        return Direction.STRUCTURAL.value
-    return Direction.INDIVIDUAL.value if re.search("individ", text, re.IGNORECASE) else ""
+        return InitiativeDirection.STRUCTURAL.value
+    return InitiativeDirection.INDIVIDUAL.value if re.search("individ", text, re.IGNORECASE) else ""
 
 
 def _doubts(facts: Facts) -> Iterator[tuple[str, str]]:
@@ -147,7 +147,7 @@ def _doubts(facts: Facts) -> Iterator[tuple[str, str]]:
         yield "paragraph", "Varken paragraf eller delegation står i underlaget."
 
 
-def _amounts(facts: Facts) -> Iterator[Row]:
+def _amounts(facts: Facts) -> Iterator[ImportRow]:
     """Yield a row for each amount; one for several years is never split by guessing."""
     years = facts.years
     amounts: list[Amount] = facts.amounts or [(None, "")]
@@ -155,7 +155,7 @@ def _amounts(facts: Facts) -> Iterator[Row]:
         if year is None and len(years) > 1:
             whole = kronor(ore) if isinstance(ore, int) else ore or "beloppet"
             doubts = {"ore": f"Fördela {whole} på åren."}
-            yield from (Row(AMOUNT.name, {"year": one}, doubts=doubts) for one in years)
+            yield from (ImportRow(AMOUNT.name, {"year": one}, doubts=doubts) for one in years)
             continue
         doubts = {}
         if isinstance(ore, int) and ore < _FEW_ORE:
@@ -168,10 +168,12 @@ def _amounts(facts: Facts) -> Iterator[Row]:
             doubts["ore"] = "Året har flera belopp, som läggs ihop."
         if year and years and year not in years:
             doubts["year"] = "Året ligger utanför insatsens period."
-        yield Row(AMOUNT.name, {"year": year or next(iter(years), None), "ore": ore}, doubts=doubts)
+        yield ImportRow(
+            AMOUNT.name, {"year": year or next(iter(years), None), "ore": ore}, doubts=doubts
+        )
 
 
-def _by_year(row: Row) -> dict[int, int]:
+def _by_year(row: ImportRow) -> dict[int, int]:
     found: dict[int, int] = {}
     for one in row.of(AMOUNT.name):
         if one["year"] is not None and one["ore"]:
@@ -179,7 +181,7 @@ def _by_year(row: Row) -> dict[int, int]:
     return {year: ore for year, ore in sorted(found.items()) if ore}
 
 
-def as_json(rows: Sequence[Row]) -> dict[str, Any]:
+def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     """Return the initiatives with whole kronor as whole numbers."""
     found = taken(rows, INITIATIVE.name)
     named = ("name", "owner", "decided_on", "paragraph", "case", "starts_on", "ends_on")
@@ -200,7 +202,7 @@ def as_json(rows: Sequence[Row]) -> dict[str, Any]:
     return {"initiatives": listed} | ({"note": " ".join(notes)} if notes else {})
 
 
-def grant_of(row: Row, today: date) -> EarlierGrant:
+def grant_of(row: ImportRow, today: date) -> EarlierGrant:
     """Return a settled row as a grant; raises DomainError for what cannot be one."""
     ore = _by_year(row)
     if not ore:
@@ -222,7 +224,7 @@ def grant_of(row: Row, today: date) -> EarlierGrant:
         ore=ore,
         starts_on=starts_on,
         ends_on=ends_on,
-        direction=Direction(row["direction"] or Direction.INDIVIDUAL),
+        direction=InitiativeDirection(row["direction"] or InitiativeDirection.INDIVIDUAL),
         decided_on=row["decided_on"],
         paragraph=row["paragraph"],
         delegated=row["delegated"],

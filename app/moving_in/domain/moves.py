@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import Any
 
 from app.kernel.texts import clean
-from app.moving_in.domain.rows import Field, Group, Row, Type, settled, texts
+from app.moving_in.domain.rows import Field, Group, ImportRow, Type, settled, texts
 
 
 class MoveState(StrEnum):
@@ -30,7 +30,7 @@ DRAFT_DAYS = 14
 _ON_A_PAGE = 150  # rows, children counted
 
 
-def stored(groups: Mapping[str, Group], row: Row) -> dict[str, Any]:
+def stored(groups: Mapping[str, Group], row: ImportRow) -> dict[str, Any]:
     """Return a settled row as a draft keeps it: every value as the text of its field."""
     return {
         "group": row.group,
@@ -44,19 +44,19 @@ def stored(groups: Mapping[str, Group], row: Row) -> dict[str, Any]:
     }
 
 
-def _unsettled(data: Mapping[str, Any]) -> Row:
+def _unsettled(data: Mapping[str, Any]) -> ImportRow:
     own = {name: value for name, value in data.items() if name not in {"refused", "children"}}
-    return Row(**own, children=tuple(map(_unsettled, data["children"])))
+    return ImportRow(**own, children=tuple(map(_unsettled, data["children"])))
 
 
-def restored(groups: Mapping[str, Group], data: Mapping[str, Any]) -> Row:
+def restored(groups: Mapping[str, Group], data: Mapping[str, Any]) -> ImportRow:
     """Return a row of a draft, with what it was refused for when it was last to be saved."""
     row = settled(groups, _unsettled(data))
     return replace(row, faults={**row.faults, **data.get("refused", {})})
 
 
 @dataclass(frozen=True, slots=True)
-class Correction:
+class RowCorrection:
     """What stood in a row's fields when the page was sent."""
 
     values: Mapping[str, str]
@@ -67,11 +67,11 @@ def corrected(
     groups: Mapping[str, Group],
     data: Mapping[str, Any],
     place: str,
-    given: Mapping[str, Correction],
+    given: Mapping[str, RowCorrection],
 ) -> dict[str, Any]:
     """Return a row of a draft with its corrections; a field that is changed is in doubt no more."""
 
-    def one(row: Row, at: str) -> Row:
+    def one(row: ImportRow, at: str) -> ImportRow:
         if at not in given:
             return row
         unticked = {f.name: "" for f in groups[row.group].fields if f.type is Type.YES}
@@ -90,7 +90,7 @@ def corrected(
     return stored(groups, settled(groups, replace(one(row, place), children=children)))
 
 
-def asked_of_all(group: Group, row: Row) -> set[str]:
+def asked_of_all(group: Group, row: ImportRow) -> set[str]:
     """Return the fields that a row is asked about, and that are as a rule the same in all rows."""
     asked = row.doubts.keys() | row.faults.keys() if not row.left_out else set()
     return {one.name for one in group.fields if one.shared} & asked
@@ -109,12 +109,12 @@ def filled_in(
     return found
 
 
-def to_save(groups: Mapping[str, Group], row: Row) -> bool:
+def to_save(groups: Mapping[str, Group], row: ImportRow) -> bool:
     """Say whether a row is meant to be saved."""
     return groups[row.group].saved and not row.left_out
 
 
-def faults(groups: Mapping[str, Group], row: Row) -> Iterator[tuple[int | None, str, str]]:
+def faults(groups: Mapping[str, Group], row: ImportRow) -> Iterator[tuple[int | None, str, str]]:
     """Yield what stops a row from being saved: which child if any, the field, and the sentence."""
     if to_save(groups, row):
         for child, one in ((None, row), *enumerate(row.children)):
@@ -122,7 +122,7 @@ def faults(groups: Mapping[str, Group], row: Row) -> Iterator[tuple[int | None, 
                 yield from ((child, name, sentence) for name, sentence in one.faults.items())
 
 
-def title(group: Group, row: Row) -> str:
+def title(group: Group, row: ImportRow) -> str:
     """Return what a row is called."""
     shown = texts(group, row)
     fields = {one.name: one for one in group.fields}
@@ -147,7 +147,7 @@ def page_numbers(sizes: Sequence[int]) -> list[int]:
     return numbers
 
 
-def marked(row: Row) -> bool:
+def marked(row: ImportRow) -> bool:
     """Say whether somebody should look at a row before it is saved."""
     return bool(row.faults or row.doubts) and not row.left_out
 

@@ -15,8 +15,8 @@ from app.kernel.words import listed
 from app.moving_in.domain import mentions as told
 from app.moving_in.domain import people_lists
 from app.moving_in.domain.mentions import About
-from app.moving_in.domain.people_lists import OUTSIDE, Entry, Facts
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, taken
+from app.moving_in.domain.people_lists import OUTSIDE, Facts, Mentioned
+from app.moving_in.domain.rows import Context, Field, Group, ImportRow, Type, taken
 from app.moving_in.domain.source import Source, key
 
 _ROLES = {
@@ -66,7 +66,7 @@ _A_FEW = 2
 _OPEN_ENDED = {"", "tv", "tillsvidare", "pågående"}
 
 
-def read(source: Source, context: Context) -> Iterator[Row]:
+def read(source: Source, context: Context) -> Iterator[ImportRow]:
     """Yield a row for each person and each vacant seat."""
     entries, once = people_lists.entries(source, context)
     bare = [(one.above | one.own).keys() == {About.NAME} and not one.where for one in entries]
@@ -81,7 +81,7 @@ def read(source: Source, context: Context) -> Iterator[Row]:
         yield row
 
 
-def _lost(source: Source, entries: Sequence[Entry]) -> str:
+def _lost(source: Source, entries: Sequence[Mentioned]) -> str:
     """Name the addresses in a file's tables that nobody has got: somebody may have been missed."""
     got = " ".join(one.own.get(About.EMAIL, "") for one in entries).lower()
     text = " ".join(line.text for table in source.tables for line in table.lines).lower()
@@ -93,7 +93,7 @@ def _lost(source: Source, entries: Sequence[Entry]) -> str:
     )
 
 
-def _row(entry: Entry, once: Facts, context: Context) -> Row:
+def _row(entry: Mentioned, once: Facts, context: Context) -> ImportRow:
     facts, doubts = once | entry.above | entry.own, dict(entry.doubts)
     role = facts.get(About.ROLE, "")
     if role == told.SECOND_VICE:
@@ -118,13 +118,13 @@ def _row(entry: Entry, once: Facts, context: Context) -> Row:
     }
     read = "\n".join(entry.read)
     if facts.get(About.NAME) == told.VACANT:
-        return Row(VACANT.name, values, read, entry.where)
+        return ImportRow(VACANT.name, values, read, entry.where)
     if not sure:
         doubts |= dict.fromkeys(("given_name", "family_name"), "Är namnet delat på rätt ställe?")
     if "former" in facts:
         doubts[""] = f"”{facts['former']}”: tas bara med om du väljer det."
     doubts = dict(_lacking(values, context)) | doubts
-    return Row(SEATS.name, values, read, entry.where, doubts, left_out="former" in facts)
+    return ImportRow(SEATS.name, values, read, entry.where, doubts, left_out="former" in facts)
 
 
 def _term(facts: Facts, own: Facts, doubts: dict[str, str]) -> dict[str, Any]:
@@ -195,7 +195,7 @@ def recognise(source: Source) -> float:
     return 0.6 * known / len(rows) if rows else 0
 
 
-def as_json(rows: Sequence[Row]) -> dict[str, Any]:
+def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     """Return the seats in the order of rank and call, and the vacant ones."""
     rank = [*_ROLES, None]
 

@@ -12,7 +12,14 @@ from app.moving_in.domain.grant_facts import A_PARTY
 from app.moving_in.domain.heads import Head, find_head, parted, synonyms, upright
 from app.moving_in.domain.mentions import About, Mention, mentions
 from app.moving_in.domain.rows import Context
-from app.moving_in.domain.source import Form, Line, Paragraph, Source, Table, key
+from app.moving_in.domain.source import (
+    Source,
+    SourceFormat,
+    SourceLine,
+    SourceParagraph,
+    SourceTable,
+    key,
+)
 
 OUTSIDE = {Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR}
 _COLUMNS = synonyms(
@@ -79,7 +86,7 @@ Facts = dict[str, str]
 
 
 @dataclass(slots=True)
-class Entry:
+class Mentioned:
     """Somebody who is mentioned, with what is said of this one and what is said above."""
 
     own: Facts
@@ -101,10 +108,10 @@ class _Reader:
 
     def __init__(self, context: Context) -> None:
         self.context = context
-        self.entries: list[Entry] = []
+        self.entries: list[Mentioned] = []
         self.once: Facts = {}  # the term, when it is said for all
         self.above: Facts = {}
-        self.sides: dict[Role, Entry] = {}  # the last ones, of two columns of names
+        self.sides: dict[Role, Mentioned] = {}  # the last ones, of two columns of names
         self.latest = 0  # the last year that a sheet is named after
 
     def _heading(self, text: str) -> None:
@@ -123,7 +130,7 @@ class _Reader:
         if _FORMER.search(text):
             self.above["former"] = text
 
-    def table(self, table: Table, *, aside: bool = False, loose: bool = False) -> None:
+    def table(self, table: SourceTable, *, aside: bool = False, loose: bool = False) -> None:
         """Read a table by its columns, or else each row by what stands in it.
 
         A ``loose`` one is made with tabs, where an empty cell leaves no trace.
@@ -139,7 +146,7 @@ class _Reader:
             self._list(part, loose=loose)
         self.above = before
 
-    def _list(self, table: Table, *, loose: bool) -> None:
+    def _list(self, table: SourceTable, *, loose: bool) -> None:
         self.sides = {}
         if head := _head(table):
             for line in head.above:
@@ -147,24 +154,24 @@ class _Reader:
             for line in head.below:
                 sides = self.sides and not self._names(line.text)
                 if loose and len(line.cells) != len(head.line.cells) and not sides:
-                    self.text([Paragraph("\t".join(line.filled))])
+                    self.text([SourceParagraph("\t".join(line.filled))])
                 else:
                     self._line(head, line)
         else:
             rows = (one.replace("\n", "\t") for line in table.lines for one in self._cards(line))
-            self.text([Paragraph(row) for row in rows], where=table.name)
+            self.text([SourceParagraph(row) for row in rows], where=table.name)
 
     def _names(self, text: str) -> bool:
         return any(
             one.about is About.NAME for one in mentions(text.replace("\n", "\t"), self.context)
         )
 
-    def _cards(self, line: Line) -> list[str]:
+    def _cards(self, line: SourceLine) -> list[str]:
         """Return a row as one line, or a line for each cell when each is a person's own."""
         own = all("\n" in text and self._names(text) for text in line.filled)
         return line.filled if own else ["\t".join(line.filled)]
 
-    def _line(self, head: Head, line: Line) -> None:
+    def _line(self, head: Head, line: SourceLine) -> None:
         first = line.filled[0]
         alone = len(set(line.filled)) == 1
         if _SUM.match(first) or self._adds(head, line):
@@ -192,7 +199,7 @@ class _Reader:
                 entry.own[About.MEMBER] = earlier
                 entry.doubts[About.MEMBER] = "Rutan är tom. Medlemmen är hämtad från raden ovanför."
 
-    def _adds(self, head: Head, line: Line) -> bool:
+    def _adds(self, head: Head, line: SourceLine) -> bool:
         """Take a row of addresses or numbers as more about those above it, if it is one."""
         found = mentions("\t".join(line.filled), self.context)
         reaches = {one.about for one in found} & _REACHES
@@ -206,7 +213,7 @@ class _Reader:
             return True
         return False
 
-    def _number(self, head: Head, line: Line, entry: Entry) -> None:
+    def _number(self, head: Head, line: SourceLine, entry: Mentioned) -> None:
         """Take numbers that only substitutes have for their order, and say so."""
         unnamed = "" if head.line.at(0).text else line.at(0).text
         theirs = self.above.get(About.ROLE) == Role.SUBSTITUTE or (
@@ -217,9 +224,9 @@ class _Reader:
             entry.own[About.ORDER] = number[1]
             entry.doubts[About.ORDER] = "Det är radens nummer i listan. Är det också ordningen?"
 
-    def _columns(self, head: Head, line: Line) -> Facts:
+    def _columns(self, head: Head, line: SourceLine) -> Facts:
         """Return what the row's columns say, but for the name."""
-        said = Entry({}, {}, [])
+        said = Mentioned({}, {}, [])
         earlier = re.search(r"20\d\d", head.text(head.line, "title"))  # "Roll 2024", of two
         for column in ("role", "term") if earlier else ("role", "title", "term"):
             found = mentions(head.text(line, column), self.context)
@@ -250,7 +257,7 @@ class _Reader:
         said.learn(self._unnamed(head, line))
         return said.own
 
-    def _unnamed(self, head: Head, line: Line) -> Iterable[Mention]:
+    def _unnamed(self, head: Head, line: SourceLine) -> Iterable[Mention]:
         """Yield what columns of unknown names say unmistakably."""
         sides = Role.SUBSTITUTE in head.columns and not head.columns.keys() & {"name", "family"}
         shared = line.cells[: head.columns.get(Role.REGULAR)] if sides else line.cells
@@ -265,11 +272,11 @@ class _Reader:
                 if one.about is About.TELEPHONE or (one.about in _SHARED and not rest):
                     yield one
 
-    def _named(self, head: Head, line: Line, own: Facts) -> None:
+    def _named(self, head: Head, line: SourceLine, own: Facts) -> None:
         given, family = (head.text(line, column) for column in ("given", "family"))
         given = given or (head.text(line, "name") if family else "")
         cell = head.text(line, "name") or head.text(line, Role.REGULAR) or f"{given} {family}"
-        entry = Entry(own, dict(self.above), [line.text])
+        entry = Mentioned(own, dict(self.above), [line.text])
         found = mentions(cell.replace("\n", "\t"), self.context)
         if all(one.value != told.VACANT for one in found) and given and family:
             own[About.NAME] = f"{family}, {given}"
@@ -282,7 +289,7 @@ class _Reader:
             own.setdefault(About.NAME, cell if key(cell) or About.EMAIL in own else told.VACANT)
             self.entries.append(entry)
 
-    def _side(self, head: Head, line: Line, role: Role, shared: Facts) -> None:
+    def _side(self, head: Head, line: SourceLine, role: Role, shared: Facts) -> None:
         """Read the column of the ordinary or of the substitutes, with the addresses beside it."""
         start = head.columns.get(role)
         if start is None:
@@ -294,7 +301,7 @@ class _Reader:
         two = key(head.line.at(start + 1).text) in {"förnamn", "efternamn"}
         name = [line.at(start).text, line.at(start + 1).text if two else ""]
         between = ", " if key(head.line.at(start + 1).text) == "förnamn" else " "
-        inner.text([Paragraph(between.join(filter(None, name)))], titled=False)
+        inner.text([SourceParagraph(between.join(filter(None, name)))], titled=False)
         for entry in inner.entries:
             found = mentions(beside, self.context)
             entry.learn(one for one in found if one.about is not About.NAME)
@@ -305,7 +312,7 @@ class _Reader:
             self.sides[role] = entry
 
     def text(
-        self, paragraphs: Sequence[Paragraph], where: str = "", *, titled: bool = True
+        self, paragraphs: Sequence[SourceParagraph], where: str = "", *, titled: bool = True
     ) -> None:
         """Read running text: a line without a name is a heading, or more about the one above."""
         lines = [
@@ -317,7 +324,7 @@ class _Reader:
             if 0 < len(sentence.strip()) < _LONGEST_LINE and not _ABOUT_THE_LIST.match(sentence)
         ]
         terms = sum("mandat" in text.lower() for text, _, _ in lines)
-        last: Entry | None = None
+        last: Mentioned | None = None
         for text, paragraph, found in lines:
             abouts = {one.about for one in found}
             alone = About.EMAIL in abouts and (last is None or About.EMAIL in last.own)
@@ -331,7 +338,7 @@ class _Reader:
                 last.read += [text] if found else []
 
     def _heads(
-        self, text: str, paragraph: Paragraph, abouts: set[About], last: Entry, terms: int
+        self, text: str, paragraph: SourceParagraph, abouts: set[About], last: Mentioned, terms: int
     ) -> bool:
         if abouts & _REACHES:
             return False
@@ -342,16 +349,16 @@ class _Reader:
         again = abouts & _SHARED & (last.own.keys() | self.above.keys())
         return bool(marked or plural or _NO_SEATS.match(text) or again or About.BODY in abouts)
 
-    def _people(self, text: str, found: list[Mention], where: str) -> Entry | None:
+    def _people(self, text: str, found: list[Mention], where: str) -> Mentioned | None:
         """Part a line among those who are named in it; return the last of them."""
         gaps = told.gaps(text, found)
-        ahead, made = dict(self.above), list[Entry]()
+        ahead, made = dict(self.above), list[Mentioned]()
         self.above.pop(About.ORDER, None)
         starts: list[int] = []
         for at, one in enumerate(found):
             new_address = one.about is About.EMAIL and (not made or one.about in made[-1].own)
             if one.about is About.NAME or new_address:
-                made.append(Entry({one.about: one.value}, dict(ahead), [text], where))
+                made.append(Mentioned({one.about: one.value}, dict(ahead), [text], where))
                 starts.append(one.start if starts else 0)
                 ahead.pop(About.ORDER, None)
                 if ahead.get(About.ROLE) in {Role.CHAIR, Role.VICE_CHAIR}:
@@ -367,7 +374,7 @@ class _Reader:
         return made[-1]
 
 
-def _another_name(head: Head, line: Line) -> str:
+def _another_name(head: Head, line: SourceLine) -> str:
     """Return who stands in a second column of names, as when two lists lie side by side."""
     own = head.columns["name"]
     same = (n for n, one in enumerate(head.line.cells) if one.text == head.line.at(own).text)
@@ -383,7 +390,7 @@ def _leads(found: Sequence[Mention], gaps: Sequence[str]) -> bool:
     return ":" in between or not re.search(r"[,;)\t]| och | med | samt ", between)
 
 
-def _upright(table: Table) -> Table:
+def _upright(table: SourceTable) -> SourceTable:
     """Turn a table that has a column for each person, or for each member."""
     members = any(sum(map(bool, map(A_PARTY.fullmatch, line.filled))) > 1 for line in table.lines)
     if members:
@@ -391,7 +398,7 @@ def _upright(table: Table) -> Table:
     return upright(table, {name: words for name, words in _COLUMNS.items() if name not in _SIDES})
 
 
-def _head(table: Table) -> Head | None:
+def _head(table: SourceTable) -> Head | None:
     head = find_head(table, _COLUMNS)
     if head is None or not head.columns.keys() & set(_NAMING):
         return None
@@ -405,7 +412,7 @@ def _side_by_side(head: Head) -> Head:
     rows = [*head.above[-1:], head.line, *head.below[:1]]
     for upper, lower in pairwise(rows):
         names = [n for n, one in enumerate(lower.cells) if key(one.text) in {"namn", "förnamn"}]
-        over = find_head(Table((upper,)), _COLUMNS)
+        over = find_head(SourceTable((upper,)), _COLUMNS)
         if len(names) > 1 and over and over.columns.keys() >= {Role.REGULAR, Role.SUBSTITUTE}:
             below = tuple(one for one in head.below if one is not lower)
             above = tuple(one for one in head.above if one is not upper)
@@ -421,31 +428,32 @@ def has_columns(source: Source) -> bool:
     )
 
 
-def entries(source: Source, context: Context) -> tuple[list[Entry], Facts]:
+def entries(source: Source, context: Context) -> tuple[list[Mentioned], Facts]:
     """Return everybody who is named, and what is said once for all of them."""
     reader, source = _Reader(context), flow.flowed(flow.unwrapped(_rejoined(source)), _another)
-    tables = [block for block in source.blocks if isinstance(block, Table)]
+    tables = [block for block in source.blocks if isinstance(block, SourceTable)]
     years = (int(year) for one in tables for year in re.findall(r"20\d\d", one.name))
     reader.latest = max(years, default=0)
     listed = [table for table in source.tables if _head(_upright(table))]
     if listed and not tables:
-        reader.table(listed[0], loose=source.form is not Form.TEXT)
+        reader.table(listed[0], loose=source.form is not SourceFormat.TEXT)
     else:
-        run: list[Paragraph] = []
+        run: list[SourceParagraph] = []
         for block in source.blocks:
-            if isinstance(block, Paragraph):
+            if isinstance(block, SourceParagraph):
                 run.append(block)
                 continue
             reader.text(run)
             run = []
             reader.table(
-                block, aside=source.form is Form.WORKBOOK and bool(listed) and block not in listed
+                block,
+                aside=source.form is SourceFormat.WORKBOOK and bool(listed) and block not in listed,
             )
         reader.text(run)
     return _joined(_in_the_board(reader.entries)), reader.once
 
 
-def _in_the_board(entries: list[Entry]) -> list[Entry]:
+def _in_the_board(entries: list[Mentioned]) -> list[Mentioned]:
     """Take "Presidium" for a part of the board where substitutes stand below it too."""
     under = [one for one in entries if "presidi" in one.above.get(About.BODY, "").lower()]
     if any((one.above | one.own).get(About.ROLE) == Role.SUBSTITUTE for one in under):
@@ -456,12 +464,12 @@ def _in_the_board(entries: list[Entry]) -> list[Entry]:
 
 def _rejoined(source: Source) -> Source:
     """Give an address back the last letters, which a narrow column has put on the next line."""
-    blocks: list[Paragraph | Table] = []
+    blocks: list[SourceParagraph | SourceTable] = []
     for one in source.blocks:
         above = blocks[-1] if blocks else None
         if (
-            isinstance(above, Paragraph)
-            and isinstance(one, Paragraph)
+            isinstance(above, SourceParagraph)
+            and isinstance(one, SourceParagraph)
             and one.page
             and _BROKEN.search(f"{above.text}\n{one.text}")
         ):
@@ -476,16 +484,16 @@ def _another(line: str, following: str) -> bool:
     return following[0].isupper() and re.search(r"(?:@\S*|[\d.)])$", line) is not None
 
 
-def _presides(entry: Entry) -> bool:
+def _presides(entry: Mentioned) -> bool:
     """Say whether running text only tells of somebody that she is the chair or the vice chair."""
     role = entry.own.get(About.ROLE)
     return role in {Role.CHAIR, Role.VICE_CHAIR} and not (entry.where or About.BODY in entry.own)
 
 
-def _joined(entries: Sequence[Entry]) -> list[Entry]:
+def _joined(entries: Sequence[Mentioned]) -> list[Mentioned]:
     """Make one of a person who is named twice, once without a role: in a mail's head and text."""
-    found: list[Entry] = []
-    by_name: dict[frozenset[str], Entry] = {}
+    found: list[Mentioned] = []
+    by_name: dict[frozenset[str], Mentioned] = {}
     for entry in entries:
         name = entry.own.get(About.NAME, "")
         first = by_name.setdefault(frozenset(re.findall(r"\w+", name.lower())), entry)

@@ -16,8 +16,8 @@ from app.kernel.words import listed
 from app.moving_in.domain import register_outline, times
 from app.moving_in.domain.case_numbers import case_number_in, is_a_lost_day
 from app.moving_in.domain.heads import Head, heads, synonyms
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, taken
-from app.moving_in.domain.source import SECRECY, Cell, Line, Source, key
+from app.moving_in.domain.rows import Context, Field, Group, ImportRow, Type, taken
+from app.moving_in.domain.source import SECRECY, Source, SourceCell, SourceLine, key
 from app.registry.domain import OthersNumber, case_number, read_others_number
 
 SENTENCES = {
@@ -163,14 +163,14 @@ def _mended(head: Head, source: Source) -> Head:
     days = {head.columns.get(name) for name in ("dated", "opened_on", "closed_on", *_DIRECTIONS)}
     headings: dict[str, str] = {}
 
-    def whole(line: Line, column: int, cell: Cell) -> Cell:
+    def whole(line: SourceLine, column: int, cell: SourceCell) -> SourceCell:
         if year and column in days and _YEARLESS.fullmatch(cell.text):
-            return Cell(f"{cell.text} {year}")
+            return SourceCell(f"{cell.text} {year}")
         if column == head.columns.get("number") and isinstance(cell.value, float):
             text, heading = cell.text.replace(",", "."), head.text(line, "heading")
             while heading and headings.setdefault(text, heading) != heading:
                 text += "0"  # 2025.10 has become 2025.1
-            return Cell(text)
+            return SourceCell(text)
         return cell
 
     lines = (
@@ -200,9 +200,9 @@ def recognise(source: Source) -> float:
     return 0.9 if (own and numbered) or "diari" in source.name.lower() else 0.4
 
 
-def read(source: Source, _context: Context) -> Iterator[Row]:
+def read(source: Source, _context: Context) -> Iterator[ImportRow]:
     """Yield each case with its records, wherever in the file they stand."""
-    cases: dict[str, list[tuple[Head, Line]]] = {}
+    cases: dict[str, list[tuple[Head, SourceLine]]] = {}
     for head in (found := _heads(source)):
         number = ""
         for line in head.below:
@@ -216,7 +216,7 @@ def read(source: Source, _context: Context) -> Iterator[Row]:
         pattern = pattern_as_written(_pattern(rows))
         told = f"Efter filens sista nummer kommer {following}."
         latest = max(one.year for one in filter(None, map(_read, rows)))
-        yield Row("numbering", {"pattern": pattern}, told, extra={"year": latest})
+        yield ImportRow("numbering", {"pattern": pattern}, told, extra={"year": latest})
     rows.sort(key=lambda row: (_read(row) or (0, 0))[:2])
     rows[1:] = [_after(before, one) for before, one in pairwise(rows)]
     if unread := listed(list(dict.fromkeys(name for head in found for name in _unread(head)))):
@@ -225,7 +225,7 @@ def read(source: Source, _context: Context) -> Iterator[Row]:
     yield from rows
 
 
-def _after(before: Row, row: Row) -> Row:
+def _after(before: ImportRow, row: ImportRow) -> ImportRow:
     """Ask about a leap in the numbers: the series will go on after it."""
     last, own = _read(before), _read(row)
     if not (last and own and own.year == last.year and own.serial - last.serial > _LEAP):
@@ -242,14 +242,14 @@ def _unread(head: Head) -> Iterator[str]:
             yield f"”{one_line(cell.text)}”"
 
 
-def _odd_ones_marked(rows: Sequence[Row]) -> list[Row]:
+def _odd_ones_marked(rows: Sequence[ImportRow]) -> list[ImportRow]:
     """Ask about a number that has no year and serial, where the others have."""
     usual = next((one["number"] for one in rows if _read(one)), None)
     doubt = {"number": f"Numret liknar inte de andra, som {usual}. Har Excel ändrat det?"}
     return [one.doubted(doubt) if usual and not _read(one) else one for one in rows]
 
 
-def _number(head: Head, line: Line) -> str:
+def _number(head: Head, line: SourceLine) -> str:
     """Return the case's number as the office wrote it, before Excel made a day of it."""
     cell = head.cell(line, "number" if "number" in head.columns else "serial")
     text = case_number_in(cell)
@@ -271,12 +271,12 @@ def _counts_on(head: Head, number: int) -> bool:
     return is_a_lost_day(str(number)) and any(head.text(n, "number") in near for n in head.below)
 
 
-def _dated(head: Head, line: Line) -> Cell:
+def _dated(head: Head, line: SourceLine) -> SourceCell:
     cells = (head.cell(line, name) for name in ("dated", *_DIRECTIONS))
-    return next((cell for cell in cells if cell.text), Cell())
+    return next((cell for cell in cells if cell.text), SourceCell())
 
 
-def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
+def _case(number: str, lines: Sequence[tuple[Head, SourceLine]]) -> ImportRow:
     def cell(name: str) -> str:
         return next(filter(None, (one_line(head.text(line, name)) for head, line in lines)), "")
 
@@ -315,7 +315,7 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
         "confidential": bool(secrecy),
         "provision": "" if key(secrecy) in _YES else secrecy,
     }
-    return Row("case", values, first.text, head.table.where(first), doubts, tuple(records))
+    return ImportRow("case", values, first.text, head.table.where(first), doubts, tuple(records))
 
 
 def _is_public(mark: str) -> bool:
@@ -336,7 +336,7 @@ def _closing(state: str, doubts: dict[str, str]) -> tuple[bool, str]:
     return False, ""
 
 
-def _speaks_of_secrecy(lines: Sequence[tuple[Head, Line]]) -> str:
+def _speaks_of_secrecy(lines: Sequence[tuple[Head, SourceLine]]) -> str:
     """Return a remark or a title that does, where no column is meant for it (rule O3)."""
     cells = (
         one_line(cell.text)
@@ -352,7 +352,7 @@ def _has_parties(head: Head) -> bool:
     return bool({"party", "sender", "receiver"} & {*head.columns})
 
 
-def _records(head: Head, line: Line, heading: str) -> list[Row]:
+def _records(head: Head, line: SourceLine, heading: str) -> list[ImportRow]:
     """Return a line's record, or each one of a cell that lists them with their days."""
     inside = (
         None if _dated(head, line).text else register_outline.listed(head.text(line, "content"))
@@ -363,7 +363,7 @@ def _records(head: Head, line: Line, heading: str) -> list[Row]:
     return [replace(one, where=head.table.where(line)) for one in found]
 
 
-def _record(head: Head, line: Line, heading: str) -> Row | None:
+def _record(head: Head, line: SourceLine, heading: str) -> ImportRow | None:
     """Return the record on a line; None when the line only names the case."""
     day, doubts = _dated(head, line), {}
     content = one_line(head.text(line, "content") or head.text(line, "both"))
@@ -392,10 +392,10 @@ def _record(head: Head, line: Line, heading: str) -> Row | None:
     unread = (one.text for n, one in enumerate(line.cells) if n not in head.columns.values())
     if content == heading and (other := next(filter(_WORDS.search, unread), "")):
         doubts["content"] = f"Ärendemeningen har fått bli innehåll. Eller är det ”{other[:60]}”?"
-    return Row("record", values, line.text, head.table.where(line), doubts)
+    return ImportRow("record", values, line.text, head.table.where(line), doubts)
 
 
-def _direction(head: Head, line: Line) -> str:
+def _direction(head: Head, line: SourceLine) -> str:
     """Return what a column says, or which of several columns is filled."""
     text = head.text(line, "direction")
     said = {key(text), key(head.text(line, "in"))}  # "In/Ut/Intern" begins like a column of days
@@ -418,19 +418,19 @@ def _is_another(party: str) -> bool:
     return bool(key(party)) and not _OURSELVES.match(key(party))
 
 
-def opened_on(row: Row) -> date | None:
+def opened_on(row: ImportRow) -> date | None:
     """Return the day that a case was opened: as it is said, or that of its first record."""
     days = [row["opened_on"]], [one["dated"] for one in row.of("record")], [row["closed_on"]]
     known = ([day for day in some if isinstance(day, date)] for some in days)
     return next((min(some) for some in known if some), None)
 
 
-def _read(row: Row) -> OthersNumber | None:
+def _read(row: ImportRow) -> OthersNumber | None:
     day = opened_on(row)
     return read_others_number(row["number"], day.year if day else date.max.year)
 
 
-def _pattern(rows: Sequence[Row]) -> str:
+def _pattern(rows: Sequence[ImportRow]) -> str:
     """Return how the latest year's numbers are written; "2025-07" tells more than "2025-13"."""
     numbers = list(filter(None, map(_read, rows)))
     year = max((one.year for one in numbers), default=0)
@@ -448,12 +448,12 @@ def _written(pattern: str, number: OthersNumber) -> str:
     return case_number(pattern, year=number.year, serial=number.serial)
 
 
-def _next_number(cases: Sequence[Row]) -> str | None:
+def _next_number(cases: Sequence[ImportRow]) -> str | None:
     last = max(filter(None, map(_read, cases)), default=None)
     return _written(_pattern(cases), last._replace(serial=last.serial + 1)) if last else None
 
 
-def as_json(rows: Sequence[Row]) -> dict[str, Any]:
+def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     """Return the cases of one file, and the number that follows them."""
     cases = taken(rows, "case")
     told = ("number", "heading", "counterpart", "closed_on", "confidential")

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from app.moving_in.domain import flow, times
 from app.moving_in.domain.heads import Head, Synonyms, find_head
-from app.moving_in.domain.source import Paragraph, Source, Table, key, table_of
+from app.moving_in.domain.source import Source, SourceParagraph, SourceTable, key, table_of
 
 Told = dict[str, str]
 """What is said of a case or a record, by the names of a register's columns."""
@@ -79,13 +79,13 @@ def _parts(source: Source, columns: Synonyms) -> Iterator[str | Told]:
     whole = flow.flowed(source, lambda _, text: text[0].isdigit() or text[0].isupper())
     named = source.separated and find_head(source.separated, columns, at_least=3)
     for block in [named.table] if named else whole.blocks:
-        if isinstance(block, Paragraph):
+        if isinstance(block, SourceParagraph):
             yield from block.text.split("\n")
         else:
             yield from _of_table(block, find_head(block, columns, at_least=3))
 
 
-def _of_table(table: Table, head: Head | None) -> Iterator[str | Told]:
+def _of_table(table: SourceTable, head: Head | None) -> Iterator[str | Told]:
     for line in table.lines:
         if head and line.filled == head.line.filled:
             continue

@@ -74,7 +74,7 @@ class Context:
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class ImportRow:
     """One thing that was understood.
 
     A reader gives each value typed or as the text that it found. ``settled`` makes all of them
@@ -87,7 +87,7 @@ class Row:
     read: str = ""  # the text that it was read from
     where: str = ""  # "Blad1, rad 7"
     doubts: Mapping[str, str] = field(default_factory=dict)
-    children: tuple[Row, ...] = ()  # one level: a case's records
+    children: tuple[ImportRow, ...] = ()  # one level: a case's records
     left_out: bool = False
     extra: Mapping[str, Any] = field(default_factory=dict)
     unread: Mapping[str, str] = field(default_factory=dict)
@@ -96,11 +96,11 @@ class Row:
     def __getitem__(self, name: str) -> Any:
         return self.values[name]
 
-    def of(self, group: str) -> list[Row]:
+    def of(self, group: str) -> list[ImportRow]:
         """Return the children of one sort that are not left out."""
         return taken(self.children, group)
 
-    def doubted(self, doubts: Mapping[str, str]) -> Row:
+    def doubted(self, doubts: Mapping[str, str]) -> ImportRow:
         """Return it with more doubts."""
         return replace(self, doubts={**self.doubts, **doubts})
 
@@ -108,13 +108,13 @@ class Row:
         """Return some of its values, or else all, as JSON has them."""
         return {name: plain(self[name]) for name in names or self.values}
 
-    def family(self) -> Iterator[Row]:
+    def family(self) -> Iterator[ImportRow]:
         """Yield the row and its children."""
         yield self
         yield from self.children
 
 
-def taken(rows: Sequence[Row], group: str) -> list[Row]:
+def taken(rows: Sequence[ImportRow], group: str) -> list[ImportRow]:
     """Return the rows of one sort that are not left out."""
     return [row for row in rows if row.group == group and not row.left_out]
 
@@ -139,7 +139,7 @@ def written(one: Field, value: Any) -> str:
     return "\n".join(map(one_line, value)) if one.type is Type.LINES else str(plain(value))
 
 
-def texts(group: Group, row: Row) -> dict[str, str]:
+def texts(group: Group, row: ImportRow) -> dict[str, str]:
     """Return every field of a row as it stands on the page."""
     return {
         one.name: row.unread.get(one.name) or written(one, row.values.get(one.name))
@@ -185,7 +185,7 @@ def _typed(one: Field, text: str) -> Any:
     raise UnreadableError(f"Det står ”{text}”. Välj i listan vad som menas.")
 
 
-def settled(groups: Mapping[str, Group], row: Row) -> Row:
+def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
     """Return a row with typed values, its faults named and no personnummer left (rule GDPR)."""
     group = groups[row.group]
     values, unread, faults, telephones = {}, {}, {}, []

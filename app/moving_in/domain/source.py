@@ -24,7 +24,7 @@ SECRECY = re.compile(
 _TELLING = 80  # rows; a document may have several pages before its first §
 
 
-class Form(StrEnum):
+class SourceFormat(StrEnum):
     """What a source came as."""
 
     WORKBOOK = "workbook"
@@ -34,7 +34,7 @@ class Form(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Paragraph:
+class SourceParagraph:
     """A paragraph of Word, or one line of a PDF or of plain text; tabs and line breaks are kept.
 
     ``label`` is what Word's numbering puts in front ("§ 4", "att", "-" for any bullet). ``wrapped``
@@ -56,7 +56,7 @@ class Paragraph:
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class SourceCell:
     """``text`` is what a cell shows and ``value`` what a workbook stores in it.
 
     A day is shown as 2025-02-14 whatever its format, but as 2025-02 where the format has no day.
@@ -66,19 +66,21 @@ class Cell:
     value: Stored = None
     bold: bool = False
     struck: bool = False  # through, or in a hidden row
-    paragraphs: tuple[Paragraph, ...] = ()  # in Word
+    paragraphs: tuple[SourceParagraph, ...] = ()  # in Word
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class SourceLine:
     """A row of a table that is not empty; ``number`` is its row in the file, from 1."""
 
     number: int
-    cells: tuple[Cell, ...]
+    cells: tuple[SourceCell, ...]
 
-    def at(self, column: int | None) -> Cell:
+    def at(self, column: int | None) -> SourceCell:
         """Return the cell of a column, an empty one where there is none."""
-        return self.cells[column] if column is not None and column < len(self.cells) else Cell()
+        return (
+            self.cells[column] if column is not None and column < len(self.cells) else SourceCell()
+        )
 
     @property
     def filled(self) -> list[str]:
@@ -97,14 +99,14 @@ class Line:
 
 
 @dataclass(frozen=True, slots=True)
-class Table:
+class SourceTable:
     """A sheet, a table in Word, or text with separators. Cells merged downwards are repeated."""
 
-    lines: tuple[Line, ...]
+    lines: tuple[SourceLine, ...]
     name: str = ""  # of a sheet
     hidden: bool = False
 
-    def where(self, line: Line) -> str:
+    def where(self, line: SourceLine) -> str:
         """Return how people find a row: "Blad1, rad 7"."""
         return f"{self.name}, rad {line.number}" if self.name else f"Rad {line.number}"
 
@@ -118,21 +120,21 @@ class Source:
     """
 
     name: str
-    form: Form
-    blocks: tuple[Paragraph | Table, ...]
-    separated: Table | None = None
-    margins: tuple[Paragraph, ...] = ()  # Word's headers and footers
+    form: SourceFormat
+    blocks: tuple[SourceParagraph | SourceTable, ...]
+    separated: SourceTable | None = None
+    margins: tuple[SourceParagraph, ...] = ()  # Word's headers and footers
     raw: str = field(default="", repr=False)  # plain text with its white space, for a calendar
 
     @property
-    def paragraphs(self) -> list[Paragraph]:
+    def paragraphs(self) -> list[SourceParagraph]:
         """Return what stands outside tables."""
-        return [block for block in self.blocks if isinstance(block, Paragraph)]
+        return [block for block in self.blocks if isinstance(block, SourceParagraph)]
 
     @property
-    def tables(self) -> list[Table]:
+    def tables(self) -> list[SourceTable]:
         """Return every table, and last the one that separators or tabs make of the paragraphs."""
-        found = [block for block in self.blocks if isinstance(block, Table)]
+        found = [block for block in self.blocks if isinstance(block, SourceTable)]
         if self.separated is not None:
             return [*found, self.separated]
         if any("\t" in one.text for one in self.paragraphs):
@@ -144,7 +146,7 @@ class Source:
         """Return all of it, a line for each paragraph and row, tabs between cells."""
         return "\n".join(
             block.whole
-            if isinstance(block, Paragraph)
+            if isinstance(block, SourceParagraph)
             else "\n".join("\t".join(line.filled) for line in block.lines)
             for block in self.blocks
         )
@@ -152,13 +154,13 @@ class Source:
     def beginning(self) -> Source:
         """Return enough of it to tell what it is."""
 
-        def cut(table: Table) -> Table:
+        def cut(table: SourceTable) -> SourceTable:
             return replace(table, lines=table.lines[:_TELLING])
 
-        blocks = self.blocks[: _TELLING if self.form is Form.TEXT else _TELLING * 4]
+        blocks = self.blocks[: _TELLING if self.form is SourceFormat.TEXT else _TELLING * 4]
         return replace(
             self,
-            blocks=tuple(cut(one) if isinstance(one, Table) else one for one in blocks),
+            blocks=tuple(cut(one) if isinstance(one, SourceTable) else one for one in blocks),
             separated=self.separated and cut(self.separated),
         )
 
@@ -188,38 +190,38 @@ def kept(text: str) -> str:
 
 
 def table_of(
-    rows: Iterable[Iterable[Cell | str]], name: str = "", *, hidden: bool = False
-) -> Table:
+    rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, hidden: bool = False
+) -> SourceTable:
     """Return rows as a table; a column of personnummer is masked however they are written."""
-    lines: list[Line] = []
+    lines: list[SourceLine] = []
     masked: set[int] = set()
     for number, row in enumerate(rows, start=1):
         cells = [_kept_cell(one, masked=column in masked) for column, one in enumerate(row)]
         masked |= {n for n, one in enumerate(cells) if _A_NUMBER_S_NAME.match(one.text.lower())}
         if any(one.text for one in cells):
-            lines.append(Line(number, tuple(cells)))
-    return Table(_days_in_order(lines), kept(name), hidden)
+            lines.append(SourceLine(number, tuple(cells)))
+    return SourceTable(_days_in_order(lines), kept(name), hidden)
 
 
-def _days_in_order(lines: Sequence[Line]) -> tuple[Line, ...]:
+def _days_in_order(lines: Sequence[SourceLine]) -> tuple[SourceLine, ...]:
     """Put the year first where some days can only be month first, and none only day first."""
     days = [found for line in lines for one in line.cells if (found := _SLASHED.match(one.text))]
     first, second = (max((int(one[n]) for one in days), default=0) for n in (1, 2))
     if not first <= _MONTHS < second:
         return tuple(lines)
 
-    def turned(cell: Cell) -> Cell:
+    def turned(cell: SourceCell) -> SourceCell:
         text = _SLASHED.sub(lambda day: f"{day[3]}-{day[1]:0>2}-{day[2]:0>2}", cell.text)
         return cell if text == cell.text else replace(cell, text=text, value=text)
 
     return tuple(replace(line, cells=tuple(map(turned, line.cells))) for line in lines)
 
 
-def _kept_cell(given: Cell | str, *, masked: bool) -> Cell:
-    cell = Cell(given) if isinstance(given, str) else given
+def _kept_cell(given: SourceCell | str, *, masked: bool) -> SourceCell:
+    cell = SourceCell(given) if isinstance(given, str) else given
     digits = sum(map(str.isdecimal, cell.text))
     if masked and digits >= len("800101"):
-        return Cell(MASKED)
+        return SourceCell(MASKED)
     text = kept(_WHOLE.sub(r"\1", cell.text)).translate(_HARD_SPACES)
     same = MASKED not in text and not isinstance(cell.value, str | None)
     return replace(cell, text=text, value=cell.value if same else text or None)

@@ -6,8 +6,8 @@ They are read only when somebody has said what they are.
 import re
 from collections.abc import Sequence
 
-from app.moving_in.domain.rows import Row
-from app.moving_in.domain.source import Form, Source
+from app.moving_in.domain.rows import ImportRow
+from app.moving_in.domain.source import Source, SourceFormat
 
 _ANOTHER_PAPER = re.compile(
     r"(?:^|\t)(?:kallelse|dagordning|föredragningslista|inbjudan|ansökan|tjänsteskrivelse|yttrande"
@@ -24,7 +24,7 @@ _LEAST_READ = 0.25  # of a long text
 
 def has_another_title(source: Source) -> bool:
     """Say whether a paper calls itself a summons, an application or the like."""
-    if source.form is Form.WORKBOOK:
+    if source.form is SourceFormat.WORKBOOK:
         return False
     first = source.text.split("\n", _TITLE)[:_TITLE]
     for line in (*first, *(one.text for one in source.margins)):
@@ -37,8 +37,10 @@ def has_another_title(source: Source) -> bool:
     return False
 
 
-def is_mostly_unread(source: Source, rows: Sequence[Row]) -> bool:
+def is_mostly_unread(source: Source, rows: Sequence[ImportRow]) -> bool:
     """Say whether the rows are only a few lines of a long text, such as an annual report."""
     read = sum(map(len, {one.read for row in rows for one in row.family()}))
     length = len(source.text)
-    return source.form is not Form.WORKBOOK and length > _LONG and read < length * _LEAST_READ
+    return (
+        source.form is not SourceFormat.WORKBOOK and length > _LONG and read < length * _LEAST_READ
+    )

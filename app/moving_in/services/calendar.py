@@ -7,13 +7,13 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.earlier import queries as earlier
 from app.moving_in.domain import calendar
-from app.moving_in.domain.rows import Row
+from app.moving_in.domain.rows import ImportRow
 from app.moving_in.services.kind import Kind, Made, Saving
 from app.planning import queries as plans
 from app.planning import services as planning
 
 
-def _known(saving: Saving, row: Row) -> str:
+def _known(saving: Saving, row: ImportRow) -> str:
     session, year = saving.session, row["held_on"].year
     board = association.board(session).id
     if any(
@@ -31,7 +31,7 @@ def _known(saving: Saving, row: Row) -> str:
     return ""
 
 
-def _save(saving: Saving, row: Row) -> None:
+def _save(saving: Saving, row: ImportRow) -> None:
     board = association.board(saving.session).id
     facts = planning.DayFacts(**row.values)
     planning.bring_day(saving.session, actor=saving.actor, body_id=board, facts=facts)

@@ -13,9 +13,9 @@ from app.kernel.errors import DomainError, sentence
 from app.kernel.finding import without_numbers
 from app.moving_in import documents, queries
 from app.moving_in.domain import moves, strays
-from app.moving_in.domain.moves import Correction, MoveState
-from app.moving_in.domain.rows import Context, Row
-from app.moving_in.domain.source import Form, Source
+from app.moving_in.domain.moves import MoveState, RowCorrection
+from app.moving_in.domain.rows import Context, ImportRow
+from app.moving_in.domain.source import Source, SourceFormat
 from app.moving_in.models import Move, MovePart
 from app.moving_in.services import KINDS
 from app.moving_in.services.kind import Kind
@@ -29,7 +29,7 @@ class Reading:
 
     name: str
     kind: Kind | None = None
-    rows: Sequence[Row] = ()
+    rows: Sequence[ImportRow] = ()
     content: bytes = b""
     refusal: str = ""
 
@@ -63,7 +63,7 @@ def _recognised(source: Source) -> Kind | None:
 
 
 def _nothing_in(source: Source, kind: Kind | None) -> DomainError:
-    if source.form is Form.PDF and not source.blocks:
+    if source.form is SourceFormat.PDF and not source.blocks:
         return DomainError("moving_in.scanned", name=source.name)
     if kind is None:
         return DomainError("moving_in.not_recognised", name=source.name)
@@ -119,7 +119,11 @@ def in_order(move: Move) -> list[tuple[MovePart, Kind]]:
 
 
 def correct(
-    session: Session, *, move_id: int, given: Mapping[str, Correction], without: int | None = None
+    session: Session,
+    *,
+    move_id: int,
+    given: Mapping[str, RowCorrection],
+    without: int | None = None,
 ) -> None:
     """Keep corrections, each by its row's place ("12-0", a child "12-0-3"); drop one part."""
     move = draft(session, move_id)
@@ -138,7 +142,7 @@ def add_child(session: Session, *, move_id: int, place: str, group: str) -> str:
     for part, kind in in_order(draft(session, move_id)):
         for n, row in enumerate(part.rows):
             if f"{part.id}-{n}" == place and group in kind.by_name[row["group"]].adds:
-                child = moves.stored(kind.by_name, Row(group, {}, where="Ny rad"))
+                child = moves.stored(kind.by_name, ImportRow(group, {}, where="Ny rad"))
                 longer = {**row, "children": [*row["children"], child]}
                 part.rows = [*part.rows[:n], longer, *part.rows[n + 1 :]]
                 return f"{place}-{len(row['children'])}"

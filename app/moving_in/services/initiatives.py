@@ -11,7 +11,7 @@ from app.followup import services as followup
 from app.kernel import clock, counters
 from app.kernel.actor import Actor
 from app.moving_in.domain import case_numbers, initiatives, source
-from app.moving_in.domain.rows import Row
+from app.moving_in.domain.rows import ImportRow
 from app.moving_in.services.kind import Kind, Made, Saving
 from app.registry import queries as register
 from app.registry import services as registry
@@ -21,7 +21,7 @@ from app.reports import services as reports
 MADE_UP = "Medfinansiering av "  # the heading of a case that no register has brought yet
 
 
-def _known(saving: Saving, row: Row) -> str:
+def _known(saving: Saving, row: ImportRow) -> str:
     """Know one by its name and its first owner, unless their periods lie apart."""
     for one in followup_queries.every(saving.session):
         same = (source.key(one.name), source.key(one.application.organisation)) == (
@@ -34,7 +34,7 @@ def _known(saving: Saving, row: Row) -> str:
     return ""
 
 
-def _save(saving: Saving, row: Row) -> None:
+def _save(saving: Saving, row: ImportRow) -> None:
     grant = initiatives.grant_of(row, clock.today())
     case_id = _case(saving, grant, row["case"])
     made = followup.move_in(saving.session, actor=saving.actor, grant=grant, case_id=case_id)

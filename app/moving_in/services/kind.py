@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
-from app.moving_in.domain.rows import Context, Group, Row, settled
+from app.moving_in.domain.rows import Context, Group, ImportRow, settled
 from app.moving_in.domain.source import Source
 
 Made = Mapping[str, Sequence[int]]
@@ -50,11 +50,11 @@ class Kind:
     label: str
     hint: str
     groups: tuple[Group, ...]
-    read: Callable[[Source, Context], Iterable[Row]]
+    read: Callable[[Source, Context], Iterable[ImportRow]]
     recognise: Callable[[Source], float]
-    as_json: Callable[[Sequence[Row]], dict[str, Any]]
-    known: Callable[[Saving, Row], str]
-    save: Callable[[Saving, Row], None]
+    as_json: Callable[[Sequence[ImportRow]], dict[str, Any]]
+    known: Callable[[Saving, ImportRow], str]
+    save: Callable[[Saving, ImportRow], None]
     keeps_file: bool = False
     in_the_way: Callable[[Session, Made], Iterable[str]] = lambda *_: ()
     take_back: Callable[[Session, Actor | None, Made], None] = lambda *_: None
@@ -65,7 +65,7 @@ class Kind:
         """Return the groups by their names."""
         return {group.name: group for group in self.groups}
 
-    def rows(self, source: Source, context: Context) -> list[Row]:
+    def rows(self, source: Source, context: Context) -> list[ImportRow]:
         """Return what a source gives, settled."""
         groups = self.by_name
         return [settled(groups, row) for row in self.read(source, context)]

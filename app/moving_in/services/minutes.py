@@ -13,11 +13,11 @@ from app.kernel.errors import DomainError
 from app.minutes import queries as own
 from app.minutes.domain.terms import counter_name, series_of
 from app.moving_in.domain import minutes, source
-from app.moving_in.domain.rows import Row
+from app.moving_in.domain.rows import ImportRow
 from app.moving_in.services.kind import Kind, Made, Saving
 
 
-def _body_id(session: Session, row: Row) -> int:
+def _body_id(session: Session, row: ImportRow) -> int:
     bodies = association.bodies(session)
     for body in bodies:
         if source.key(body.name) == source.key(row["body"]):
@@ -26,12 +26,12 @@ def _body_id(session: Session, row: Row) -> int:
     raise DomainError("moving_in.minutes_body", field="body", body=row["body"], known=known)
 
 
-def _known(saving: Saving, _row: Row) -> str:
+def _known(saving: Saving, _row: ImportRow) -> str:
     found = earlier.with_file(saving.session, saving.content)
     return f"Filen finns redan, som protokoll från {found.held_on}." if found else ""
 
 
-def _save(saving: Saving, row: Row) -> None:
+def _save(saving: Saving, row: ImportRow) -> None:
     session, facts = saving.session, minutes.facts_of(row)
     body_id, year = _body_id(session, row), facts.held_on.year
     series = counter_name(series_of(body_id, year))

@@ -13,23 +13,23 @@ from app.kernel import clock
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 from app.moving_in.domain import mentions, people
-from app.moving_in.domain.rows import Row
+from app.moving_in.domain.rows import ImportRow
 from app.moving_in.queries import context
 from app.moving_in.services.kind import Kind, Made, Saving
 
 
-def _facts(row: Row) -> PersonFacts:
+def _facts(row: ImportRow) -> PersonFacts:
     return PersonFacts(row["given_name"], row["family_name"], row["email"], row["telephone"])
 
 
-def _body_name(session: Session, row: Row) -> str | None:
+def _body_name(session: Session, row: ImportRow) -> str | None:
     if row["role"] in people.OUTSIDE:
         return None
     known = context(session)
     return mentions.body_named(row["body"] or known.board, known)
 
 
-def _known(saving: Saving, row: Row) -> str:
+def _known(saving: Saving, row: ImportRow) -> str:
     """Say that the person is there, with a seat in the same body on some of the same days."""
     session, facts = saving.session, _facts(row)
     person = accounts.same_person(session, facts.name, facts.email)
@@ -48,7 +48,7 @@ def _known(saving: Saving, row: Row) -> str:
     return ""
 
 
-def _save(saving: Saving, row: Row) -> None:
+def _save(saving: Saving, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
     person_id = associations.person_for(session, actor=actor, facts=_facts(row))
     if not row["role"]:

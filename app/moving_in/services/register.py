@@ -16,20 +16,24 @@ from app.kernel import clock, counters, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.moving_in.domain import case_numbers, register, source
-from app.moving_in.domain.rows import Row
+from app.moving_in.domain.rows import ImportRow
 from app.moving_in.services.initiatives import MADE_UP
 from app.moving_in.services.kind import Kind, Made, Saving
 from app.registry import queries as cases
 from app.registry import services as registry
-from app.registry.domain import Confidentiality, Direction, read_others_number, series
+from app.registry.domain import Confidentiality, RecordDirection, read_others_number, series
 
 if TYPE_CHECKING:
     from app.registry.models import Case
 
-_DIRECTIONS = {"in": Direction.IN, "out": Direction.OUT, "made": Direction.INTERNAL}
+_DIRECTIONS = {
+    "in": RecordDirection.IN,
+    "out": RecordDirection.OUT,
+    "made": RecordDirection.INTERNAL,
+}
 
 
-def _missing(session: Session, case: Case, row: Row) -> list[Row]:
+def _missing(session: Session, case: Case, row: ImportRow) -> list[ImportRow]:
     """Return the records that a case lacks.
 
     Raises:
@@ -49,7 +53,7 @@ def _missing(session: Session, case: Case, row: Row) -> list[Row]:
     return missing
 
 
-def _same_case(session: Session, row: Row) -> Case | None:
+def _same_case(session: Session, row: ImportRow) -> Case | None:
     """Return the case with a row's number; 2025/2 is 2025-02 when it is about the same thing."""
     alike = (
         one
@@ -64,7 +68,7 @@ def _is_made_up(session: Session, case: Case) -> bool:
     return case.heading.startswith(MADE_UP) and bool(followup.moved_in_with(session, case.id))
 
 
-def _known(saving: Saving, row: Row) -> str:
+def _known(saving: Saving, row: ImportRow) -> str:
     if row.group == "numbering":
         pattern = association.charter(saving.session).case_pattern
         if pattern not in (Charter().case_pattern, pattern_as_kept(row["pattern"], "serial")):
@@ -83,11 +87,11 @@ def _known(saving: Saving, row: Row) -> str:
     return f"Ärendet {found.number} finns redan i diariet."
 
 
-def _renames(saving: Saving, case: Case, row: Row) -> bool:
+def _renames(saving: Saving, case: Case, row: ImportRow) -> bool:
     return case.heading != row["heading"] and _is_made_up(saving.session, case)
 
 
-def _save(saving: Saving, row: Row) -> None:
+def _save(saving: Saving, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
     if row.group == "numbering":
         pattern = pattern_as_kept(row["pattern"], "serial")
@@ -110,7 +114,7 @@ def _save(saving: Saving, row: Row) -> None:
         )
     for one in _missing(session, found, row) if found else row.of("record"):
         direction = _DIRECTIONS[one["direction"]]
-        unknown = "" if direction is Direction.INTERNAL else register.UNKNOWN_PARTY
+        unknown = "" if direction is RecordDirection.INTERNAL else register.UNKNOWN_PARTY
         registry.register_record(
             session,
             actor=actor,
@@ -127,7 +131,7 @@ def _save(saving: Saving, row: Row) -> None:
         registry.mark_case(session, actor=actor, case_id=case.id, mark=mark)
 
 
-def _open(saving: Saving, row: Row) -> Case:
+def _open(saving: Saving, row: ImportRow) -> Case:
     session, actor, day = saving.session, saving.actor, register.opened_on(row)
     if day is None:
         raise DomainError("moving_in.case_undated", field="opened_on")

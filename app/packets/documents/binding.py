@@ -15,7 +15,7 @@ from app.kernel import clock
 from app.kernel.words import day_words
 from app.packets.documents import BODY, BOLD, MARGIN, block, finished, new_canvas, shown
 from app.packets.documents.joining import About, Joiner, Link, Source, opened
-from app.packets.domain import Chapter, Contents, Mark, first_pages, marks
+from app.packets.domain import Contents, Mark, PacketChapter, first_pages, marks
 
 _WIDTH, _HEIGHT = A4
 _RIGHT = _WIDTH - MARGIN
@@ -96,7 +96,7 @@ def _row(canvas: Canvas, made: Front, mark: Mark, y: float, font: str, left: flo
 _ENOUGH = 40  # characters of a heading; a longer one may be broken in other ways
 
 
-def pages_of_items(summons: Source, chapters: Sequence[Chapter]) -> list[int]:
+def pages_of_items(summons: Source, chapters: Sequence[PacketChapter]) -> list[int]:
     """Return the page in the summons, from 0, of each item; that of the one before if not found."""
     texts = [_run_together(page.extract_text()) for page in summons.pages]
     found: list[int] = []

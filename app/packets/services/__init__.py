@@ -17,7 +17,7 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.queries import Papers
 from app.packets import queries
-from app.packets.domain import FRONT, Chapter, Contents, Paper
+from app.packets.domain import FRONT, Contents, PacketChapter, Paper
 from app.packets.models import Packet
 
 if TYPE_CHECKING:
@@ -57,12 +57,14 @@ def contents_of(session: Session, meeting: Meeting) -> Contents:
     )
 
 
-def _chapters(papers: Papers) -> Iterable[Chapter]:
+def _chapters(papers: Papers) -> Iterable[PacketChapter]:
     for item in papers.items:
-        yield Chapter(item.label, item.heading, tuple(db.part(Paper, row) for row in item.annexes))
+        yield PacketChapter(
+            item.label, item.heading, tuple(db.part(Paper, row) for row in item.annexes)
+        )
     loose = tuple(db.part(Paper, row) for row in papers.annexes if row.item_id is None)
     if loose:
-        yield Chapter("", WITHOUT_ITEM, loose)
+        yield PacketChapter("", WITHOUT_ITEM, loose)
 
 
 def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:

@@ -83,7 +83,7 @@ awaited: Hook[[Session, date], Sequence[Awaited]] = Hook("reminders.awaited")
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class AwaitedState:
     """Something awaited, with how it is with its reminders."""
 
     awaited: Awaited
@@ -92,13 +92,13 @@ class Standing:
     stopped: bool
 
 
-def standings(session: Session) -> list[Standing]:
+def standings(session: Session) -> list[AwaitedState]:
     """Return everything that is awaited, what is due first first."""
     today = clock.today()
     last, stopped = queries.last_days(session), queries.stopped(session)
     found = [one for answer in awaited(session, today) for one in answer]
     return [
-        Standing(
+        AwaitedState(
             one,
             last.get(one.key),
             None if one.key in stopped else _next_day(one, last.get(one.key), today),
@@ -124,7 +124,7 @@ def send_due(session: Session) -> None:
             _send(session, None, one)
 
 
-def _still_awaited(session: Session, keys: Sequence[Key]) -> list[Standing]:
+def _still_awaited(session: Session, keys: Sequence[Key]) -> list[AwaitedState]:
     found = [one for one in standings(session) if one.awaited.key in keys]
     if not found:
         raise DomainError("reminder.over")

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from app.figures import domain
-from app.figures.domain import Choice, Count, Gender, Listing, Measure
+from app.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
 from app.figures.domain.showing import change, number, percent, share, why_hidden, without_small
 
 COLUMNS = {
@@ -39,7 +39,7 @@ class Bar:
 
 
 @dataclass(frozen=True, slots=True)
-class Results:
+class ParticipantResults:
     """Participants by initiative and in all; None is a group that is hidden."""
 
     lines: Mapping[int, Counted]
@@ -82,7 +82,9 @@ class Results:
         return " ".join(said)
 
 
-def _line(before: Sequence[Count], during: Sequence[Count], work: set[str]) -> dict[str, int]:
+def _line(
+    before: Sequence[FigureCount], during: Sequence[FigureCount], work: set[str]
+) -> dict[str, int]:
     women, men, not_stated = (
         domain.ongoing(before, gender)
         + domain.total(during, Measure.CARRIED, Measure.NEW, gender=gender)
@@ -104,12 +106,12 @@ def _line(before: Sequence[Count], during: Sequence[Count], work: set[str]) -> d
 
 
 def results(
-    counts: Mapping[int, Sequence[Count]],
-    choices: Sequence[Choice],
+    counts: Mapping[int, Sequence[FigureCount]],
+    choices: Sequence[BreakdownChoice],
     *,
     year: int | None = None,
     least: int = 0,
-) -> Results:
+) -> ParticipantResults:
     """Add up the figures of some initiatives, without groups under ``least`` (rule SMALL).
 
     The participants of a year are those who were there when it began and those who came.
@@ -147,7 +149,7 @@ def results(
     # That none of two went to work tells how it went for both.
     few = [(key, "to_work") for key, line in lines.items() if 0 < line["ended"] < least]
     shown = without_small(cells, sums, least, telling=few)
-    return Results(
+    return ParticipantResults(
         lines={key: {name: shown[key, name] for name in COLUMNS} for key in counts},
         whole={name: shown["all", name] for name in COLUMNS},
         reasons=_bars({one.name: shown["by", one.key] for one in reasons}),

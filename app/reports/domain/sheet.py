@@ -11,9 +11,25 @@ from typing import Any
 
 from app.applications.domain.agreeing import GrantedLine
 from app.figures import domain
-from app.figures.domain import GENDERS, Choice, Count, Gender, Listing, Measure, ongoing, total
+from app.figures.domain import (
+    GENDERS,
+    BreakdownChoice,
+    FigureCount,
+    Gender,
+    Listing,
+    Measure,
+    ongoing,
+    total,
+)
 from app.figures.domain import goals as judging
-from app.figures.domain.goals import COMPUTED, VERDICT_WORDS, JudgedGoal, Result, Verdict, reaches
+from app.figures.domain.goals import (
+    COMPUTED,
+    VERDICT_WORDS,
+    GoalResult,
+    GoalVerdict,
+    JudgedGoal,
+    reaches,
+)
 from app.figures.domain.showing import number
 from app.kernel.errors import DomainError, sentence
 from app.kernel.money import kronor
@@ -87,13 +103,13 @@ class Sheet:
 
     period: Period
     individual: bool
-    choices: Sequence[Choice]
+    choices: Sequence[BreakdownChoice]
     agreed_goals: Sequence[Mapping[str, Any]] = ()
     granted: Sequence[GrantedLine] = ()
-    earlier: Sequence[Sequence[Count]] = ()
-    later: Sequence[Sequence[Count]] = ()
+    earlier: Sequence[Sequence[FigureCount]] = ()
+    later: Sequence[Sequence[FigureCount]] = ()
     since: date | None = None  # when the figures begin, if earlier reports were made elsewhere
-    sent: Sequence[Count] = ()  # its own version before a correction
+    sent: Sequence[FigureCount] = ()  # its own version before a correction
     answers: Mapping[str, Any] = field(default_factory=dict)
 
     @property
@@ -102,11 +118,11 @@ class Sheet:
         return self.period.ends_on.year
 
     @cached_property
-    def before(self) -> list[Count]:
+    def before(self) -> list[FigureCount]:
         """Return the figures of all earlier reports."""
         return [one for report in self.earlier for one in report]
 
-    def _asked(self, listing: Listing) -> list[Choice]:
+    def _asked(self, listing: Listing) -> list[BreakdownChoice]:
         """Return the breakdowns of the year, and those that were answered before they ended."""
         answered = {name.split("-")[1] for name, n in self.answers.items() if n and "-" in name}
         return [
@@ -116,12 +132,12 @@ class Sheet:
         ]
 
     @cached_property
-    def reasons(self) -> list[Choice]:
+    def reasons(self) -> list[BreakdownChoice]:
         """Return the reasons to end that it asks about."""
         return self._asked(Listing.REASON)
 
     @cached_property
-    def referrers(self) -> list[Choice]:
+    def referrers(self) -> list[BreakdownChoice]:
         """Return the referrers that it asks about."""
         return self._asked(Listing.REFERRER)
 
@@ -195,7 +211,7 @@ class Sheet:
     def _about_goals(self) -> Iterator[tuple[str, Question]]:
         verdicts = {one.value: word for one, word in VERDICT_WORDS.items()}
         if self.period.final:
-            del verdicts[Verdict.OPEN]  # rule GOAL
+            del verdicts[GoalVerdict.OPEN]  # rule GOAL
         measures = {"": "Vi skriver resultatet själva", **COMPUTED}
         for key in self.goals:
             if self.individual:
@@ -251,7 +267,7 @@ class Sheet:
         }
 
     @cached_property
-    def counts(self) -> list[Count]:
+    def counts(self) -> list[FigureCount]:
         """Return the answers as figures; those who ended are counted once, by reason."""
         named = {one.value: (one, Gender.ALL, "") for one in (Measure.VOLUME, Measure.ATTENDED)}
         for gender in domain.GENDERS:
@@ -261,19 +277,23 @@ class Sheet:
             named |= {f"why-{r.key}-{gender}": (Measure.ENDED, gender, r.key) for r in self.reasons}
         named |= {f"from-{r.key}": (Measure.REFERRED, Gender.ALL, r.key) for r in self.referrers}
         found = [
-            Count(measure, self.period.starts_on, self.period.ends_on, value, gender, breakdown)
+            FigureCount(
+                measure, self.period.starts_on, self.period.ends_on, value, gender, breakdown
+            )
             for name, (measure, gender, breakdown) in named.items()
             if name in self.questions and (value := self.count(name))
         ]
         money = {name: (Measure.USED, one.year, one.text) for name, one in self.lines.items()}
         money["forecast"] = (Measure.FORECAST, self.forecast_year, "")
         return found + [
-            Count(measure, date(year, 1, 1), date(year, 12, 31), self.count(name), breakdown=text)
+            FigureCount(
+                measure, date(year, 1, 1), date(year, 12, 31), self.count(name), breakdown=text
+            )
             for name, (measure, year, text) in money.items()
             if name in self.questions
         ]
 
-    def result(self, key: str) -> Result:
+    def result(self, key: str) -> GoalResult:
         """Return a goal's result since the start."""
         if measure := self.text(f"{key}-measure"):
             return judging.computed(measure, [*self.before, *self.counts], self.choices)
@@ -290,14 +310,14 @@ class Sheet:
             result=result.words,
             value=result.value,
             whole=result.whole,
-            verdict=Verdict(verdict)
+            verdict=GoalVerdict(verdict)
             if verdict in self.questions[f"{key}-verdict"].choices
             else None,
             comment=self.text(f"{key}-comment"),
         )
 
 
-def used(counts: Sequence[Count]) -> dict[tuple[str, int], int]:
+def used(counts: Sequence[FigureCount]) -> dict[tuple[str, int], int]:
     """Return what one report says is used so far, in öre by granted line and year."""
     return {(c.breakdown, c.ends_on.year): c.value for c in counts if c.measure is Measure.USED}
 
@@ -381,14 +401,14 @@ def _goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
     }
     if result.fault:
         yield DomainError(result.fault, field=f"{key}-result", **about)
-    elif not goal.result and goal.verdict is not Verdict.OPEN:
+    elif not goal.result and goal.verdict is not GoalVerdict.OPEN:
         yield DomainError("goal.no_result", field=f"{key}-result", **about)
     if goal.verdict is None:
         yield DomainError("goal.no_verdict", field=f"{key}-verdict", **about)
-    elif goal.verdict is Verdict.MISSED and not goal.comment:
+    elif goal.verdict is GoalVerdict.MISSED and not goal.comment:
         yield DomainError("goal.no_comment", field=f"{key}-comment", **about)
     elif (
-        goal.verdict is Verdict.REACHED
+        goal.verdict is GoalVerdict.REACHED
         and not goal.comment
         and reaches(goal.target, result) is False
     ):

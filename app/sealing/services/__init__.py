@@ -18,7 +18,7 @@ from app.kernel import clock, conditions, health, history
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError, sentence
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.hooks import Hook
 from app.kernel.machine import JobState, from_the_start
 from app.kernel.settings import settings
@@ -126,9 +126,9 @@ def seal() -> Iterator[Condition]:
         yield _key(configured.key_file)
     elif settings().production and not configured.self_made:
         said = "Ingen nyckel är inställd: det som ska förseglas blir ingen PDF."
-        yield Condition(PART, State.STOPPED, said, "Ange KLUBBA_SEAL_KEY.")
+        yield Condition(PART, HealthState.STOPPED, said, "Ange KLUBBA_SEAL_KEY.")
     else:
-        yield Condition(PART, State.RIGHT, "Förbundets egen nyckel används.")
+        yield Condition(PART, HealthState.RIGHT, "Förbundets egen nyckel används.")
     if configured.timestamp_url:
         yield from _timestamps(configured.timestamp_url)
 
@@ -139,15 +139,17 @@ def _key(file: Path) -> Condition:
     try:
         ends = keys.read(file).expires_at
     except DomainError as error:
-        return Condition(PART, State.STOPPED, sentence(error))
+        return Condition(PART, HealthState.STOPPED, sentence(error))
     day = clock.day_of(ends)
     if ends <= clock.now():
         said = f"Certifikatet slutade gälla {day}: inget kan förseglas."
-        return Condition(PART, State.STOPPED, said, "Skaffa ett nytt certifikat.")
+        return Condition(PART, HealthState.STOPPED, said, "Skaffa ett nytt certifikat.")
     said = f"Certifikatet gäller till och med {day}."
     if ends - clock.now() < _SOON:
-        return Condition(PART, State.WARNING, said, "Skaffa ett nytt certifikat före den dagen.")
-    return Condition(PART, State.RIGHT, said)
+        return Condition(
+            PART, HealthState.WARNING, said, "Skaffa ett nytt certifikat före den dagen."
+        )
+    return Condition(PART, HealthState.RIGHT, said)
 
 
 def _timestamps(address: str) -> Iterator[Condition]:
@@ -159,7 +161,7 @@ def _timestamps(address: str) -> Iterator[Condition]:
     except OSError as error:
         found = conditions.trouble(error, host=urlsplit(address).hostname or address)
         said = f"Tjänsten för tidsstämplar kan inte nås. {found.sentence}"
-        yield Condition(PART, State.STOPPED, said, found.advice)
+        yield Condition(PART, HealthState.STOPPED, said, found.advice)
 
 
 _MARK = b"/ByteRange"

@@ -17,7 +17,7 @@ from app.association.models import Body
 from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.db import Statement, prepared
-from app.kernel.lemmas import Token, tokens
+from app.kernel.lemmas import WordToken, tokens
 from app.registry import queries as registry
 from app.search.domain import Kind, Span, Told
 from app.search.models import SearchEntry, SearchFilling, SearchWord
@@ -37,7 +37,7 @@ class Found(NamedTuple):
     numbers: Counter[Kind]
 
 
-def wanted(session: Session, text: str) -> list[Token]:
+def wanted(session: Session, text: str) -> list[WordToken]:
     """Return the words that are looked for; a case number as the register writes it."""
     return list(islice(tokens(registry.sought(session, text)), _MOST_WORDS))
 
@@ -45,7 +45,7 @@ def wanted(session: Session, text: str) -> list[Token]:
 def find(
     session: Session,
     actor: Actor | None,
-    words: Sequence[Token],
+    words: Sequence[WordToken],
     kinds: Collection[Kind] = (),
     *,
     page: int = 1,
@@ -79,14 +79,14 @@ class _Way(Enum):
     EITHER = auto()  # the same, when some form does not
 
 
-def _way(word: Token) -> _Way:
+def _way(word: WordToken) -> _Way:
     first = word.keys[0]
     if not word.begins or len(first) < _SHORTEST_BEGINNING:
         return _Way.SAME
     return _Way.BEGINS if all(key.startswith(first) for key in word.keys) else _Way.EITHER
 
 
-def _values(place: int, word: Token) -> Iterator[tuple[str, Any]]:
+def _values(place: int, word: WordToken) -> Iterator[tuple[str, Any]]:
     """Yield the values of a word by the names that the statement has for them."""
     first = word.keys[0]
     yield f"keys_{place}", word.keys
@@ -199,7 +199,7 @@ def _summaries(session: Session, things: Sequence[tuple[Kind, int]]) -> Iterator
             yield kind, one
 
 
-def spans(text: str, words: Sequence[Token]) -> list[Span]:
+def spans(text: str, words: Sequence[WordToken]) -> list[Span]:
     """Return where a text holds any of the words."""
     keys = {key for word in words for key in word.keys}
     beginnings = tuple(

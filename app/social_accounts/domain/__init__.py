@@ -12,14 +12,14 @@ SEE_GOALS = permission("social_accounts.see", office, board, auditor)
 EDIT_GOALS = permission("social_accounts.edit", office)
 
 
-class Document(StrEnum):
+class GoalDocument(StrEnum):
     """What is made of a year's goals; the value stands in addresses."""
 
     SCORECARD = "styrkort"
     ACCOUNTS = "socialt-bokslut"
 
 
-DOCUMENT_WORDS = {Document.SCORECARD: "Styrkort", Document.ACCOUNTS: "Socialt bokslut"}
+DOCUMENT_WORDS = {GoalDocument.SCORECARD: "Styrkort", GoalDocument.ACCOUNTS: "Socialt bokslut"}
 
 # What a first year can begin with.
 USUAL_AREAS = {

@@ -4,9 +4,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from app.figures.domain import Gender, showing
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Weight
-from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, Verdict
-from app.figures.domain.prose import Field
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table
+from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, GoalVerdict, JudgedGoal
+from app.figures.domain.prose import ProseField
 from app.kernel.words import counted
 from app.social_accounts.domain import gender
 from app.social_accounts.domain.examples import PARTS
@@ -22,15 +22,15 @@ _EQUIVALENTS = (
 
 def light(goal: JudgedGoal) -> Cell:
     """Return green or red, always as a word with a shape."""
-    if goal.verdict in {Verdict.REACHED, Verdict.MISSED}:
+    if goal.verdict in {GoalVerdict.REACHED, GoalVerdict.MISSED}:
         return Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
     return Cell("Inte bedömt", mark="coming")
 
 
 def summary(goals: Sequence[JudgedGoal]) -> str:
     """Count the goals, so that no text has to: "3 av 5 mål är uppnådda."."""
-    reached = sum(one.verdict is Verdict.REACHED for one in goals)
-    left = sum(one.verdict is Verdict.OPEN for one in goals)
+    reached = sum(one.verdict is GoalVerdict.REACHED for one in goals)
+    left = sum(one.verdict is GoalVerdict.OPEN for one in goals)
     if left == len(goals):
         return "Inget mål är bedömt."
     if len(goals) == 1:
@@ -54,7 +54,7 @@ def goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
     """Return all goals under their areas: as a plan has them, or as they came out."""
     rows: list[Row] = []
     for n, area in enumerate((one for one in areas if one.goals), 1):
-        rows.append(Row(str(n), area.name, weight=Weight.HEADING))
+        rows.append(Row(str(n), area.name, weight=RowWeight.HEADING))
         made = _row if results else _planned
         rows += [made(f"{n}.{m}", goal) for m, goal in enumerate(area.goals, 1)]
     columns = ("Målvärde", "Resultat", "Läge") if results else ("Mäts med", "Målvärde")
@@ -66,7 +66,7 @@ def comments(goals: Sequence[JudgedGoal], *, every: bool = False) -> tuple[str, 
     lines = [
         f"- **{one.text.rstrip('.').replace('*', '')}:** {' '.join(one.comment.split())}"
         for one in goals
-        if one.comment and (every or one.verdict is not Verdict.REACHED)
+        if one.comment and (every or one.verdict is not GoalVerdict.REACHED)
     ]
     return ("\n".join(lines),) if lines else ()
 
@@ -153,19 +153,19 @@ def fields(
     goals: Mapping[int, JudgedGoal],
     participants: Participants | None,
     measures: Sequence[gender.Compared],
-) -> dict[str, Field]:
+) -> dict[str, ProseField]:
     """Return the fields by name; ``goals`` are by id. What is hidden has no value (rule SMALL)."""
 
-    def every() -> Iterator[Field]:
-        yield Field("ar", "Året", str(year))
+    def every() -> Iterator[ProseField]:
+        yield ProseField("ar", "Året", str(year))
         for name, (cell, explanation) in _COUNTED.items():
             shown = participants.shown[cell] if participants else None
-            yield Field(name, explanation, None if shown is None else showing.number(shown))
+            yield ProseField(name, explanation, None if shown is None else showing.number(shown))
         index = gender.index(measures)
-        yield Field("index", "Jämställdhetsindex", None if index is NOTHING else index.words)
-        yield Field("mal", "Hur många mål som är uppnådda", summary([*goals.values()]))
+        yield ProseField("index", "Jämställdhetsindex", None if index is NOTHING else index.words)
+        yield ProseField("mal", "Hur många mål som är uppnådda", summary([*goals.values()]))
         for key, goal in goals.items():
             result = None if goal.result == NOTHING.words else goal.result
-            yield Field(f"mal.{key}", f"Resultatet för ”{goal.text}”", result)
+            yield ProseField(f"mal.{key}", f"Resultatet för ”{goal.text}”", result)
 
     return {one.name: one for one in every()}

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.figures.domain import Gender, showing
-from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit, Weight, count_cell
+from app.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, Unit, count_cell
 from app.kernel.money import HARD_SPACE
 from app.kernel.words import day_words, listed
 from app.social_accounts.domain.goals import NOTHING, Reading
@@ -143,7 +143,7 @@ def exhibits(figures: Figures, places: Collection[str], year: int) -> tuple[Tabl
         now, before = (mean(figures, regions, one, months) for one in (year, year - 1))
         genders = [mean(figures, regions, year, months, one) for one in _BOTH]
         shares.append(Row(name, name, (_share(now), _share(before), _change(now, before))))
-        weight = Weight.SUM if name == OURS else Weight.PLAIN
+        weight = RowWeight.SUM if name == OURS else RowWeight.PLAIN
         counts.append(Row(name, name, (*_counts(now), _share(now), *map(_share, genders)), weight))
     when = months_words(year, months)
     return (

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from app.figures.domain.exhibits import Cell, Row, Table
-from app.figures.domain.goals import Result
+from app.figures.domain.goals import GoalResult
 from app.figures.domain.showing import HIDDEN, percent, share
 from app.kernel.errors import DomainError
 from app.kernel.money import HARD_SPACE
@@ -87,7 +87,7 @@ def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
     women, men = (percent(part, whole) for part, whole in parts)
     even = abs(women - men) <= MOST_POINTS if apart else max(women, men) <= MOST_SHARE
     of = "svarande" if apart else "personer"
-    read = [goals.of_persons(Result(share(*one, of), *one), least) for one in parts]
+    read = [goals.of_persons(GoalResult(share(*one, of), *one), least) for one in parts]
     if pair.hidden or (not apart and any(one.hidden for one in read)):
         # Of seven persons only three and four are even: the verdict would tell both groups.
         telling = not apart and both * (100 - MOST_SHARE) < least * 100

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from app.figures.domain import goals
-from app.figures.domain.goals import JudgedGoal, Result, Verdict
+from app.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.figures.domain.showing import number
 from app.kernel import reading
 from app.kernel.errors import DomainError
@@ -133,7 +133,7 @@ def aim(text: str, by: Yardstick, bound: Bound, target: int | None) -> Aim:
     return Aim(text, by.key, name, bound, target)
 
 
-def of_persons(found: Result, least: int, *, hidden: bool = False) -> Reading:
+def of_persons(found: GoalResult, least: int, *, hidden: bool = False) -> Reading:
     """Return a share of persons; "59 av 60" would tell of the one (rule SMALL)."""
     part, whole = found.value or 0, found.whole or 0
     if whole < least:
@@ -185,7 +185,7 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> JudgedGoa
     elif goal.bound is Bound.YES:
         met = bool(found.value)
     else:
-        met = goals.reaches(goal.target_words, Result("", found.value, found.whole))
+        met = goals.reaches(goal.target_words, GoalResult("", found.value, found.whole))
     shown = replace(found, value=None, whole=None) if found.hidden else found
     return JudgedGoal(
         text=goal.text,
@@ -195,17 +195,17 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> JudgedGoa
         result=f"Hittills: {found.words}" if early else found.words,
         value=shown.value,
         whole=shown.whole,
-        verdict={True: Verdict.REACHED, False: Verdict.MISSED, None: Verdict.OPEN}[met],
+        verdict={True: GoalVerdict.REACHED, False: GoalVerdict.MISSED, None: GoalVerdict.OPEN}[met],
         comment=goal.comment,
     )
 
 
 def lack(goal: JudgedGoal) -> str:
     """Return what must be written about a goal before the year is final (rule GOAL)."""
-    if goal.comment or goal.verdict is Verdict.REACHED or goal.result == TOO_FEW.words:
+    if goal.comment or goal.verdict is GoalVerdict.REACHED or goal.result == TOO_FEW.words:
         return ""
     text = goal.text.rstrip(".")
-    if goal.verdict is Verdict.MISSED:
+    if goal.verdict is GoalVerdict.MISSED:
         return f"Kommentera varför ”{text}” inte är uppnått."
     return f"”{text}” behöver ett resultat, eller en kommentar om varför det inte kan bedömas."
 

@@ -4,11 +4,19 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from app.figures import domain
-from app.figures.domain import COMMON_WORDS, GENDERS, Choice, Common, Count, Gender, Measure
-from app.figures.domain.exhibits import Row, Table, Weight, count_cell
-from app.figures.domain.goals import Result
+from app.figures.domain import (
+    COMMON_WORDS,
+    GENDERS,
+    BreakdownChoice,
+    Common,
+    FigureCount,
+    Gender,
+    Measure,
+)
+from app.figures.domain.exhibits import Row, RowWeight, Table, count_cell
+from app.figures.domain.goals import GoalResult
 from app.figures.domain.showing import number, share, why_hidden, without_small
-from app.reports.domain.results import Results, results
+from app.reports.domain.results import ParticipantResults, results
 from app.social_accounts.domain import goals
 from app.social_accounts.domain.gender import Pair
 
@@ -49,7 +57,7 @@ class Participants:
 
     exact: Mapping[_Key, int]
     shown: Mapping[_Key, int | None]
-    results: Results
+    results: ParticipantResults
 
     def readings(self) -> dict[str, goals.Reading]:
         """Return the results of goals that the reports give."""
@@ -60,7 +68,7 @@ class Participants:
             row = rows.get(key, key)
             part = self.exact[row, Gender.ALL]
             hidden = self.shown[row, Gender.ALL] is None
-            said = Result(share(part, ended, "avslutade"), part, ended)
+            said = GoalResult(share(part, ended, "avslutade"), part, ended)
             # "Färre än 5 av 12" would print a whole that is hidden.
             found[key] = (
                 goals.TOO_FEW
@@ -98,7 +106,7 @@ class Participants:
             for key, line in self.results.lines.items()
         ]
         sums = tuple(count_cell(self.results.whole[one]) for one in _BY_INITIATIVE)
-        each.append(Row("all", "Totalt", sums, Weight.SUM))
+        each.append(Row("all", "Totalt", sums, RowWeight.SUM))
         return (
             self._table("participants", "Alla insatser", ("Grupp", *genders.values()), whole),
             self._table("initiatives", "Varje insats", ("Insats", *_BY_INITIATIVE.values()), each),
@@ -111,7 +119,10 @@ class Participants:
 
 
 def _column(
-    counts: Sequence[Count], choices: Sequence[Choice], year: int, gender: Gender | None
+    counts: Sequence[FigureCount],
+    choices: Sequence[BreakdownChoice],
+    year: int,
+    gender: Gender | None,
 ) -> dict[str, int]:
     during = [one for one in counts if one.ends_on.year == year]
     earlier = domain.ongoing([one for one in counts if one.ends_on.year < year], gender)
@@ -139,7 +150,11 @@ def _column(
 
 
 def participants(
-    counts: Mapping[int, Sequence[Count]], choices: Sequence[Choice], *, year: int, least: int
+    counts: Mapping[int, Sequence[FigureCount]],
+    choices: Sequence[BreakdownChoice],
+    *,
+    year: int,
+    least: int,
 ) -> Participants:
     """Add up the reports; what Läget i insatserna hides stays hidden here (rule SMALL)."""
     every = [one for own in counts.values() for one in own]

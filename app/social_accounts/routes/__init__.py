@@ -5,7 +5,7 @@ from typing import Any, TypeVar
 
 from flask import Blueprint, render_template, request, url_for
 
-from app.figures.domain.prose import Field
+from app.figures.domain.prose import ProseField
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.forms import Form, chosen_id
@@ -101,7 +101,7 @@ def remarks_on(sources: Sources, areas: list[Area]) -> list[dict[str, str]]:
     ]
 
 
-def _fields(plan: GoalYear) -> list[Field]:
+def _fields(plan: GoalYear) -> list[ProseField]:
     sources = Sources(db.session(), plan)
     return list(queries.fields_of(sources, queries.live_areas(sources)).values())
 

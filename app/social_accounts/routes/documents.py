@@ -16,23 +16,23 @@ from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
 from app.kernel.web import Answer, download, download_xlsx
 from app.social_accounts import queries, routes
-from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, Document
+from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, GoalDocument
 from app.social_accounts.models import GoalYear
 
 pages = Blueprint("social_documents", __name__)
-_NAME = f"<any({', '.join(repr(one.value) for one in Document)}):name>"
+_NAME = f"<any({', '.join(repr(one.value) for one in GoalDocument)}):name>"
 _OFFERED = {
-    Document.SCORECARD: "Målen med resultat, och kommentarer till dem som inte är uppnådda.",
-    Document.ACCOUNTS: "Texter, mål, deltagare, jämställdhetsindex och godkända goda exempel.",
+    GoalDocument.SCORECARD: "Målen med resultat, och kommentarer till dem som inte är uppnådda.",
+    GoalDocument.ACCOUNTS: "Texter, mål, deltagare, jämställdhetsindex och godkända goda exempel.",
 }
 
 
-def _key(plan: GoalYear, document: Document) -> str:
+def _key(plan: GoalYear, document: GoalDocument) -> str:
     """Name what is offered; one that is made final anew has to be chosen anew."""
     return f"{document}-{plan.edition}"
 
 
-def _is_public(plan: GoalYear | None, document: Document) -> bool:
+def _is_public(plan: GoalYear | None, document: GoalDocument) -> bool:
     if plan is None or plan.final_at is None:
         return False
     return indicators.is_public(db.session(), plan.year, _key(plan, document))
@@ -42,10 +42,10 @@ def _is_public(plan: GoalYear | None, document: Document) -> bool:
 @requires(SEE_GOALS)
 def page(year: int, name: str) -> Answer:
     """Show a document."""
-    session, document = db.session(), Document(name)
+    session, document = db.session(), GoalDocument(name)
     plan, remarks = queries.plan(session, year), []
     values = routes.frame(year, plan)
-    if plan and values["may_edit"] and document is Document.ACCOUNTS:
+    if plan and values["may_edit"] and document is GoalDocument.ACCOUNTS:
         sources = queries.Sources(session, plan)
         remarks = routes.remarks_on(sources, queries.live_areas(sources))
     return render_template(
@@ -63,7 +63,7 @@ def page(year: int, name: str) -> Answer:
 @requires(SEE_GOALS)
 def word(year: int, name: str) -> Answer:
     """Answer with a document in Word."""
-    paper = db.required(queries.paper(db.session(), year, Document(name)))
+    paper = db.required(queries.paper(db.session(), year, GoalDocument(name)))
     content = figures.as_word(db.session(), paper)
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
@@ -72,7 +72,7 @@ def word(year: int, name: str) -> Answer:
 @requires(SEE_GOALS)
 def excel(year: int, name: str) -> Answer:
     """Answer with a document's tables."""
-    paper = db.required(queries.paper(db.session(), year, Document(name)))
+    paper = db.required(queries.paper(db.session(), year, GoalDocument(name)))
     return download_xlsx(figures.as_workbook(paper.title, tables_in(paper.chapters)), paper.title)
 
 
@@ -80,7 +80,7 @@ def excel(year: int, name: str) -> Answer:
 @requires(PUBLIC)
 def public_word(year: int, name: str) -> Answer:
     """Give everybody a final document that the association has chosen to show."""
-    if not _is_public(routes.begun(year), Document(name)):
+    if not _is_public(routes.begun(year), GoalDocument(name)):
         raise NotFound
     return word(year, name)
 

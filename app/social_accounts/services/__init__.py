@@ -6,7 +6,7 @@ from typing import TypeVar
 
 from sqlalchemy.orm import Session
 
-from app.figures.domain.goals import Verdict
+from app.figures.domain.goals import GoalVerdict
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -180,7 +180,7 @@ def follow_up(
     aim = replace(goal.aim, result=result if by_hand else "", comment=comment)
     sources = queries.Sources(session, plan)
     found = goals.outcome(aim, {} if by_hand else sources.readings(), sources.least)
-    if found.verdict is Verdict.MISSED and not comment:
+    if found.verdict is GoalVerdict.MISSED and not comment:
         raise DomainError("social.no_comment", field="comment")
     values = {"result": aim.result, "comment": comment}
     labels = ({"result": "Resultat"} if by_hand else {}) | {"comment": "Kommentar"}

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 
 from app.books.domain.showing import printed
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Weight, tables_in
-from app.figures.domain.prose import Field
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, tables_in
+from app.figures.domain.prose import ProseField
 from app.kernel.actor import auditor, board, office, permission
 
 SEE_STATEMENTS = permission("statements.see", office, board, auditor)
@@ -47,7 +47,7 @@ EXHIBITS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Fault:
+class FailedCheck:
     """A failed check. ``key`` stays as long as the same cells differ by the same amount."""
 
     key: str
@@ -58,7 +58,7 @@ class Fault:
 
 
 @dataclass(frozen=True, slots=True)
-class Lack:
+class MissingInput:
     """Something that the tables are made of and that is not there."""
 
     text: str
@@ -82,12 +82,12 @@ class Statements:
     kind: PaperKind
     year: int
     exhibits: Mapping[str, tuple[Exhibit, ...]] = field(default_factory=dict)
-    fields: Mapping[str, Field] = field(default_factory=dict)
-    faults: tuple[Fault, ...] = ()
-    lacks: tuple[Lack, ...] = ()
+    fields: Mapping[str, ProseField] = field(default_factory=dict)
+    faults: tuple[FailedCheck, ...] = ()
+    lacks: tuple[MissingInput, ...] = ()
 
     @property
-    def remarks(self) -> tuple[Fault | Lack, ...]:
+    def remarks(self) -> tuple[FailedCheck | MissingInput, ...]:
         """Return all that is wrong or lacking."""
         return (*self.faults, *self.lacks)
 
@@ -136,19 +136,19 @@ class Item:
 
     key: str
     label: str
-    weight: Weight = Weight.PLAIN
+    weight: RowWeight = RowWeight.PLAIN
     note: str = ""
     rare: bool = False
 
 
 def heading(key: str, label: str) -> Item:
     """Return a row of words only."""
-    return Item(key, label, Weight.HEADING)
+    return Item(key, label, RowWeight.HEADING)
 
 
 def total(key: str, label: str, note: str = "") -> Item:
     """Return a row that sums others."""
-    return Item(key, label, Weight.SUM, note)
+    return Item(key, label, RowWeight.SUM, note)
 
 
 def table(
@@ -159,7 +159,9 @@ def table(
         Row(
             item.key,
             item.label,
-            () if item.weight is Weight.HEADING else tuple(one.cell(item.key) for one in columns),
+            ()
+            if item.weight is RowWeight.HEADING
+            else tuple(one.cell(item.key) for one in columns),
             item.weight,
             item.note,
         )

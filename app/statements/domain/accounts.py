@@ -4,33 +4,33 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from datetime import date
 
-from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, BookLine, Section
-from app.books.domain.outcome import Outcome
+from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, BookLine, StatementSection
+from app.books.domain.outcome import BookOutcome
 from app.budget.domain.plan import LUMP, is_contribution
 from app.figures.domain.exhibits import Table
 from app.kernel.words import day_words
 from app.statements.domain import HEADINGS, Column, Exhibit, Item, heading, table, total
 
 _OF_THE_YEAR = {"opening", "direct", "equity_brought", "result"}  # which no balances tell
-_PRINTED = tuple(one.value for one in Section if one is not Section.CLOSING)
+_PRINTED = tuple(one.value for one in StatementSection if one is not StatementSection.CLOSING)
 
 
 @dataclass(frozen=True, slots=True)
 class Books:
     """A year, or its first part, and the whole year before if it is known."""
 
-    now: Outcome
-    before: Outcome | None
+    now: BookOutcome
+    before: BookOutcome | None
     lines: Mapping[str, BookLine]
-    same_period: Outcome | None = None  # of last year, beside the first part of this one
+    same_period: BookOutcome | None = None  # of last year, beside the first part of this one
 
-    def opening(self, booked: Outcome) -> Outcome | None:
+    def opening(self, booked: BookOutcome) -> BookOutcome | None:
         """Return the balances that a year began with: its own, or those of last year's end."""
         return booked.opening or (self.before if booked is self.now else None)
 
     def columns(
         self,
-        amounts: Callable[[Outcome], Mapping[str, int]],
+        amounts: Callable[[BookOutcome], Mapping[str, int]],
         behind: Mapping[str, str] | None = None,
         *,
         on_day: bool = False,
@@ -59,7 +59,7 @@ class Books:
         return found
 
 
-def period(booked: Outcome) -> str:
+def period(booked: BookOutcome) -> str:
     """Write "2024", or "januari–augusti 2025" as short as a column wants it."""
     if booked.whole_year:
         return str(booked.year)
@@ -67,14 +67,14 @@ def period(booked: Outcome) -> str:
     return f"{'jan' if booked.ends_on.month == 1 else f'jan–{month}'} {booked.year}"
 
 
-def links(booked: Outcome, behind: Mapping[str, str]) -> dict[str, str]:
+def links(booked: BookOutcome, behind: Mapping[str, str]) -> dict[str, str]:
     """Return where the accounts behind each line, section and initiative are."""
     start = f"/bokforing/{booked.year}"
     found = {key: f"{start}/rader/{key}" for key in (*booked.lines, *_PRINTED)}
-    found.pop(Section.CLOSING, None)
+    found.pop(StatementSection.CLOSING, None)
     # The accounts of equity lack the year's result.
-    found["equity_brought"] = found[Section.EQUITY]
-    found[Section.EQUITY] = f"/aret/{booked.year}/bokslut/eget-kapital"
+    found["equity_brought"] = found[StatementSection.EQUITY]
+    found[StatementSection.EQUITY] = f"/aret/{booked.year}/bokslut/eget-kapital"
     for row, key in behind.items():
         found[row] = found.get(key) or f"/aret/{booked.year}/bokslut/{key}"
     found |= {initiative_key(one): f"{start}/insatser/{one}" for one in booked.initiatives}
@@ -88,31 +88,38 @@ def initiative_key(initiative_id: int) -> str:
     return f"initiative-{initiative_id}"
 
 
-def _section(section: Section, *, rare: bool = False) -> Item:
+def _section(section: StatementSection, *, rare: bool = False) -> Item:
     return Item(section, SECTION_WORDS[section], note=str(NOTES.get(section, "")), rare=rare)
 
 
-def results(sums: Mapping[Section, int]) -> dict[str, int]:
+def results(sums: Mapping[StatementSection, int]) -> dict[str, int]:
     """Return the rows of a resultaträkning from its sections; what is spent has a minus."""
     ore: dict[str, int] = {one: -one.sign * sums.get(one, 0) for one in RESULTS}
-    operating = ore[Section.INCOME] + ore[Section.COST] + ore[Section.DEPRECIATION]
-    after_fin = operating + ore[Section.FIN_INCOME] + ore[Section.FIN_COST]
-    result = after_fin + ore[Section.EXTRAORDINARY]
+    operating = (
+        ore[StatementSection.INCOME]
+        + ore[StatementSection.COST]
+        + ore[StatementSection.DEPRECIATION]
+    )
+    after_fin = operating + ore[StatementSection.FIN_INCOME] + ore[StatementSection.FIN_COST]
+    result = after_fin + ore[StatementSection.EXTRAORDINARY]
     return ore | {"operating_result": operating, "after_fin": after_fin, "result": result}
 
 
-def _result_word(booked: Outcome) -> str:
+def _result_word(booked: BookOutcome) -> str:
     return "Årets resultat" if booked.whole_year else "Periodens resultat"
 
 
 def income_statement(books: Books) -> Table:
     """Return the resultaträkning."""
     items = (
-        *map(_section, (Section.INCOME, Section.COST, Section.DEPRECIATION)),
+        *map(
+            _section,
+            (StatementSection.INCOME, StatementSection.COST, StatementSection.DEPRECIATION),
+        ),
         total("operating_result", "Verksamhetens resultat"),
-        *map(_section, (Section.FIN_INCOME, Section.FIN_COST)),
+        *map(_section, (StatementSection.FIN_INCOME, StatementSection.FIN_COST)),
         total("after_fin", "Resultat efter finansiella poster"),
-        _section(Section.EXTRAORDINARY),
+        _section(StatementSection.EXTRAORDINARY),
         total("result", _result_word(books.now)),
     )
     columns = books.columns(
@@ -121,15 +128,15 @@ def income_statement(books: Books) -> Table:
     return table("income_statement", HEADINGS["income_statement"], items, columns)
 
 
-def _balances(booked: Outcome) -> dict[str, int]:
-    ore: dict[str, int] = {one: booked.total(one) for one in Section if one.is_balance}
-    debts = ore[Section.LONG_DEBT] + ore[Section.LIABILITIES]
+def _balances(booked: BookOutcome) -> dict[str, int]:
+    ore: dict[str, int] = {one: booked.total(one) for one in StatementSection if one.is_balance}
+    debts = ore[StatementSection.LONG_DEBT] + ore[StatementSection.LIABILITIES]
     return ore | {
-        "current_assets": ore[Section.RECEIVABLES] + ore[Section.CASH],
+        "current_assets": ore[StatementSection.RECEIVABLES] + ore[StatementSection.CASH],
         "assets": booked.assets,
         "equity_brought": booked.equity - booked.result,
         "result": booked.result,
-        "equity_and_liabilities": booked.equity + ore[Section.PROVISIONS] + debts,
+        "equity_and_liabilities": booked.equity + ore[StatementSection.PROVISIONS] + debts,
     }
 
 
@@ -137,17 +144,17 @@ def balance_sheet(books: Books) -> Table:
     """Return the balansräkning."""
     items = (
         heading("assets_heading", "Tillgångar"),
-        _section(Section.FIXED_ASSETS, rare=True),
-        *map(_section, (Section.RECEIVABLES, Section.CASH)),
+        _section(StatementSection.FIXED_ASSETS, rare=True),
+        *map(_section, (StatementSection.RECEIVABLES, StatementSection.CASH)),
         total("current_assets", "Summa omsättningstillgångar"),
         total("assets", "Summa tillgångar"),
         heading("debts_heading", "Eget kapital, avsättningar och skulder"),
         Item("equity_brought", "Balanserat resultat"),
         Item("result", _result_word(books.now)),
-        total(Section.EQUITY, "Summa eget kapital", str(NOTES[Section.EQUITY])),
-        _section(Section.PROVISIONS, rare=True),
-        _section(Section.LONG_DEBT, rare=True),
-        _section(Section.LIABILITIES),
+        total(StatementSection.EQUITY, "Summa eget kapital", str(NOTES[StatementSection.EQUITY])),
+        _section(StatementSection.PROVISIONS, rare=True),
+        _section(StatementSection.LONG_DEBT, rare=True),
+        _section(StatementSection.LIABILITIES),
         total("equity_and_liabilities", "Summa eget kapital, avsättningar och skulder"),
     )
     columns = books.columns(_balances, on_day=True)
@@ -156,30 +163,32 @@ def balance_sheet(books: Books) -> Table:
 
 def without_second_sum(one: Table) -> Table:
     """Return a table as it is printed: without anläggningstillgångar the assets have one sum."""
-    if any(row.key == Section.FIXED_ASSETS for row in one.rows):
+    if any(row.key == StatementSection.FIXED_ASSETS for row in one.rows):
         return one
     return replace(one, rows=tuple(row for row in one.rows if row.key != "current_assets"))
 
 
-def _flows(booked: Outcome, opening: Outcome | None) -> dict[str, int]:
-    ore = {"result": booked.result, "closing": booked.total(Section.CASH)}
+def _flows(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:
+    ore = {"result": booked.result, "closing": booked.total(StatementSection.CASH)}
     if opening is None:
         return ore
-    grew = {one: booked.total(one) - opening.total(one) for one in Section if one.is_balance}
-    written_off = booked.total(Section.DEPRECIATION)
-    non_cash = written_off + grew[Section.PROVISIONS]
-    working = grew[Section.LIABILITIES] - grew[Section.RECEIVABLES]
+    grew = {
+        one: booked.total(one) - opening.total(one) for one in StatementSection if one.is_balance
+    }
+    written_off = booked.total(StatementSection.DEPRECIATION)
+    non_cash = written_off + grew[StatementSection.PROVISIONS]
+    working = grew[StatementSection.LIABILITIES] - grew[StatementSection.RECEIVABLES]
     return ore | {
         "non_cash": non_cash,
         "before_working_capital": booked.result + non_cash,
-        "receivables_change": -grew[Section.RECEIVABLES],
-        "liabilities_change": grew[Section.LIABILITIES],
+        "receivables_change": -grew[StatementSection.RECEIVABLES],
+        "liabilities_change": grew[StatementSection.LIABILITIES],
         "operating": booked.result + non_cash + working,
-        "investing": -grew[Section.FIXED_ASSETS] - written_off,
-        "financing": grew[Section.LONG_DEBT],
-        "direct": grew[Section.EQUITY] - booked.result,
-        "change": grew[Section.CASH],
-        "opening": opening.total(Section.CASH),
+        "investing": -grew[StatementSection.FIXED_ASSETS] - written_off,
+        "financing": grew[StatementSection.LONG_DEBT],
+        "direct": grew[StatementSection.EQUITY] - booked.result,
+        "change": grew[StatementSection.CASH],
+        "opening": opening.total(StatementSection.CASH),
     }
 
 
@@ -187,7 +196,7 @@ _BEHIND_FLOWS = {
     "receivables_change": "fordringar",
     "liabilities_change": "skulder",
     "financing": "lan",
-    "closing": Section.CASH,
+    "closing": StatementSection.CASH,
 }
 _DIRECT = Item("direct", "Förändringar direkt i eget kapital", rare=True)
 
@@ -222,17 +231,17 @@ def cash_flow(books: Books) -> Table:
 def investments(books: Books) -> Exhibit:
     """Return the investeringsredovisning: one sentence when nothing is owned or bought."""
 
-    def amounts(booked: Outcome) -> dict[str, int]:
+    def amounts(booked: BookOutcome) -> dict[str, int]:
         ore = {
-            "depreciation": -booked.total(Section.DEPRECIATION),
-            "closing": booked.total(Section.FIXED_ASSETS),
+            "depreciation": -booked.total(StatementSection.DEPRECIATION),
+            "closing": booked.total(StatementSection.FIXED_ASSETS),
         }
         if opening := books.opening(booked):
-            ore["opening"] = opening.total(Section.FIXED_ASSETS)
+            ore["opening"] = opening.total(StatementSection.FIXED_ASSETS)
             ore["invested"] = ore["closing"] - ore["opening"] - ore["depreciation"]
         return ore
 
-    columns = books.columns(amounts, {"closing": Section.FIXED_ASSETS})
+    columns = books.columns(amounts, {"closing": StatementSection.FIXED_ASSETS})
     if not any(columns[0].ore.values()):
         return f"Förbundet har inte gjort några investeringar under {books.now.year}."
     items = (
@@ -246,18 +255,18 @@ def investments(books: Books) -> Exhibit:
 
 def notes(books: Books) -> tuple[Table, ...]:
     """Return the notes: the lines of four sections, and how equity has changed."""
-    listed = [_note(books, section) for section in NOTES if section is not Section.EQUITY]
+    listed = [_note(books, section) for section in NOTES if section is not StatementSection.EQUITY]
     return (*listed, _equity_note(books))
 
 
-def _named(section: Section) -> tuple[str, str]:
+def _named(section: StatementSection) -> tuple[str, str]:
     return f"note_{NOTES[section]}", f"Not {NOTES[section]}. {SECTION_WORDS[section]}"
 
 
-def _note(books: Books, section: Section) -> Table:
+def _note(books: Books, section: StatementSection) -> Table:
     own = [line for line in books.lines.values() if line.section is section]
 
-    def amounts(booked: Outcome) -> dict[str, int]:
+    def amounts(booked: BookOutcome) -> dict[str, int]:
         ore = booked.lines
         # Contributions that are booked together do not say that a member has paid nothing.
         known = (
@@ -273,7 +282,7 @@ def _note(books: Books, section: Section) -> Table:
 
 
 def _equity_note(books: Books) -> Table:
-    def amounts(booked: Outcome) -> dict[str, int]:
+    def amounts(booked: BookOutcome) -> dict[str, int]:
         brought, opening = booked.equity - booked.result, books.opening(booked)
         began = opening.equity if opening else brought
         ore = {"opening": began, "direct": brought - began}
@@ -285,5 +294,5 @@ def _equity_note(books: Books) -> Table:
         Item("result", _result_word(books.now)),
         total("total", "Summa eget kapital"),
     )
-    columns = books.columns(amounts, {"total": Section.EQUITY}, on_day=True)
-    return table(*_named(Section.EQUITY), items, columns)
+    columns = books.columns(amounts, {"total": StatementSection.EQUITY}, on_day=True)
+    return table(*_named(StatementSection.EQUITY), items, columns)

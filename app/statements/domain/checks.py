@@ -5,16 +5,16 @@ from dataclasses import replace
 from itertools import product
 from typing import NamedTuple
 
-from app.books.domain.checks import Break
-from app.books.domain.outcome import Outcome, rounded, whole_kronor
+from app.books.domain.checks import OpeningGap
+from app.books.domain.outcome import BookOutcome, rounded, whole_kronor
 from app.budget.domain.plan import LUMP, is_contribution
 from app.budget.domain.sharing import MemberShare
 from app.figures.domain import keeping
-from app.figures.domain.exhibits import Table, Weight
+from app.figures.domain.exhibits import RowWeight, Table
 from app.figures.domain.showing import number, percent
 from app.kernel.money import HARD_SPACE
 from app.kernel.words import listed
-from app.statements.domain import Fault, Frozen, operations
+from app.statements.domain import FailedCheck, Frozen, operations
 
 _HALF_A_KRONA = 50
 OVERTAKEN = "LAST:frozen"
@@ -130,7 +130,7 @@ class Cells:
         return next((at for at, one in enumerate(headings) if one.startswith(word)), None)
 
 
-def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[Fault]:
+def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[FailedCheck]:
     """Yield the fault when a cell is not the sum of others; a row that is not printed is nought."""
     parts = [one for one in terms if one]
     values = [one.sign * one.value for one in parts if one.value is not None]
@@ -149,7 +149,7 @@ def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[Fault]:
         f"{rounded(sum(values))}. Skillnaden är {rounded(abs(difference))}."
     )
     key = f"ADD:{whole.key}={parts[0].key}:{difference}"
-    yield Fault(key, "ADD", text, whole.href or parts[0].href, stops=True)
+    yield FailedCheck(key, "ADD", text, whole.href or parts[0].href, stops=True)
 
 
 def _terms(whole: Spot, parts: Sequence[Spot]) -> str:
@@ -165,11 +165,11 @@ def _terms(whole: Spot, parts: Sequence[Spot]) -> str:
 
 
 def _totals(table: Table) -> Sequence[tuple[str, ...]]:
-    plain = (row.key for row in table.rows if row.weight is Weight.PLAIN)
+    plain = (row.key for row in table.rows if row.weight is RowWeight.PLAIN)
     return _SUMS.get(table.key) or [("total", *plain)]
 
 
-def _sums(cells: Cells, table: Table) -> Iterator[Fault]:
+def _sums(cells: Cells, table: Table) -> Iterator[FailedCheck]:
     for place, rows in product(range(len(table.columns) - 1), _totals(table)):
         yield from _compared(*(cells.at(f"{table.key}.{row}", place) for row in rows))
 
@@ -185,7 +185,7 @@ def with_rounding(table: Table) -> Table:
     return table
 
 
-def _deviations(cells: Cells, table: Table) -> Iterator[Fault]:
+def _deviations(cells: Cells, table: Table) -> Iterator[FailedCheck]:
     place, budget = cells.column(table.key, operations.DEVIATION), cells.column(table.key, "Budget")
     if place is None or budget is None:
         return
@@ -204,7 +204,7 @@ def _fees(cells: Cells, table: str, place: int) -> list[Spot | None]:
     return [cells.at(f"{table}.{key}", place) for key in own]
 
 
-def _between(cells: Cells) -> Iterator[Fault]:
+def _between(cells: Cells) -> Iterator[FailedCheck]:
     at = cells.at
     for place in (0, LAST_YEAR):
         for one, other in _SAME:
@@ -222,7 +222,7 @@ def _between(cells: Cells) -> Iterator[Fault]:
         )
 
 
-def _solidity(cells: Cells) -> Iterator[Fault]:
+def _solidity(cells: Cells) -> Iterator[FailedCheck]:
     for place in (0, LAST_YEAR):
         said, assets = cells.at("overview.solidity", place), cells.at("balance_sheet.assets", place)
         equity = cells.value("balance_sheet.equity", place)
@@ -235,10 +235,10 @@ def _solidity(cells: Cells) -> Iterator[Fault]:
                 f"kapital är {number(counted)}{HARD_SPACE}% av ”{assets.label}” ({assets.where}). "
                 f"Skillnaden är {difference} procentenheter."
             )
-            yield Fault(f"ADD:{said.key}:{difference}", "ADD", text, stops=True)
+            yield FailedCheck(f"ADD:{said.key}:{difference}", "ADD", text, stops=True)
 
 
-def _typed_years(cells: Cells, href: str) -> Iterator[Fault]:
+def _typed_years(cells: Cells, href: str) -> Iterator[FailedCheck]:
     """Yield where equity in the overview does not follow from the year before, beyond the notes."""
     width = len(cells.tables["overview"].columns) - 1 if "overview" in cells.tables else 0
     for place in range(width - 1):
@@ -248,7 +248,7 @@ def _typed_years(cells: Cells, href: str) -> Iterator[Fault]:
                 yield replace(fault, href=href, stops=False)
 
 
-def added(tables: Iterable[Table]) -> list[Fault]:
+def added(tables: Iterable[Table]) -> list[FailedCheck]:
     """Return where totals are not their parts, or one thing has two values (rule ADD).
 
     Half a krona for each term is rounding, and is passed in silence.
@@ -269,11 +269,11 @@ def _own_rows(cells: Cells) -> Iterator[str]:
     for key, table in cells.tables.items():
         if key in {"income_statement", "balance_sheet", "note_1", "note_2", "note_3", "note_4"}:
             for row in table.rows:
-                if row.weight is Weight.PLAIN and not row.note and row.key not in follow:
+                if row.weight is RowWeight.PLAIN and not row.note and row.key not in follow:
                     yield f"{key}.{row.key}"
 
 
-def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iterator[Fault]:
+def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iterator[FailedCheck]:
     """Yield where last year's column is not what was signed for that year (rule LAST)."""
     now, then = Cells(tables), Cells(signed)
     if not then.tables or now.value("income_statement.result", LAST_YEAR) is None:
@@ -288,7 +288,7 @@ def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iter
                 f"årsredovisningen för {year - 1} står {rounded(was)}. "
                 f"Skillnaden är {rounded(abs(ore - was))}."
             )
-            yield Fault(f"LAST:{name}:{ore - was}", "LAST", text, spot.href)
+            yield FailedCheck(f"LAST:{name}:{ore - was}", "LAST", text, spot.href)
 
 
 def moved(frozen: Iterable[Table], today: Iterable[Table]) -> Iterator[str]:
@@ -300,7 +300,7 @@ def moved(frozen: Iterable[Table], today: Iterable[Table]) -> Iterator[str]:
             yield f"{was.label}: {rounded(was.value)} i dokumentet, {rounded(ore)} i dag."
 
 
-def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[Fault]:
+def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
     """Yield a warning when books or budget have been changed after a document was frozen."""
     both = {one.key for one in frozen.tables} & {one.key for one in tables}
     then, now = ([one for one in every if one.key in both] for every in (frozen.tables, tables))
@@ -309,10 +309,12 @@ def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[Fault]:
             f"Dagens siffror är inte desamma som i {frozen.title.lower()}. Det gäller "
             f"{'; '.join(captions)}. {' '.join(moved(then, now))}"
         )
-        yield Fault(OVERTAKEN, "LAST", text.strip(), frozen.path)
+        yield FailedCheck(OVERTAKEN, "LAST", text.strip(), frozen.path)
 
 
-def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str]) -> Iterator[Fault]:
+def unbooked(
+    booked: BookOutcome, paid: Mapping[int, int], names: Mapping[int, str]
+) -> Iterator[FailedCheck]:
     """Yield where what is paid in Klubba is not what is booked on the initiative (rule PAID).
 
     ``paid`` leaves out the initiatives whose payments are not known.
@@ -323,7 +325,9 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
             f"Förbundet har betalat ut {rounded(sum(paid.values()))} för {booked.year}, men i "
             "bokföringen står ingenting på någon insats. Det kan därför inte stämmas av."
         )
-        yield Fault(f"PAID:all:{sum(paid.values())}", "PAID", text, f"/bokforing/{booked.year}")
+        yield FailedCheck(
+            f"PAID:all:{sum(paid.values())}", "PAID", text, f"/bokforing/{booked.year}"
+        )
         return
     for key, name in names.items():
         difference = ore.get(key, 0) - paid.get(key, 0)
@@ -332,10 +336,10 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
                 f"{name}: {rounded(ore.get(key, 0))} är bokfört, men {rounded(paid[key])} är "
                 f"utbetalt för {booked.year}. Skillnaden är {rounded(abs(difference))}."
             )
-            yield Fault(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")
+            yield FailedCheck(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")
 
 
-def unreceived(booked: Outcome, decided: Iterable[MemberShare]) -> Iterator[Fault]:
+def unreceived(booked: BookOutcome, decided: Iterable[MemberShare]) -> Iterator[FailedCheck]:
     """Yield where a member's contribution is booked otherwise than it is decided (rule PAID)."""
     ore, href = booked.lines, f"/bidrag/{booked.year}"
     every = [(one.line, one.name, one.decided, ore.get(one.line, 0)) for one in decided]
@@ -348,10 +352,10 @@ def unreceived(booked: Outcome, decided: Iterable[MemberShare]) -> Iterator[Faul
                 f"Bidrag från {name}: {rounded(paid)} är bokfört, men {rounded(wanted)} är "
                 f"beslutat för {booked.year}. Skillnaden är {rounded(abs(paid - wanted))}."
             )
-            yield Fault(f"PAID:{line}:{paid - wanted}", "PAID", text, href)
+            yield FailedCheck(f"PAID:{line}:{paid - wanted}", "PAID", text, href)
 
 
-def unsplit(tables: Iterable[Table], year: int) -> Iterator[Fault]:
+def unsplit(tables: Iterable[Table], year: int) -> Iterator[FailedCheck]:
     """Yield a warning when costs stand on no initiative, while one that is budgeted has none."""
     cells = Cells(tables)
     rest, budget = cells.value("costs.unnamed"), cells.column("costs", "Budget")
@@ -363,26 +367,26 @@ def unsplit(tables: Iterable[Table], year: int) -> Iterator[Fault]:
             f"{rounded(rest)} av kostnaderna för insatser står inte på någon insats, och på "
             f"{listed(bare)} är ingenting bokfört. Kostnad per insats kan därför ge fel bild."
         )
-        yield Fault(f"PAID:unnamed:{rest}", "PAID", text, f"/bokforing/{year}")
+        yield FailedCheck(f"PAID:unnamed:{rest}", "PAID", text, f"/bokforing/{year}")
 
 
-def broken(year: int, breaks: Iterable[Break]) -> Iterator[Fault]:
+def broken(year: int, breaks: Iterable[OpeningGap]) -> Iterator[FailedCheck]:
     """Yield the accounts that begin the year otherwise than they ended the last (rule BOOKS)."""
     for one in breaks:
         key = f"BOOKS:{one.account or one.name}:{one.opened - one.closed}"
-        yield Fault(key, "BOOKS", one.words, f"/bokforing/{year}")
+        yield FailedCheck(key, "BOOKS", one.words, f"/bokforing/{year}")
 
 
-def unplaced(accounts: Sequence[str], href: str) -> Fault:
+def unplaced(accounts: Sequence[str], href: str) -> FailedCheck:
     """Return that a newer file waits, with the accounts that have no line (rule PLACE)."""
     text = "En nyare bokföringsfil är inläst men används inte, så tabellerna visar den förra."
     if accounts:
         named = [*accounts[:5], f"{len(accounts) - 5} till"] if accounts[6:] else accounts
         text += f" Det här har saldo men ingen rad: {listed(named)}."
-    return Fault(f"PLACE:{href}", "PLACE", text, href, stops=bool(accounts))
+    return FailedCheck(f"PLACE:{href}", "PLACE", text, href, stops=bool(accounts))
 
 
-def large_equity(tables: Iterable[Table], limit: int) -> Iterator[Fault]:
+def large_equity(tables: Iterable[Table], limit: int) -> Iterator[FailedCheck]:
     """Yield a warning when equity is over ``limit`` per cent of the contributions (rule EQ)."""
     cells = Cells(tables)
     equity, fees = cells.at("balance_sheet.equity"), cells.at("operating.fees")
@@ -395,4 +399,4 @@ def large_equity(tables: Iterable[Table], limit: int) -> Iterator[Fault]:
             f"{rounded(fees.value)}. Det är {rounded(over)} över förbundets gräns på "
             f"{limit}{HARD_SPACE}%."
         )
-        yield Fault(f"EQ:{over}", "EQ", text, equity.href)
+        yield FailedCheck(f"EQ:{over}", "EQ", text, equity.href)

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from app.books.domain.outcome import rounded
 from app.figures.domain.exhibits import Table
 from app.figures.domain.goals import summary
-from app.figures.domain.prose import Field
+from app.figures.domain.prose import ProseField
 from app.figures.domain.showing import number, percent, share
 from app.kernel.money import HARD_SPACE
 from app.statements.domain.checks import LAST_YEAR, Cells
@@ -63,12 +63,14 @@ def _share(part: int | None, whole: int | None, of: str = "") -> str | None:
     return f"{number(percent(part, whole))}{HARD_SPACE}% {of}".strip()
 
 
-def of_books(tables: Iterable[Table]) -> Iterator[Field]:
+def of_books(tables: Iterable[Table]) -> Iterator[ProseField]:
     """Yield the amounts of the year and of the year before."""
     cells = Cells(tables)
     for name, cell, words in _BOOKED:
-        yield Field(name, words, _money(_ore(cells, cell, 0)))
-        yield Field(f"{name}.i_fjol", f"{words} året innan", _money(_ore(cells, cell, LAST_YEAR)))
+        yield ProseField(name, words, _money(_ore(cells, cell, 0)))
+        yield ProseField(
+            f"{name}.i_fjol", f"{words} året innan", _money(_ore(cells, cell, LAST_YEAR))
+        )
     equity, assets, initiatives, cost = (
         _ore(cells, name, 0)
         for name in (
@@ -78,50 +80,54 @@ def of_books(tables: Iterable[Table]) -> Iterator[Field]:
             "-income_statement.cost",
         )
     )
-    yield Field("soliditet", "Eget kapital i procent av tillgångarna", _share(equity, assets))
+    yield ProseField("soliditet", "Eget kapital i procent av tillgångarna", _share(equity, assets))
     part = _share(initiatives, cost, "av verksamhetens kostnader")
-    yield Field("andel.insatser", "Insatsernas andel av kostnaderna", part)
+    yield ProseField("andel.insatser", "Insatsernas andel av kostnaderna", part)
     rows = cells.tables["costs"].rows if "costs" in cells.tables else ()
     paid = sum(row.key not in {"unnamed", "total"} and bool(row.cells[0].value) for row in rows)
     words = "Antal insatser med utfall i tabellen Kostnad per insats"
-    yield Field("insatser.med_kostnad", words, number(paid) if paid else None)
+    yield ProseField("insatser.med_kostnad", words, number(paid) if paid else None)
 
 
-def expected(word: str, ore: Mapping[str, int]) -> Iterator[Field]:
+def expected(word: str, ore: Mapping[str, int]) -> Iterator[ProseField]:
     """Yield the fields of a budget or a forecast, from its rows in the driftredovisning."""
     for name, row, sign, words in _EXPECTED:
         value = _money(sign * ore[row]) if ore else None
-        yield Field(f"{word.lower()}.{name}", f"{word}: {words}", value)
+        yield ProseField(f"{word.lower()}.{name}", f"{word}: {words}", value)
 
 
-def of_reports(found: Participation | None) -> Iterator[Field]:
+def of_reports(found: Participation | None) -> Iterator[ProseField]:
     """Yield the participants; a hidden group has no value, so no text can hold it (rule SMALL)."""
     whole = found.results.whole if found and found.results.lines else {}
     for name, key, words in _COUNTED:
         value = whole.get(key)
-        yield Field(name, words, None if value is None else number(value))
+        yield ProseField(name, words, None if value is None else number(value))
     for name, key, among, of, words in _SHARES:
         part, every = whole.get(key), whole.get(among)
-        yield Field(name, words, share(part, every, of) if part is not None and every else None)
+        yield ProseField(
+            name, words, share(part, every, of) if part is not None and every else None
+        )
     initiatives = found.initiatives if found else ()
     count = number(len(initiatives) + len(found.outside)) if found else None
-    yield Field("insatser", "Antal insatser med överenskommelse i Klubba under året", count)
+    yield ProseField("insatser", "Antal insatser med överenskommelse i Klubba under året", count)
     goals = summary([goal for one in initiatives for goal in one.goals])
-    yield Field("insatser.mal", "Hur många av insatsernas mål som är uppnådda", goals or None)
+    yield ProseField("insatser.mal", "Hur många av insatsernas mål som är uppnådda", goals or None)
 
 
-def of_whole_year(tables: Iterable[Table]) -> Iterator[Field]:
+def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
     """Yield what only an årsredovisning knows."""
     cells = Cells(tables)
     staff = cells.value("overview.staff")
     source = "Antal anställda skrivs in under Ekonomi, Bokföring, Nyckeltal."
-    yield Field("anstallda", "Antal anställda", None if staff is None else number(staff), source)
+    yield ProseField(
+        "anstallda", "Antal anställda", None if staff is None else number(staff), source
+    )
     deviation = _ore(cells, "operating.result", cells.column("operating", DEVIATION))
-    yield Field("avvikelse", "Resultatet minus det budgeterade", _money(deviation))
+    yield ProseField("avvikelse", "Resultatet minus det budgeterade", _money(deviation))
 
 
-def of_year(year: int) -> Iterator[Field]:
+def of_year(year: int) -> Iterator[ProseField]:
     """Yield the years, so that a text can be used again."""
-    yield Field("ar", "Året som dokumentet gäller", str(year))
-    yield Field("ar.i_fjol", "Året innan", str(year - 1))
-    yield Field("ar.nasta", "Året efter", str(year + 1))
+    yield ProseField("ar", "Året som dokumentet gäller", str(year))
+    yield ProseField("ar.i_fjol", "Året innan", str(year - 1))
+    yield ProseField("ar.nasta", "Året efter", str(year + 1))

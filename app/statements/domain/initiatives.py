@@ -5,12 +5,12 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.books.domain.outcome import is_year_end
-from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight, count_cell
+from app.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, count_cell
 from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, summary
 from app.figures.domain.showing import HIDDEN, number, share
 from app.kernel.words import day_words
-from app.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, Results
-from app.statements.domain import UNKNOWN, Exhibit, Lack
+from app.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
+from app.statements.domain import UNKNOWN, Exhibit, MissingInput
 
 _RARE = {"others", "volume"}
 
@@ -32,7 +32,7 @@ class Earlier:
     """Last year's participants, and the names also of the initiatives that ended then."""
 
     names: Mapping[int, str]
-    results: Results
+    results: ParticipantResults
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ class Participation:
 
     year: int
     initiatives: Sequence[Reported]
-    results: Results
+    results: ParticipantResults
     summary: str
     outside: Sequence[str]  # the initiatives that reported the year outside Klubba
     before: Earlier | None = None
@@ -71,14 +71,14 @@ def _participants(found: Participation) -> Table:
     why = results.hidden_note or (last.hidden_note if last and hidden else "")
     remark = f"{NOT_PERSONS if rows[1:] else ''} {why}".strip()
     rows.append(
-        Row("total", "Summa", cells(results.whole, last.whole if last else None), Weight.SUM)
+        Row("total", "Summa", cells(results.whole, last.whole if last else None), RowWeight.SUM)
     )
     columns = ["Insats", *(COLUMNS[key] for key in shown)]
     columns += [f"Deltagare {found.year - 1}"] if last else []
     return Table("participants", f"Deltagare {found.year}", tuple(columns), tuple(rows), remark)
 
 
-def _charts(results: Results) -> Iterator[Chart]:
+def _charts(results: ParticipantResults) -> Iterator[Chart]:
     for caption, bars in results.charts.items():
         key, word = ("reasons", "Orsak") if bars is results.reasons else ("referrers", "Remittent")
         rows = tuple(Row(one.label, one.label, (count_cell(one.value),)) for one in bars)
@@ -103,7 +103,7 @@ def _result(goal: JudgedGoal, least: int, *, telling: bool) -> str:
     )
 
 
-def _goals(one: Reported, results: Results) -> Table:
+def _goals(one: Reported, results: ParticipantResults) -> Table:
     telling = None in results.lines.get(one.id, {}).values()
     rows = tuple(
         Row(
@@ -141,7 +141,7 @@ def annex(found: Participation) -> tuple[Exhibit, ...]:
     return (*filter(None, [text]), *counted, *goals)
 
 
-def unsettled(found: Participation, until: date) -> Iterator[Lack]:
+def unsettled(found: Participation, until: date) -> Iterator[MissingInput]:
     """Yield the initiatives whose accepted reports do not reach the end of a document's period."""
     what = f"hela {found.year}" if is_year_end(until) else f"hela tiden till den {day_words(until)}"
     for one in found.initiatives:
@@ -150,4 +150,4 @@ def unsettled(found: Participation, until: date) -> Iterator[Lack]:
                 f"{one.name} saknar godkänd rapport för {what}, så deltagare och mål är "
                 f"ofullständiga. {one.reporting}"
             )
-            yield Lack(text, f"/insatser/{one.id}", stops=False)
+            yield MissingInput(text, f"/insatser/{one.id}", stops=False)

@@ -5,8 +5,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from app.books.domain.lines import ASSETS, DEBTS, RESULTS, BookLine, Section
-from app.books.domain.outcome import KeyFigures, Outcome, Post
+from app.books.domain.lines import ASSETS, DEBTS, RESULTS, BookLine, StatementSection
+from app.books.domain.outcome import AccountPost, BookOutcome, KeyFigures
 from app.budget.domain import plan
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.figures.domain.showing import number
@@ -35,11 +35,11 @@ class Expected:
     """A whole year's budget or forecast; ``heading`` is "Budget 2026"."""
 
     heading: str
-    ore: Mapping[plan.Item, int]
+    ore: Mapping[plan.BudgetItem, int]
     href: str = ""
 
     @property
-    def initiatives(self) -> list[tuple[plan.Item, int]]:
+    def initiatives(self) -> list[tuple[plan.BudgetItem, int]]:
         """Return what goes to initiatives, named or not."""
         return [(item, ore) for item, ore in self.ore.items() if item.line in plan.FRAME_LINES]
 
@@ -87,16 +87,16 @@ def per_cent(value: int | None) -> Cell:
     return UNKNOWN if value is None else Cell(f"{number(value)}{HARD_SPACE}%", value, Unit.PER_CENT)
 
 
-def is_for_initiative(post: Post) -> bool:
+def is_for_initiative(post: AccountPost) -> bool:
     """Say whether a cost is an initiative's; so is that of a project with a line of its own."""
     named = post.initiative_id is not None or post.object_name == post.line.name
     return named or post.line.key in plan.FRAME_LINES
 
 
-def _spent(booked: Outcome) -> list[tuple[plan.Item, int]]:
+def _spent(booked: BookOutcome) -> list[tuple[plan.BudgetItem, int]]:
     """Return the costs of initiatives, as a budget would have them."""
     return [
-        (plan.Item(post.line.key, post.object_name, post.initiative_id), post.ore)
+        (plan.BudgetItem(post.line.key, post.object_name, post.initiative_id), post.ore)
         for post in filter(is_for_initiative, booked.costs)
     ]
 
@@ -107,15 +107,15 @@ def _operations(
     """Return the rows of the driftredovisning; what is spent has a minus."""
     sums = summed((lines[key].section, value) for key, value in ore)
     fees = sum(value for key, value in ore if plan.is_contribution(key))
-    spent = sums[Section.COST] + sums[Section.DEPRECIATION]
-    net_cost = sums[Section.INCOME] - fees - spent
+    spent = sums[StatementSection.COST] + sums[StatementSection.DEPRECIATION]
+    net_cost = sums[StatementSection.INCOME] - fees - spent
     result = -sum(section.sign * sums[section] for section in RESULTS)
     return {
-        "income": sums[Section.INCOME],
-        "cost": -sums[Section.COST],
+        "income": sums[StatementSection.INCOME],
+        "cost": -sums[StatementSection.COST],
         "initiatives": -initiatives,
         "administration": initiatives - spent,
-        "other_income": sums[Section.INCOME] - fees,
+        "other_income": sums[StatementSection.INCOME] - fees,
         "net_cost": net_cost,
         "fees": fees,
         "financial": result - net_cost - fees,
@@ -144,9 +144,9 @@ def _beside(
 def operating(books: Books, budget: Expected | None, forecast: Expected | None) -> Table:
     """Return the driftredovisning."""
 
-    def booked(one: Outcome) -> dict[str, int]:
+    def booked(one: BookOutcome) -> dict[str, int]:
         ore = _operations(books.lines, one.lines.items(), sum(ore for _, ore in _spent(one)))
-        return ore | {"equity": one.equity, "cash": one.total(Section.CASH)}
+        return ore | {"equity": one.equity, "cash": one.total(StatementSection.CASH)}
 
     def expected(one: Expected | None) -> Column | None:
         if one is None:
@@ -179,7 +179,7 @@ class _Initiatives:
         self._keys = {plan.folded(name): key for key, name in self._labels.items()}
         self._rows: set[str] = set()  # those that some column has
 
-    def key(self, item: plan.Item) -> str:
+    def key(self, item: plan.BudgetItem) -> str:
         """Return the row that something stands on; a new name gets one."""
         if item.initiative_id:
             return initiative_key(item.initiative_id)
@@ -189,7 +189,7 @@ class _Initiatives:
         self._labels.setdefault(key, item.name)
         return key
 
-    def summed(self, amounts: Iterable[tuple[plan.Item, int]]) -> Mapping[str, int]:
+    def summed(self, amounts: Iterable[tuple[plan.BudgetItem, int]]) -> Mapping[str, int]:
         """Return öre by row, and their sum."""
         found: Counter[str] = Counter()
         for item, ore in amounts:
@@ -252,31 +252,34 @@ class Amount(NamedTuple):
 
     name: str
     sign: int
-    counts: Callable[[Post], int]  # −1 for a post that is taken away
+    counts: Callable[[AccountPost], int]  # −1 for a post that is taken away
     is_change: bool = False  # of balances, since the year began
 
 
-def _of(section: Section) -> Callable[[Post], bool]:
+def _of(section: StatementSection) -> Callable[[AccountPost], bool]:
     return lambda post: post.line.section is section
 
 
-def _initiative(post: Post) -> bool:
-    return post.line.section is Section.COST and is_for_initiative(post)
+def _initiative(post: AccountPost) -> bool:
+    return post.line.section is StatementSection.COST and is_for_initiative(post)
 
 
-def _administration(post: Post) -> bool:
-    return post.line.section in {Section.COST, Section.DEPRECIATION} and not _initiative(post)
+def _administration(post: AccountPost) -> bool:
+    return post.line.section in {
+        StatementSection.COST,
+        StatementSection.DEPRECIATION,
+    } and not _initiative(post)
 
 
-def _fee(post: Post) -> bool:
+def _fee(post: AccountPost) -> bool:
     return plan.is_contribution(post.line.key)
 
 
-def _other_income(post: Post) -> bool:
-    return post.line.section is Section.INCOME and not _fee(post)
+def _other_income(post: AccountPost) -> bool:
+    return post.line.section is StatementSection.INCOME and not _fee(post)
 
 
-def _equity(post: Post) -> int:
+def _equity(post: AccountPost) -> int:
     return (post.line.section in ASSETS) - (post.line.section in DEBTS)
 
 
@@ -287,13 +290,19 @@ AMOUNTS = {
     "ovriga-kostnader": Amount("Administration och övriga kostnader", -1, _administration),
     "andra-intakter": Amount("Andra intäkter än medlemmarnas bidrag", 1, _other_income),
     "bidrag": Amount("Medlemmarnas bidrag", 1, _fee),
-    "fordringar": Amount("Förändring av fordringar", -1, _of(Section.RECEIVABLES), is_change=True),
-    "skulder": Amount("Förändring av skulder", 1, _of(Section.LIABILITIES), is_change=True),
-    "lan": Amount("Förändring av långfristiga skulder", 1, _of(Section.LONG_DEBT), is_change=True),
+    "fordringar": Amount(
+        "Förändring av fordringar", -1, _of(StatementSection.RECEIVABLES), is_change=True
+    ),
+    "skulder": Amount(
+        "Förändring av skulder", 1, _of(StatementSection.LIABILITIES), is_change=True
+    ),
+    "lan": Amount(
+        "Förändring av långfristiga skulder", 1, _of(StatementSection.LONG_DEBT), is_change=True
+    ),
 }
 
 
-def _by_account(booked: Outcome, amount: Amount, sign: int) -> Counter[str]:
+def _by_account(booked: BookOutcome, amount: Amount, sign: int) -> Counter[str]:
     posts = filter(amount.counts, booked.posts)
     return summed((one.called, sign * amount.counts(one) * one.ore) for one in posts)
 

@@ -86,7 +86,7 @@ class Group:
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class AskedQuestion:
     """One question to one group; its key is the same from year to year.
 
     ``answers`` go from the lowest to the highest. The key figure is the share that gave one of the
@@ -112,7 +112,7 @@ class Questionnaire:
     """What one group is asked; it stands from when the survey opens."""
 
     group: Group
-    questions: tuple[Question, ...]
+    questions: tuple[AskedQuestion, ...]
 
 
 class SurveyState(StrEnum):
@@ -186,7 +186,7 @@ def is_overdue(last_day: date | None, today: date) -> bool:
     return last_day is not None and last_day < today
 
 
-def questions_to(group: str, questions: Sequence[Question]) -> list[Question]:
+def questions_to(group: str, questions: Sequence[AskedQuestion]) -> list[AskedQuestion]:
     """Return a group's questions, in their order."""
     return [one for one in questions if one.group == group]
 
@@ -197,7 +197,7 @@ def seems_best_first(answers: Sequence[str]) -> bool:
     return bool(graded and _BAD.search(graded[-1]) and not _BAD.search(graded[0]))
 
 
-def check_question(question: Question, others: Sequence[Question]) -> None:
+def check_question(question: AskedQuestion, others: Sequence[AskedQuestion]) -> None:
     """Refuse a question that cannot be answered or counted, or that its group has already."""
     different = len({one.casefold() for one in question.answers})
     if different != len(question.answers) or not 1 < different <= MOST_ANSWERS:

@@ -5,7 +5,7 @@ Indicators and questions are quoted from ``SOURCE``; docs/surveys.md says what i
 
 from dataclasses import dataclass
 
-from app.surveys.domain import Group, Question
+from app.surveys.domain import AskedQuestion, Group
 
 SOURCE = (
     "Indikatorer för finansiell samordning från Nationella Nätverket för Samordningsförbund (NNS), "
@@ -87,10 +87,10 @@ SCALES = {"often": OFTEN, "much": MUCH, "yes": YES}
 _MUCH_OF_THREE = Scale(MUCH.answers, 3)
 
 
-def _ask(key: str, scale: Scale, text: str, told: str = "") -> Question:
+def _ask(key: str, scale: Scale, text: str, told: str = "") -> AskedQuestion:
     """Return a question whose key is "indicator.group", with ".2" for the indicator's second."""
     indicator, group, *_ = key.split(".")
-    return Question(key, group, text, scale.answers, scale.positive, int(indicator), told)
+    return AskedQuestion(key, group, text, scale.answers, scale.positive, int(indicator), told)
 
 
 _IF_PLANNED = "Svara bara om ni har börjat planera."
@@ -238,11 +238,11 @@ QUESTIONS = (
     ),
 )
 # The source wants the referrers' view on indicator 6, and has no question to them.
-SUGGESTED = (Question("own.referrers", "referrers", _PLANNED, MUCH.answers, MUCH.positive, 6),)
+SUGGESTED = (AskedQuestion("own.referrers", "referrers", _PLANNED, MUCH.answers, MUCH.positive, 6),)
 NATIONAL = {one.key: one for one in QUESTIONS}
 
 
-def is_national(question: Question) -> bool:
+def is_national(question: AskedQuestion) -> bool:
     """Say whether a question is asked and counted as the catalogue has it."""
     quoted = NATIONAL.get(question.key)
     asked = (question.text, question.answers, question.positive)

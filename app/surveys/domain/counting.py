@@ -6,7 +6,7 @@ from hashlib import sha256
 from itertools import zip_longest
 
 from app.figures.domain import Gender
-from app.surveys.domain import Group, Question, SurveyState
+from app.surveys.domain import AskedQuestion, Group, SurveyState
 
 SHEETS = "sheets"  # in the place of a question's key: how many forms there are, as one number
 REMEMBERED = 300  # forms of one link: some seconds' worth at the fastest, and mostly all
@@ -16,7 +16,7 @@ Counts = dict[str, dict[str, list[int]]]
 """By gender and question's key: how many gave each answer, from the lowest to the highest."""
 
 
-def nothing(group: Group, questions: Iterable[Question]) -> Counts:
+def nothing(group: Group, questions: Iterable[AskedQuestion]) -> Counts:
     """Return every count that a group's answers can add to, at nought."""
     widths = {SHEETS: 1} | {one.key: len(one.answers) for one in questions}
     return {
@@ -39,7 +39,7 @@ def together(*parts: Counts) -> Counts:
     return whole
 
 
-def chosen_in(sent: Mapping[str, str], questions: Iterable[Question]) -> dict[str, int]:
+def chosen_in(sent: Mapping[str, str], questions: Iterable[AskedQuestion]) -> dict[str, int]:
     """Return the place of the answer to each question that a form has one of its answers to."""
     return {
         one.key: at
@@ -65,7 +65,7 @@ def sheets_in(counts: Counts) -> int:
     return sum(sum(rows.get(SHEETS, ())) for rows in counts.values())
 
 
-def faults(counts: Counts, questions: Sequence[Question]) -> list[tuple[str, str]]:
+def faults(counts: Counts, questions: Sequence[AskedQuestion]) -> list[tuple[str, str]]:
     """Return gender and key of the rows that cannot be: they have more answers than forms."""
     widths = {SHEETS: 1} | {one.key: len(one.answers) for one in questions}
     return [
@@ -94,7 +94,7 @@ class Answered:
         """Return how many have answered, of one gender or of all."""
         return sum(self._row(SHEETS, gender))
 
-    def answers(self, question: Question, gender: Gender | None = None) -> list[int]:
+    def answers(self, question: AskedQuestion, gender: Gender | None = None) -> list[int]:
         """Return how many gave each answer, from the lowest to the highest."""
         return _added([[0] * len(question.answers), self._row(question.key, gender)])
 
@@ -108,5 +108,5 @@ class Counted:
     title: str
     state: SurveyState
     groups: tuple[Group, ...]
-    questions: tuple[Question, ...]
+    questions: tuple[AskedQuestion, ...]
     links: tuple[Answered, ...]

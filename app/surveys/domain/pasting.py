@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from app.kernel import reading
 from app.kernel.errors import DomainError
-from app.surveys.domain import Question, counting
+from app.surveys.domain import AskedQuestion, counting
 
 SHEETS_WORD = "Antal blanketter"
 _NUMBERED = re.compile(r"(?:fråga|f)? ?(\d+)\b[.:)]? ?(.*)")
@@ -19,7 +19,7 @@ _NOTHING = {"", "-", "–"}
 Cells = list[str]
 
 
-def read_counts(text: str, questions: Sequence[Question]) -> dict[str, list[int]]:
+def read_counts(text: str, questions: Sequence[AskedQuestion]) -> dict[str, list[int]]:
     """Return the pasted rows by their questions' keys, and the number of forms if it is told.
 
     A row is known by its question's number or words; rows of numbers only must be all questions.
@@ -69,7 +69,7 @@ def _is_label(cell: str) -> bool:
     return bool(_LETTER.search(cell) and not re.fullmatch(r"\d+ ?st", cell)) or cell.endswith(".")
 
 
-def _is_heading(cells: Cells, questions: Sequence[Question]) -> bool:
+def _is_heading(cells: Cells, questions: Sequence[AskedQuestion]) -> bool:
     """Tell a row of answers from a row of counts, also where the answers are "1" to "5"."""
     said = [_folded(one) for one in cells]
     if sum(map(_is_label, cells[1:])) > 1 or all(map(_is_label, filter(None, cells))):
@@ -78,7 +78,7 @@ def _is_heading(cells: Cells, questions: Sequence[Question]) -> bool:
     return said[0] in {"", *_BESIDE} and any(scale <= set(said) for scale in scales)
 
 
-def _question(label: str, questions: Sequence[Question]) -> Question:
+def _question(label: str, questions: Sequence[AskedQuestion]) -> AskedQuestion:
     numbered = _NUMBERED.fullmatch(_folded(label))
     words = {_folded(label), numbered[2] if numbered else ""}
     for one in questions:
@@ -90,7 +90,7 @@ def _question(label: str, questions: Sequence[Question]) -> Question:
 
 
 def _in_order(
-    rows: list[tuple[Cells, Cells]], questions: Sequence[Question], *, alone: bool
+    rows: list[tuple[Cells, Cells]], questions: Sequence[AskedQuestion], *, alone: bool
 ) -> dict[str, list[int]]:
     """Read rows that do not name their questions in words."""
     if not rows:
@@ -107,7 +107,7 @@ def _in_order(
     }
 
 
-def _row(cells: Cells, first: int, heading: Cells, question: Question) -> list[int]:
+def _row(cells: Cells, first: int, heading: Cells, question: AskedQuestion) -> list[int]:
     answers = [_folded(one) for one in question.answers]
     if heading and not set(answers) <= set(heading):
         raise DomainError("paste.heading", row=question.text, answers=", ".join(question.answers))

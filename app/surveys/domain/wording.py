@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 
 from app.figures.domain import Gender
-from app.surveys.domain import Question
+from app.surveys.domain import AskedQuestion
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +92,7 @@ def page_texts(intro: str) -> list[str]:
     return [*filter(None, [intro]), *WORDS.values(), *GENDER_ANSWERS.values()]
 
 
-def question_texts(questions: Iterable[Question]) -> list[str]:
+def question_texts(questions: Iterable[AskedQuestion]) -> list[str]:
     """Return what some questions say, each text once."""
     said = (text for one in questions for text in (one.text, one.help, *one.answers) if text)
     return list(dict.fromkeys(said))
@@ -104,7 +104,7 @@ def field_of(text: str) -> str:
 
 
 def offered(
-    translations: Mapping[str, Mapping[str, str]], questions: Iterable[Question]
+    translations: Mapping[str, Mapping[str, str]], questions: Iterable[AskedQuestion]
 ) -> list[Language]:
     """Return Swedish, and the languages that some of these questions are translated into."""
     asked = {one.text for one in questions}

@@ -7,7 +7,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer, see_other
 from app.kernel.words import listed
 from app.surveys import domain, forms, queries, routes
-from app.surveys.domain import Group, Question, SurveyState, catalogue, wording
+from app.surveys.domain import AskedQuestion, Group, SurveyState, catalogue, wording
 from app.surveys.routes import answering
 from app.surveys.services import designing
 
@@ -84,7 +84,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
     asked = db.required(survey.groups.get(key))
     quoted = {one.key: one for one in domain.questions_to(key, catalogue.QUESTIONS)}
     own = {one.key: one for one in domain.questions_to(key, survey.questions)}
-    new = Question("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
+    new = AskedQuestion("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
     before = db.required((quoted | own | {_NEW: new}).get(name))
     whole = survey.state is SurveyState.DRAFT or name not in own
     form = (forms.QuestionForm if whole else forms.KeyFigureForm).of(before, survey.version_id)

@@ -13,7 +13,14 @@ from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.surveys import domain, queries
-from app.surveys.domain import SURVEY_MACHINE, Group, Question, SurveyEvent, SurveyState, counting
+from app.surveys.domain import (
+    SURVEY_MACHINE,
+    AskedQuestion,
+    Group,
+    SurveyEvent,
+    SurveyState,
+    counting,
+)
 from app.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 note = history.Noting("survey")
@@ -43,7 +50,7 @@ def create(
     year: int,
     title: str,
     groups: Iterable[Group],
-    questions: Iterable[Question],
+    questions: Iterable[AskedQuestion],
 ) -> Survey:
     """Make a draft that has no links yet; raises ``survey.twice``."""
     if queries.named(session, year, title):

@@ -11,7 +11,7 @@ from app.kernel import db, editing
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.surveys import domain
-from app.surveys.domain import Group, Question, catalogue
+from app.surveys.domain import AskedQuestion, Group, catalogue
 from app.surveys.domain.wording import Language, field_of
 from app.surveys.models import Survey, SurveyQuestion
 from app.surveys.services import add_link, create, link_group, lock, note
@@ -70,7 +70,7 @@ def _keep(survey: Survey, rows: Sequence[SurveyQuestion]) -> None:
 
 
 def save_question(
-    session: Session, *, actor: Actor, survey: Survey, question: Question, version: int
+    session: Session, *, actor: Actor, survey: Survey, question: AskedQuestion, version: int
 ) -> None:
     """Change a question, or add one; a group's first question gives it a link.
 

@@ -11,9 +11,9 @@ from enum import StrEnum
 from fractions import Fraction
 
 from app.association.domain import PartyType
-from app.books.domain.lines import STATE, Section
-from app.books.domain.outcome import Outcome, Post, whole_kronor
-from app.budget.domain.plan import FRAME_LINES, Plan, is_contribution
+from app.books.domain.lines import STATE, StatementSection
+from app.books.domain.outcome import AccountPost, BookOutcome, whole_kronor
+from app.budget.domain.plan import FRAME_LINES, BudgetPlan, is_contribution
 from app.figures.domain.exhibits import Cell, Row, Table
 from app.figures.domain.showing import number
 from app.kernel.actor import office, permission
@@ -199,19 +199,19 @@ class Fact:
 Facts = dict[str, Fact]
 
 
-def of_books(books: Outcome) -> str:
+def of_books(books: BookOutcome) -> str:
     """Say how far the books go."""
     return "Bokföringen." if books.whole_year else f"Bokföringen till och med {books.ends_on}."
 
 
-def is_effort(post: Post) -> bool:
+def is_effort(post: AccountPost) -> bool:
     """Say whether a cost is an initiative's, and not the administration's."""
     return post.line.key in FRAME_LINES or post.initiative_id is not None
 
 
 def association_facts(
-    books: Outcome | None,
-    plan: Plan | None,
+    books: BookOutcome | None,
+    plan: BudgetPlan | None,
     decided: Mapping[str, int],
     parties: Mapping[str, PartyType],
 ) -> Facts:
@@ -231,7 +231,7 @@ def association_facts(
     if books and books.whole_year:
         found["equity_closing"] = Fact(books.equity, of_books(books))
     if plan:
-        own = plan.total(Section.COST) - plan.for_initiatives()
+        own = plan.total(StatementSection.COST) - plan.for_initiatives()
         found["administration_budget"] = Fact(own, f"Budgeten, {plan.words}.")
     return found
 
@@ -240,9 +240,9 @@ def _party(line: str, parties: Mapping[str, PartyType]) -> str:
     return _PARTIES.get(parties.get(line, PartyType.STATE_FK), "state")
 
 
-def scb_facts(books: Outcome, parties: Mapping[str, PartyType]) -> Facts:
+def scb_facts(books: BookOutcome, parties: Mapping[str, PartyType]) -> Facts:
     """Return every amount of the räkenskapssammandrag; each krona is on one row of each part."""
-    posts: defaultdict[str, list[Post]] = defaultdict(list)
+    posts: defaultdict[str, list[AccountPost]] = defaultdict(list)
     for post in books.posts:
         for key in _rows(post, parties):
             posts[key].append(post)
@@ -259,22 +259,22 @@ def scb_facts(books: Outcome, parties: Mapping[str, PartyType]) -> Facts:
     return found | {key: Fact(ore) for key, ore in totals.items()}
 
 
-def _rows(post: Post, parties: Mapping[str, PartyType]) -> list[str]:
+def _rows(post: AccountPost, parties: Mapping[str, PartyType]) -> list[str]:
     """Go by the lines where the office has placed the accounts: not all keep to Kommun-Bas."""
     line, section = post.line.key, post.line.section
-    if section is Section.COST:
+    if section is StatementSection.COST:
         paid_out = line == "board" and post.account.startswith("5")  # arvoden, not meetings
         kind = "personnel" if paid_out else _BY_LINE.get(line, "other_costs")
         return [section, "efforts" if is_effort(post) else kind]
-    if section is Section.INCOME:
+    if section is StatementSection.INCOME:
         other = _party(line, parties) if is_contribution(line) else "other_income"
         return [section, _BY_LINE.get(line, other)]
-    if section is Section.PROVISIONS and post.account.startswith(_PENSIONS):
+    if section is StatementSection.PROVISIONS and post.account.startswith(_PENSIONS):
         return ["pensions"]
     return [_BY_LINE.get(line, section)]
 
 
-def _accounts(posts: Iterable[Post]) -> str:
+def _accounts(posts: Iterable[AccountPost]) -> str:
     accounts = sorted({one.account for one in posts})
     if len(accounts) > _MOST_ACCOUNTS:
         return f"Bokfört på {len(accounts)} konton från {accounts[0]} till {accounts[-1]}."
@@ -365,7 +365,7 @@ class Value:
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class ExportPart:
     """Values under one heading."""
 
     heading: str
@@ -373,7 +373,7 @@ class Part:
 
 
 @dataclass(frozen=True, slots=True)
-class Initiative:
+class InitiativeValues:
     """What is known of one initiative; ``without`` are the fields that are not asked of it."""
 
     id: str
@@ -399,13 +399,15 @@ def parts(
     tool: Tool,
     layout: Layout,
     facts: Facts,
-    initiatives: Sequence[Initiative],
+    initiatives: Sequence[InitiativeValues],
     kept: Mapping[str, Kept],
-) -> Iterator[Part]:
+) -> Iterator[ExportPart]:
     """Yield the page from top to bottom."""
     for name in layout.sorted(tool.blocks):
         block = tool.blocks[name]
-        for one in initiatives if name == INITIATIVE else [Initiative("", block.heading, facts)]:
+        for one in (
+            initiatives if name == INITIATIVE else [InitiativeValues("", block.heading, facts)]
+        ):
             keys = {
                 key: f"{key}-{one.id}" if one.id else key for key in layout.sorted(block.fields)
             }
@@ -421,7 +423,7 @@ def parts(
                 for key, own in keys.items()
                 if key not in one.without
             ]
-            yield Part(one.name, values)
+            yield ExportPart(one.name, values)
 
 
 def siblings(tool: Tool, layout: Layout, key: str) -> list[str]:
@@ -430,7 +432,7 @@ def siblings(tool: Tool, layout: Layout, key: str) -> list[str]:
     return next((layout.sorted(group) for group in groups if key in group), [])
 
 
-def as_table(title: str, found: Iterable[Part], *, thousands: bool) -> Table:
+def as_table(title: str, found: Iterable[ExportPart], *, thousands: bool) -> Table:
     """Return the page for a workbook, a row for each value."""
     rows = [
         Row(

@@ -9,14 +9,14 @@ from zlib import crc32
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import DIRECTION_WORDS, ApplicationKind, Direction
+from app.applications.domain import DIRECTION_WORDS, ApplicationKind, InitiativeDirection
 from app.applications.queries import answers as application_answers
 from app.association import queries as association
 from app.books import queries as books
 from app.books.domain.lines import member_key
-from app.books.domain.outcome import Outcome
+from app.books.domain.outcome import BookOutcome
 from app.budget import queries as budget
-from app.budget.domain.plan import Plan
+from app.budget.domain.plan import BudgetPlan
 from app.followup import queries as followup
 from app.followup.domain import InitiativeState
 from app.followup.models import Initiative
@@ -38,7 +38,7 @@ class Export:
     """One tool's page of one year; ``lacks`` says why values are missing or may change."""
 
     layout: Layout
-    parts: list[exports.Part]
+    parts: list[exports.ExportPart]
     lacks: list[tuple[str, str]]  # with the endpoint that mends it
 
     @property
@@ -89,14 +89,16 @@ def export(session: Session, name: str, year: int) -> Export:
     return Export(wanted, list(exports.parts(tool, wanted, facts, initiatives, kept)), lacks)
 
 
-def _lacks_of_books(outcome: Outcome | None) -> Iterator[tuple[str, str]]:
+def _lacks_of_books(outcome: BookOutcome | None) -> Iterator[tuple[str, str]]:
     if outcome is None:
         yield "Årets bokföring är inte inläst.", "books.year"
     elif not outcome.whole_year:
         yield f"Bokföringen går bara till och med {outcome.ends_on}.", "books.year"
 
 
-def _lacks_of_efforts(outcome: Outcome | None, plan: Plan | None) -> Iterator[tuple[str, str]]:
+def _lacks_of_efforts(
+    outcome: BookOutcome | None, plan: BudgetPlan | None
+) -> Iterator[tuple[str, str]]:
     if plan is None or not plan.adopted:
         yield "Året har ingen fastställd budget.", "budget.year"
     efforts = filter(exports.is_effort, outcome.costs if outcome else ())
@@ -108,8 +110,8 @@ def _lacks_of_efforts(outcome: Outcome | None, plan: Plan | None) -> Iterator[tu
 
 
 def _initiatives(
-    session: Session, year: int, outcome: Outcome | None, plan: Plan | None
-) -> Iterator[exports.Initiative]:
+    session: Session, year: int, outcome: BookOutcome | None, plan: BudgetPlan | None
+) -> Iterator[exports.InitiativeValues]:
     every = reports.every_schedule(session)
     reported = reports.situation(session, every, year=year, today=clock.today(), least=0)
     booked, budgeted = outcome.initiatives if outcome else {}, plan.by_initiative() if plan else {}
@@ -124,11 +126,13 @@ def _initiatives(
             facts["budget"] = Fact(budgeted[found.id], f"Budgeten, {plan.words}.")
         if outcome and found.id in booked:
             facts["outcome"] = Fact(booked[found.id], of_books(outcome))
-        without = frozenset() if found.direction is Direction.INDIVIDUAL else _BY_GENDER
-        yield exports.Initiative(str(found.id), found.name, facts, without)
+        without = frozenset() if found.direction is InitiativeDirection.INDIVIDUAL else _BY_GENDER
+        yield exports.InitiativeValues(str(found.id), found.name, facts, without)
 
 
-def _projects(outcome: Outcome | None, plan: Plan | None) -> Iterator[exports.Initiative]:
+def _projects(
+    outcome: BookOutcome | None, plan: BudgetPlan | None
+) -> Iterator[exports.InitiativeValues]:
     """Yield what only the books know of: efforts that nobody has applied for in Klubba."""
     if outcome is None:
         return
@@ -139,11 +143,13 @@ def _projects(outcome: Outcome | None, plan: Plan | None) -> Iterator[exports.In
         facts = {"name": Fact(name, "Bokföringen."), "outcome": Fact(ore, of_books(outcome))}
         if plan and name in plan.by_name():
             facts["budget"] = Fact(plan.by_name()[name], f"Budgeten, {plan.words}.")
-        yield exports.Initiative(f"p{crc32(name.encode())}", name, facts)
+        yield exports.InitiativeValues(f"p{crc32(name.encode())}", name, facts)
     if loose:  # or the parts would not add up to the year's costs
         others = frozenset(TOOLS["finsam"].blocks[INITIATIVE].fields) - {"outcome"}
         fact = Fact(loose, "Bokfört utan insats. Fördela det på insatsernas utfall med Ändra.")
-        yield exports.Initiative("rest", "Inte fördelat på någon insats", {"outcome": fact}, others)
+        yield exports.InitiativeValues(
+            "rest", "Inte fördelat på någon insats", {"outcome": fact}, others
+        )
 
 
 def _described(session: Session, found: Initiative) -> Facts:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.accounts.models import User
 from app.accounts.services import strong
 from app.accounts.services.strong import authenticator_apps
-from app.kernel.health import State
+from app.kernel.health import HealthState
 from app.kernel.hiding import box
 from tests.factories import people as factory
 from tests.support.second_factor import SECRET, enrol
@@ -19,12 +19,12 @@ def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
     totp = enrol(db_session, asa)
     db_session.commit()
     (right,) = authenticator_apps()
-    assert right.state is State.RIGHT
+    assert right.state is HealthState.RIGHT
 
     totp.secret = box("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
     db_session.commit()
     (stopped,) = authenticator_apps()
-    assert stopped.state is State.STOPPED
+    assert stopped.state is HealthState.STOPPED
     assert stopped.sentence.startswith("1 av 1 kodappar kan inte kontrolleras")
     assert "Sätt tillbaka den förra SECRET_KEY" in stopped.advice
 
@@ -32,4 +32,4 @@ def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
     enrol(db_session, factory.create_login(db_session, bo))
     db_session.commit()
     (warned,) = authenticator_apps()
-    assert (warned.state, warned.sentence[:6]) == (State.WARNING, "1 av 2")
+    assert (warned.state, warned.sentence[:6]) == (HealthState.WARNING, "1 av 2")

@@ -12,7 +12,7 @@ from app.annual_report.services import adopting, sending
 from app.books.domain.lines import STATE
 from app.budget import queries as budgets
 from app.budget import services as drafting
-from app.budget.domain.plan import Item
+from app.budget.domain.plan import BudgetItem
 from app.kernel import clock as kernel_clock
 from app.meetings import queries as meeting_queries
 from app.meetings.domain import MeetingState
@@ -127,7 +127,7 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     office, db_session, world, director
 ):
     row = drafting.begin(db_session, actor=director, year=2018)
-    amounts = {Item(STATE): (100_000_000,) * 3}
+    amounts = {BudgetItem(STATE): (100_000_000,) * 3}
     version = drafting.locked(db_session, 2018).version_id
     drafting.write(db_session, actor=director, row=row, version=version, amounts=amounts)
     found = make.written(db_session, world, PaperKind.PLAN, 2018)

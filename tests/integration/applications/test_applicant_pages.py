@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from app.applications import queries
-from app.applications.domain import AgreementState, ApplicationState, Outcome, Stage
+from app.applications.domain import AgreementState, ApplicationOutcome, ApplicationState, Stage
 from app.applications.models import Agreement, ApplicationDecision, DecisionLetter
 from app.applications.services import submitting
 from app.kernel import clock as kernel_clock
@@ -72,9 +72,9 @@ class TestOwnPage:
     @pytest.mark.parametrize(
         ("outcome", "words"),
         [
-            (Outcome.GRANTED, "att bevilja er ansökan."),
-            (Outcome.GRANTED_IN_PART, "att bevilja er ansökan till en del."),
-            (Outcome.REJECTED, "att avslå er ansökan."),
+            (ApplicationOutcome.GRANTED, "att bevilja er ansökan."),
+            (ApplicationOutcome.GRANTED_IN_PART, "att bevilja er ansökan till en del."),
+            (ApplicationOutcome.REJECTED, "att avslå er ansökan."),
         ],
     )
     def test_the_decision_is_told_when_it_is_made(self, client, db_session, fatima, outcome, words):

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
-from app.applications.domain import ApplicationState, DecisionKind, Outcome
+from app.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.applications.domain.granting import Ruling
 from app.applications.models import Application, RecordedDecision
 from app.applications.queries import deciding as queries
@@ -19,7 +19,7 @@ from app.meetings.queries import agenda
 from app.meetings.services import planning
 from app.minutes.services import freezing, session, writing
 from app.registry import services as registry
-from app.registry.domain import DecisionRecorded, Direction
+from app.registry.domain import DecisionRecorded, RecordDirection
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import create_meeting
@@ -145,7 +145,7 @@ def test_rule_dec_only_the_last_signature_decides(db_session, world, application
     assert application.state is ApplicationState.ON_AGENDA
     board.attested(db_session, world, meeting)
     assert application.state is ApplicationState.DECIDED
-    assert application.outcome is Outcome.GRANTED
+    assert application.outcome is ApplicationOutcome.GRANTED
     assert application.granted_ore == application.applied_ore == 60_000_000
     assert application.decided_on == meeting.held_on
     assert application.paragraph_label.startswith("§ ")
@@ -179,7 +179,7 @@ def test_rule_dec_the_database_refuses_an_outcome_without_an_attested_paragraph(
         db_session,
         actor=None,
         case_id=application.case_id,
-        direction=Direction.INTERNAL,
+        direction=RecordDirection.INTERNAL,
         dated=date(2017, 2, 15),
         counterpart="",
         content="En anteckning",
@@ -245,7 +245,7 @@ def test_a_paragraph_worded_otherwise_than_stated_waits_for_the_office(
         db_session, world, application, DecisionKind.REJECT, reasons="Medel saknas."
     )
     assert stated.applied
-    assert application.outcome is Outcome.REJECTED
+    assert application.outcome is ApplicationOutcome.REJECTED
 
 
 def test_the_same_paragraph_twice_changes_nothing(db_session, world, application):
@@ -301,7 +301,7 @@ def test_rule_part_granted_in_part_is_kept_by_line_and_year(db_session, world, a
     board.decided(
         db_session, world, DecisionKind.GRANT_IN_PART, application=application, amounts=board.HALF
     )
-    assert application.outcome is Outcome.GRANTED_IN_PART
+    assert application.outcome is ApplicationOutcome.GRANTED_IN_PART
     assert application.granted_ore == 30_000_000
     assert queries.granted_by_year(db_session, [application.id]) == dict.fromkeys(
         (2017, 2018, 2019, 2020), 7_500_000
@@ -375,7 +375,7 @@ def test_tabled_it_is_ready_with_the_same_proposal_and_can_be_decided_next_time(
     board.opened(db_session, world, board.placed(db_session, world, application, meeting))
     board.state(db_session, world, application)
     board.attested(db_session, world, meeting)
-    assert application.outcome is Outcome.GRANTED
+    assert application.outcome is ApplicationOutcome.GRANTED
 
 
 def test_two_who_write_the_proposal_see_both_texts(db_session, world, application):

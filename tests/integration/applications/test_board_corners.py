@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.applications.domain import AgreementState, ApplicationState, DecisionKind, SignedBy
-from app.applications.domain.agreeing import Report
+from app.applications.domain.agreeing import PlannedReport
 from app.applications.domain.granting import Ruling
 from app.applications.models import GrantLine
 from app.applications.queries import deciding as queries
@@ -185,7 +185,9 @@ def test_what_an_agreement_refuses(db_session, world, actor, agreement):
         agreeing.offer_agreement(db_session, actor=actor, application_id=undecided.id)
     terms, version = terms_of(agreement), agreement.version_id
     assert agreeing.save_agreement(db_session, version=0, terms=terms, **own) is agreement
-    twice = replace(terms, reports=(Report(date(2018, 1, 1)), Report(date(2018, 1, 1))))
+    twice = replace(
+        terms, reports=(PlannedReport(date(2018, 1, 1)), PlannedReport(date(2018, 1, 1)))
+    )
     secret = replace(terms, terms="Gäller 19811218-9876.")
     for wrong, code in ((twice, "agreement.report_twice"), (secret, "grant.personal_number")):
         with pytest.raises(DomainError) as refusal:

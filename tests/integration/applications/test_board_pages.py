@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.accounts.models import Person
-from app.applications.domain import ApplicationState, DecisionKind, Outcome
+from app.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.applications.queries import deciding as queries
 from app.meetings import queries as meeting_queries
 from app.registry.models import Record
@@ -225,7 +225,7 @@ def test_a_paragraph_that_waits_is_shown_and_applied_at_once(
     page = office.post(address, data=_form(), follow_redirects=True).text
     assert "Beslutet gäller nu" in page
     db_session.refresh(application)
-    assert application.outcome is Outcome.GRANTED
+    assert application.outcome is ApplicationOutcome.GRANTED
     assert "Samordningsförbundet beslutar" in office.get(address).text
 
 

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError, IntegrityError
 
-from app.applications.domain import ApplicationState, Outcome
+from app.applications.domain import ApplicationOutcome, ApplicationState
 from app.applications.services import completing
 from app.kernel import clock
 from app.kernel.actor import Role
@@ -20,7 +20,7 @@ from tests.factories.people import create_world
 def decided(db_session):
     create_world(db_session)
     return create_application(
-        db_session, state=ApplicationState.DECIDED, outcome=Outcome.GRANTED_IN_PART
+        db_session, state=ApplicationState.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART
     )
 
 

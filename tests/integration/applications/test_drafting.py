@@ -10,11 +10,16 @@ from sqlalchemy.exc import IntegrityError
 
 from app.accounts.models import Person
 from app.applications import queries
-from app.applications.domain import ApplicationKind, ApplicationState, Outcome, WriterPart
+from app.applications.domain import (
+    ApplicationKind,
+    ApplicationOutcome,
+    ApplicationState,
+    WriterPart,
+)
 from app.applications.domain.completing import FILES, titles
 from app.applications.domain.differences import fingerprints
 from app.applications.domain.refusals import AnswersRefused
-from app.applications.domain.tailoring import Form, sections
+from app.applications.domain.tailoring import TailoredForm, sections
 from app.applications.models import (
     ApplicationPlace,
     ApplicationSection,
@@ -273,7 +278,7 @@ def writable(session, application):
 
 
 def test_every_part_of_a_draft_can_be_written(db_session, draft):
-    assert writable(db_session, draft) == {page.key for page in sections(Form(1))} | {FILES}
+    assert writable(db_session, draft) == {page.key for page in sections(TailoredForm(1))} | {FILES}
 
 
 @pytest.mark.parametrize("state", [s for s in ApplicationState if s is not ApplicationState.DRAFT])
@@ -326,11 +331,11 @@ def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fati
     assert queries.answers(db_session, earlier.id)["initiative"]["kind"] == "esf"
 
 
-@pytest.mark.parametrize("outcome", [Outcome.REJECTED, None])
+@pytest.mark.parametrize("outcome", [ApplicationOutcome.REJECTED, None])
 def test_only_what_was_granted_can_be_extended(db_session, fatima, outcome):
     state = ApplicationState.DECIDED if outcome else ApplicationState.SUBMITTED
     earlier = create_application(
-        db_session, state=state, outcome=outcome or Outcome.GRANTED, actor=fatima
+        db_session, state=state, outcome=outcome or ApplicationOutcome.GRANTED, actor=fatima
     )
 
     with pytest.raises(DomainError) as refused:

@@ -13,10 +13,10 @@ from app.accounts.models import Person
 from app.applications import exchange
 from app.applications.domain import (
     AgreementState,
+    ApplicationOutcome,
     ApplicationState,
     CompletionState,
     OpinionState,
-    Outcome,
     SignedBy,
     Stance,
 )
@@ -63,7 +63,7 @@ def whole_story(session, applicant: Person):
         session,
         applicant=applicant,
         state=ApplicationState.DECIDED,
-        outcome=Outcome.GRANTED_IN_PART,
+        outcome=ApplicationOutcome.GRANTED_IN_PART,
         call_id=call.id,
     )
     file_id = session.scalar(select(Submission.file_version_id))

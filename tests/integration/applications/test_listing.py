@@ -8,8 +8,8 @@ from datetime import timedelta
 import openpyxl
 import pytest
 
-from app.applications.domain import ApplicationState, Outcome
-from app.applications.domain.listing import Standing, Wanted
+from app.applications.domain import ApplicationOutcome, ApplicationState
+from app.applications.domain.listing import StateGroup, Wanted
 from app.applications.models import Preparation, SavedView
 from app.applications.queries import applications
 from app.applications.services import drafting
@@ -72,7 +72,7 @@ def test_the_list_is_narrowed_by_text_year_standing_kind_direction_and_kommun(db
     create_application(
         db_session,
         state=S.DECIDED,
-        outcome=Outcome.REJECTED,
+        outcome=ApplicationOutcome.REJECTED,
         answers=named("Bron", kind="pre_study", direction="structural", municipalities=["Malå"]),
     )
 
@@ -83,8 +83,8 @@ def test_the_list_is_narrowed_by_text_year_standing_kind_direction_and_kommun(db
         (Wanted(text="medlefors"), ["Bron", "Åter i arbete"]),
         (Wanted(year=2017), ["Bron", "Åter i arbete"]),
         (Wanted(year=2016), []),
-        (Wanted(standing=Standing.PENDING), ["Åter i arbete"]),
-        (Wanted(standing=Standing.REJECTED), ["Bron"]),
+        (Wanted(standing=StateGroup.PENDING), ["Åter i arbete"]),
+        (Wanted(standing=StateGroup.REJECTED), ["Bron"]),
         (Wanted(kind="pre_study"), ["Bron"]),
         (Wanted(direction="individual"), ["Åter i arbete"]),
         (Wanted(municipality="Malå"), ["Bron"]),
@@ -200,7 +200,7 @@ def test_the_statistics_add_up_by_year_kind_direction_and_kommun(
     db_session, world, sign_in, client
 ):
     create_application(db_session)  # a draft counts nowhere
-    create_application(db_session, state=S.DECIDED, outcome=Outcome.GRANTED_IN_PART)
+    create_application(db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART)
     sign_in(client, Role.DIRECTOR)
 
     assert applications.applied_by_year(db_session, 2017) == {
@@ -220,7 +220,7 @@ def test_the_statistics_add_up_by_year_kind_direction_and_kommun(
 def test_the_charts_show_five_years_and_as_many_as_one_asks_for(
     db_session, world, sign_in, client, clock
 ):
-    create_application(db_session, state=S.DECIDED, outcome=Outcome.GRANTED)
+    create_application(db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED)
     clock.stop("2024-03-01T12:00")
     sign_in(client, Role.DIRECTOR)
 

@@ -8,7 +8,7 @@ import json
 
 import pytest
 
-from app.applications.domain import ApplicationState, Outcome
+from app.applications.domain import ApplicationOutcome, ApplicationState
 from app.applications.domain.open_data import CSV_HEAD
 from app.applications.routes import listing
 from app.kernel import clock as now
@@ -24,7 +24,9 @@ S = ApplicationState
 def granted(db_session, clock):
     clock.stop("2017-02-24T12:00")
     create_world(db_session)
-    return create_application(db_session, state=S.DECIDED, outcome=Outcome.GRANTED_IN_PART)
+    return create_application(
+        db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART
+    )
 
 
 def grants(client) -> list[dict[str, object]]:
@@ -49,13 +51,18 @@ def test_the_decision_leads_to_its_published_paragraph(client, granted, monkeypa
 
 @pytest.mark.parametrize(
     ("state", "outcome"),
-    [(S.DRAFT, None), (S.SUBMITTED, None), (S.ON_AGENDA, None), (S.DECIDED, Outcome.REJECTED)],
+    [
+        (S.DRAFT, None),
+        (S.SUBMITTED, None),
+        (S.ON_AGENDA, None),
+        (S.DECIDED, ApplicationOutcome.REJECTED),
+    ],
 )
 def test_rule_dec_nothing_is_public_before_the_attested_decision_or_when_rejected(
     db_session, client, state, outcome
 ):
     create_world(db_session)
-    create_application(db_session, state=state, outcome=outcome or Outcome.GRANTED)
+    create_application(db_session, state=state, outcome=outcome or ApplicationOutcome.GRANTED)
 
     assert "Inget är beviljat ännu" in client.get("/beviljade-insatser").text
     assert grants(client) == []
@@ -91,7 +98,10 @@ def test_ore_are_kept_in_the_open_data(db_session, client):
     create_world(db_session)
     budget = full_answers()["budget"] | {"applied": {"2017": 12_345_60}}
     create_application(
-        db_session, state=S.DECIDED, outcome=Outcome.GRANTED, answers=full_answers(budget=budget)
+        db_session,
+        state=S.DECIDED,
+        outcome=ApplicationOutcome.GRANTED,
+        answers=full_answers(budget=budget),
     )
 
     assert grants(client)[0]["amountAwarded"] == 12_345.6

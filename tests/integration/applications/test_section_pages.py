@@ -6,7 +6,7 @@ import pytest
 
 from app.applications import queries
 from app.applications.domain import ApplicationState, WriterPart
-from app.applications.domain.tailoring import Form, sections
+from app.applications.domain.tailoring import TailoredForm, sections
 from app.applications.models import Collaborator
 from app.applications.services import drafting
 from app.association.domain import PartyType
@@ -62,7 +62,7 @@ def kept(session, draft, key):
     return row.content if row else None
 
 
-@pytest.mark.parametrize("key", [one.key for one in sections(Form(1))])
+@pytest.mark.parametrize("key", [one.key for one in sections(TailoredForm(1))])
 def test_every_part_has_a_page_when_empty(client, draft, key):
     answer = client.get(page(draft, key))
 
@@ -70,7 +70,7 @@ def test_every_part_has_a_page_when_empty(client, draft, key):
     assert "Spara och fortsätt" in answer.text
 
 
-@pytest.mark.parametrize("key", [one.key for one in sections(Form(1))])
+@pytest.mark.parametrize("key", [one.key for one in sections(TailoredForm(1))])
 def test_vagen_vidare_is_the_same_after_being_shown_and_saved(client, db_session, full, key):
     answer = post(client, full, key, do="save")
 
@@ -79,7 +79,7 @@ def test_vagen_vidare_is_the_same_after_being_shown_and_saved(client, db_session
 
 
 def test_saving_and_going_on_leads_through_every_part_to_the_attachments(client, full):
-    keys = [one.key for one in sections(Form(1))]
+    keys = [one.key for one in sections(TailoredForm(1))]
     for key, following in zip(keys, [*keys[1:], None], strict=True):
         answer = post(client, full, key, do="next")
         expected = page(full, following) if following else f"/ansokningar/{full.id}/bilagor"

@@ -17,7 +17,7 @@ from app.applications import queries
 from app.applications.domain.answering import read_answers
 from app.applications.domain.budget import payer_words
 from app.applications.domain.paper import printed
-from app.applications.domain.tailoring import Form, sections
+from app.applications.domain.tailoring import TailoredForm, sections
 from app.applications.queries.applicant import places
 from app.applications.services.paper import queue_pdfs
 from app.documents.engine.blocks import blocks
@@ -49,7 +49,10 @@ def saved(document) -> bytes:
 
 def filled_in(blank: bytes, answers) -> bytes:
     """Write the answers of the whole form in its boxes."""
-    document, pages = docx.Document(BytesIO(blank)), {one.title: one for one in printed(Form(), [])}
+    document, pages = (
+        docx.Document(BytesIO(blank)),
+        {one.title: one for one in printed(TailoredForm(), [])},
+    )
     for block in document.iter_inner_content():
         if block.style.name == "Heading 2":
             page = pages.get(block.text)
@@ -157,7 +160,9 @@ def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(
     answers["purpose"]["purposes"].sort(
         key=kept["purpose"]["purposes"].index
     )  # ticks have no order
-    assert kept == {page.key: read_answers(page, answers[page.key])[0] for page in sections(Form())}
+    assert kept == {
+        page.key: read_answers(page, answers[page.key])[0] for page in sections(TailoredForm())
+    }
     scan = (BytesIO(mailed), file.name)
     change(office, f"{one}/skicka-in", received_on="2017-02-14", confirmed="y", scan=scan)
     assert office.get(f"{one}/blankett").status_code == 404

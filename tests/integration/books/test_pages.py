@@ -14,9 +14,9 @@ from werkzeug.datastructures import FileStorage
 from werkzeug.test import encode_multipart
 
 from app.books import queries, services
-from app.books.domain.outcome import Place
+from app.books.domain.outcome import Belonging
 from app.budget import services as drafting
-from app.budget.domain.plan import Item
+from app.budget.domain.plan import BudgetItem
 from app.economy import queries as economy
 from app.economy.services import adjusting
 from app.kernel.actor import Role
@@ -165,7 +165,7 @@ def test_a_place_is_refused_by_the_service_too(office):
     with pytest.raises(DomainError, match=r"transition\.not_allowed"):
         services.confirm(office.session, **on, version=2, period=replace(period, year_index=-1))
     for line in ("cash", "new"):
-        places = {"1930" if line == "new" else "4010": Place(line)}
+        places = {"1930" if line == "new" else "4010": Belonging(line)}
         with pytest.raises(DomainError, match=r"books\.wrong_line"):
             services.place(office.session, **on, version=book.version_id, places=places)
 
@@ -269,7 +269,7 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
     found, _ = financed(db_session, office.world)
     clock.stop("2017-09-15T12:00")
     office.actor = sign_in(client, office.world.administrator)
-    entry = adjusting.Entry(office.actor, found, economy.version(db_session, found), "A1")
+    entry = adjusting.Adjusting(office.actor, found, economy.version(db_session, found), "A1")
     adjusting.enter_earlier(db_session, entry, amounts={STAFF: 45_000}, day=date(2017, 4, 3))
     project = f'#OBJEKT 6 1 "{found.name}"\n#OUB 0 4010 {{6 1}} 500'
 
@@ -405,7 +405,7 @@ def test_the_office_and_the_auditor_fetch_the_file_until_it_is_weeded_out(
 def test_a_project_is_placed_on_a_row_of_the_budget_and_takes_its_name(office):
     session, names = office.session, ("Samordnare", "Lotsen")
     row = drafting.begin(session, actor=None, year=2016)
-    amounts = {Item("structural", name): (500_00, 0, 0) for name in names}
+    amounts = {BudgetItem("structural", name): (500_00, 0, 0) for name in names}
     drafting.write(session, actor=None, row=row, version=1, amounts=amounts)
     projects = """#OBJEKT 6 1 "Samordnare 50 %"
 #OBJEKT 6 2 "P-17"

@@ -9,10 +9,10 @@ import pytest
 from app.applications.queries import frame as frame_queries
 from app.books import queries as books
 from app.books import services as bookkeeping
-from app.books.domain import Chart
-from app.books.domain.lines import Section
+from app.books.domain import AccountChart
+from app.books.domain.lines import StatementSection
 from app.budget import queries
-from app.budget.domain.outlook import Column
+from app.budget.domain.outlook import OutlookColumn
 from app.budget.queries import outlook
 from app.economy import queries as economy
 from app.economy.services import adjusting
@@ -42,7 +42,7 @@ def book(desk, ends_on):
     session, who = desk.session, {"actor": desk.actor}
     brought = bookkeeping.read("bok.se", SIE.format(year=ends_on.year).encode("cp437"))
     made = bookkeeping.add(session, brought=brought, **who)
-    period = bookkeeping.Period(ends_on, Chart.BAS, made.dimension)
+    period = bookkeeping.Period(ends_on, AccountChart.BAS, made.dimension)
     bookkeeping.confirm(session, book=made, version=made.version_id, period=period, **who)
     places = books.suggestions(session, made)
     bookkeeping.place(session, book=made, version=made.version_id, places=places, **who)
@@ -57,7 +57,7 @@ def found(desk, clock, sign_in):
     sign_in(desk.client, desk.world.director)
 
     def entry():
-        return adjusting.Entry(desk.actor, made, economy.version(desk.session, made), "")
+        return adjusting.Adjusting(desk.actor, made, economy.version(desk.session, made), "")
 
     paid = {STAFF: 40_000 * KR, RENT: 10_000 * KR}
     adjusting.enter_earlier(desk.session, entry(), amounts=paid, day=date(2017, 4, 3))
@@ -87,7 +87,7 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
     assert cells(page, "Resultat")[3] == "48 000"
     whole = outlook.outlook(desk.session, 2017)
     assert (
-        whole.total(Section.COST, Column.GRANTED)
+        whole.total(StatementSection.COST, OutlookColumn.GRANTED)
         == frame_queries.frame_facts(desk.session).decided[2017]
     )
     opened = {}
@@ -110,7 +110,7 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found
     clock.stop("2018-02-20T12:00")
     send_report(desk.session, desk.actor, found, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
     own = [one for one in outlook.outlook(desk.session, 2017).entries if one.item.initiative_id]
-    assert [(one.item.initiative_id, one.sum(Column.FORECAST)) for one in own] == [
+    assert [(one.item.initiative_id, one.sum(OutlookColumn.FORECAST)) for one in own] == [
         (found.id, 50_000 * KR)
     ]
     book(desk, date(2017, 12, 31))

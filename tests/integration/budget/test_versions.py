@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.budget import queries
-from app.budget.domain.plan import Item
+from app.budget.domain.plan import BudgetItem
 from app.budget.services import adopting
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
@@ -138,9 +138,9 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     )
     assert (desk.plan().for_initiatives(), desk.plan().frame()) == (300_000_00, 0)
     assert desk.plan().amounts == {
-        Item("state"): (4_000_000_00, 4_100_000_00, 0),
-        Item("rent"): (75_000_00, 0, 0),
-        Item("structural", "Växtplats"): (300_000_00, 1_000_00, 0),
+        BudgetItem("state"): (4_000_000_00, 4_100_000_00, 0),
+        BudgetItem("rent"): (75_000_00, 0, 0),
+        BudgetItem("structural", "Växtplats"): (300_000_00, 1_000_00, 0),
     }
     new = {"new-0-0": "1", "new-0-line": "individual"}
     assert "vad den nya raden heter" in desk.fill(WRITE, new).words

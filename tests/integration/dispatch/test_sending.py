@@ -18,7 +18,7 @@ from app.kernel import history, worker
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.mail.smtp import SmtpMailer
 from app.minutes.models import Extract
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.registry.models import Record
 from tests.factories import cycle
 from tests.factories.cycle import sign_all
@@ -27,7 +27,7 @@ from tests.support import smtp
 
 OUTGOING = (
     select(Record)
-    .where(Record.direction == Direction.OUT, Record.content.startswith("Protokollsutdrag"))
+    .where(Record.direction == RecordDirection.OUT, Record.content.startswith("Protokollsutdrag"))
     .order_by(Record.id)
 )
 ASA = "asa.oberg@norrsele.example"

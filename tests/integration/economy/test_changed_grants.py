@@ -135,14 +135,14 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
 def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
     session, found = story.session, story.initiative
     for version, year in enumerate((2018, 2020)):
-        entry = adjusting.Entry(story.actor, found, version, "Behövs inte")
+        entry = adjusting.Adjusting(story.actor, found, version, "Behövs inte")
         adjusting.release(session, entry, amounts={LINE._replace(year=year): 10_000 * KR})
     story.run("2019-02-01")
     assert "Rekvirera upp till" not in story.owner.get(f"/insatser/{found.id}").words
     assert "registrera dem först" in story.office.get(f"/insatser/{found.id}/pengar").words
     amounts = {"ore_2019_1": "75 000", "ore_2020_1": "0"}
     change = story.send(story.write("end", amounts, ends_on="2019-06-30"))
-    entry = adjusting.Entry(story.actor, found, 2, "A1")
+    entry = adjusting.Adjusting(story.actor, found, 2, "A1")
     advance = {LINE._replace(year=2019): 100_000 * KR}
     adjusting.enter_earlier(session, entry, amounts=advance, day=found.starts_on)
     story.decide(change)
@@ -176,7 +176,7 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
     session, found, tolk = story.session, story.initiative, Key("Tolk", 2017)
 
     def move():
-        entry = adjusting.Entry(story.actor, found, queries.version(session, found), "Samtal")
+        entry = adjusting.Adjusting(story.actor, found, queries.version(session, found), "Samtal")
         adjusting.move(session, entry, source=LINE, target=tolk, ore=2_000 * KR)
 
     move()
@@ -199,7 +199,7 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
 @pytest.mark.both_databases
 def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
     session, found = story.session, story.initiative
-    entry = adjusting.Entry(story.actor, found, 0, "Behövs inte")
+    entry = adjusting.Adjusting(story.actor, found, 0, "Behövs inte")
     adjusting.release(session, entry, amounts={LINE._replace(year=2020): 10_000 * KR})
     story.run("2019-02-01")
     change = story.send(story.write("end", {"ore_2020_1": "0"}, ends_on="2019-12-31"))

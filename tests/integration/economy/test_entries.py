@@ -55,7 +55,7 @@ def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, out
     assert "Slutreglera Vägen vidare" in desk.clerk.get(desk.home).words
     assert "10 000 kr ska betalas tillbaka" in desk.enter("slutreglera", giro=GIRO)
     assert "Slutreglera" not in desk.clerk.get(desk.home).words
-    entry = adjusting.Entry(desk.actors[desk.clerk], desk.found, 3, "")
+    entry = adjusting.Adjusting(desk.actors[desk.clerk], desk.found, 3, "")
     with pytest.raises(DomainError, match="not_final"):
         adjusting.settle(desk.session, entry, claim=None)
     assert desk.frame == 80_000
@@ -154,7 +154,7 @@ def test_rule_pay_a_payment_is_struck_by_two(desk, outbox):
     assert "Posten står kvar" in desk.fill(desk.director, page, do="keep").words
 
     desk.fill(desk.clerk, page, note="Fel insats")
-    own = adjusting.Entry(desk.actors[desk.owner], desk.found, 4, "")
+    own = adjusting.Adjusting(desk.actors[desk.owner], desk.found, 4, "")
     with pytest.raises(DomainError, match=r"payment\.own"):
         adjusting.strike(desk.session, own, row=entry)
     assert "Posten är struken" in desk.fill(desk.director, page).words
@@ -181,7 +181,7 @@ def test_rule_back_nothing_is_settled_while_what_was_paid_is_unknown(desk):
     desk.found.payments_missing = True
     finished(desk, 60_000, 10_000)
     assert desk.clerk.get(f"{desk.home}/pengar/slutreglera").location.endswith("/tidigare")
-    entry = adjusting.Entry(desk.actors[desk.clerk], desk.found, 0, "")
+    entry = adjusting.Adjusting(desk.actors[desk.clerk], desk.found, 0, "")
     with pytest.raises(DomainError, match="unknown"):
         adjusting.settle(desk.session, entry, claim=None)
 

@@ -202,7 +202,7 @@ def test_rule_pay_clicks_at_once_pay_once(app, desk):
         requesting.approve(session, actor=actor, row=row, version=version)
 
     def release(session):
-        entry = adjusting.Entry(
+        entry = adjusting.Adjusting(
             actor, session.get_one(PaymentRequest, row_id).initiative, 0, "Klart"
         )
         adjusting.release(session, entry, amounts={RENT: 10_000 * KR})

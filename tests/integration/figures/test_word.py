@@ -16,7 +16,16 @@ from docx.shared import RGBColor
 from app.documents import services as documents
 from app.documents.kinds import RAPPORT
 from app.documents.pdf import to_archival_pdf
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Signer, Table, Weight
+from app.figures.domain.exhibits import (
+    Cell,
+    Chapter,
+    Chart,
+    DocumentSigner,
+    Row,
+    RowWeight,
+    Table,
+    WholeDocument,
+)
 from app.figures.services import as_word
 from app.kernel.actor import Role
 from tests.factories.people import actor_for, create_association, create_login, create_person
@@ -30,10 +39,10 @@ def table(caption: str, rows: int = 2, columns: int = 2) -> Table:
 
     plain = (Row("", f"Insats {row}", cells(row), note="" if row else "1") for row in range(rows))
     heads = ("Post", *(f"År {2010 + at}" for at in range(columns)))
-    return Table("", caption, heads, (*plain, Row("", "Summa", cells(rows), Weight.SUM)))
+    return Table("", caption, heads, (*plain, Row("", "Summa", cells(rows), RowWeight.SUM)))
 
 
-PAPER = Paper(
+PAPER = WholeDocument(
     "Årsredovisning",
     "Årsredovisning 2024",
     date(2025, 3, 21),
@@ -42,7 +51,7 @@ PAPER = Paper(
         Chapter("Noter", (Chart(table("Not 1 Intäkter"), (0, 1), "Staten gav mest."),)),
     ),
     annexes=(Chapter("Indikatorer", ("Text.",)),),
-    signers=(Signer("Karin Åström", "ordförande"),),
+    signers=(DocumentSigner("Karin Åström", "ordförande"),),
 )
 
 
@@ -56,7 +65,7 @@ def office(session):
     return actor_for(create_login(session, create_person(session)), (Role.DIRECTOR, None))
 
 
-def only(*parts) -> Paper:
+def only(*parts) -> WholeDocument:
     return replace(PAPER, chapters=(Chapter("Enda", parts),), annexes=(), signers=())
 
 

@@ -10,7 +10,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
 from app.accounts.models import Person
-from app.applications.domain import ApplicationKind, Direction, SignedBy
+from app.applications.domain import ApplicationKind, InitiativeDirection, SignedBy
 from app.applications.domain.agreeing import SignedAgreement
 from app.applications.models import Agreement, Application
 from app.applications.queries import deciding
@@ -110,7 +110,7 @@ def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
             agreement_signed_on=date(2017, 2, 24),
             name="Vägen vidare",
             owner="Medlefors",
-            direction=Direction.INDIVIDUAL,
+            direction=InitiativeDirection.INDIVIDUAL,
             starts_on=date(2017, 4, 3),
             ends_on=date(2020, 3, 31),
             granted_ore=1,

@@ -10,7 +10,7 @@ from openpyxl import load_workbook
 from app.devtools.demo.reporting import invented
 from app.indicators import queries, services
 from app.indicators.domain import COMMENTS, DETAILS, OVERVIEW
-from app.indicators.domain.entries import Entry, Source
+from app.indicators.domain.entries import FigureEntry, Source
 from app.kernel import history
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
@@ -98,7 +98,7 @@ def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
     send(client, path, **{"all-1": ""})
     assert set(queries.entries(db_session, 2016, Source.OWN)) == {"svar.ongoing", "11"}
     with pytest.raises(DomainError, match=r"indicators\.impossible"):
-        given = {"99": Entry("99", 1, 2)}
+        given = {"99": FigureEntry("99", 1, 2)}
         services.enter(db_session, actor=office, year=2016, source=Source.OWN, given=given, seen="")
 
 

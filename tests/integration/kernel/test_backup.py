@@ -17,7 +17,7 @@ from app.documents.models import FileVersion
 from app.kernel import audit, backup, backup_database, db
 from app.kernel.backup import last_backup
 from app.kernel.backup_database import BackupRefused
-from app.kernel.health import State
+from app.kernel.health import HealthState
 from app.kernel.history import AuditEntry
 from app.kernel.outbox import queue_mail
 from app.kernel.storage import place, storage
@@ -252,11 +252,11 @@ def test_the_installation_knows_how_old_its_newest_backup_is(kept, tmp_path, clo
             (condition,) = last_backup()
         return condition.state, condition.sentence
 
-    assert told() == (State.RIGHT, "Ingen har tagits med .venv/bin/klubba backup.")
+    assert told() == (HealthState.RIGHT, "Ingen har tagits med .venv/bin/klubba backup.")
     run(kept, "backup", tmp_path / "kopia")
     assert told() == (
-        State.RIGHT,
+        HealthState.RIGHT,
         f"Den senaste togs 2017-02-15 kl. 12.00 och ligger i {tmp_path / 'kopia'}.",
     )
     clock.move(days=3)
-    assert told()[0] is State.WARNING
+    assert told()[0] is HealthState.WARNING

@@ -11,7 +11,7 @@ import pytest
 
 from app.documents import services as documents
 from app.kernel import conditions, health, schema
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from app.kernel.settings import settings
 from app.kernel.storage import place
 from tests.support import postgres
@@ -30,9 +30,9 @@ def checked(app, *arguments):
 
 
 def test_one_part_that_stands_still_makes_the_command_fail(app, only):
-    only(lambda: [Condition("Disk", State.WARNING, "Lite plats.", "Ta bort något.")])
+    only(lambda: [Condition("Disk", HealthState.WARNING, "Lite plats.", "Ta bort något.")])
     warned = checked(app)
-    only(lambda: [Condition("Disk", State.STOPPED, "Ingen plats.", "Ta bort något.")])
+    only(lambda: [Condition("Disk", HealthState.STOPPED, "Ingen plats.", "Ta bort något.")])
     stopped = checked(app, "--json")
 
     assert warned.exit_code == 0
@@ -63,14 +63,14 @@ def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, only):
     def breaks():
         raise RuntimeError("trasig")
 
-    only(hangs, breaks, lambda: [Condition("Disk", State.RIGHT, "Plats finns.")])
+    only(hangs, breaks, lambda: [Condition("Disk", HealthState.RIGHT, "Plats finns.")])
     found = health.look(patience=0.5)
     never.set()
 
     assert [(one.part, one.state) for one in found] == [
-        ("Nät", State.STOPPED),
-        ("Pryl", State.WARNING),
-        ("Disk", State.RIGHT),
+        ("Nät", HealthState.STOPPED),
+        ("Pryl", HealthState.WARNING),
+        ("Disk", HealthState.RIGHT),
     ]
     assert "trasig" in found[1].sentence
 
@@ -124,7 +124,7 @@ def test_files_of_another_user_are_told_as_closed_and_not_as_lost(app, here):
     with app.app_context(), closed(folder):
         (found,) = conditions.files()
 
-    assert found.state is State.STOPPED
+    assert found.state is HealthState.STOPPED
     assert found.sentence == f"Programmet får inte läsa i {folder}."
 
 

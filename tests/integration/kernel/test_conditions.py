@@ -16,7 +16,7 @@ from flask import Flask
 
 from app.documents.pdf import office as pdf
 from app.kernel import conditions
-from app.kernel.health import State
+from app.kernel.health import HealthState
 from tests.conftest import environment, settings_for
 
 BEHIND = {"Link": '<http://127.0.0.1/halsa>; rel="self"'}  # what reached the program
@@ -76,12 +76,16 @@ def silent_port():
 @pytest.mark.parametrize(
     ("answer", "state", "words"),
     [
-        ((200, b"ok\n", {}), State.RIGHT, "svarar."),
-        ((200, b"ok\nmer", {}), State.RIGHT, "svarar."),
-        ((200, b"<h1>Parkerad</h1>", {}), State.STOPPED, "Något annat än Klubba"),
-        ((404, b"", {}), State.STOPPED, "Något annat än Klubba"),
-        ((503, b"", {}), State.STOPPED, "webben är stängd"),
-        ((301, b"", {"Location": "https://ny.example/"}), State.WARNING, "https://ny.example/"),
+        ((200, b"ok\n", {}), HealthState.RIGHT, "svarar."),
+        ((200, b"ok\nmer", {}), HealthState.RIGHT, "svarar."),
+        ((200, b"<h1>Parkerad</h1>", {}), HealthState.STOPPED, "Något annat än Klubba"),
+        ((404, b"", {}), HealthState.STOPPED, "Något annat än Klubba"),
+        ((503, b"", {}), HealthState.STOPPED, "webben är stängd"),
+        (
+            (301, b"", {"Location": "https://ny.example/"}),
+            HealthState.WARNING,
+            "https://ny.example/",
+        ),
     ],
 )
 def test_the_public_address_is_asked_as_a_visitor_would(ask, answer, state, words):
@@ -95,14 +99,14 @@ def test_the_public_address_is_asked_as_a_visitor_would(ask, answer, state, word
 def test_an_address_that_nobody_has_set_is_not_asked(ask):
     (here,) = ask(conditions.public_address)
 
-    assert here.state is State.RIGHT
+    assert here.state is HealthState.RIGHT
     assert ask(conditions.public_address, production=True) == []  # told among the settings
 
 
 def test_an_address_that_cannot_be_asked_from_here_is_not_called_broken(ask, silent_port):
     (line,) = ask(conditions.public_address, base_url=f"http://127.0.0.1:{silent_port}")
 
-    assert line.state is State.WARNING
+    assert line.state is HealthState.WARNING
     assert line.sentence.startswith("Kunde inte fråga.")
 
 
@@ -126,7 +130,7 @@ def test_certificate_and_proxy_are_told_as_visitors_meet_them(ask, tmp_path):
     assert "X-Forwarded-Proto" in lines["right"][1].advice
     assert "gäller inte för 127.0.0.1" in lines["other"][0].sentence
     assert "har gått ut" in lines["ended"][0].sentence
-    assert {line.state for line in lines["other"] + lines["ended"]} == {State.STOPPED}
+    assert {line.state for line in lines["other"] + lines["ended"]} == {HealthState.STOPPED}
 
 
 def test_a_clock_that_goes_wrong_is_seen_by_the_answer(ask):
@@ -141,10 +145,14 @@ def test_a_clock_that_goes_wrong_is_seen_by_the_answer(ask):
 @pytest.mark.parametrize(
     ("installed", "state", "packages"),
     [
-        (None, State.STOPPED, "writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui."),
-        (("calc",), State.STOPPED, "libreoffice-writer-nogui libreoffice-impress-nogui."),
-        (("writer",), State.WARNING, "libreoffice-calc-nogui libreoffice-impress-nogui."),
-        (("writer", "calc", "impress"), State.RIGHT, ""),
+        (
+            None,
+            HealthState.STOPPED,
+            "writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui.",
+        ),
+        (("calc",), HealthState.STOPPED, "libreoffice-writer-nogui libreoffice-impress-nogui."),
+        (("writer",), HealthState.WARNING, "libreoffice-calc-nogui libreoffice-impress-nogui."),
+        (("writer", "calc", "impress"), HealthState.RIGHT, ""),
     ],
 )
 def test_the_packages_of_libreoffice_that_are_missing_are_named(
@@ -172,5 +180,5 @@ def test_the_letters_of_the_word_templates_are_looked_for(ask, tmp_path):
     with environment(FONTCONFIG_FILE=str(tmp_path / "fonts.conf")):
         (line,) = ask(pdf.fonts)
 
-    assert line.state is State.WARNING
+    assert line.state is HealthState.WARNING
     assert "Arial" in line.sentence

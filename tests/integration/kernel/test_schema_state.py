@@ -11,7 +11,7 @@ from sqlalchemy import text
 
 from app.kernel import schema
 from app.kernel.db import make_engine
-from app.kernel.health import State
+from app.kernel.health import HealthState
 from tests.support import processes
 
 pytestmark = pytest.mark.slow
@@ -105,7 +105,7 @@ def test_nothing_starts_on_a_database_that_is_another(run, changes: list[str], s
         assert said in done.stderr, command
 
 
-def said(app) -> list[tuple[State, str]]:
+def said(app) -> list[tuple[HealthState, str]]:
     """Return what the condition of the schema says."""
     with app.app_context():
         return [(found.state, found.sentence) for found in schema.condition()]
@@ -115,11 +115,11 @@ def test_the_health_page_tells_of_a_database_that_is_behind_or_ahead(make_app):
     app = make_app()
     client = app.test_client()
     assert client.get("/halsa").status_code == 200
-    assert [state for state, _ in said(app)] == [State.RIGHT]
+    assert [state for state, _ in said(app)] == [HealthState.RIGHT]
 
     change(app.extensions["settings"].database_url, *numbered("900"))
 
     assert client.get("/halsa").status_code == 503
     ((state, sentence),) = said(app)
-    assert state is State.STOPPED
+    assert state is HealthState.STOPPED
     assert "har schema 900" in sentence

@@ -10,7 +10,7 @@ from flask import Flask
 
 from app.config import Settings, SettingsError
 from app.kernel import starting
-from app.kernel.health import State
+from app.kernel.health import HealthState
 from tests.support import people
 
 FAULTS = {"SECRET_KEY", "DATABASE_URL", "KLUBBA_FILES", "KLUBBA_URL"}
@@ -154,7 +154,7 @@ def test_the_conditions_say_what_is_missing_and_when_nothing_is(good):
     del good["KLUBBA_PROXIES"]
     (proxies, strange) = told(good)
 
-    assert proxies[0] is strange[0] is State.WARNING
+    assert proxies[0] is strange[0] is HealthState.WARNING
     assert "KLUBBA_PROXIES är 0" in none[1]
     assert "KLUBBA_PROXIES saknas" in proxies[1]
     assert strange[1] == "KLUBBA_X är ingen inställning."

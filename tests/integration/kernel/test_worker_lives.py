@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.kernel import signs, worker
-from app.kernel.health import State
+from app.kernel.health import HealthState
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
 from app.kernel.mail import mailer_for
@@ -41,14 +41,14 @@ def test_a_worker_that_falls_silent_is_told_by_the_health_page(client, work, clo
 
 
 def test_a_worker_that_nobody_started_is_told_once_there_is_work(db_session, clock):
-    assert signs.condition_of(db_session, None).state is State.RIGHT
+    assert signs.condition_of(db_session, None).state is HealthState.RIGHT
 
     about = {"subject_type": "x", "subject_id": 1, "details": {}, "user_id": None}
     done = {"actor_name": "Maj", "action": "x.done", "sentence": "gjorde något"}
     db_session.add(AuditEntry(at=clock.move(), **about, **done))
     clock.move(minutes=6)
     line = signs.condition_of(db_session, None)
-    assert line.state is State.STOPPED
+    assert line.state is HealthState.STOPPED
     assert "har aldrig varit igång" in line.sentence
 
 

@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 
 from app.kernel import clock, outbox
-from app.kernel.health import State
+from app.kernel.health import HealthState
 from app.kernel.mail import condition as mail
 from tests.support import smtp
 from tests.support.smtp import settings_to
@@ -32,7 +32,7 @@ def test_a_server_that_lets_us_in_and_takes_our_address_is_right(app, look, tmp_
         settings = settings_to(app, box, smtp_username="klubba", smtp_password="hemligt")
         found = look(replace(settings, mail_from="Förbundet <klubba@förbund.example>"))
 
-    assert (found.state, box.received) == (State.RIGHT, [])
+    assert (found.state, box.received) == (HealthState.RIGHT, [])
     assert len(box.logins) == 1
 
 
@@ -44,7 +44,7 @@ def test_what_stops_letters_is_told(app, look, tmp_path):
         sender = look(settings_to(app, box))
     gone = look(settings_to(app, box))
 
-    assert {refused.state, sender.state, gone.state} == {State.STOPPED}
+    assert {refused.state, sender.state, gone.state} == {HealthState.STOPPED}
     assert "SMTP_PASSWORD" in refused.sentence
     assert "MAIL_FROM" in sender.sentence
     assert "tar inte emot förbindelser" in gone.sentence
@@ -68,7 +68,7 @@ def test_letters_that_wait_although_the_server_is_right_are_told(app, db_session
     with smtp.serving(tmp_path, security="starttls") as box:
         found = look(settings_to(app, box))
 
-    assert found.state is State.WARNING
+    assert found.state is HealthState.WARNING
     assert found.sentence.endswith("men brev väntar: Servern kräver inloggning.")
     assert "Starta om worker" in found.advice
 
@@ -76,5 +76,5 @@ def test_letters_that_wait_although_the_server_is_right_are_told(app, db_session
 def test_without_a_server_it_stands_still_in_production_only(app, look):
     settings = replace(app.extensions["settings"], smtp_host="")
 
-    assert look(settings).state is State.WARNING
-    assert look(replace(settings, production=True)).state is State.STOPPED
+    assert look(settings).state is HealthState.WARNING
+    assert look(replace(settings, production=True)).state is HealthState.STOPPED

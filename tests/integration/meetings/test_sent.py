@@ -13,7 +13,7 @@ from app.meetings.models import Summons
 from app.meetings.queries import agenda as agenda_queries
 from app.meetings.services import agenda, annexes, planning
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
 
@@ -182,7 +182,7 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         db_session,
         actor=director,
         case_id=seed.case_id,
-        direction=Direction.OUT,
+        direction=RecordDirection.OUT,
         dated=sent.sent_at.date(),
         counterpart="Styrelsen",
         content="Kallelse",

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import update
 
 from app.minutes import queries
-from app.minutes.domain.terms import Place, Problem, Weight
+from app.minutes.domain.terms import MendedAt, Problem, Weight
 from app.minutes.models import Attendance, Minutes
 from app.minutes.routes import editor
 from app.minutes.services import freezing, session, writing
@@ -34,7 +34,7 @@ def problem(place, code="freeze.other", **values):
     return Problem(code, 1, "Något saknas.", place, **values)
 
 
-@pytest.mark.parametrize("place", list(Place))
+@pytest.mark.parametrize("place", list(MendedAt))
 def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
     app, db_session, world, as_user, place
 ):
@@ -65,7 +65,7 @@ def test_rule_k6_what_concerns_one_person_leads_to_that_person(app, db_session, 
     db_session.commit()
     office = as_user(world.director)
 
-    for place in (Place.ATTENDANCE, Place.DISTANCE):
+    for place in (MendedAt.ATTENDANCE, MendedAt.DISTANCE):
         with app.test_request_context():
             found = problem(place, attendee_id=attester)
             address, _, anchor = editor.place_of(meeting.held_on, found).partition("#")

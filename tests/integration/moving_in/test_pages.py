@@ -443,8 +443,8 @@ def test_corrections_touch_only_the_rows_that_were_sent(db_session, office):
     before = people.rows
 
     given = {
-        f"{register.id}-1": moves.Correction({"heading": "Planen"}, left_out=False),
-        f"{register.id}-1-1": moves.Correction({}, left_out=True),
+        f"{register.id}-1": moves.RowCorrection({"heading": "Planen"}, left_out=False),
+        f"{register.id}-1-1": moves.RowCorrection({}, left_out=True),
     }
     drafting.correct(db_session, move_id=move.id, given=given)
 

@@ -7,14 +7,14 @@ from sqlalchemy.orm import Session
 
 from app.kernel import signs
 from app.kernel.actor import Role
-from app.kernel.health import Condition, State
+from app.kernel.health import Condition, HealthState
 from tests.conftest import Clock, SignIn
 from tests.factories.people import World, create_world
 from tests.support.health import ask_only
 from tests.support.html_client import HtmlClient
 
-STOPPED = Condition("LibreOffice", State.STOPPED, "LibreOffice saknas.", "Installera det.")
-RIGHT = Condition("Disk", State.RIGHT, "20 GB är ledigt.")
+STOPPED = Condition("LibreOffice", HealthState.STOPPED, "LibreOffice saknas.", "Installera det.")
+RIGHT = Condition("Disk", HealthState.RIGHT, "20 GB är ledigt.")
 
 
 @pytest.fixture

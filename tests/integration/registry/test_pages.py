@@ -10,7 +10,7 @@ import pytest
 from app.applications.domain import ApplicationState
 from app.kernel.actor import Role
 from app.registry import queries, services
-from app.registry.domain import Confidentiality, Direction
+from app.registry.domain import Confidentiality, RecordDirection
 from app.registry.models import Case
 from tests.factories import applications, meetings, people
 from tests.unit.documents.files import OLE, PDF
@@ -46,7 +46,7 @@ def address(case: Case, rest: str = "") -> str:
 
 def register(session, case: Case, **values) -> None:
     facts = {
-        "direction": Direction.IN,
+        "direction": RecordDirection.IN,
         "dated": date(2017, 2, 15),
         "counterpart": "Norrsele kommun",
         "content": "Yttrande",

@@ -8,7 +8,7 @@ import pytest
 
 from app.kernel.errors import NotFound
 from app.registry import queries, services
-from app.registry.domain import CaseState, Direction
+from app.registry.domain import CaseState, RecordDirection
 from app.registry.queries import CaseFilter
 
 
@@ -29,7 +29,7 @@ def three(db_session, clock):
         db_session,
         actor=None,
         case_id=new.id,
-        direction=Direction.IN,
+        direction=RecordDirection.IN,
         dated=date(2017, 2, 6),
         counterpart="Östra gruppen",
         content="Förslag till ÄNDRING",

@@ -17,7 +17,7 @@ from app.kernel import db, history
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError, EditConflict, NotFound
 from app.registry import queries, services
-from app.registry.domain import CaseState, Confidentiality, Direction
+from app.registry.domain import CaseState, Confidentiality, RecordDirection
 from app.registry.models import Case, Record
 from tests.factories import people
 from tests.unit.documents.files import PDF
@@ -38,7 +38,7 @@ def case(db_session, actor) -> Case:
 
 def register(session, actor, case: Case, **values) -> Record:
     facts = {
-        "direction": Direction.IN,
+        "direction": RecordDirection.IN,
         "dated": date(2017, 2, 15),
         "counterpart": "Norrsele kommun",
         "content": "Yttrande",
@@ -221,7 +221,7 @@ def test_rule_o2_a_record_without_its_facts_is_refused_by_service_and_database(
     db_session.add(
         Record(
             case_id=case.id,
-            direction=Direction.IN,
+            direction=RecordDirection.IN,
             counterpart="",
             registered_at=kernel_clock.now(),
             **facts,
@@ -271,7 +271,7 @@ def test_a_file_is_found_only_through_its_own_record(db_session, actor, case):
 def test_rule_o1_a_record_registered_too_late_is_marked(db_session, actor, case, clock):
     register(db_session, actor, case, dated=date(2017, 2, 14))
     register(db_session, actor, case, dated=date(2017, 2, 10))
-    register(db_session, actor, case, dated=date(2017, 1, 2), direction=Direction.INTERNAL)
+    register(db_session, actor, case, dated=date(2017, 1, 2), direction=RecordDirection.INTERNAL)
     clock.stop("2017-02-16T00:30")
     register(db_session, actor, case, dated=date(2017, 2, 14))
 
@@ -376,7 +376,7 @@ def test_a_decision_comes_back_to_its_case_and_those_who_wait_are_told(
     )
 
     [row] = queries.records(db_session, case.id)
-    assert (row.direction, row.dated) == (Direction.INTERNAL, date(2016, 11, 18))
+    assert (row.direction, row.dated) == (RecordDirection.INTERNAL, date(2016, 11, 18))
     assert row.content == "Beslut § 62, Styrelsen 2016-11-18"
     assert [file.filename for file in row.files] == ["a.pdf"]
     [(session, who, decision)] = seen

@@ -9,7 +9,7 @@ from datetime import timedelta
 
 import pytest
 
-from app.kernel.health import State
+from app.kernel.health import HealthState
 from app.sealing.services import seal
 from tests.integration.sealing.conftest import pem
 
@@ -23,12 +23,13 @@ def test_production_without_a_key_stands_still(configured):
     configured(production=True, self_made=True)
     (made,) = seal()
 
-    assert (none.state, made.state) == (State.STOPPED, State.RIGHT)
+    assert (none.state, made.state) == (HealthState.STOPPED, HealthState.RIGHT)
     assert "KLUBBA_SEAL_KEY" in none.advice
 
 
 @pytest.mark.parametrize(
-    ("before", "state"), [(61 * DAY, State.RIGHT), (59 * DAY, State.WARNING), (-DAY, State.STOPPED)]
+    ("before", "state"),
+    [(61 * DAY, HealthState.RIGHT), (59 * DAY, HealthState.WARNING), (-DAY, HealthState.STOPPED)],
 )
 def test_the_last_day_of_the_certificate_is_told_two_months_before(
     configured, own, tmp_path, clock, before, state
@@ -42,13 +43,13 @@ def test_the_last_day_of_the_certificate_is_told_two_months_before(
 
     assert found.state is state
     assert str(own.expires_at.date()) in found.sentence
-    assert ("nytt certifikat" in found.advice) is (state is not State.RIGHT)
+    assert ("nytt certifikat" in found.advice) is (state is not HealthState.RIGHT)
 
 
 def test_a_key_file_that_cannot_be_read_stands_still(configured, tmp_path):
     configured(key_file=tmp_path / "borta.pem")
     (found,) = seal()
-    assert found.state is State.STOPPED
+    assert found.state is HealthState.STOPPED
 
 
 def test_a_timestamp_service_is_right_when_it_answers_anything(configured):
@@ -63,6 +64,6 @@ def test_a_timestamp_service_is_right_when_it_answers_anything(configured):
         configured(timestamp_url=f"http://127.0.0.1:{silent.getsockname()[1]}/tid")
         *_, gone = seal()
 
-    assert answering == [State.RIGHT]
-    assert gone.state is State.STOPPED
+    assert answering == [HealthState.RIGHT]
+    assert gone.state is HealthState.STOPPED
     assert "tidsstämplar" in gone.sentence

@@ -12,7 +12,7 @@ from sqlalchemy import delete, select
 from app.accounts import services as accounts
 from app.kernel.actor import Role
 from app.registry import services as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from app.registry.models import Case
 from app.search import queries, services
 from app.search.domain import Kind
@@ -53,7 +53,7 @@ def record(session, owner: Case, content: str, **values) -> None:
         actor=None,
         case_id=owner.id,
         content=content,
-        **{"direction": Direction.IN, "counterpart": "Älvby kommun", **values},
+        **{"direction": RecordDirection.IN, "counterpart": "Älvby kommun", **values},
     )
 
 

@@ -14,18 +14,18 @@ from app.accounts.models import Person
 from app.applications.domain.tailoring import Rhythm
 from app.books import queries as books
 from app.books import services as bookkeeping
-from app.books.domain import Chart
+from app.books.domain import AccountChart
 from app.budget import services
-from app.budget.domain.plan import Item
+from app.budget.domain.plan import BudgetItem
 from app.budget.services import adopting
 from app.indicators import services as indicators
-from app.indicators.domain.entries import Entry, Source, fingerprint
+from app.indicators.domain.entries import FigureEntry, Source, fingerprint
 from app.kernel.actor import Role
 from app.kernel.history import AuditEntry
 from app.reports import queries as reports
 from app.reports import services as reporting
 from app.social_accounts import queries
-from app.social_accounts.domain import Document
+from app.social_accounts.domain import GoalDocument
 from app.social_accounts.domain.examples import ExampleState
 from app.social_accounts.models import EquivalentsFile, GoodExample
 from app.social_accounts.services import equivalents
@@ -115,7 +115,7 @@ def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(
 ):
     add(send, db_session, "Stödet är till nytta", "asked:1.ongoing", "70")
     closed_survey(db_session, director, 2016, words="Hjälper det?", Stora=(13, 16, 0, 0))
-    riket = {"1.ongoing": Entry("1.ongoing", 75)}
+    riket = {"1.ongoing": FigureEntry("1.ongoing", 75)}
     seen = fingerprint({}, riket)
     indicators.enter(
         db_session, actor=director, year=2016, source=Source.NATIONAL, given=riket, seen=seen
@@ -165,7 +165,7 @@ def test_next_year_starts_with_the_goals_but_not_their_results(client, send, db_
     assert "Fyra möten" in client.get("/mal", follow_redirects=True).words
     assert "2017 är inte slut" in client.get("/mal/2017/gor-slutligt").words
     assert "Välj vad året" in client.post("/mal/2018/borja").words
-    assert queries.chapters(db_session, 2018, Document.ACCOUNTS) == []
+    assert queries.chapters(db_session, 2018, GoalDocument.ACCOUNTS) == []
 
 
 def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db_session):
@@ -219,7 +219,7 @@ def book(session, office):
     )
     row = bookkeeping.add(session, actor=office, brought=bookkeeping.read("a.se", sie.encode()))
     which = {"actor": office, "book": row}
-    period = bookkeeping.Period(date(2016, 12, 31), Chart.BAS, row.dimension)
+    period = bookkeeping.Period(date(2016, 12, 31), AccountChart.BAS, row.dimension)
     bookkeeping.confirm(session, version=row.version_id, period=period, **which)
     bookkeeping.place(
         session, version=row.version_id, places=books.suggestions(session, row), **which
@@ -232,7 +232,7 @@ def adopt_budget(session, office):
     which = {"actor": office, "row": row}
     year = services.locked(session, 2016)
     services.write(
-        session, amounts={Item("rent"): (80_000, 0, 0)}, version=year.version_id, **which
+        session, amounts={BudgetItem("rent"): (80_000, 0, 0)}, version=year.version_id, **which
     )
     session.flush()
     decided = {"day": date(2015, 11, 20), "reference": "§ 45"}

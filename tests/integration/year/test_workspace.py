@@ -9,7 +9,7 @@ import pytest
 from openpyxl import load_workbook
 
 from app.books import services as books
-from app.books.domain import Chart
+from app.books.domain import AccountChart
 from app.budget import services
 from app.devtools.bench import figures as bench_figures
 from app.economy.models import Payment
@@ -41,7 +41,7 @@ def words(client, path):
 
 def read_in(session, office, text, ends_on):
     book = books.add(session, actor=office, brought=books.read("ny.se", text.encode()))
-    period = books.Period(ends_on, Chart.BAS, "")
+    period = books.Period(ends_on, AccountChart.BAS, "")
     books.confirm(session, actor=office, book=book, version=book.version_id, period=period)
     return book
 

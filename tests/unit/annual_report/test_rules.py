@@ -9,16 +9,25 @@ import pytest
 
 from app.annual_report import domain
 from app.annual_report.domain import DocumentState, Meaning, PaperKind, Signatory, journey, outline
-from app.annual_report.domain.outline import Annex, Draft, Written
+from app.annual_report.domain.outline import AnnexKind, Draft, Written
 from app.figures.domain import keeping, prose
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Signer, Table, Unit
-from app.figures.domain.prose import Field
-from app.statements.domain import Fault, Lack, Statements
+from app.figures.domain.exhibits import (
+    Cell,
+    Chapter,
+    Chart,
+    DocumentSigner,
+    Row,
+    Table,
+    Unit,
+    WholeDocument,
+)
+from app.figures.domain.prose import ProseField
+from app.statements.domain import FailedCheck, MissingInput, Statements
 
 FIELDS = {
-    "resultat": Field("resultat", "Årets resultat", "423 486 kr"),
-    "eget_kapital": Field("eget_kapital", "Eget kapital", "9 kr"),
-    "intakter": Field("intakter", "Intäkter", None),
+    "resultat": ProseField("resultat", "Årets resultat", "423 486 kr"),
+    "eget_kapital": ProseField("eget_kapital", "Eget kapital", "9 kr"),
+    "intakter": ProseField("intakter", "Intäkter", None),
 }
 TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Unit.ORE),)),))
 
@@ -97,7 +106,7 @@ def test_a_heading_over_nothing_is_left_out():
 
 def test_rule_add_a_failed_check_stops_until_it_is_explained_after_the_notes():
     sections = Written(1, "notes", "Noter", 1), Written(2, "", "Sist", 1, "Text")
-    made = draft(*sections, faults=(Fault("k", "ADD", "Summan är 2 och 3.", stops=True),))
+    made = draft(*sections, faults=(FailedCheck("k", "ADD", "Summan är 2 och 3.", stops=True),))
     assert [(one.text, one.stops) for one in made.flaws] == [("Summan är 2 och 3.", True)]
     explained = replace(made, explanations={"k": "Det är 1 kr.", "gone": "Gammal."})
     assert explained.flaws == []
@@ -108,14 +117,16 @@ def test_rule_add_a_failed_check_stops_until_it_is_explained_after_the_notes():
 
 
 def test_no_note_stands_in_for_the_books():
-    made = draft(exhibits={}, lacks=(Lack("Bokföringen saknas.", "/bokforing"),))
+    made = draft(exhibits={}, lacks=(MissingInput("Bokföringen saknas.", "/bokforing"),))
     explained = replace(made, explanations={"lack:Bokföringen saknas.": "Den kommer."})
     assert [(one.stops, one.href) for one in explained.flaws] == [(True, "/bokforing")]
     assert draft(exhibits={}).flaws[0].text == "Resultaträkning går inte att räkna fram."
 
 
 def test_an_empty_annex_is_told_of():
-    made = replace(draft(), annexes={Annex.SOCIAL: (), Annex.SCORECARD: (Chapter("Styrkort"),)})
+    made = replace(
+        draft(), annexes={AnnexKind.SOCIAL: (), AnnexKind.SCORECARD: (Chapter("Styrkort"),)}
+    )
     assert [one.stops for one in made.flaws] == [False]
     assert made.annexed == (Chapter("Styrkort"),)
 
@@ -125,13 +136,15 @@ def test_a_section_is_not_moved_past_an_end():
 
 
 def test_a_plan_that_is_sent_has_come_to_its_end():
-    plan = journey.Standing(PaperKind.PLAN, DocumentState.ADOPTED, sent=True)
+    plan = journey.DocumentProgress(PaperKind.PLAN, DocumentState.ADOPTED, sent=True)
     assert journey.next_step(plan).stage is None
 
 
 def test_a_frozen_paper_is_read_as_it_was_written_and_only_numbers_count_as_changes():
     chapters = (Chapter("Ett", ("Text", TABLE, Chart(TABLE, (0,), "Staplar"))),)
-    paper = Paper("Slag", "Titel", date(2025, 3, 1), chapters, signers=(Signer("Bo", "Ordf."),))
+    paper = WholeDocument(
+        "Slag", "Titel", date(2025, 3, 1), chapters, signers=(DocumentSigner("Bo", "Ordf."),)
+    )
     assert keeping.read(keeping.written(paper)) == paper
     reworded = replace(TABLE, caption="Annan")
     other = replace(TABLE, rows=(Row("r", "Rad", (Cell("2", 200, Unit.ORE),)),))
@@ -148,6 +161,6 @@ def test_a_unit_after_a_field_is_printed_once_and_single_braces_are_pointed_out(
 
 
 def test_a_whole_that_the_field_names_already_is_pointed_out():
-    known = {**FIELDS, "andel": Field("andel", "", "90 % av kostnaderna")}
+    known = {**FIELDS, "andel": ProseField("andel", "", "90 % av kostnaderna")}
     (remark,) = prose.remarks("{{andel}} av allt och {{resultat}} av det", known)
     assert ("blir ”90 % av kostnaderna”" in remark.text, remark.stops) == (True, False)

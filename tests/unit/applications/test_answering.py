@@ -10,25 +10,25 @@ from app.applications.domain.answering import MAX_ROWS, read_answers, read_value
 from app.applications.domain.budget import answers_of, budget_of
 from app.applications.domain.form import Field, Sort
 from app.applications.domain.refusals import AnswersRefused, Faults
-from app.applications.domain.tailoring import Form, section, sections
+from app.applications.domain.tailoring import TailoredForm, section, sections
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel.errors import sentences
 
 
 def read(key, given):
-    return read_answers(section(Form(1), key), given)
+    return read_answers(section(TailoredForm(1), key), given)
 
 
 def codes(key, given):
     return [(fault.path, fault.code) for fault in read(key, given)[1]]
 
 
-@pytest.mark.parametrize("page", sections(Form(1)), ids=lambda page: page.key)
+@pytest.mark.parametrize("page", sections(TailoredForm(1)), ids=lambda page: page.key)
 def test_vagen_vidare_is_kept_as_it_is(page):
     assert read_answers(page, VAGEN_VIDARE[page.key]) == (VAGEN_VIDARE[page.key], ())
 
 
-@pytest.mark.parametrize("page", sections(Form(1)), ids=lambda page: page.key)
+@pytest.mark.parametrize("page", sections(TailoredForm(1)), ids=lambda page: page.key)
 def test_nothing_is_required_while_writing(page):
     assert read_answers(page, {})[1] == ()
 
@@ -259,7 +259,7 @@ ANYTHING = st.recursive(
 )
 
 
-@pytest.mark.parametrize("page", sections(Form(1)), ids=lambda page: page.key)
+@pytest.mark.parametrize("page", sections(TailoredForm(1)), ids=lambda page: page.key)
 @given(st.data())
 @settings(max_examples=25)
 def test_whatever_comes_is_kept_or_refused_and_what_is_kept_stays_the_same(page, data):

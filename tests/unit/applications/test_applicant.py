@@ -10,8 +10,8 @@ import pytest
 from app.applications.domain import (
     AgreementState,
     ApplicationEvent,
+    ApplicationOutcome,
     ApplicationState,
-    Outcome,
     Promise,
 )
 from app.applications.domain.journey import (
@@ -35,7 +35,7 @@ DECIDED = replace(
     SENT,
     state=S.DECIDED,
     promise=Promise(),
-    outcome=Outcome.GRANTED,
+    outcome=ApplicationOutcome.GRANTED,
     decided_on=date(2017, 2, 24),
 )
 
@@ -75,7 +75,7 @@ def test_promised_days_stand_under_the_steps_to_come():
 
 
 def test_a_rejected_one_has_no_agreement():
-    rejected = replace(DECIDED, outcome=Outcome.REJECTED)
+    rejected = replace(DECIDED, outcome=ApplicationOutcome.REJECTED)
     assert ("Överenskommelse", "skipped") in words(rejected)
     assert ("Klar", "current") in words(rejected)
 
@@ -135,4 +135,4 @@ def test_there_is_one_thing_to_do_next(seen, act):
 
 
 def test_every_outcome_has_its_sentence():
-    assert set(OUTCOME_SENTENCES) == set(Outcome)
+    assert set(OUTCOME_SENTENCES) == set(ApplicationOutcome)

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from app.applications.domain import DecisionKind, changing
 from app.applications.domain.agreeing import (
-    Payment,
+    PlannedPayment,
     changed_payments,
     changed_reports,
     usual_reports,
@@ -23,7 +23,7 @@ from app.kernel.errors import DomainError
 
 LINES = ((("Personal", 2017), 30_000), (("Personal", 2018), 50_000), (("Resor", 2018), 20_000))
 BEFORE = Grant("Älvby kommun", "222000-1933", date(2017, 4, 3), date(2018, 12, 31), LINES)
-PLAN = (Payment(date(2017, 4, 3), 30_000), Payment(date(2018, 9, 1), 70_000))
+PLAN = (PlannedPayment(date(2017, 4, 3), 30_000), PlannedPayment(date(2018, 9, 1), 70_000))
 
 
 def lacks(topic, paid=None, **typed) -> list[str]:
@@ -130,7 +130,7 @@ def test_reports_follow_the_end_and_none_is_born_late(ends_on, today, days):
 def test_payments_follow_an_early_end():
     after = replace(BEFORE.plus({("Resor", 2018): -20_000}), ends_on=date(2018, 6, 30))
     found = changed_payments(PLAN, BEFORE, after, today=date(2018, 3, 1))
-    assert found == (PLAN[0], Payment(date(2018, 6, 30), 50_000))
+    assert found == (PLAN[0], PlannedPayment(date(2018, 6, 30), 50_000))
 
 
 @given(

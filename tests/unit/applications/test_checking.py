@@ -11,7 +11,7 @@ from app.applications.domain.checking import (
     progress,
     section_states,
 )
-from app.applications.domain.tailoring import Form, sections
+from app.applications.domain.tailoring import TailoredForm, sections
 from app.devtools.seed_applications import VAGEN_VIDARE
 
 TODAY = date(2016, 9, 12)
@@ -22,7 +22,7 @@ def full(**changes):
 
 
 def lacks(content, today=TODAY, *, goes_on=False):
-    return missing(Form(1), content, today=today, goes_on=goes_on)
+    return missing(TailoredForm(1), content, today=today, goes_on=goes_on)
 
 
 def found(content, today=TODAY):
@@ -36,7 +36,7 @@ def test_vagen_vidare_lacks_nothing():
 def test_an_empty_application_lacks_something_on_every_page_in_the_order_of_the_form():
     pages = list(dict.fromkeys(one.section for one in lacks({})))
 
-    assert pages == [page.key for page in sections(Form(1))]
+    assert pages == [page.key for page in sections(TailoredForm(1))]
     assert all(one.level == "error" for one in lacks({}))
 
 
@@ -195,7 +195,7 @@ def test_every_page_says_how_far_it_has_come():
     content = full(organisation={"form": "coordination"}, need={"need": None})
     del content["risks"]
 
-    states = section_states(Form(1), content, lacks(content))
+    states = section_states(TailoredForm(1), content, lacks(content))
 
     assert states["organisation"] is SectionState.WARNED
     assert states["need"] is SectionState.MISSING
@@ -230,7 +230,7 @@ def test_more_time_may_be_asked_for_without_money():
     (money,) = lacks(content, goes_on=True)
 
     assert (money.level, money.text[:30]) == ("warning", "Ni söker inga nya pengar. Fyll")
-    assert section_states(Form(1), content, [money])["budget"] is SectionState.WARNED
+    assert section_states(TailoredForm(1), content, [money])["budget"] is SectionState.WARNED
     assert {one.code for one in lacks({**full(), "budget": {}})} == {
         "budget.no_costs",
         "budget.nothing_applied",

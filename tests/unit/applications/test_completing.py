@@ -15,7 +15,7 @@ from app.applications.domain.completing import (
     suggested_due,
     titles,
 )
-from app.applications.domain.tailoring import Form
+from app.applications.domain.tailoring import TailoredForm
 from app.kernel.errors import DomainError
 
 TODAY = date(2017, 2, 15)
@@ -25,7 +25,7 @@ POINTS = [("budget", "Kostnaden för lokaler saknas."), ("files", "Bifoga intyge
 
 def ask(**changes):
     given = {
-        "form": Form(1),
+        "form": TailoredForm(1),
         "state": ApplicationState.REGISTERED,
         "points": POINTS,
         "due_on": DUE,
@@ -87,7 +87,7 @@ def test_the_applicant_gets_at_least_a_day(day):
 
 
 def test_every_page_can_be_asked_about_and_the_attachments():
-    found = titles(Form(1))
+    found = titles(TailoredForm(1))
     assert found["budget"] == "Budget"
     assert list(found)[-1] == "files"
     assert len(found) == 17

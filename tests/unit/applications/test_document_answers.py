@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import Any
 
 from app.applications.documents.application import budget_parts, section_parts
-from app.applications.domain.tailoring import Form, section
+from app.applications.domain.tailoring import TailoredForm, section
 from app.devtools.seed_applications import VAGEN_VIDARE
 
 SP = "\xa0"
 
 
 def parts_of(key: str, answers: dict[str, Any] | None = None) -> list[dict[str, Any]]:
-    page = section(Form(1), key)
+    page = section(TailoredForm(1), key)
     assert page is not None
     return section_parts(page, VAGEN_VIDARE.get(key) if answers is None else answers)
 

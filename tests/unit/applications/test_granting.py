@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.applications.domain import ApplicationKind, DecisionKind
-from app.applications.domain.budget import ASSOCIATION, Budget, Cost
+from app.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.applications.domain.granting import (
     SHARED,
     AppliedLine,
@@ -37,7 +37,7 @@ MATTER = Matter("Älvby kommun", "Vägen ut", starts_on=date(2017, 4, 1), ends_o
 
 
 def test_without_costs_of_its_own_the_whole_amount_is_one_line():
-    budget = Budget(
+    budget = ApplicationBudget(
         costs=(Cost("staff", amounts={"2017": 5}),), applied={2018: 2, 2017: 1, 2019: 0}
     )
     assert applied_lines(budget) == (AppliedLine(0, "Medfinansiering", {2017: 1, 2018: 2}),)
@@ -49,11 +49,11 @@ def test_costs_that_the_association_pays_are_the_lines_when_they_add_up():
         Cost("premises", "Lokal i Älvby", ASSOCIATION, {"2017": 1, "2018": 2}),
         Cost("staff", "Kommunens", "Älvby kommun", {"2017": 9}),
     )
-    assert applied_lines(Budget(costs=costs, applied={2017: 4, 2018: 2})) == (
+    assert applied_lines(ApplicationBudget(costs=costs, applied={2017: 4, 2018: 2})) == (
         AppliedLine(1, "Personal", {2017: 3}),
         AppliedLine(2, "Lokal i Älvby", {2017: 1, 2018: 2}),
     )
-    (one,) = applied_lines(Budget(costs=costs, applied={2017: 4}))
+    (one,) = applied_lines(ApplicationBudget(costs=costs, applied={2017: 4}))
     assert one.text == "Medfinansiering"
 
 
@@ -62,12 +62,14 @@ def test_what_nobody_is_chosen_to_pay_is_a_line_beside_the_others():
         Cost("staff", "", ASSOCIATION, {"2017": 3}),
         Cost("premises", "Lokal i Älvby", amounts={"2017": 2, "2018": 2}),
     )
-    budget = Budget(costs=costs, applied={2017: 5, 2018: 1})
+    budget = ApplicationBudget(costs=costs, applied={2017: 5, 2018: 1})
     assert applied_lines(budget) == (
         AppliedLine(1, "Personal", {2017: 3}),
         AppliedLine(SHARED, "Lokal i Älvby", {2017: 2, 2018: 1}),
     )
-    more = Budget(costs=(*costs, Cost("travel", amounts={"2018": 1})), applied=budget.applied)
+    more = ApplicationBudget(
+        costs=(*costs, Cost("travel", amounts={"2018": 1})), applied=budget.applied
+    )
     assert applied_lines(more)[-1].text == "Del av övriga kostnader"
     assert applied_lines(more, in_one=True) == (
         AppliedLine(0, "Medfinansiering", {2017: 5, 2018: 1}),
@@ -281,7 +283,7 @@ def test_rule_dec_a_paragraph_says_the_same_whatever_the_spacing(attested, same)
 
 def test_costs_that_nobody_else_pays_are_lines_of_their_own():
     costs = (Cost("staff", amounts={"2017": 700}), Cost("travel", amounts={"2017": 300}))
-    lines = applied_lines(Budget(("2017",), costs, applied={2017: 1_000}))
+    lines = applied_lines(ApplicationBudget(("2017",), costs, applied={2017: 1_000}))
     assert [one.text for one in lines] == ["Personal", "Resor och logi"]
 
 

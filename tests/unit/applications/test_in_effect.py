@@ -7,12 +7,12 @@ from datetime import date
 
 from app.applications.domain.agreeing import (
     GrantedLine,
-    Report,
+    PlannedReport,
     counting,
     granted_lines,
     report_days,
 )
-from app.applications.domain.budget import ASSOCIATION, Budget, Cost
+from app.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 
 
 @dataclass(frozen=True)
@@ -24,7 +24,7 @@ class Signed:
 
 
 FIRST, LATER = Signed(date(2017, 2, 27)), Signed(date(2018, 10, 1))
-HALFWAY, LAST = Report(date(2018, 8, 15)), Report(date(2019, 5, 30), final=True)
+HALFWAY, LAST = PlannedReport(date(2018, 8, 15)), PlannedReport(date(2019, 5, 30), final=True)
 
 
 def test_one_that_restates_takes_the_place_of_all_before_it():
@@ -35,14 +35,14 @@ def test_one_that_restates_takes_the_place_of_all_before_it():
 
 
 def test_a_later_final_report_takes_the_place_of_the_one_to_come():
-    new = (Report(date(2019, 8, 15)), Report(date(2020, 5, 30), final=True))
+    new = (PlannedReport(date(2019, 8, 15)), PlannedReport(date(2020, 5, 30), final=True))
     assert report_days([(FIRST, (HALFWAY, LAST)), (LATER, new)]) == [HALFWAY, *new]
     assert report_days([(FIRST, (HALFWAY, LAST)), (LATER, ())]) == [HALFWAY, LAST]
 
 
 def test_a_final_report_that_was_due_already_stays():
     late = Signed(date(2019, 6, 15))
-    new = (Report(date(2020, 5, 30), final=True),)
+    new = (PlannedReport(date(2020, 5, 30), final=True),)
     assert report_days([(FIRST, (HALFWAY, LAST)), (late, new)]) == [HALFWAY, LAST, *new]
 
 
@@ -51,13 +51,15 @@ def test_a_day_in_two_agreements_is_one_report():
 
 
 def test_budgets_are_added_cost_by_cost():
-    first = Budget(
+    first = ApplicationBudget(
         costs=(
             Cost("staff", "Samordnare", ASSOCIATION, {"2018": 300, "2019": 300}),
             Cost("premises", "", ASSOCIATION, {"2018": 50}),
         )
     )
-    more = Budget(costs=(Cost("staff", "Samordnare", ASSOCIATION, {"2019": 100, "2020": 200}),))
+    more = ApplicationBudget(
+        costs=(Cost("staff", "Samordnare", ASSOCIATION, {"2019": 100, "2020": 200}),)
+    )
     assert granted_lines([first, more]) == (
         GrantedLine("Samordnare", 2018, 300),
         GrantedLine("Samordnare", 2019, 400),

@@ -9,10 +9,10 @@ import pytest
 from app.applications.domain import (
     AgreementState,
     ApplicationEvent,
+    ApplicationOutcome,
     ApplicationState,
-    Outcome,
 )
-from app.applications.domain.journey import Standing, Viewpoint, Way, next_steps, steps
+from app.applications.domain.journey import NextStepFacts, Viewpoint, Way, next_steps, steps
 
 S, E = ApplicationState, ApplicationEvent
 BEGUN, SENT = date(2016, 12, 1), date(2017, 1, 13)
@@ -85,14 +85,18 @@ def test_on_the_agenda_the_day_of_the_meeting_is_shown():
 
 
 def test_a_closed_one_is_done_to_the_end():
-    made = steps(way(S.CLOSED, outcome=Outcome.GRANTED, agreed_on=date(2017, 3, 20)))
+    made = steps(way(S.CLOSED, outcome=ApplicationOutcome.GRANTED, agreed_on=date(2017, 3, 20)))
     assert states(made) == ["done"] * 8
     assert made[6].day == date(2017, 3, 20)
 
 
 @pytest.mark.parametrize(("state", "last"), [(S.DECIDED, "current"), (S.CLOSED, "done")])
 def test_a_rejected_one_has_no_agreement(state, last):
-    assert states(steps(way(state, outcome=Outcome.REJECTED)))[5:] == ["done", "skipped", last]
+    assert states(steps(way(state, outcome=ApplicationOutcome.REJECTED)))[5:] == [
+        "done",
+        "skipped",
+        last,
+    ]
 
 
 def test_one_that_went_to_the_board_without_preparation_skips_it():
@@ -112,7 +116,7 @@ def test_the_stepper_says_that_completion_is_awaited():
 
 
 def labels(viewpoint=Viewpoint.OFFICE, **values) -> list[str]:
-    return [step.label for step in next_steps(Standing(**values), viewpoint)]
+    return [step.label for step in next_steps(NextStepFacts(**values), viewpoint)]
 
 
 @pytest.mark.parametrize(
@@ -159,10 +163,10 @@ def test_an_answer_is_read_before_anything_else():
 @pytest.mark.parametrize(
     ("outcome", "agreement", "said"),
     [
-        (Outcome.GRANTED, None, ["Skriv överenskommelsen"]),
-        (Outcome.GRANTED_IN_PART, AgreementState.OFFERED, ["Registrera underskriften"]),
-        (Outcome.GRANTED, AgreementState.SIGNED, []),
-        (Outcome.REJECTED, None, []),
+        (ApplicationOutcome.GRANTED, None, ["Skriv överenskommelsen"]),
+        (ApplicationOutcome.GRANTED_IN_PART, AgreementState.OFFERED, ["Registrera underskriften"]),
+        (ApplicationOutcome.GRANTED, AgreementState.SIGNED, []),
+        (ApplicationOutcome.REJECTED, None, []),
     ],
 )
 def test_rule_agr_the_agreement_comes_when_the_applicant_has_been_told(outcome, agreement, said):

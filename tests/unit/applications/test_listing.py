@@ -6,12 +6,17 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from app.applications.domain import ApplicationKind, ApplicationState, Direction, Outcome
+from app.applications.domain import (
+    ApplicationKind,
+    ApplicationOutcome,
+    ApplicationState,
+    InitiativeDirection,
+)
 from app.applications.domain.listing import (
     EXPORT_HEAD,
     Listed,
     Span,
-    Standing,
+    StateGroup,
     Wanted,
     bars,
     export_row,
@@ -31,7 +36,7 @@ def listed(**values: object) -> Listed:
         "organisation": "Medlefors folkhögskola",
         "organisation_number": "894701-8480",
         "kind": ApplicationKind.ESF,
-        "direction": Direction.INDIVIDUAL,
+        "direction": InitiativeDirection.INDIVIDUAL,
         "state": ApplicationState.REGISTERED,
         "outcome": None,
         "applied_ore": 60_000_000,
@@ -47,7 +52,7 @@ def listed(**values: object) -> Listed:
 
 def test_a_choice_of_filters_becomes_an_address_with_only_what_narrows():
     wanted = Wanted(
-        text="väg & led", year=2017, standing=Standing.PENDING, kind=ApplicationKind.ESF
+        text="väg & led", year=2017, standing=StateGroup.PENDING, kind=ApplicationKind.ESF
     )
 
     assert wanted.query == "text=v%C3%A4g+%26+led&year=2017&standing=pending&kind=esf"
@@ -61,8 +66,16 @@ def test_a_choice_of_filters_becomes_an_address_with_only_what_narrows():
     [
         ({}, "Registrerad", "current"),
         ({"state": ApplicationState.WITHDRAWN}, "Återtagen", "skipped"),
-        ({"state": ApplicationState.DECIDED, "outcome": Outcome.GRANTED}, "Beviljad", "done"),
-        ({"state": ApplicationState.DECIDED, "outcome": Outcome.REJECTED}, "Avslagen", "rejected"),
+        (
+            {"state": ApplicationState.DECIDED, "outcome": ApplicationOutcome.GRANTED},
+            "Beviljad",
+            "done",
+        ),
+        (
+            {"state": ApplicationState.DECIDED, "outcome": ApplicationOutcome.REJECTED},
+            "Avslagen",
+            "rejected",
+        ),
     ],
 )
 def test_a_state_is_a_word_and_a_shape_and_an_outcome_goes_before_it(values, word, mark):
@@ -71,7 +84,7 @@ def test_a_state_is_a_word_and_a_shape_and_an_outcome_goes_before_it(values, wor
 
 def test_the_applicant_sees_no_more_than_that_it_is_prepared_rule_dec():
     assert listed(state=ApplicationState.READY_FOR_BOARD).applicants_word == "Under beredning"
-    decided = listed(state=ApplicationState.DECIDED, outcome=Outcome.GRANTED_IN_PART)
+    decided = listed(state=ApplicationState.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART)
     assert decided.applicants_word == "Beviljad till en del"
 
 

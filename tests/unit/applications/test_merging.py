@@ -5,11 +5,11 @@ from werkzeug.datastructures import MultiDict
 
 from app.applications.domain import place_name
 from app.applications.domain.differences import both_texts, fingerprints, merge
-from app.applications.domain.tailoring import Form, section
+from app.applications.domain.tailoring import TailoredForm, section
 from app.applications.forms.budget import act_on_rows
 
-NEED, INITIATIVE = section(Form(1), "need"), section(Form(1), "initiative")
-PURPOSE, BUDGET = section(Form(1), "purpose"), section(Form(1), "budget")
+NEED, INITIATIVE = section(TailoredForm(1), "need"), section(TailoredForm(1), "initiative")
+PURPOSE, BUDGET = section(TailoredForm(1), "purpose"), section(TailoredForm(1), "budget")
 
 
 @pytest.mark.parametrize(

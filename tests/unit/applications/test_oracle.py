@@ -13,7 +13,7 @@ import openpyxl
 import pytest
 
 from app.applications.domain import DecisionKind
-from app.applications.domain.budget import Budget, Cost, Financing, answers_of, budget_of
+from app.applications.domain.budget import ApplicationBudget, Cost, Financing, answers_of, budget_of
 from app.applications.domain.calls import FrameFacts, frame_years
 from app.applications.domain.granting import (
     AppliedLine,
@@ -42,7 +42,7 @@ def ore(kronor: float | None) -> int:
 
 
 @cache
-def budgets() -> dict[str, Budget]:
+def budgets() -> dict[str, ApplicationBudget]:
     """Build each example from its rows."""
     periods: dict[str, dict[str, None]] = defaultdict(dict)
     costs: dict[str, dict[tuple[str, str], dict[str, int]]] = defaultdict(dict)
@@ -56,7 +56,7 @@ def budgets() -> dict[str, Budget]:
     for name, year, amount in sheets()["Sökt"]:
         applied[name][year] = ore(amount)
     return {
-        name: Budget(
+        name: ApplicationBudget(
             periods=tuple(periods[name]),
             costs=tuple(
                 Cost(category, "", financier, amounts)

@@ -9,11 +9,11 @@ import pytest
 from app.applications.domain.checking import missing
 from app.applications.domain.form import Sort
 from app.applications.domain.paper import bring_in, printed
-from app.applications.domain.tailoring import MORE, Form, OwnQuestion
+from app.applications.domain.tailoring import MORE, OwnQuestion, TailoredForm
 from app.kernel.errors import DomainError
 
 METHOD = OwnQuestion("Metod", Sort.CHOICE, choices=("Metod X", "Metod Y", "Annan"))
-PAGES = printed(Form(own=((MORE, METHOD),)), [])
+PAGES = printed(TailoredForm(own=((MORE, METHOD),)), [])
 COSTS = ["Slag", "Vad kostnaden är (valfritt)", "Betalas av", "År eller fas", "Belopp i kronor"]
 YEARS = ["År", "Belopp i kronor"]
 
@@ -130,5 +130,5 @@ def test_an_answer_that_is_too_long_comes_in_as_far_as_it_fits_and_is_not_sent_s
     content, [left] = read(title, block)
     assert "Många ord. Många ord." in str(content)
     assert "Början är med" in left
-    lacks = missing(Form(), content, today=date(2017, 2, 1), goes_on=False)
+    lacks = missing(TailoredForm(), content, today=date(2017, 2, 1), goes_on=False)
     assert [one.level for one in lacks if one.code == "cut"] == ["error"]

@@ -8,7 +8,7 @@ import pytest
 
 from app.applications.domain.budget import answers_of, budget_of
 from app.applications.domain.checking import missing
-from app.applications.domain.tailoring import Form
+from app.applications.domain.tailoring import TailoredForm
 from app.devtools.seed_applications import VAGEN_VIDARE, answers_for
 from tests.factories.reported import REPORTED_2021, REPORTED_2024
 
@@ -18,7 +18,7 @@ def test_a_reported_initiative_is_complete_and_adds_up(seed):
     answers = answers_for(seed)
     budget = budget_of(answers["budget"])
 
-    found = missing(Form(1), answers, today=seed.starts_on, goes_on=seed.kind != "new")
+    found = missing(TailoredForm(1), answers, today=seed.starts_on, goes_on=seed.kind != "new")
 
     assert [lack for lack in found if lack.level == "error"] == []
     assert budget.total_cost == budget.total_financing
@@ -32,7 +32,7 @@ def test_the_amounts_are_those_that_the_boards_granted():
 
 def test_vagen_vidare_is_complete_and_adds_up_to_14_243_734_kronor():
     budget = budget_of(VAGEN_VIDARE["budget"])
-    found = missing(Form(1), VAGEN_VIDARE, today=date(2017, 1, 30), goes_on=False)
+    found = missing(TailoredForm(1), VAGEN_VIDARE, today=date(2017, 1, 30), goes_on=False)
 
     assert [lack for lack in found if lack.level == "error"] == []
     assert budget.total_cost == budget.total_financing == 1_424_373_400

@@ -17,7 +17,7 @@ from app.applications.domain.checking import (
     missing,
     ready_from,
 )
-from app.applications.domain.tailoring import Form
+from app.applications.domain.tailoring import TailoredForm
 from tests.factories.applications import full_answers
 
 DAY = date(2017, 2, 15)
@@ -56,7 +56,10 @@ def test_a_board_needs_three_weeks():
 def test_warnings_hinder_nobody():
     answers = full_answers(target_group={"age_to": 70})
     assert (
-        hindering(missing(Form(1), answers, today=DAY, goes_on=False), parties_override=False) == ()
+        hindering(
+            missing(TailoredForm(1), answers, today=DAY, goes_on=False), parties_override=False
+        )
+        == ()
     )
 
 
@@ -65,7 +68,9 @@ def test_rule_f5_one_party_type_hinders_unless_the_office_has_said_otherwise():
         {"party_type": "municipality", "name": name, "contribution": "Handledare."}
         for name in ("Norsjö kommun", "Malå kommun")
     ]
-    lacks = missing(Form(1), full_answers(parties={"parties": rows}), today=DAY, goes_on=False)
+    lacks = missing(
+        TailoredForm(1), full_answers(parties={"parties": rows}), today=DAY, goes_on=False
+    )
     assert [one.section for one in hindering(lacks, parties_override=False)] == ["parties"]
     assert hindering(lacks, parties_override=True) == ()
 

@@ -13,9 +13,9 @@ from app.applications.domain.checking import missing
 from app.applications.domain.differences import shown
 from app.applications.domain.tailoring import (
     FILES,
-    Form,
     OwnQuestion,
     Start,
+    TailoredForm,
     always_asked,
     attachments_missing,
     cost_categories,
@@ -34,12 +34,16 @@ def words(form, content):
 def test_an_answer_about_sus_keeps_its_question():
     content = {"follow_up": {"method": "sus"}}
     assert words(read(1, None), content) == ["SUS, med registrering av deltagare"]
-    assert words(Form(), content) == ["Uppföljning Finsam, med uppgifter om deltagarna"]
+    assert words(TailoredForm(), content) == ["Uppföljning Finsam, med uppgifter om deltagarna"]
 
 
 @pytest.mark.parametrize(
     ("form", "direction", "asked"),
-    [(Form(), "individual", True), (Form(), "structural", False), (Form(1), "structural", True)],
+    [
+        (TailoredForm(), "individual", True),
+        (TailoredForm(), "structural", False),
+        (TailoredForm(1), "structural", True),
+    ],
 )
 def test_ages_and_genders_are_asked_where_there_are_participants(form, direction, asked):
     group = {"description": "Chefer", "age_to": 70}
@@ -62,13 +66,13 @@ def test_a_ready_form_asks_what_is_needed_and_survives_being_saved_as_shown(star
 
 
 def test_the_budget_takes_no_questions_that_its_page_would_not_show():
-    page = asking.about_part(Form(), section(Form(), "budget"))
+    page = asking.about_part(TailoredForm(), section(TailoredForm(), "budget"))
     assert [one.label for one in page.fields] == ["Kostnader", "Andra som betalar"]
 
 
 def test_only_required_attachments_are_missed():
     own = [OwnQuestion("Stadgar"), OwnQuestion("Avtal"), OwnQuestion("Bild", required=False)]
-    form = replace(Form(), own=tuple((FILES, one) for one in own))
+    form = replace(TailoredForm(), own=tuple((FILES, one) for one in own))
     assert attachments_missing(form, ["Avtal"]) == own[:1]
 
 
@@ -78,7 +82,9 @@ def test_what_is_no_form_is_refused():
 
 
 def test_the_agreement_begins_with_the_calls_kinds_of_costs_and_rhythm():
-    form = asking.with_parts(Form(), {"categories": "Löner\n\n Hyra \nlöner", "reports": "quarter"})
+    form = asking.with_parts(
+        TailoredForm(), {"categories": "Löner\n\n Hyra \nlöner", "reports": "quarter"}
+    )
     assert list(cost_categories(form).values()) == ["Löner", "Hyra"]
     reports = usual_reports(date(2017, 1, 1), date(2017, 12, 31), form.reports)
     assert [one.due_on.month for one in reports] == [4, 7, 10, 3]

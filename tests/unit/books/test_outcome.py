@@ -5,25 +5,29 @@ from datetime import date
 import pytest
 
 from app.books.documents import read
-from app.books.domain import Chart, charts, showing
+from app.books.domain import AccountChart, charts, showing
 from app.books.domain.ledger import Balances, Ledger
 from app.books.domain.lines import all_lines, member_line
-from app.books.domain.outcome import KeyFigures, Outcome, Place, Placing, whole_kronor
+from app.books.domain.outcome import Belonging, BookOutcome, KeyFigures, Placing, whole_kronor
 from tests.factories.books import BUREAU, DATA, OPEN, printed_rows, rows_of, sie
 
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Boden kommun", "Älvsbyns kommun")
 LINES = all_lines(member_line(number, name) for number, name in enumerate(MEMBERS))
 
 
-def outcome(content: bytes, index: int = 0, chosen: dict[str, Place] | None = None) -> Outcome:
+def outcome(
+    content: bytes, index: int = 0, chosen: dict[str, Belonging] | None = None
+) -> BookOutcome:
     """Return a year as the suggestions place it."""
     ledger = read(content)
     chart, year = charts.chart_of(ledger), ledger.years[index]
     keys = ledger.to_place(0, "6")
-    places = {key: Place(charts.suggested_line(ledger, chart, key, LINES)) for key in keys}
+    places = {key: Belonging(charts.suggested_line(ledger, chart, key, LINES)) for key in keys}
     posts = Placing(places | (chosen or {}), LINES, ledger.names, "6").posts
-    opening = Outcome(0, date.min, 0, compared=True, posts=posts(Balances(closing=year.opening)))
-    return Outcome(0, year.ends_on, 0, compared=False, posts=posts(year), opening=opening)
+    opening = BookOutcome(
+        0, date.min, 0, compared=True, posts=posts(Balances(closing=year.opening))
+    )
+    return BookOutcome(0, year.ends_on, 0, compared=False, posts=posts(year), opening=opening)
 
 
 def test_the_suggestions_alone_give_the_printed_tables_of_2024():
@@ -73,7 +77,7 @@ def test_an_object_takes_its_costs_to_its_line_and_initiative_and_leaves_its_inc
     parts = (
         "#OUB 0 4010 {6 a} 500\n#OUB 0 3980 {6 a} -80\n#OUB 0 4010 {6 b} 50\n#OUB 0 4010 {1 c} 9"
     )
-    found = outcome(sie(OPEN + parts), chosen={"6:a": Place("structural", 7)})
+    found = outcome(sie(OPEN + parts), chosen={"6:a": Belonging("structural", 7)})
 
     assert [found.lines[key] for key in ("state", "structural", "individual")] == [
         100_000,
@@ -106,11 +110,11 @@ def test_rule_place_an_account_without_a_place_meets_no_line():
     ],
 )
 def test_a_name_says_more_than_a_number_within_its_section(record, key, line):
-    assert charts.suggested_line(read(sie(OPEN + record)), Chart.BAS, key, LINES) == line
+    assert charts.suggested_line(read(sie(OPEN + record)), AccountChart.BAS, key, LINES) == line
 
 
 def test_a_chart_without_a_name_is_known_by_its_contributions():
-    assert charts.chart_of(read(sie(OPEN.replace("3980", "3511")))) is Chart.KOMMUN_BAS
+    assert charts.chart_of(read(sie(OPEN.replace("3980", "3511")))) is AccountChart.KOMMUN_BAS
 
 
 def test_an_initiative_is_suggested_only_when_one_is_meant():
@@ -139,4 +143,4 @@ def test_initiatives_with_nothing_booked_or_paid_are_left_out_and_a_payment_alon
 def test_a_kommuns_koncernkonto_is_suggested_as_cash():
     ledger = Ledger("SIE 4", names={"1685": "Avräkning koncernkonto"})
 
-    assert charts.suggested_line(ledger, Chart.KOMMUN_BAS, "1685", LINES) == "cash"
+    assert charts.suggested_line(ledger, AccountChart.KOMMUN_BAS, "1685", LINES) == "cash"

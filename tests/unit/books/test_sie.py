@@ -7,7 +7,7 @@ import pytest
 
 from app.books.documents import read
 from app.books.domain import checks
-from app.books.domain.checks import Standing
+from app.books.domain.checks import YearBalance
 from tests.factories.books import BUREAU, CHART, DATA, OPEN, sie
 
 PLAIN = read(sie())
@@ -123,17 +123,17 @@ def test_the_day_that_the_books_reach_is_suggested(records, day):
 @pytest.mark.parametrize(
     ("records", "standing"),
     [
-        (OPEN, Standing.OPEN),
-        (OPEN.replace("-100.00", "-60.00"), Standing.UNMOVED),
-        (OPEN + "#RES 0 8999 300\n#UB 0 2069 -300", Standing.CLOSED),
-        (OPEN + "#UB 0 2069 -300", Standing.INTO_EQUITY),
+        (OPEN, YearBalance.OPEN),
+        (OPEN.replace("-100.00", "-60.00"), YearBalance.UNMOVED),
+        (OPEN + "#RES 0 8999 300\n#UB 0 2069 -300", YearBalance.CLOSED),
+        (OPEN + "#UB 0 2069 -300", YearBalance.INTO_EQUITY),
     ],
 )
 def test_rule_books_a_year_balances_in_four_ways(records, standing):
     found = read(sie(records))
 
     assert checks.standing(found.years[0]) is standing
-    assert any("40\u00a0kr" in one for one in found.remarks) == (standing is Standing.UNMOVED)
+    assert any("40\u00a0kr" in one for one in found.remarks) == (standing is YearBalance.UNMOVED)
 
 
 def _summed(encoding: str) -> bytes:

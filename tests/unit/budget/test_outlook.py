@@ -4,21 +4,31 @@ from datetime import date
 
 import pytest
 
-from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Section, all_lines, member_line
+from app.books.domain.lines import (
+    INDIVIDUAL,
+    STATE,
+    STRUCTURAL,
+    StatementSection,
+    all_lines,
+    member_line,
+)
 from app.budget.domain import outlook as rules
-from app.budget.domain.outlook import Column, Post
-from app.budget.domain.plan import Item
+from app.budget.domain.outlook import OutlookColumn, OutlookPost
+from app.budget.domain.plan import BudgetItem
 
 LINES = all_lines()
-STEPS = Item(INDIVIDUAL, "Stegen", 7)
+STEPS = BudgetItem(INDIVIDUAL, "Stegen", 7)
 AUTUMN, YEAR_END = date(2026, 8, 31), date(2026, 12, 31)
 
 
 def posts(item, day=None, **kronor):
-    return [Post(item, Column[name.upper()], name, 100 * n, day) for name, n in kronor.items()]
+    return [
+        OutlookPost(item, OutlookColumn[name.upper()], name, 100 * n, day)
+        for name, n in kronor.items()
+    ]
 
 
-def column(found, which=Column.FORECAST):
+def column(found, which=OutlookColumn.FORECAST):
     return {one.item: one.sum(which) for one in found.entries}
 
 
@@ -29,13 +39,13 @@ def rows(*every, booked_to=AUTUMN, budget="version 1"):
 
 def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
     found = rows(
-        *posts(Item(STRUCTURAL, "STEGEN"), budget=300),  # planned before it was applied for
+        *posts(BudgetItem(STRUCTURAL, "STEGEN"), budget=300),  # planned before it was applied for
         *posts(STEPS, granted=250, paid=100, booked=120),
-        *posts(Item(INDIVIDUAL), budget=200),
-        *posts(Item("rent", "Källaren"), budget=10),
-        *posts(Item("rent"), budget=40, booked=30),
-        *posts(Item(STATE), budget=600, granted=590, paid=300, booked=400),
-        *posts(Item("fin_cost"), booked=5),
+        *posts(BudgetItem(INDIVIDUAL), budget=200),
+        *posts(BudgetItem("rent", "Källaren"), budget=10),
+        *posts(BudgetItem("rent"), budget=40, booked=30),
+        *posts(BudgetItem(STATE), budget=600, granted=590, paid=300, booked=400),
+        *posts(BudgetItem("fin_cost"), booked=5),
     )
 
     assert found["Stegen"] == "300 250 100 120 250 50"
@@ -57,30 +67,36 @@ def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
 def test_books_that_name_no_initiative_are_not_added_to_the_grants(booked, booked_to, sums):
     every = [
         *posts(STEPS, budget=300, granted=250),
-        *posts(Item(INDIVIDUAL), budget=200, booked=booked),
+        *posts(BudgetItem(INDIVIDUAL), budget=200, booked=booked),
     ]
 
     assert rows(*every, booked_to=booked_to)["Summa insatser"] == sums
     for one in rules.outlook(2026, every, LINES, booked_to).entries:
-        assert not one.is_real or one.sum(Column.FORECAST) >= (one.sum(Column.BOOKED) or 0)
+        assert not one.is_real or one.sum(OutlookColumn.FORECAST) >= (
+            one.sum(OutlookColumn.BOOKED) or 0
+        )
 
 
 def test_what_is_left_of_every_member_is_counted_in_one_way():
-    state = posts(Item(STATE), budget=600, granted=600, booked=400)
-    other = posts(Item("member-4"), budget=300, granted=300, paid=100, booked=200)
+    state = posts(BudgetItem(STATE), budget=600, granted=600, booked=400)
+    other = posts(BudgetItem("member-4"), budget=300, granted=300, paid=100, booked=200)
     lines = all_lines([member_line(4, "Älvby kommun")])
 
     left = [
-        column(rules.outlook(2026, one, lines, AUTUMN, "v"), Column.LEFT)
+        column(rules.outlook(2026, one, lines, AUTUMN, "v"), OutlookColumn.LEFT)
         for one in (state, state + other)
     ]
 
-    assert left == [{Item(STATE): 200_00}, {Item(STATE): 600_00, Item("member-4"): 200_00}]
+    assert left == [
+        {BudgetItem(STATE): 200_00},
+        {BudgetItem(STATE): 600_00, BudgetItem("member-4"): 200_00},
+    ]
 
 
 def test_contributions_in_a_lump_are_not_added_to_each_members():
     found = rows(
-        *posts(Item("contributions"), budget=800, booked=400), *posts(Item(STATE), granted=800)
+        *posts(BudgetItem("contributions"), budget=800, booked=400),
+        *posts(BudgetItem(STATE), granted=800),
     )
 
     assert found["Summa intäkter"] == "800 800 – 400 800 400"
@@ -101,12 +117,12 @@ def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better
     found = rules.outlook(2026, posts(STEPS, granted=250, **known), LINES, booked_to)
 
     assert column(found) == {STEPS: 100 * forecast}
-    assert found.total(Section.COST) == 100 * forecast
+    assert found.total(StatementSection.COST) == 100 * forecast
     assert found.result() == -100 * forecast
 
 
 def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budget():
-    again = Item(INDIVIDUAL, "Stegen", 8)
+    again = BudgetItem(INDIVIDUAL, "Stegen", 8)
     every = [*posts(STEPS, granted=1), *posts(again, granted=2)]
 
     assert column(rules.outlook(2026, every, LINES)) == {STEPS: 100, again: 200}

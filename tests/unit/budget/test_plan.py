@@ -9,25 +9,25 @@ import pytest
 from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, all_lines, member_line
 from app.budget.domain import pasting, weighing
 from app.budget.domain import plan as rules
-from app.budget.domain.plan import BudgetState, Item, Plan
+from app.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.kernel.errors import DomainError
 
 LINES = all_lines([member_line(4, "Älvby kommun")])
-STEPS, FREE = Item(INDIVIDUAL, "Stegen", 7), Item(INDIVIDUAL)
+STEPS, FREE = BudgetItem(INDIVIDUAL, "Stegen", 7), BudgetItem(INDIVIDUAL)
 
 
 def plan(amounts):
-    return Plan(1, 2026, 1, BudgetState.ADOPTED, "§ 4", date(2025, 11, 20), amounts, LINES)
+    return BudgetPlan(1, 2026, 1, BudgetState.ADOPTED, "§ 4", date(2025, 11, 20), amounts, LINES)
 
 
 def test_the_table_adds_up_with_financial_costs_taken_off():
     made = plan(
         {
-            Item(STATE): (900_00, 800_00, 0),
+            BudgetItem(STATE): (900_00, 800_00, 0),
             STEPS: (300_00, 0, 0),
-            Item(STRUCTURAL, "Kartläggning"): (200_00, 100_00, 0),
-            Item("rent"): (50_00, 50_00, 0),
-            Item("fin_cost"): (10_00, 0, 0),
+            BudgetItem(STRUCTURAL, "Kartläggning"): (200_00, 100_00, 0),
+            BudgetItem("rent"): (50_00, 50_00, 0),
+            BudgetItem("fin_cost"): (10_00, 0, 0),
         }
     )
     rows = {row.label: [cell.text for cell in row.cells] for row in made.table.rows}
@@ -41,36 +41,43 @@ def test_the_table_adds_up_with_financial_costs_taken_off():
 
 
 def test_next_year_begins_as_its_plan_and_an_initiative_ends_with_it():
-    before = plan({Item("rent"): (1, 2, 3), STEPS: (30, 20, 10), FREE: (0, 5, 15)})
+    before = plan({BudgetItem("rent"): (1, 2, 3), STEPS: (30, 20, 10), FREE: (0, 5, 15)})
 
     assert rules.rolled(before, 2027) == {
-        Item("rent"): (2, 3, 3),
+        BudgetItem("rent"): (2, 3, 3),
         STEPS: (20, 10, 0),
         FREE: (5, 15, 25),
     }
-    assert rules.rolled(plan({Item("rent"): (4, 0, 0)}), 2027) == {Item("rent"): (4, 4, 4)}
+    assert rules.rolled(plan({BudgetItem("rent"): (4, 0, 0)}), 2027) == {
+        BudgetItem("rent"): (4, 4, 4)
+    }
 
 
 def test_what_is_granted_is_taken_from_what_was_not_shared_out_and_counted_once():
-    planned = {Item(STRUCTURAL, " stegen"): (100_00, 0, 50_00), FREE: (100_00, 100_00, 100_00)}
-    planned[Item(STRUCTURAL)] = (500_00, 0, 0)
+    planned = {
+        BudgetItem(STRUCTURAL, " stegen"): (100_00, 0, 50_00),
+        FREE: (100_00, 100_00, 100_00),
+    }
+    planned[BudgetItem(STRUCTURAL)] = (500_00, 0, 0)
 
     found = rules.with_granted(planned, {STEPS: (300_00, 149_50, 0)})
 
     assert found == {
         STEPS: (300_00, 150_00, 50_00),
         FREE: (0, 0, 100_00),
-        Item(STRUCTURAL): (400_00, 0, 0),
+        BudgetItem(STRUCTURAL): (400_00, 0, 0),
     }
 
 
 def test_contributions_take_the_place_of_a_lump_sum_but_not_of_a_plan_that_differs():
-    found = rules.with_contributions({Item("contributions"): (8, 8, 9)}, {STATE: 5, "member-4": 5})
+    found = rules.with_contributions(
+        {BudgetItem("contributions"): (8, 8, 9)}, {STATE: 5, "member-4": 5}
+    )
 
     assert found == {
-        Item("contributions"): (0, 0, 9),
-        Item(STATE): (5, 5, 0),
-        Item("member-4"): (5, 5, 0),
+        BudgetItem("contributions"): (0, 0, 9),
+        BudgetItem(STATE): (5, 5, 0),
+        BudgetItem("member-4"): (5, 5, 0),
     }
 
 
@@ -79,8 +86,8 @@ def test_contributions_take_the_place_of_a_lump_sum_but_not_of_a_plan_that_diffe
     [
         ({FREE: (0, -100, 0)}, "budget.negative"),
         ({FREE: (150, 0, 0)}, "budget.ore"),
-        ({Item("cash"): (100, 0, 0)}, "budget.no_line"),
-        ({Item(INDIVIDUAL, str(n)): (100, 0, 0) for n in range(201)}, "budget.many"),
+        ({BudgetItem("cash"): (100, 0, 0)}, "budget.no_line"),
+        ({BudgetItem(INDIVIDUAL, str(n)): (100, 0, 0) for n in range(201)}, "budget.many"),
     ],
 )
 def test_what_no_budget_has_is_refused(amounts, code):
@@ -135,9 +142,9 @@ def test_what_cannot_be_read_is_named(text, code):
 
 
 def test_a_row_is_known_by_the_member_alone():
-    known = pasting.names([Item("member-4"), FREE], LINES)
+    known = pasting.names([BudgetItem("member-4"), FREE], LINES)
 
-    assert known["älvby kommun"] == Item("member-4")
+    assert known["älvby kommun"] == BudgetItem("member-4")
     assert known["individinriktade insatser"] == known["individinriktade insatser, ej fördelat"]
 
 
@@ -160,26 +167,31 @@ def test_a_row_with_another_sign_than_its_neighbours_is_named_and_put_on_the_oth
 
 
 def test_a_row_of_an_unknown_name_gets_a_likely_place():
-    known = Item(INDIVIDUAL, "Orangeriet Boden", 7)
+    known = BudgetItem(INDIVIDUAL, "Orangeriet Boden", 7)
     rows = read(
         "Kansli\t1\nOkänt\t1\nIntäkter\nStaten (FK/AF)\t1\nKommunerna\t1\nRänta\t1\nGåva\t1\n"
         "Insatser\nOrangeriet\t1\nLotsen\t1\nKostnader\nEkonomitjänst\t1\nÖvrigt\t1\nArena\t1"
     ).rows
 
     assert [pasting.likely(one, [FREE, known], LINES) for one in rows] == [
-        Item("administration"),
+        BudgetItem("administration"),
         None,
-        *map(Item, ("state", "contributions", "fin_income", "other_income")),
+        *map(BudgetItem, ("state", "contributions", "fin_income", "other_income")),
         known,
-        *map(Item, (INDIVIDUAL, "accounting", "other_cost")),
+        *map(BudgetItem, (INDIVIDUAL, "accounting", "other_cost")),
         None,
     ]
 
 
 def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
-    own, granted = Item("structural", "Samordnare"), {Item(INDIVIDUAL, "Lotsen"): (400_00, 0, 0)}
+    own, granted = (
+        BudgetItem("structural", "Samordnare"),
+        {BudgetItem(INDIVIDUAL, "Lotsen"): (400_00, 0, 0)},
+    )
     amounts = {own: (900_00, 0, 0), FREE: (300_00, 0, 0)}
-    draft = rules.Plan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES, ["Samordnare"])
+    draft = rules.BudgetPlan(
+        1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES, ["Samordnare"]
+    )
 
     assert (draft.for_initiatives(), draft.frame()) == (1_200_00, 300_00)
     over, lacking = (text for _, text in weighing.shortfalls(draft, granted))
@@ -190,11 +202,14 @@ def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
 
 
 def test_plan_years_that_only_grants_have_filled_are_no_plan():
-    amounts = {Item("rent"): (70_00, 0, 0), Item(INDIVIDUAL, "Lotsen"): (400_00, 100_00, 0)}
-    draft = rules.Plan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES)
+    amounts = {
+        BudgetItem("rent"): (70_00, 0, 0),
+        BudgetItem(INDIVIDUAL, "Lotsen"): (400_00, 100_00, 0),
+    }
+    draft = rules.BudgetPlan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES)
 
     assert draft.planned_years == [2026]
-    assert rules.rolled(draft, 2027)[Item("rent")] == (70_00, 70_00, 70_00)
+    assert rules.rolled(draft, 2027)[BudgetItem("rent")] == (70_00, 70_00, 70_00)
     assert "Lotsen räknas som fria att söka" in next(weighing.shortfalls(draft, {}))[1]
 
 

@@ -6,13 +6,15 @@ from datetime import date
 
 import pytest
 
-from app.applications.domain import Outcome
+from app.applications.domain import ApplicationOutcome
 from app.decisions.domain import Appeal, Award, appeal, awards_in, note_of, place_of, title_of
 from app.disclosure.domain import matters
 
-WHOLE = Award("Växtplats", "Norsjö kommun", Outcome.GRANTED, 45_000_000, 45_000_000, "Odling")
-PART = WHOLE._replace(outcome=Outcome.GRANTED_IN_PART, applied_ore=60_000_000)
-NO = WHOLE._replace(outcome=Outcome.REJECTED, granted_ore=0, summary="")
+WHOLE = Award(
+    "Växtplats", "Norsjö kommun", ApplicationOutcome.GRANTED, 45_000_000, 45_000_000, "Odling"
+)
+PART = WHOLE._replace(outcome=ApplicationOutcome.GRANTED_IN_PART, applied_ore=60_000_000)
+NO = WHOLE._replace(outcome=ApplicationOutcome.REJECTED, granted_ore=0, summary="")
 
 
 def paragraph(*clauses: str, background: str = "") -> dict[str, object]:

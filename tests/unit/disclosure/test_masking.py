@@ -11,9 +11,9 @@ from hypothesis import strategies as st
 
 from app.disclosure.domain import (
     Decision,
-    Finding,
     Kind,
     Passage,
+    SecrecyFinding,
     Verdict,
     anchor,
     explanation,
@@ -199,7 +199,7 @@ def test_the_latest_decision_holds_and_what_is_undone_is_undecided_again():
 
 
 def _finding(kind, text="070-123 45 67"):
-    return Finding("k", kind, Passage(TEXT, 0, 3), "§ 57, Bakgrund", text=text)
+    return SecrecyFinding("k", kind, Passage(TEXT, 0, 3), "§ 57, Bakgrund", text=text)
 
 
 def test_rule_gdpr_only_what_somebody_says_is_no_personnummer_may_stand():

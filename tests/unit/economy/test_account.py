@@ -10,14 +10,18 @@ from hypothesis import strategies as st
 
 from app.economy.domain import REQUEST_MACHINE, Hands, RequestEvent, RequestState, account_number
 from app.economy.domain import account as rules
-from app.economy.domain.account import Account, Key, Line, Part
+from app.economy.domain.account import Account, GrantedPart, Key, LineAccount
 from app.kernel.errors import DomainError
 
 STAFF, RENT, NEXT = Key("Personal", 2017), Key("Lokal", 2017), Key("Personal", 2018)
 
 
 def account(decided=1000, moved=0, **staff) -> Account:
-    lines = [Line(STAFF, 800, -moved, **staff), Line(RENT, 200, moved), Line(NEXT, 500)]
+    lines = [
+        LineAccount(STAFF, 800, -moved, **staff),
+        LineAccount(RENT, 200, moved),
+        LineAccount(NEXT, 500),
+    ]
     return Account(lines, {(1, 2017): decided, (1, 2018): 500})
 
 
@@ -55,7 +59,7 @@ def test_rule_pay_the_approver_has_had_nothing_to_do_with_it(person, codes):
     [(500, 300, (0, 200, 300)), (500, 600, (100, 0, 200)), (500, 900, (300, 0, 0))],
 )
 def test_rule_back_the_final_report_says_where_each_krona_goes(paid, used, left_owed_spare):
-    line = Line(STAFF, 800, paid=paid, used=used)
+    line = LineAccount(STAFF, 800, paid=paid, used=used)
     assert (line.left, line.owed, line.spare) == left_owed_spare
 
 
@@ -88,11 +92,15 @@ def test_rule_move_the_limit_is_reached_and_moving_back_is_always_allowed():
 
 def test_the_oldest_decision_pays_first_and_the_latest_is_repaid_first():
     grants = rules.standing_grants([(1, {2017: 600}), (2, {2017: -100}), (3, {2017: 500})])
-    before = [Part(STAFF, 1, 400)]
+    before = [GrantedPart(STAFF, 1, 400)]
     parts = rules.drawn(Account([], grants, before), {STAFF: 300, RENT: 50})
-    assert parts == [Part(STAFF, 1, 100), Part(STAFF, 3, 200), Part(RENT, 3, 50)]
+    assert parts == [
+        GrantedPart(STAFF, 1, 100),
+        GrantedPart(STAFF, 3, 200),
+        GrantedPart(RENT, 3, 50),
+    ]
     back = rules.repaid(Account([], grants, before + parts), {STAFF: 250})
-    assert back == [Part(STAFF, 3, -200), Part(STAFF, 1, -50)]
+    assert back == [GrantedPart(STAFF, 3, -200), GrantedPart(STAFF, 1, -50)]
 
 
 def test_the_plan_is_offered_a_month_ahead_less_what_is_taken():
@@ -105,7 +113,7 @@ def test_the_plan_is_offered_a_month_ahead_less_what_is_taken():
 
 @given(st.lists(st.integers(1, 10**9), min_size=1, max_size=6), st.integers(1, 10**9))
 def test_what_is_suggested_adds_up_and_can_be_paid(granted, ore):
-    lines = [Line(Key(str(at), 2017), one) for at, one in enumerate(granted)]
+    lines = [LineAccount(Key(str(at), 2017), one) for at, one in enumerate(granted)]
     money = Account(lines, {(1, 2017): sum(granted)})
     amounts = rules.spread(money, ore)
     assert sum(amounts.values()) == min(ore, sum(granted))
@@ -121,7 +129,7 @@ def test_an_account_is_read_as_typed_and_never_as_the_other_giro():
 
 
 def test_a_cost_is_paid_by_the_paragraph_that_granted_it():
-    lines = [Line(STAFF, agreed=190), Line(RENT, agreed=40)]
+    lines = [LineAccount(STAFF, agreed=190), LineAccount(RENT, agreed=40)]
     account = Account(lines, {(1, STAFF.year): 180, (2, STAFF.year): 50}, raised={(2, STAFF): 50})
 
     parts = rules.drawn(account, {STAFF: 190, RENT: 40})
@@ -130,7 +138,7 @@ def test_a_cost_is_paid_by_the_paragraph_that_granted_it():
 
 
 def test_no_more_is_suggested_than_a_sent_report_says_was_used():
-    lines = [Line(STAFF, agreed=9000, paid=2000), Line(RENT, agreed=1000)]
+    lines = [LineAccount(STAFF, agreed=9000, paid=2000), LineAccount(RENT, agreed=1000)]
     account = Account(lines, {(1, STAFF.year): 10_000}).if_used({STAFF: 5000})
 
     assert rules.spread(account, 8000) == {STAFF: 3000, RENT: 1000}

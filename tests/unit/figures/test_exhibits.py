@@ -12,9 +12,9 @@ from app.figures.domain.exhibits import (
     Chapter,
     Chart,
     Row,
+    RowWeight,
     Table,
     Unit,
-    Weight,
     as_annex,
     tables_in,
 )
@@ -52,7 +52,7 @@ def test_bars_begin_at_zero_and_shares_are_drawn_against_the_whole(cells, spans)
     chart = Chart(column(*cells), (0,), "")
 
     assert [span for row in chart.spans for span in row] == spans
-    assert chart.drawn(Row("sum", "Summa", (Cell("", 9),), Weight.SUM)) == []
+    assert chart.drawn(Row("sum", "Summa", (Cell("", 9),), RowWeight.SUM)) == []
 
 
 def test_an_annex_keeps_its_tables_one_level_down():
@@ -69,7 +69,7 @@ def test_an_annex_keeps_its_tables_one_level_down():
 
 def test_a_workbook_has_real_numbers_and_no_formulas():
     cells = Cell("−1 251", -125_050, Unit.ORE), Cell("30 %", 30, Unit.PER_CENT), Cell("dolt")
-    rows = Row("a", "=1+1", cells, note="2"), Row("b", "Rubrik", weight=Weight.HEADING)
+    rows = Row("a", "=1+1", cells, note="2"), Row("b", "Rubrik", weight=RowWeight.HEADING)
     table = Table("t", "Utfall", ("Post", "Kronor", "Andel", "Män"), rows, "Avrundat.")
 
     made = workbook("Året", [table], DAY)

@@ -8,14 +8,14 @@ from hypothesis import strategies as st
 
 from app.figures.domain import GENDERS, Gender
 from app.indicators.domain import Share
-from app.indicators.domain.entries import Entry
-from app.indicators.domain.hiding import Place, hidden
+from app.indicators.domain.entries import FigureEntry
+from app.indicators.domain.hiding import Origin, hidden
 from app.indicators.domain.report import Report
 from app.indicators.domain.results import results
 from app.surveys.domain import SurveyState, catalogue
 from app.surveys.domain.counting import Answered, Counted
 
-A, B, C = map(Place, "ABC")
+A, B, C = map(Origin, "ABC")
 WOMEN, MEN, NOT_STATED = GENDERS
 
 
@@ -93,7 +93,9 @@ def test_rule_small_a_second_survey_cannot_be_read_as_the_difference_from_the_fi
 
 def test_rule_small_the_register_study_counts_persons():
     shares = [
-        results(2024, own=[Entry("11", part, 41)], least=10, fewest_persons=5).answered[0].share
+        results(2024, own=[FigureEntry("11", part, 41)], least=10, fewest_persons=5)
+        .answered[0]
+        .share
         for part in (3, 5, 38)
     ]
     assert shares == [None, Share(5, 41), None]

@@ -3,7 +3,7 @@
 import pytest
 
 from app.indicators.documents import sheet_to_fill
-from app.indicators.domain.entries import LABELS, Entry, Source
+from app.indicators.domain.entries import LABELS, FigureEntry, Source
 from app.indicators.domain.pasting import understand
 from app.kernel.reading import UnreadableError
 
@@ -17,7 +17,9 @@ COUNTS = "Indikator;Grupp;Positiva svar;Antal svar;Kvinnor;Män\n1;Pågående;"
     "cell", ["87%", "87\xa0%", "0,87", "0.87", "87", "86,5 %", "0,8712", "87 % (90 %)", "87 av 100"]
 )
 def test_ordinary_spellings_of_a_share(cell):
-    assert understand(RIKET + cell, NATIONAL, 2024).entries == {"1.ongoing": Entry("1.ongoing", 87)}
+    assert understand(RIKET + cell, NATIONAL, 2024).entries == {
+        "1.ongoing": FigureEntry("1.ongoing", 87)
+    }
 
 
 @pytest.mark.parametrize(
@@ -39,12 +41,12 @@ def test_ordinary_spellings_of_a_share(cell):
 )
 def test_ordinary_shapes_of_a_table(text):
     found = understand(text, NATIONAL, 2024)
-    assert (list(found.entries.values()), found.left) == ([Entry("1.ongoing", 87)], [])
+    assert (list(found.entries.values()), found.left) == ([FigureEntry("1.ongoing", 87)], [])
 
 
 def test_columns_in_any_order():
     found = understand("Män,Kvinnor,Riket,Grupp,Indikator\n73,76,75,Pågående,1", NATIONAL, 2024)
-    assert found.entries["1.ongoing"] == Entry("1.ongoing", 75, women_part=76, men_part=73)
+    assert found.entries["1.ongoing"] == FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
 
 
 @pytest.mark.parametrize(
@@ -63,33 +65,41 @@ def test_columns_in_any_order():
 )
 def test_two_rows_of_headings_and_a_question_by_its_number(text):
     found = understand(text, NATIONAL, 2024)
-    assert list(found.entries.values()) == [Entry("1.ongoing", 75, women_part=76, men_part=73)]
+    assert list(found.entries.values()) == [
+        FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
+    ]
 
 
 def test_merged_cells_and_a_row_for_each_gender():
     text = "Indikator\tGrupp\tKön\tRiket\n1\tPågående\tKvinnor\t0,9\n\t\tMän\t0,8\n"
     text += "\tPågående\tTotalt\t0,85\n\tVid avslut\t\t1\n11\t\t\t0,4"
     assert list(understand(text, NATIONAL, 2024).entries.values()) == [
-        Entry("1.ongoing", 85, women_part=90, men_part=80),
-        Entry("1.ended", 100),
-        Entry("11", 40),
+        FigureEntry("1.ongoing", 85, women_part=90, men_part=80),
+        FigureEntry("1.ended", 100),
+        FigureEntry("11", 40),
     ]
 
 
 @pytest.mark.parametrize(
     ("text", "entry"),
     [
-        (COUNTS + "20;25;13 av 14;7/11", Entry("1.ongoing", 20, 25, 13, 14, 7, 11)),
-        (COUNTS + "20.0;25.0", Entry("1.ongoing", 20, 25)),
-        (COUNTS + "0,8;25", Entry("1.ongoing", 20, 25)),
-        ("Kod;Sällan;Ofta;För det mesta;Alltid\n1.ongoing;2;3;12;8", Entry("1.ongoing", 20, 25)),
-        ("Kod;Alltid;Ofta;Vet ej;Totalt\n1.ongoing;18;7;2;27", Entry("1.ongoing", 18, 25)),
-        ("Grupp;Svar;Svarsfrekvens\nPersonal;22;71 %\nSumma;22", Entry("svar.staff", 22)),
+        (COUNTS + "20;25;13 av 14;7/11", FigureEntry("1.ongoing", 20, 25, 13, 14, 7, 11)),
+        (COUNTS + "20.0;25.0", FigureEntry("1.ongoing", 20, 25)),
+        (COUNTS + "0,8;25", FigureEntry("1.ongoing", 20, 25)),
+        (
+            "Kod;Sällan;Ofta;För det mesta;Alltid\n1.ongoing;2;3;12;8",
+            FigureEntry("1.ongoing", 20, 25),
+        ),
+        ("Kod;Alltid;Ofta;Vet ej;Totalt\n1.ongoing;18;7;2;27", FigureEntry("1.ongoing", 18, 25)),
+        ("Grupp;Svar;Svarsfrekvens\nPersonal;22;71 %\nSumma;22", FigureEntry("svar.staff", 22)),
         (
             "Förbund;Kod;Positiva svar;Svar\nRiket;1.ongoing;75;100\nÄlven;;20;25",
-            Entry("1.ongoing", 20, 25),
+            FigureEntry("1.ongoing", 20, 25),
         ),
-        ("Grupp;Svar;Tillfrågade;Svarsfrekvens\nPersonal;22;31;71 %", Entry("svar.staff", 22, 31)),
+        (
+            "Grupp;Svar;Tillfrågade;Svarsfrekvens\nPersonal;22;31;71 %",
+            FigureEntry("svar.staff", 22, 31),
+        ),
     ],
 )
 def test_own_counts(text, entry):

@@ -7,7 +7,7 @@ import pytest
 
 from app.figures.domain import Gender
 from app.indicators.domain import Share
-from app.indicators.domain.entries import Entry, Source
+from app.indicators.domain.entries import FigureEntry, Source
 from app.indicators.domain.pasting import understand
 from app.indicators.domain.report import SUMMARY, Report
 from app.indicators.domain.results import Trend, doubts, results, trend
@@ -91,7 +91,7 @@ def test_the_whole_report_is_pasted_at_once_and_its_repeated_question_is_named()
     found = read(TEXT, Source.NATIONAL)
     assert len(found.entries) == 40
     assert found.left[0].endswith("Samma fråga står redan på rad 41.")
-    assert found.entries["1.ongoing"] == Entry("1.ongoing", 75, women_part=76, men_part=73)
+    assert found.entries["1.ongoing"] == FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
 
 
 @pytest.mark.parametrize(
@@ -129,7 +129,7 @@ def test_a_question_with_more_answers_than_its_group_is_named():
 
 
 def test_rule_small_the_seven_managers_of_2024_are_hidden_and_the_eleven_are_not():
-    found = report([Entry("12.managers", 5, 7), Entry("1.ended", 9, 11)], least=10)
+    found = report([FigureEntry("12.managers", 5, 7), FigureEntry("1.ended", 9, 11)], least=10)
     assert printed(found, "12")["Alla"][:2] == ["dolt", "dolt"]
     assert printed(found, "1")["Alla"][:2] == ["82 %", "9 av 11"]
     assert "De nationella indikatorerna är 16." in found.method().parts[2]
@@ -137,7 +137,9 @@ def test_rule_small_the_seven_managers_of_2024_are_hidden_and_the_eleven_are_not
 
 def test_a_comment_that_names_other_per_cent_than_the_tables_is_pointed_out():
     said = {"1": "Nu 81 %, mot 100 procent förra året.", SUMMARY: "Hela 82% är nöjda."}
-    found = report([Entry("1.ended", 9, 11)], before=[Entry("1.ended", 16, 16)], comments=said)
+    found = report(
+        [FigureEntry("1.ended", 9, 11)], before=[FigureEntry("1.ended", 16, 16)], comments=said
+    )
     assert (found.strange_shares("1"), found.strange_shares(SUMMARY)) == (["81\xa0%"], [])
     assert printed(found, "1")["Alla"][2:5] == ["100 %", "16 av 16", "↓ Lägre"]
 
@@ -159,12 +161,12 @@ def test_rule_margin_an_arrow_needs_more_than_two_points_and_one_answer(now, oth
 
 
 def test_women_and_men_are_printed_from_their_counts():
-    entry = Entry("1.ongoing", 20, 26, 13, 14, 7, 12)
-    found = report([entry], [Entry("1.ongoing", 75, women_part=76, men_part=73)], least=10)
+    entry = FigureEntry("1.ongoing", 20, 26, 13, 14, 7, 12)
+    found = report([entry], [FigureEntry("1.ongoing", 75, women_part=76, men_part=73)], least=10)
     assert printed(found, "1")["Kvinnor"] == ["93 %", "13 av 14", "–", "–", "–", "76 %", "↑ Högre"]
     assert found.now.answered[0].genders[Gender.MEN] == Share(7, 12)
 
 
 def test_rikets_total_outside_both_women_and_men_is_named():
-    found = report([], [Entry("1.ongoing", 70, None, 76, None, 73)])
+    found = report([], [FigureEntry("1.ongoing", 70, None, 76, None, 73)])
     assert [text[:12] for _, text in doubts(found.now)] == ["Riket: Alla "]

@@ -12,19 +12,19 @@ from sqlalchemy import create_engine, text
 from sqlalchemy.exc import OperationalError
 
 from app.kernel import storage
-from app.kernel.storage import Trouble
+from app.kernel.storage import DiskTrouble
 
 
 @pytest.mark.parametrize(
     ("number", "found"),
     [
-        (errno.ENOSPC, Trouble.FULL),
-        (errno.EDQUOT, Trouble.FULL),
-        (errno.EACCES, Trouble.CLOSED),
-        (errno.EROFS, Trouble.READ_ONLY),
-        (errno.ESTALE, Trouble.GONE),
-        (errno.EFBIG, Trouble.TOO_LARGE),
-        (errno.EIO, Trouble.BROKEN),
+        (errno.ENOSPC, DiskTrouble.FULL),
+        (errno.EDQUOT, DiskTrouble.FULL),
+        (errno.EACCES, DiskTrouble.CLOSED),
+        (errno.EROFS, DiskTrouble.READ_ONLY),
+        (errno.ESTALE, DiskTrouble.GONE),
+        (errno.EFBIG, DiskTrouble.TOO_LARGE),
+        (errno.EIO, DiskTrouble.BROKEN),
         (errno.ECONNREFUSED, None),
     ],
 )
@@ -43,7 +43,7 @@ def test_a_full_disk_is_told_through_what_it_led_to():
     with pytest.raises(RuntimeError) as caught:
         write()
 
-    assert storage.trouble(caught.value) is Trouble.FULL
+    assert storage.trouble(caught.value) is DiskTrouble.FULL
     assert storage.trouble(ValueError("a date")) is None
 
 
@@ -56,7 +56,7 @@ def test_a_full_database_is_told_as_sqlalchemy_gives_it(tmp_path):
             connection.execute(text("INSERT INTO x VALUES (zeroblob(100000))"))
     engine.dispose()
 
-    assert storage.trouble(caught.value, tmp_path) is Trouble.FULL
+    assert storage.trouble(caught.value, tmp_path) is DiskTrouble.FULL
 
 
 def test_the_place_tells_why_a_database_could_not_be_opened(tmp_path):
@@ -64,7 +64,7 @@ def test_the_place_tells_why_a_database_could_not_be_opened(tmp_path):
     with pytest.raises(sqlite3.OperationalError) as caught:
         sqlite3.connect(gone / "x.sqlite3")
 
-    assert storage.trouble(caught.value, gone) is Trouble.GONE
+    assert storage.trouble(caught.value, gone) is DiskTrouble.GONE
     assert storage.look(tmp_path) is None
 
 

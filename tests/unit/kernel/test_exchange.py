@@ -9,8 +9,8 @@ import pytest
 from sqlalchemy import ForeignKey, UniqueConstraint, create_engine
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
-from app.kernel.exchange import FilePart, Format, Left, schema
-from app.kernel.exchange.moving import Reading, read, write
+from app.kernel.exchange import FilePart, Format, LeftOut, schema
+from app.kernel.exchange.moving import FileReading, read, write
 from app.kernel.json_files import ImportRefused
 
 
@@ -52,7 +52,7 @@ LETTER = Format(
     title="Letter",
     about="",
     key="letter",
-    root=FilePart(model=Letter, left={"secret": Left("stays here")}),
+    root=FilePart(model=Letter, left={"secret": LeftOut("stays here")}),
     parts={"copies": FilePart(model=Copy, parent="letter_id")},
     links={},
     lists=(),
@@ -94,7 +94,7 @@ def test_every_column_is_written_but_what_has_a_reason(session):
 def test_what_a_file_lacks_means_what_a_new_row_has(session):
     content = b'{"format": "letter", "letter": {"subject": "Hej"}}'
 
-    made = Reading(session, None, LETTER, read(session, LETTER, content)).run()
+    made = FileReading(session, None, LETTER, read(session, LETTER, content)).run()
 
     assert (made.subject, made.remark, made.secret) == ("Hej", "ingen", "")
 
@@ -130,7 +130,7 @@ def test_a_later_column_is_left_out_only_where_its_absence_means_the_same(
     document = json.loads(content)
     assert document["version"] == version
     assert document["letter"] == {"subject": "Hej", "secret": ""} | said
-    assert Reading(session, None, NEWER, read(session, NEWER, content)).run().remark == remark
+    assert FileReading(session, None, NEWER, read(session, NEWER, content)).run().remark == remark
 
 
 def test_a_list_within_a_row_may_come_later_too(session):

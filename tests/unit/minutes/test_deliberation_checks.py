@@ -20,8 +20,8 @@ from app.minutes.domain.terms import (
     BallotKind,
     ChangeKind,
     Choice,
+    MendedAt,
     MotionKind,
-    Place,
     StatementKind,
     Weight,
 )
@@ -68,7 +68,7 @@ def test_a_paragraph_where_nothing_happened_lacks_nothing():
 def test_rule_k6_several_motions_and_no_proposition_are_pointed_out():
     (problem,) = found(motions=(motion(), motion(2, MotionKind.REJECTION, GORAN)))
     assert problem.weight is Weight.WARNING
-    assert problem.place is Place.PARAGRAPH
+    assert problem.place is MendedAt.PARAGRAPH
     assert problem.sentence.startswith("§ 57: det finns yrkanden men inte hur ordföranden")
     assert codes(motions=(motion(kind=MotionKind.REJECTION),)) == ["no_proposition"]
     assert codes(motions=(motion(),)) == []

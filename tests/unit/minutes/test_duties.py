@@ -14,7 +14,7 @@ from app.minutes.domain.freezing import also_wrote, freezing_problems, signed_sp
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.roster import roster
 from app.minutes.domain.sentences import presence_sentences, vacant_words
-from app.minutes.domain.terms import ChangeKind, Mode, Place, Ruling, SignerRole
+from app.minutes.domain.terms import ChangeKind, MendedAt, Mode, Ruling, SignerRole
 from tests.unit.minutes.people import (
     ANNELI,
     CHAIR,
@@ -125,7 +125,7 @@ def test_rule_att_nobody_leads_while_away_or_recused(kind: ChangeKind, why: str)
     assert found[0].sentence == (
         f"Göran Lidgren ska leda § 58 men {why} då. Välj någon annan eller ta bort undantaget."
     )
-    assert found[0].place is Place.ATTENDANCE
+    assert found[0].place is MendedAt.ATTENDANCE
 
 
 def test_rule_att_a_paragraph_that_the_secretary_left_needs_another_who_writes() -> None:
@@ -152,7 +152,7 @@ def test_rule_f16_distance_needs_the_decision_that_allows_it_and_sound_only_a_re
 
     bare = facts(video, heard, away)
     assert codes(bare) == ["freeze.distance_basis", "freeze.mode_reason"]
-    assert {one.place for one in roster_problems(bare)} == {Place.DISTANCE}
+    assert {one.place for one in roster_problems(bare)} == {MendedAt.DISTANCE}
     reasoned = replace(heard, mode_reason="att bilden bröts.")
     whole = facts(video, reasoned, away, distance_basis="styrelsens beslut § 8/2016.")
     assert codes(whole) == []

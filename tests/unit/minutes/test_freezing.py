@@ -17,7 +17,7 @@ from app.minutes.domain.freezing import (
     signers,
     stops,
 )
-from app.minutes.domain.terms import ChangeKind, Place, SignerRole, Weight
+from app.minutes.domain.terms import ChangeKind, MendedAt, SignerRole, Weight
 from app.minutes.domain.wall import decides
 from tests.unit.minutes.people import (
     ANNELI,
@@ -65,7 +65,7 @@ def test_rule_k6_a_decision_or_an_election_without_clauses_stops_the_freezing(ki
 
     assert codes(found) == ["no_decision", "no_decision"]
     assert found[1].position == 2
-    assert found[1].place is Place.PARAGRAPH
+    assert found[1].place is MendedAt.PARAGRAPH
     assert found[1].sentence == "§ 58: beslutet saknas. Skriv minst en att-sats."
 
 
@@ -82,7 +82,7 @@ def test_information_without_a_word_is_pointed_out():
 
     (found,) = freezing_problems(facts(paragraphs=[empty[0], opening, empty[1]]))
 
-    assert (found.weight, found.place) == (Weight.WARNING, Place.PARAGRAPH)
+    assert (found.weight, found.place) == (Weight.WARNING, MendedAt.PARAGRAPH)
     assert found.sentence.startswith("§§ 57, 59: bara rubriken kommer med.")
 
 
@@ -126,7 +126,7 @@ def test_rule_num_earlier_minutes_that_are_not_frozen_are_pointed_out():
 def test_an_earlier_meeting_that_was_never_held_is_to_be_cancelled_or_held():
     (found,) = out_of_order([Unfinished(date(2017, 1, 29), held=False)])
 
-    assert (found.weight, found.place) == (Weight.WARNING, Place.MEETING)
+    assert (found.weight, found.place) == (Weight.WARNING, MendedAt.MEETING)
     assert found.sentence.startswith("Sammanträdet den 29 januari 2017 har inte hållits. Ställ in")
 
 
@@ -143,7 +143,7 @@ def test_rule_k6_an_item_of_the_agenda_without_a_paragraph_is_pointed_out():
 
     assert codes(found) == ["item_left_out"]
     assert (found[0].place, found[0].weight, found[0].position) == (
-        Place.NEW_PARAGRAPH,
+        MendedAt.NEW_PARAGRAPH,
         Weight.WARNING,
         7,
     )

@@ -12,7 +12,7 @@ from openpyxl.styles import Font
 
 from app.moving_in import documents
 from app.moving_in.domain.rows import Context
-from app.moving_in.domain.source import Form, Paragraph, Source
+from app.moving_in.domain.source import Source, SourceFormat, SourceParagraph
 from app.moving_in.services import KINDS, drafting
 from tests.factories.moving import as_pasted
 from tests.unit.moving_in.test_other_shapes import told
@@ -255,7 +255,7 @@ def test_the_sheet_of_an_earlier_term_is_only_offered():
 
 def test_an_address_that_a_narrow_column_has_broken_is_whole():
     lines = ("Eva Ek", "eva@norrmark.examp", "le")
-    source = Source("x.pdf", Form.PDF, tuple(Paragraph(one, page=1) for one in lines))
+    source = Source("x.pdf", SourceFormat.PDF, tuple(SourceParagraph(one, page=1) for one in lines))
 
     assert [one["email"] for one in KINDS["people"].rows(source, Context())] == [
         "eva@norrmark.example"

@@ -12,7 +12,7 @@ from app.kernel.errors import DomainError
 from app.moving_in import documents
 from app.moving_in.domain import initiatives
 from app.moving_in.domain.rows import Context
-from app.moving_in.domain.source import Form, Paragraph, Source, table_of
+from app.moving_in.domain.source import Source, SourceFormat, SourceParagraph, table_of
 from app.moving_in.services.initiatives import KIND
 from tests.factories.moving import as_pasted
 
@@ -177,11 +177,13 @@ def test_other_lists_are_not_taken_for_initiatives():
 
 def test_a_sentence_is_read_across_the_lines_of_a_pdf_and_a_table_below_it():
     blocks = (
-        Paragraph("Vägval Björkå, Björkå kommun. 1/3 2025–31/12 2026. Beviljat 720", wrapped=True),
-        Paragraph("000 kr (2025), 500 000 kr (2026)."),
+        SourceParagraph(
+            "Vägval Björkå, Björkå kommun. 1/3 2025–31/12 2026. Beviljat 720", wrapped=True
+        ),
+        SourceParagraph("000 kr (2025), 500 000 kr (2026)."),
         table_of([["Beslut", "14/2 2025 § 5"], ["Dnr", "2024-31"]]),
     )
-    found = KIND.rows(Source("Insatser.pdf", Form.PDF, blocks), Context())
+    found = KIND.rows(Source("Insatser.pdf", SourceFormat.PDF, blocks), Context())
     assert KIND.as_json(found)["initiatives"] == [ROAD]
 
 

@@ -10,21 +10,23 @@ from app.earlier.domain import EarlierAttendee, EarlierParagraphFacts, masked, s
 from app.kernel.errors import DomainError
 from app.moving_in.domain import minutes
 from app.moving_in.domain.rows import Context, settled
-from app.moving_in.domain.source import Form, Paragraph, Source, table_of
+from app.moving_in.domain.source import Source, SourceFormat, SourceParagraph, table_of
 from app.moving_in.services.minutes import KIND
 
 FRONT = "Protokoll\nStyrelsen 2025-02-14\n"
 BODIES = Context(bodies=("Styrelsen", "Arbetsutskottet", "LSG"))
 
 
-def source(*parts, form=Form.WORD, name="fil.docx") -> Source:
+def source(*parts, form=SourceFormat.WORD, name="fil.docx") -> Source:
     """Texts are paragraphs, bold after a star; lists of rows are tables."""
     blocks = []
     for part in parts:
         if isinstance(part, str):
-            blocks += [Paragraph(one.lstrip("*"), bold=one[0] == "*") for one in part.splitlines()]
+            blocks += [
+                SourceParagraph(one.lstrip("*"), bold=one[0] == "*") for one in part.splitlines()
+            ]
         else:
-            blocks.append(part if isinstance(part, Paragraph) else table_of(part))
+            blocks.append(part if isinstance(part, SourceParagraph) else table_of(part))
     return Source(name, form, tuple(blocks))
 
 
@@ -113,13 +115,13 @@ def test_a_leap_in_the_numbers_is_pointed_out():
 def test_headers_and_footers_of_a_pdf_are_left_out_and_a_sentence_goes_over_the_page():
     def page(number, *texts):
         margins = [f"Förbundet Björkå 2025-02-14 s. {number}", "Justerandes sign"]
-        return [Paragraph(text, page=number) for text in (*margins, *texts)]
+        return [SourceParagraph(text, page=number) for text in (*margins, *texts)]
 
     begun = "att\tbevilja medel till insatsen Vägval under de två åren som kommer"
     found = facts(
         *page(1, "§ 1\tPlan", "Beslut", begun),
         *page(2, "§ 1 forts.", "efter detta.", "§ 2\tSlut", "Beslut", "att\tsluta"),
-        form=Form.PDF,
+        form=SourceFormat.PDF,
     )
 
     assert found.held_on == date(2025, 2, 14)
@@ -130,7 +132,9 @@ def test_headers_and_footers_of_a_pdf_are_left_out_and_a_sentence_goes_over_the_
 def test_text_that_was_copied_from_a_pdf_is_put_together_but_not_with_its_heading():
     heading = "Verksamhetsplan och budget 2025, med plan för de två följande åren"
     first = "I förslaget redovisas inledning, organisation och målgrupp för den ESF-"
-    (one,) = facts(FRONT, f"§ 1\n{heading}\n{first}\ninsats som pågår.", form=Form.TEXT).paragraphs
+    (one,) = facts(
+        FRONT, f"§ 1\n{heading}\n{first}\ninsats som pågår.", form=SourceFormat.TEXT
+    ).paragraphs
 
     assert (one.heading, one.background) == (heading, f"{first}insats som pågår.")
 
@@ -223,7 +227,7 @@ def test_personnummer_are_masked_however_deep_they_stand():
 
 
 def scan(typed: str):
-    found = row(form=Form.PDF, name="Protokoll 2025-02-14.pdf")
+    found = row(form=SourceFormat.PDF, name="Protokoll 2025-02-14.pdf")
     assert set(found.doubts) == {"", "held_on", "body"}
     found.values["typed"] = typed
     return minutes.facts_of(settled(KIND.by_name, found))
@@ -252,9 +256,9 @@ def test_what_is_no_paragraph_is_refused(typed):
 
 def test_minutes_are_told_from_other_papers():
     assert minutes.recognise(source(FRONT, "§ 1 Plan")) > 0.9
-    assert minutes.recognise(source(form=Form.PDF, name="Protokoll.pdf")) >= 0.9
+    assert minutes.recognise(source(form=SourceFormat.PDF, name="Protokoll.pdf")) >= 0.9
     assert minutes.recognise(source("Kallelse\n§ 1 Föregående protokoll")) == 0
-    workbook = source([["§ 1", "Plan"]], form=Form.WORKBOOK)
+    workbook = source([["§ 1", "Plan"]], form=SourceFormat.WORKBOOK)
     assert minutes.recognise(workbook) == 0
     assert minutes.as_json(KIND.rows(workbook, BODIES)) == {}
 
@@ -269,7 +273,7 @@ def test_words_of_an_attendee_and_of_few_paragraphs():
 def test_words_and_names_that_a_narrow_column_has_parted_are_whole_again():
     front = "Plats\tKansliet, den 14\nfebruari 2025\nÖvriga\nnärvarande\nLars-\nErik Ek\nSiv Alm"
     lines = f"{front}\n§ 1 Plan\nOm samord-\nning i hälso-\noch sjukvård".splitlines()
-    found = facts(*(Paragraph(line, page=1) for line in lines), form=Form.PDF)
+    found = facts(*(SourceParagraph(line, page=1) for line in lines), form=SourceFormat.PDF)
 
     assert (found.place, found.held_on) == ("Kansliet", date(2025, 2, 14))
     assert [one.name for one in found.attendance] == ["Lars-Erik Ek", "Siv Alm"]
@@ -278,9 +282,9 @@ def test_words_and_names_that_a_narrow_column_has_parted_are_whole_again():
 
 def test_att_first_on_a_line_begins_a_clause_only_where_the_one_before_has_ended():
     lines = ["§ 1 Val", "Beslut", "att utse Siv Alm", "att justera, samt", "att tacka henne."]
-    wrapped = [Paragraph(line, page=1, wrapped=line.startswith("att")) for line in lines]
+    wrapped = [SourceParagraph(line, page=1, wrapped=line.startswith("att")) for line in lines]
 
-    (one,) = facts(*wrapped, form=Form.PDF).paragraphs
+    (one,) = facts(*wrapped, form=SourceFormat.PDF).paragraphs
 
     assert one.clauses == ("utse Siv Alm att justera", "tacka henne")
 

@@ -11,7 +11,7 @@ from reportlab.pdfgen.canvas import Canvas
 
 from app.moving_in import documents
 from app.moving_in.domain.rows import Context
-from app.moving_in.domain.source import Form, Paragraph, Source, table_of
+from app.moving_in.domain.source import Source, SourceFormat, SourceParagraph, table_of
 from app.moving_in.services import KINDS, drafting
 from tests.factories.moving import as_pasted
 
@@ -106,7 +106,9 @@ def test_a_substitute_beside_a_no_serves_for_the_one_who_was_absent():
             ["Bo Alm", "Nej", "Siv Lind"],
         ]
     )
-    source = Source("Protokoll 2025-02-14", Form.WORD, (people, Paragraph("§ 1 Öppnande")))
+    source = Source(
+        "Protokoll 2025-02-14", SourceFormat.WORD, (people, SourceParagraph("§ 1 Öppnande"))
+    )
 
     (row,) = KINDS["minutes"].rows(source, Context())
 
@@ -143,8 +145,8 @@ def test_a_table_that_word_has_ruled_goes_on_overleaf_in_the_middle_of_a_row():
 
 
 def of_blocks(kind: str, *blocks):
-    made = (Paragraph(one) if isinstance(one, str) else table_of(one) for one in blocks)
-    return KINDS[kind].rows(Source("2025-02-14", Form.WORD, tuple(made)), Context())
+    made = (SourceParagraph(one) if isinstance(one, str) else table_of(one) for one in blocks)
+    return KINDS[kind].rows(Source("2025-02-14", SourceFormat.WORD, tuple(made)), Context())
 
 
 def test_the_days_may_stand_under_sammantrade_and_a_week_is_no_day():

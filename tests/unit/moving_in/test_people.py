@@ -8,7 +8,7 @@ import pytest
 
 from app.moving_in.domain.mentions import member_named, name_parts
 from app.moving_in.domain.rows import Context
-from app.moving_in.domain.source import Form, Paragraph, Source
+from app.moving_in.domain.source import Source, SourceFormat, SourceParagraph
 from app.moving_in.services.people import KIND
 from tests.factories.moving import as_pasted
 
@@ -210,7 +210,7 @@ def test_a_member_is_known_by_its_short_name(written, meant):
 
 def test_a_row_with_tabs_that_lacks_a_cell_is_read_by_what_stands_in_it():
     lines = ("Namn\tTelefon\tUppdrag", "Åsa Ek\t070-174 06 11\tOrdf.", "Bo Alm\t\tLedamot")
-    source = Source("x", Form.WORD, tuple(map(Paragraph, lines)))
+    source = Source("x", SourceFormat.WORD, tuple(map(SourceParagraph, lines)))
 
     assert [(row["telephone"], row["role"]) for row in KIND.rows(source, KNOWN)] == [
         ("070-174 06 11", "chair"),

@@ -9,9 +9,9 @@ import pytest
 
 from app.documents.domain import BY_EXTENSION
 from app.packets.domain import (
-    Chapter,
     Contents,
     Mark,
+    PacketChapter,
     Paper,
     Way,
     first_pages,
@@ -31,9 +31,9 @@ CONTENTS = Contents(
     summons_version=1,
     summons_sha256="b" * 64,
     chapters=(
-        Chapter("1", "Sammanträdet öppnas", ()),
-        Chapter("2", "Ansökan", (PAPER, replace(PAPER, number=4))),
-        Chapter("", "Bilagor utan ärende", (replace(PAPER, number=5),)),
+        PacketChapter("1", "Sammanträdet öppnas", ()),
+        PacketChapter("2", "Ansökan", (PAPER, replace(PAPER, number=4))),
+        PacketChapter("", "Bilagor utan ärende", (replace(PAPER, number=5),)),
     ),
 )
 
@@ -80,7 +80,7 @@ def test_the_bookmarks_lead_to_items_in_the_summons_and_to_annexes():
         replace(CONTENTS, summons_version=2),
         replace(CONTENTS, summons_sha256="c" * 64),
         replace(CONTENTS, chapters=CONTENTS.chapters[:2]),
-        replace(CONTENTS, chapters=(Chapter("1", "Annat", ()), *CONTENTS.chapters[1:])),
+        replace(CONTENTS, chapters=(PacketChapter("1", "Annat", ()), *CONTENTS.chapters[1:])),
     ],
 )
 def test_whatever_changes_in_the_papers_changes_the_fingerprint(changed):

@@ -12,7 +12,7 @@ from PIL import Image
 from app.packets.documents import image_sheet, notice_sheet, text_sheets
 from app.packets.documents.binding import front, pages_of_items
 from app.packets.documents.joining import opened
-from app.packets.domain import Chapter, Contents, Mark
+from app.packets.domain import Contents, Mark, PacketChapter
 from tests.unit.packets.test_joining import drawn
 
 pytestmark = pytest.mark.slow  # whole PDFs are drawn and read, by libraries that load slowly
@@ -126,10 +126,10 @@ def test_long_contents_go_on_on_the_next_page():
 def test_items_are_found_in_the_summons_and_others_follow_the_one_before():
     summons = opened(drawn("1. Val av justerare", "2. Ansökan om medel"))
     chapters = [
-        Chapter("1", "Val av justerare", ()),
-        Chapter("2", "Ansökan  om medel", ()),
-        Chapter("3", "Finns inte", ()),
-        Chapter("", "Bilagor utan ärende", ()),
+        PacketChapter("1", "Val av justerare", ()),
+        PacketChapter("2", "Ansökan  om medel", ()),
+        PacketChapter("3", "Finns inte", ()),
+        PacketChapter("", "Bilagor utan ärende", ()),
     ]
 
     assert pages_of_items(summons, chapters) == [0, 1, 1, 1]

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from app.kernel import errors, occasion
 from app.kernel.errors import DomainError
 from app.registry import domain
-from app.registry.domain import CaseEvent, CaseState, Confidentiality, Direction, RecordFacts
+from app.registry.domain import CaseEvent, CaseState, Confidentiality, RecordDirection, RecordFacts
 
 TODAY = date(2017, 2, 15)
 errors.add_sentences(domain.SENTENCES)
@@ -84,7 +84,7 @@ def test_a_number_by_another_pattern_is_not_read():
 
 def record(**values) -> RecordFacts:
     facts = {
-        "direction": Direction.IN,
+        "direction": RecordDirection.IN,
         "dated": TODAY,
         "counterpart": "Norrsele kommun",
         "content": "Yttrande",
@@ -96,7 +96,7 @@ def record(**values) -> RecordFacts:
     ("values", "field"),
     [
         ({"counterpart": " "}, "counterpart"),
-        ({"counterpart": "", "direction": Direction.OUT}, "counterpart"),
+        ({"counterpart": "", "direction": RecordDirection.OUT}, "counterpart"),
         ({"content": "\n"}, "content"),
         ({"dated": date(2017, 2, 16)}, "dated"),
     ],
@@ -106,7 +106,7 @@ def test_rule_o2_a_record_lacks_none_of_its_statutory_facts(values, field: str):
 
 
 def test_rule_o2_what_is_made_inside_needs_no_other_party():
-    domain.check_record(record(direction=Direction.INTERNAL, counterpart=""), today=TODAY)
+    domain.check_record(record(direction=RecordDirection.INTERNAL, counterpart=""), today=TODAY)
 
 
 LATE = [
@@ -128,7 +128,7 @@ LATE = [
 
 
 @pytest.mark.parametrize(("dated", "registered_on", "late"), LATE)
-@pytest.mark.parametrize("direction", [Direction.IN, Direction.OUT])
+@pytest.mark.parametrize("direction", [RecordDirection.IN, RecordDirection.OUT])
 def test_rule_o1_what_came_or_went_is_registered_by_the_next_working_day(
     dated, registered_on, late, direction
 ):
@@ -139,7 +139,7 @@ def test_rule_o1_what_came_or_went_is_registered_by_the_next_working_day(
 def test_rule_o1_does_not_count_for_what_is_made_inside():
     day = date(2017, 1, 1)
 
-    assert domain.days_late(Direction.INTERNAL, dated=day, registered_on=TODAY) == 0
+    assert domain.days_late(RecordDirection.INTERNAL, dated=day, registered_on=TODAY) == 0
 
 
 @given(st.dates(date(2000, 1, 1), date(2040, 1, 1)))
@@ -184,7 +184,7 @@ def test_a_case_is_closed_and_opened_again(state, event, target):
 
 def test_every_state_direction_and_party_has_its_word():
     assert set(domain.STATE_WORDS) == set(CaseState)
-    assert set(domain.DIRECTION_WORDS) == set(domain.COUNTERPART_WORDS) == set(Direction)
+    assert set(domain.DIRECTION_WORDS) == set(domain.COUNTERPART_WORDS) == set(RecordDirection)
 
 
 def test_only_what_changed_is_kept_for_the_log():
@@ -243,9 +243,9 @@ def test_a_year_may_be_written_with_two_digits():
 def test_a_deadline_has_colour_only_when_the_office_must_act_or_the_day_has_passed():
     day = date(2017, 2, 15)
     waits = [
-        domain.Deadline("Registrera", day),
-        domain.Deadline("Svar", day, ours=False),
-        domain.Deadline("Svar", date(2017, 2, 14), ours=False),
+        domain.CaseDeadline("Registrera", day),
+        domain.CaseDeadline("Svar", day, ours=False),
+        domain.CaseDeadline("Svar", date(2017, 2, 14), ours=False),
     ]
 
     assert [one.mark(day) for one in waits] == ["warning", "coming", "late"]

@@ -9,7 +9,7 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.applications.domain.agreeing import Report, usual_reports
+from app.applications.domain.agreeing import PlannedReport, usual_reports
 from app.reports.domain import ReportState, closed, periods
 
 FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)
@@ -38,7 +38,7 @@ def test_half_years_end_in_june_and_december():
 
 @given(st.sets(st.dates(FIRST, date(2025, 12, 31)), min_size=1, max_size=8), st.integers(0, 8))
 def test_whatever_the_days_each_day_is_reported_once_and_sending_moves_nothing(days, done):
-    reports = [Report(day, day == max(days)) for day in sorted(days)]
+    reports = [PlannedReport(day, day == max(days)) for day in sorted(days)]
     found = periods([], reports, starts_on=FIRST, ends_on=LAST)
     assert (found[0].starts_on, found[-1].ends_on, found[-1].final) == (FIRST, LAST, True)
     assert all(

@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.applications.domain.agreeing import GrantedLine
-from app.figures.domain import Choice, Listing, with_usual
+from app.figures.domain import BreakdownChoice, Listing, with_usual
 from app.figures.domain.goals import reaches, recounted, summary, typed
 from app.figures.domain.showing import without_small
 from app.reports.domain import SENTENCES, Period
@@ -60,7 +60,7 @@ def test_rule_ends_reasons_add_up_for_each_gender():
 
 
 def test_a_breakdown_that_has_ended_is_asked_for_only_where_it_is_answered():
-    choices = with_usual([Choice("work", Listing.REASON, "Arbete", last_year=2023)])
+    choices = with_usual([BreakdownChoice("work", Listing.REASON, "Arbete", last_year=2023)])
     assert "why-work-men" not in sheet(women(1), choices=choices).questions
     assert "why-work-men" in sheet(women(1, 1), choices=choices).questions
 

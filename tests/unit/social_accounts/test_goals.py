@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.figures.domain import Count, Gender, Measure, with_usual
-from app.figures.domain.goals import Verdict
+from app.figures.domain import FigureCount, Gender, Measure, with_usual
+from app.figures.domain.goals import GoalVerdict
 from app.kernel.errors import DomainError
 from app.social_accounts.domain import chapters, check_texts, gender, goals
 from app.social_accounts.domain.gender import Pair
@@ -71,13 +71,13 @@ def test_the_goals_of_2024_are_counted_as_they_were_printed(printed):
 @pytest.mark.parametrize(
     ("goal", "verdict"),
     [
-        (("number", 85, "84 st", MOST), Verdict.REACHED),
-        (("number", 85, "86", MOST), Verdict.MISSED),
-        (("number", 1200, "1 200"), Verdict.REACHED),
-        (("share", 66, "131 av 200 möten"), Verdict.REACHED),  # 65,5 is printed as 66
-        (("share", 66, "130 av 200 möten"), Verdict.MISSED),
-        (("share", 66), Verdict.OPEN),
-        (("work", 40), Verdict.OPEN),
+        (("number", 85, "84 st", MOST), GoalVerdict.REACHED),
+        (("number", 85, "86", MOST), GoalVerdict.MISSED),
+        (("number", 1200, "1 200"), GoalVerdict.REACHED),
+        (("share", 66, "131 av 200 möten"), GoalVerdict.REACHED),  # 65,5 is printed as 66
+        (("share", 66, "130 av 200 möten"), GoalVerdict.MISSED),
+        (("share", 66), GoalVerdict.OPEN),
+        (("work", 40), GoalVerdict.OPEN),
     ],
 )
 def test_a_result_is_held_against_its_target_as_both_are_printed(goal, verdict):
@@ -134,9 +134,9 @@ def test_a_target_suits_its_measure(target, code):
 @pytest.mark.parametrize(
     ("typed", "shown", "verdict"),
     [
-        ("59 av 60 svarande", "Fler än 55 av 60 svarande", Verdict.REACHED),  # 2020: the one
-        ("2 av 18 avslutade", "Färre än 5 av 18 avslutade", Verdict.MISSED),
-        ("1 av 1 avslutade", "För få för att redovisas", Verdict.OPEN),
+        ("59 av 60 svarande", "Fler än 55 av 60 svarande", GoalVerdict.REACHED),  # 2020: the one
+        ("2 av 18 avslutade", "Färre än 5 av 18 avslutade", GoalVerdict.MISSED),
+        ("1 av 1 avslutade", "För få för att redovisas", GoalVerdict.OPEN),
     ],
 )
 def test_rule_small_a_result_tells_of_no_single_person(typed, shown, verdict):
@@ -250,7 +250,7 @@ def year_of(platforms, least):
             said = [(Measure.CARRIED, every - new, ""), (Measure.NEW, new, "")]
             said += [(Measure.ENDED, n, key) for key, n in zip(REASONS, ended, strict=True)]
             for measure, n, key in said:
-                yield Count(measure, date(2020, 1, 1), date(2020, 12, 31), n, whom, key)
+                yield FigureCount(measure, date(2020, 1, 1), date(2020, 12, 31), n, whom, key)
 
     reported = {n: list(counts(rows)) for n, rows in enumerate(platforms.values())}
     found = participants(reported, with_usual([]), year=2020, least=least)

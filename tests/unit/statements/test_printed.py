@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 
 from app.books.domain import sie
-from app.books.domain.lines import Section
+from app.books.domain.lines import StatementSection
 from app.books.domain.outcome import KeyFigures, whole_kronor
 from app.books.models import Book, Placement
 from app.books.queries import of_book
-from app.budget.domain.plan import Item
+from app.budget.domain.plan import BudgetItem
 from app.figures.domain.exhibits import Unit
 from app.statements.domain import checks
 from app.statements.domain.operations import Expected
@@ -40,14 +40,14 @@ PLACES = {
     ),
 }
 BUDGETS = {
-    2024: {Item("state"): 7_500_352, Item("individual"): 7_020_988},
+    2024: {BudgetItem("state"): 7_500_352, BudgetItem("individual"): 7_020_988},
     2018: {
-        Item("state"): 1_600_000,
-        Item("individual", "Arena Ungdom"): 462_100,
-        Item("individual", "Rehab Team 30+"): 141_800,
-        Item("individual", "På rätt väg"): 456_000,
-        Item("structural", "Strukturella insatser"): 441_650,
-        Item("administration"): 526_350,
+        BudgetItem("state"): 1_600_000,
+        BudgetItem("individual", "Arena Ungdom"): 462_100,
+        BudgetItem("individual", "Rehab Team 30+"): 141_800,
+        BudgetItem("individual", "På rätt väg"): 456_000,
+        BudgetItem("structural", "Strukturella insatser"): 441_650,
+        BudgetItem("administration"): 526_350,
     },
 }
 # Typed from the print: income, cost, result, equity, and assets as its soliditet gives them.
@@ -113,8 +113,8 @@ def computed(year):
     years = [
         KeyFigures(
             one.year,
-            one.total(Section.INCOME),
-            one.total(Section.COST),
+            one.total(StatementSection.INCOME),
+            one.total(StatementSection.COST),
             one.result,
             one.equity,
             one.assets,

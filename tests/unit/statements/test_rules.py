@@ -7,13 +7,13 @@ from datetime import date
 
 import pytest
 
-from app.books.domain.checks import Break
+from app.books.domain.checks import OpeningGap
 from app.books.domain.outcome import KeyFigures
-from app.budget.domain.plan import Item
+from app.budget.domain.plan import BudgetItem
 from app.budget.domain.sharing import MemberShare
-from app.figures.domain import Count, Gender, Measure, with_usual
+from app.figures.domain import FigureCount, Gender, Measure, with_usual
+from app.figures.domain.goals import GoalVerdict
 from app.figures.domain.goals import JudgedGoal as Goal
-from app.figures.domain.goals import Verdict
 from app.reports.domain.results import results
 from app.statements.domain import (
     Frozen,
@@ -34,8 +34,8 @@ NAMES = {1: "Växthuset", 2: "Samkraft"}
 
 
 def expected(heading, **named):
-    ore = {Item("individual", name): kronor * KR for name, kronor in named.items()}
-    return Expected(heading, {Item("state"): 1000 * KR, **ore})
+    ore = {BudgetItem("individual", name): kronor * KR for name, kronor in named.items()}
+    return Expected(heading, {BudgetItem("state"): 1000 * KR, **ore})
 
 
 def texts(faults):
@@ -147,7 +147,7 @@ def test_rule_paid_sets_what_is_paid_against_what_is_booked():
 
 
 def test_rule_books_and_rule_place_name_the_accounts():
-    (fault,) = checks.broken(2024, [Break("1930", "Bank", 500 * KR, 400 * KR)])
+    (fault,) = checks.broken(2024, [OpeningGap("1930", "Bank", 500 * KR, 400 * KR)])
     assert (fault.rule, fault.stops, "1930 Bank" in fault.text) == ("BOOKS", False, True)
     many = checks.unplaced([*"abcdefg"], "/fil")
     assert many.stops
@@ -183,11 +183,11 @@ def test_fields_say_what_the_tables_say():
 def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
     day = date(2024, 12, 31)
     counts = [
-        Count(Measure.NEW, day, day, women, Gender.WOMEN),
-        Count(Measure.NEW, day, day, men, Gender.MEN),
-        Count(Measure.ENDED, day, day, 10, Gender.WOMEN, "work"),
+        FigureCount(Measure.NEW, day, day, women, Gender.WOMEN),
+        FigureCount(Measure.NEW, day, day, men, Gender.MEN),
+        FigureCount(Measure.ENDED, day, day, 10, Gender.WOMEN, "work"),
     ]
-    goals = [Goal("Fler i arbete", "Andel", "40 %", *said, Verdict.REACHED, "")]
+    goals = [Goal("Fler i arbete", "Andel", "40 %", *said, GoalVerdict.REACHED, "")]
     initiatives = [
         Reported(1, "Växthuset", "", goals, True),
         Reported(2, "Samkraft", "", (), False),
@@ -344,7 +344,9 @@ def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
 
 def test_the_annex_has_last_years_participants_also_of_initiatives_that_ended_then():
     day = date(2023, 12, 31)
-    counts = {key: [Count(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))}
+    counts = {
+        key: [FigureCount(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))
+    }
     last = results(counts, with_usual([]), year=2023, least=5)
     made = annex(replace(reported(20, 8), before=Earlier({**NAMES, 3: "Bron"}, last)))[1:2]
     assert made[0].columns[-1] == "Deltagare 2023"

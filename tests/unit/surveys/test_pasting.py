@@ -3,12 +3,12 @@
 import pytest
 
 from app.kernel.errors import DomainError
-from app.surveys.domain import Question
+from app.surveys.domain import AskedQuestion
 from app.surveys.domain.pasting import read_counts
 
 QUESTIONS = [
-    Question("a", "g", "Är stödet bra?", ("Sällan", "Ofta", "Alltid"), 1),
-    Question("b", "g", "Får du tid?", ("Sällan", "Ofta", "Alltid"), 1),
+    AskedQuestion("a", "g", "Är stödet bra?", ("Sällan", "Ofta", "Alltid"), 1),
+    AskedQuestion("b", "g", "Får du tid?", ("Sällan", "Ofta", "Alltid"), 1),
 ]
 BOTH = {"a": [0, 2, 5], "b": [1, 3, 0]}
 
@@ -43,7 +43,7 @@ def test_the_number_of_forms_and_some_of_the_questions_may_be_told():
 
 
 def test_answers_that_are_numbers_are_not_taken_for_counts():
-    marks = [Question("a", "g", "Betyg?", ("1", "2", "3"), 1)]
+    marks = [AskedQuestion("a", "g", "Betyg?", ("1", "2", "3"), 1)]
 
     assert read("Fråga|3|2|1\nBetyg?|1|2|7", marks) == {"a": [7, 2, 1]}
     assert read("3|2|1", marks) == {"a": [3, 2, 1]}

@@ -4,8 +4,8 @@ from datetime import date
 
 from app.association.domain import PartyType
 from app.books.domain.lines import all_lines, member_line
-from app.books.domain.outcome import Outcome, Post
-from app.budget.domain.plan import BudgetState, Item, Plan
+from app.books.domain.outcome import AccountPost, BookOutcome
+from app.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.year.domain.exports import association_facts, scb_facts
 
 LINES = all_lines([member_line(1, "Regionen"), member_line(2, "Norsjö"), member_line(3, "Malå")])
@@ -15,8 +15,8 @@ PARTIES = {"member-1": PartyType.REGION} | dict.fromkeys(
 
 
 def books(*posts):
-    booked = tuple(Post(account, "", LINES[line], ore) for account, line, ore in posts)
-    return Outcome(2024, date(2024, 12, 31), 1, compared=False, posts=booked)
+    booked = tuple(AccountPost(account, "", LINES[line], ore) for account, line, ore in posts)
+    return BookOutcome(2024, date(2024, 12, 31), 1, compared=False, posts=booked)
 
 
 def values(facts):
@@ -25,8 +25,11 @@ def values(facts):
 
 def test_funds_are_those_decided_and_administration_is_all_but_the_initiatives():
     outcome = books(("3510", "state", 90), ("4010", "individual", 60), ("6010", "rent", 7))
-    amounts = {Item("individual", "A", None): (70, 0, 0), Item("rent", "", None): (8, 0, 0)}
-    plan = Plan(1, 2024, 1, BudgetState.DRAFT, "", None, amounts, LINES)
+    amounts = {
+        BudgetItem("individual", "A", None): (70, 0, 0),
+        BudgetItem("rent", "", None): (8, 0, 0),
+    }
+    plan = BudgetPlan(1, 2024, 1, BudgetState.DRAFT, "", None, amounts, LINES)
     decided = {"state": 100, "member-1": 50, "member-2": 30, "member-3": 20}
 
     found = values(association_facts(outcome, plan, decided, PARTIES))

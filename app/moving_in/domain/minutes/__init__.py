@@ -11,8 +11,8 @@ from app.earlier.domain import EarlierAttendee, EarlierCapacity, EarlierFacts, E
 from app.kernel.errors import DomainError
 from app.kernel.finding import MASKED
 from app.moving_in.domain.minutes import front, layout, paragraphs
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain
-from app.moving_in.domain.source import Form, Paragraph, Source, key
+from app.moving_in.domain.rows import Context, Field, Group, ImportRow, Type, plain
+from app.moving_in.domain.source import Source, SourceFormat, SourceParagraph, key
 
 SENTENCES = {
     "moving_in.minutes_body": "Organet {body} finns inte här. Välj ett av dessa: {known}.",
@@ -96,9 +96,9 @@ _ONE = re.compile(r"§?\s*(\d{1,4})\s*§?[.:]?(?:\s+(.*))?")
 
 def recognise(source: Source) -> float:
     """Say how sure it is that a source is minutes."""
-    if source.form is Form.PDF and not source.blocks:
+    if source.form is SourceFormat.PDF and not source.blocks:
         return 0.9 if "protokoll" in source.name.lower() else 0.3
-    if source.form is Form.WORKBOOK:
+    if source.form is SourceFormat.WORKBOOK:
         return 0
     laid = layout.laid_out(source)
     title = " ".join([source.name, *laid.margins, *front.lines_of(laid.front)]).lower()
@@ -107,9 +107,9 @@ def recognise(source: Source) -> float:
     return 0.95 if re.search("protokoll|närvarande|beslutande", title) else 0.4
 
 
-def read(source: Source, context: Context) -> Iterator[Row]:
+def read(source: Source, context: Context) -> Iterator[ImportRow]:
     """Yield the one meeting that a file tells of."""
-    if source.form is Form.WORKBOOK:
+    if source.form is SourceFormat.WORKBOOK:
         return
     laid = layout.laid_out(source)
     sections, end = _without_signatures(laid.sections)
@@ -138,7 +138,9 @@ def read(source: Source, context: Context) -> Iterator[Row]:
     elif MASKED in source.text:
         doubts[""] = "Filen innehåller personnummer. De läses inte av, men står kvar i filen."
     group = "minutes" if found else "scan"
-    yield Row(group, values, "\n".join(above)[:_SHOWN], doubts=doubts, children=tuple(children))
+    yield ImportRow(
+        group, values, "\n".join(above)[:_SHOWN], doubts=doubts, children=tuple(children)
+    )
 
 
 def _without_signatures(sections: list[layout.Section]) -> tuple[list[layout.Section], list[str]]:
@@ -187,10 +189,10 @@ def _body(texts: Sequence[str], context: Context) -> str:
     return ""
 
 
-def _attendee_row(one: EarlierAttendee, lines: Sequence[str], *, mixed: bool) -> Row:
+def _attendee_row(one: EarlierAttendee, lines: Sequence[str], *, mixed: bool) -> ImportRow:
     text = next((line for line in lines if one.name in line), one.name)
     unsure = mixed and not any(front.has_role(one.name, line) for line in lines)
-    return Row(
+    return ImportRow(
         "attendee",
         asdict(one) | {"absent": not one.present},
         text,
@@ -203,7 +205,7 @@ def _attendee_row(one: EarlierAttendee, lines: Sequence[str], *, mixed: bool) ->
 
 def _paragraph_rows(
     sections: Sequence[layout.Section], found: Sequence[EarlierParagraphFacts]
-) -> Iterator[Row]:
+) -> Iterator[ImportRow]:
     for place, (section, one) in enumerate(zip(sections, found, strict=True)):
         doubts = {}
         if place and one.number != found[place - 1].number + 1:
@@ -212,15 +214,17 @@ def _paragraph_rows(
             doubts["withheld"] = "Paragrafen nämner sekretess. Ta bort krysset om den är offentlig."
         if not one.clauses and _A_DECISION.search(one.background):
             doubts["clauses"] = "Texten kan innehålla ett beslut. Skriv det här i så fall."
-        inside = [b for b in section.blocks if isinstance(b, Paragraph) and layout.signed(b.text)]
+        inside = [
+            b for b in section.blocks if isinstance(b, SourceParagraph) and layout.signed(b.text)
+        ]
         if inside:
             doubts["background"] = f"”{inside[0].text[:40]}” kan vara en egen paragraf."
         text = "\n".join([f"§ {one.number} {section.rest}", *front.lines_of(section.blocks)])
         extra = {"tables": one.tables, "plain": one.plain}
-        yield Row("paragraph", asdict(one), text[:_SHOWN], doubts=doubts, extra=extra)
+        yield ImportRow("paragraph", asdict(one), text[:_SHOWN], doubts=doubts, extra=extra)
 
 
-def facts_of(row: Row) -> EarlierFacts:
+def facts_of(row: ImportRow) -> EarlierFacts:
     """Return what a settled row says.
 
     Raises:
@@ -234,7 +238,7 @@ def facts_of(row: Row) -> EarlierFacts:
     return EarlierFacts(**told, attendance=tuple(people), paragraphs=tuple(found))
 
 
-def _attendee(row: Row) -> EarlierAttendee:
+def _attendee(row: ImportRow) -> EarlierAttendee:
     told = {
         **row.values,
         "capacity": EarlierCapacity(row["capacity"]),
@@ -244,7 +248,7 @@ def _attendee(row: Row) -> EarlierAttendee:
     return EarlierAttendee(**told, recused_from=tuple(row.extra.get("recused_from", ())))
 
 
-def _paragraph(row: Row) -> EarlierParagraphFacts:
+def _paragraph(row: ImportRow) -> EarlierParagraphFacts:
     tables = tuple(tuple(map(tuple, table)) for table in row.extra.get("tables", ()))
     return EarlierParagraphFacts(**row.values, plain=row.extra.get("plain", False), tables=tables)
 
@@ -259,7 +263,7 @@ def _typed(line: str) -> list[EarlierParagraphFacts]:
     raise DomainError("moving_in.minutes_paragraph", field="typed", line=line)
 
 
-def as_json(rows: Sequence[Row]) -> dict[str, Any]:
+def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     """Return the meeting of one file."""
     if not rows:
         return {}
@@ -270,12 +274,12 @@ def as_json(rows: Sequence[Row]) -> dict[str, Any]:
     }
 
 
-def _attendee_json(row: Row) -> dict[str, Any]:
+def _attendee_json(row: ImportRow) -> dict[str, Any]:
     told = asdict(_attendee(row))
     return {name: plain(one) for name, one in told.items() if one or name == "present"}
 
 
-def _paragraph_json(row: Row) -> dict[str, Any]:
+def _paragraph_json(row: ImportRow) -> dict[str, Any]:
     always = ("number", "heading", "background", "clauses", "dispatch_to")
     seldom = {"tables": row.extra.get("tables"), "withheld": row["withheld"]}
     return (

@@ -13,7 +13,7 @@ from app.kernel import reading
 from app.kernel.texts import one_line
 from app.moving_in.domain.grant_facts import A_PARTY
 from app.moving_in.domain.minutes.layout import BULLET, Block
-from app.moving_in.domain.source import Paragraph, Table, key
+from app.moving_in.domain.source import SourceParagraph, SourceTable, key
 
 Labelled = Mapping[str, Sequence[str]]
 """What stands after each label; "" has what stands before the first."""
@@ -128,7 +128,7 @@ def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
     """Yield the lines; of a table row by row, or column by column when its labels are on top."""
     lefts: Sequence[float] = ()  # of labels that stand side by side in a PDF
     for block in blocks:
-        if isinstance(block, Paragraph):
+        if isinstance(block, SourceParagraph):
             if _LABEL.match(block.text):
                 lefts = block.starts if _side_by_side(block.text) else ()
             yield _under(lefts, block)
@@ -150,7 +150,7 @@ def _side_by_side(line: str) -> list[str]:
     return labels if len(labels) == len(cells) > 1 and set(labels) <= set(_LISTS) else []
 
 
-def _under(lefts: Sequence[float], line: Paragraph) -> str:
+def _under(lefts: Sequence[float], line: SourceParagraph) -> str:
     """Return a line with a cell for each column: a list that has ended leaves no tab in a PDF."""
     parts = line.text.split("\t")
     if not lefts or len(parts) != len(line.starts):
@@ -161,7 +161,7 @@ def _under(lefts: Sequence[float], line: Paragraph) -> str:
     return "\t".join(", ".join(cell) or _NOBODY for cell in cells)
 
 
-def _ticked(table: Table) -> Iterator[str]:
+def _ticked(table: SourceTable) -> Iterator[str]:
     """Yield everybody in a table where a column of crosses says who was there."""
     head, *lines = table.lines
     serving = (n for n, one in enumerate(head.cells) if n and _SERVING.match(one.text))
@@ -184,7 +184,7 @@ def _ticked(table: Table) -> Iterator[str]:
             return
 
 
-def _labels_on_top(table: Table) -> bool:
+def _labels_on_top(table: SourceTable) -> bool:
     first = [text.split("\n")[0] for text in table.lines[0].filled]
     return len(first) > 1 and all(map(_LABEL.fullmatch, first))
 

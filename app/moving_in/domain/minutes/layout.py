@@ -8,9 +8,18 @@ from itertools import groupby
 from typing import NamedTuple
 
 from app.moving_in.domain.flow import is_cut, together
-from app.moving_in.domain.source import Cell, Form, Line, Paragraph, Source, Table, key, table_of
+from app.moving_in.domain.source import (
+    Source,
+    SourceCell,
+    SourceFormat,
+    SourceLine,
+    SourceParagraph,
+    SourceTable,
+    key,
+    table_of,
+)
 
-Block = Paragraph | Table
+Block = SourceParagraph | SourceTable
 
 _SIGNED = re.compile(
     r"(?:(?:[A-ZÅÄÖ]\w{0,4}|\w*[Ss]tyrelsen|\w+utskottet)\s+)?"
@@ -82,12 +91,12 @@ def laid_out(source: Source) -> Laid:
     if not starts and "protokoll" in source.text[:_FULL_LINE].lower():
         starts = _starts(blocks, _COUNTED)
     ends = [*(start.place for start in starts), len(blocks)]
-    broken = source.form in (Form.PDF, Form.TEXT)  # which have lines for paragraphs
+    broken = source.form in (SourceFormat.PDF, SourceFormat.TEXT)  # which have lines for paragraphs
     front, sections = blocks[: ends[0]], []
     for start, end in zip(starts, ends[1:], strict=True):
         own = blocks[start.place : end]
         first, *below = _joined(own, _goes_on) if broken else own
-        rest = first.text[start.length :] if isinstance(first, Paragraph) else ""
+        rest = first.text[start.length :] if isinstance(first, SourceParagraph) else ""
         sections.append(Section(start.number, rest, tuple(below)))
     return Laid(
         tuple(_joined(front, _goes_on_in_a_cell, by_lines=True) if broken else front),
@@ -111,7 +120,7 @@ def signed(text: str) -> re.Match[str] | None:
 def _unboxed(blocks: Sequence[Block]) -> Iterator[Block]:
     """Yield a line for each line of a paragraph, also of tables that only lay §§ out."""
     for block in blocks:
-        if isinstance(block, Paragraph):
+        if isinstance(block, SourceParagraph):
             for text in filter(str.strip, block.whole.split("\n")):
                 yield replace(block, text=text.strip(), label="")
         elif key(block.lines[0].filled[0]) in {"§", "paragraf", "§nr"} and block.lines[1:]:
@@ -122,37 +131,37 @@ def _unboxed(blocks: Sequence[Block]) -> Iterator[Block]:
             yield block
 
 
-def _under_their_heads(table: Table) -> Iterator[Paragraph]:
+def _under_their_heads(table: SourceTable) -> Iterator[SourceParagraph]:
     """Yield a table with a row for each §: "Beslut" above a column stands before its every cell."""
     head, *lines = table.lines
     for line in (one for one in lines if one.filled != head.filled):
         for column, cell in enumerate(line.cells):
             name = head.at(column).text
             if not column and cell.text.rstrip(".").isdecimal():
-                yield Paragraph(f"§ {cell.text}")
+                yield SourceParagraph(f"§ {cell.text}")
             elif cell.text:
-                yield from [Paragraph(name)] if decides(name) else ()
+                yield from [SourceParagraph(name)] if decides(name) else ()
                 yield from _inside(cell)
 
 
-def _of_a_row(line: Line) -> Sequence[Paragraph]:
+def _of_a_row(line: SourceLine) -> Sequence[SourceParagraph]:
     if re.fullmatch(r"(?i)d\.?nr\.?|(?:diarie|ärende)n(?:umme)?r", line.filled[0].rstrip(":")):
-        return [Paragraph(" ".join(line.filled))]
+        return [SourceParagraph(" ".join(line.filled))]
     return [one for cell in line.cells if cell.text for one in _inside(cell)]
 
 
-def _inside(cell: Cell) -> Sequence[Paragraph]:
-    return cell.paragraphs or (Paragraph(cell.text),)
+def _inside(cell: SourceCell) -> Sequence[SourceParagraph]:
+    return cell.paragraphs or (SourceParagraph(cell.text),)
 
 
-def _opens(cells: Sequence[Cell]) -> bool:
+def _opens(cells: Sequence[SourceCell]) -> bool:
     first = next(cell.text for cell in cells if cell.text).split("\n")[0]
     return bool(signed(first) or decides(first))
 
 
 def _plainly(blocks: list[Block]) -> list[Block]:
     """Write "§ 3 Rubrik" for "Rubrik § 3", and for "§ 25:03", where 25 is year or meeting."""
-    texts = [one.text for one in blocks if isinstance(one, Paragraph)]
+    texts = [one.text for one in blocks if isinstance(one, SourceParagraph)]
     halves = [found.groups() for found in map(_IN_A_SERIES.match, texts) if found]
     series = len({first for first, _ in halves}) == 1 and len({last for _, last in halves}) > 1
     others = [text for text in texts if not _SIGN_LAST.fullmatch(text)]
@@ -162,14 +171,14 @@ def _plainly(blocks: list[Block]) -> list[Block]:
         text = _SIGN_LAST.sub(r"§ \2\t\1", text) if last else text
         return _IN_A_SERIES.sub(r"§ \2", text) if series else text
 
-    return [replace(b, text=plain(b.text)) if isinstance(b, Paragraph) else b for b in blocks]
+    return [replace(b, text=plain(b.text)) if isinstance(b, SourceParagraph) else b for b in blocks]
 
 
 def _without_annexes(blocks: list[Block]) -> list[Block]:
     """Leave out what is appended after the signatures, which may have §§ of its own."""
     decided = signatures = False
     for place, one in enumerate(blocks):
-        text = one.text if isinstance(one, Paragraph) else one.lines[0].text
+        text = one.text if isinstance(one, SourceParagraph) else one.lines[0].text
         if signatures and _ANNEX.match(text):
             return blocks[:place]
         decided = decided or decides(text) is not None
@@ -179,7 +188,7 @@ def _without_annexes(blocks: list[Block]) -> list[Block]:
 
 def _without_margins(blocks: list[Block]) -> tuple[list[Block], list[str]]:
     """Take out what comes again at the edges of a PDF's pages, and what only stands there."""
-    lines = [(place, one) for place, one in enumerate(blocks) if isinstance(one, Paragraph)]
+    lines = [(place, one) for place, one in enumerate(blocks) if isinstance(one, SourceParagraph)]
     pages = [list(own) for page, own in groupby(lines, key=lambda line: line[1].page) if page]
     edges = [dict(page[:_FIRST] + page[-_LAST:]) for page in pages]
     times = Counter(shape for edge in edges for shape in {_shape(one) for one in edge.values()})
@@ -195,7 +204,7 @@ def _without_margins(blocks: list[Block]) -> tuple[list[Block], list[str]]:
     return [one for place, one in enumerate(blocks) if place not in out], margins
 
 
-def _shape(line: Paragraph) -> str:
+def _shape(line: SourceParagraph) -> str:
     """Return a line without what may be the number of its page."""
     return re.sub(r"(?<![\d-])\d{1,3}(?![\d-])|\s", "", line.text)
 
@@ -213,15 +222,15 @@ def _begins_anew(text: str) -> bool:
 
 def _joined(
     blocks: Sequence[Block],
-    goes_on: Callable[[Sequence[Paragraph], Paragraph], bool],
+    goes_on: Callable[[Sequence[SourceParagraph], SourceParagraph], bool],
     *,
     by_lines: bool = False,
 ) -> list[Block]:
     """Put together again what only the width of the page has parted."""
     found: list[Block] = []
-    run: list[Paragraph] = []
+    run: list[SourceParagraph] = []
     for line in blocks:
-        if isinstance(line, Table):
+        if isinstance(line, SourceTable):
             found, run = [*found, *run, _by_lines(line) if by_lines else line], []
         elif run and goes_on(run[-2:], line):
             run[-1] = replace(line, text=together(run[-1].text, line.text), starts=run[-1].starts)
@@ -230,17 +239,17 @@ def _joined(
     return [*found, *run]
 
 
-def _by_lines(table: Table) -> Table:
+def _by_lines(table: SourceTable) -> SourceTable:
     """Return a table of a PDF's front page with a line for each name, however full it is."""
 
-    def parted(cell: Cell) -> str:
+    def parted(cell: SourceCell) -> str:
         lines = _joined(_inside(cell), _goes_on_in_a_cell)
-        return "\n".join(one.text for one in lines if isinstance(one, Paragraph))
+        return "\n".join(one.text for one in lines if isinstance(one, SourceParagraph))
 
     return table_of(map(parted, line.cells) for line in table.lines)
 
 
-def _goes_on_in_a_cell(above: Sequence[Paragraph], following: Paragraph) -> bool:
+def _goes_on_in_a_cell(above: Sequence[SourceParagraph], following: SourceParagraph) -> bool:
     """Say it of the front page, where a full line is as often a whole name as half a sentence."""
     small = re.match(r"(?!kl)[a-zåäö\d]", following.text) and not COUNTED.match(following.text)
     in_a_name = above[-1].wrapped and re.search(
@@ -250,7 +259,7 @@ def _goes_on_in_a_cell(above: Sequence[Paragraph], following: Paragraph) -> bool
     return "\t" not in following.text and bool(goes_on)
 
 
-def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
+def _goes_on(above: Sequence[SourceParagraph], following: SourceParagraph) -> bool:
     line = above[-1]
     if _begins_anew(following.text) or "\t" in following.text or line.bold != following.bold:
         return False
@@ -278,7 +287,7 @@ def _starts(blocks: Sequence[Block], shape: re.Pattern[str], *, bold: bool = Fal
     found = {
         place: (one, match)
         for place, one in enumerate(blocks)
-        if isinstance(one, Paragraph)
+        if isinstance(one, SourceParagraph)
         and (match := shape.fullmatch(one.text))
         and (one.bold or one.heading or not (bold or match["rest"][:1].islower()))
         and match.groupdict().get("letter") in {None, "a"}  # § 53 b stays a part of § 53

@@ -8,7 +8,7 @@ from itertools import groupby
 from app.earlier.domain import EarlierParagraphFacts
 from app.kernel.texts import one_line
 from app.moving_in.domain.minutes.layout import ABOUT, ATT, BULLET, COUNTED, Block, Section, decides
-from app.moving_in.domain.source import SECRECY, Paragraph, Table, table_of
+from app.moving_in.domain.source import SECRECY, SourceParagraph, SourceTable, table_of
 
 _NUMBER = r"(?P<number>(?:[A-ZÅÄÖ]{1,6}[ ./-]?)?\d{1,6}(?:[-–/:.]\d{1,6}){1,2})"
 _DNR = re.compile(
@@ -61,7 +61,7 @@ class _Part(Enum):
 def read(section: Section) -> EarlierParagraphFacts:
     """Return what a § says."""
     reader = _Reader()
-    for block in (*map(Paragraph, _run_in(section.rest)), *_with_tables(section.blocks)):
+    for block in (*map(SourceParagraph, _run_in(section.rest)), *_with_tables(section.blocks)):
         reader.take(block)
     if not reader.clauses and reader.text and _IN_SO_MANY_WORDS.match(reader.text[-1]):
         reader.clauses, reader.plain = [reader.text.pop()], True
@@ -92,13 +92,15 @@ def _with_tables(blocks: Sequence[Block]) -> Iterator[Block]:
     for width, own in groupby(blocks, key=_width):
         run = list(own)
         if width > 1 and len(run) > 1:
-            yield table_of(re.split(r"\t+", one.text) for one in run if isinstance(one, Paragraph))
+            yield table_of(
+                re.split(r"\t+", one.text) for one in run if isinstance(one, SourceParagraph)
+            )
         else:
             yield from run
 
 
 def _width(block: Block) -> int:
-    if isinstance(block, Table):
+    if isinstance(block, SourceTable):
         return 0
     marks = (ATT, BULLET, COUNTED, _SENT, _DNR, ABOUT)
     marked = decides(block.text) or any(mark.match(block.text) for mark in marks)
@@ -120,7 +122,7 @@ class _Reader:
         self._marked = False  # the clauses have "att" or a number, so a line without is none
 
     def take(self, block: Block) -> None:
-        if isinstance(block, Table):
+        if isinstance(block, SourceTable):
             columns = range(max(len(line.cells) for line in block.lines))
             rows = (tuple(one_line(line.at(n).text) for n in columns) for line in block.lines)
             self.tables.append(tuple(rows))

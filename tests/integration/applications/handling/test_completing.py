@@ -14,7 +14,7 @@ from app.kernel import clock as kernel_clock
 from app.kernel import history
 from app.kernel.errors import DomainError, NotFound
 from app.registry import queries as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from tests.factories.applications import create_application, full_answers
 from tests.integration.applications.handling import POINTS, code
 
@@ -31,7 +31,7 @@ class TestRequest:
         assert (made.number, made.before_number, made.state) == (1, 1, CompletionState.OPEN)
         assert [(p.key, p.text) for p in made.points] == POINTS
         record = registry.records(db_session, found.case_id)[-1]
-        assert record.direction is Direction.OUT
+        assert record.direction is RecordDirection.OUT
         assert record.content == "Begäran om komplettering, svar senast 2017-03-01"
         assert [file.id for file in record.files] == [made.file_version_id]
         (mail,) = outbox()
@@ -169,7 +169,7 @@ class TestAnswer:
         assert first == before
         assert second == {**before, "men": 77}
         record = registry.records(db_session, found.case_id)[-1]
-        assert record.direction is Direction.IN
+        assert record.direction is RecordDirection.IN
         assert record.content == "Komplettering av ansökan, inskickning 2"
         assert outbox()[-1].heading == "Kvitto: komplettering av ansökan Vägen vidare"
 

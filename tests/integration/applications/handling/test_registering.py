@@ -6,13 +6,13 @@ from datetime import date
 
 import pytest
 
-from app.applications.domain import ApplicationState, CompletionState, Outcome
+from app.applications.domain import ApplicationOutcome, ApplicationState, CompletionState
 from app.applications.queries.whole import events, handled, waiting, waiting_of
 from app.applications.services import handling
 from app.kernel import clock, history
 from app.kernel.errors import DomainError, NotFound
 from app.registry import queries as registry
-from app.registry.domain import CaseState, Direction
+from app.registry.domain import CaseState, RecordDirection
 from tests.integration.applications.handling import DUE, code
 
 S = ApplicationState
@@ -61,7 +61,7 @@ class TestDismiss:
         assert found.case.state is CaseState.CLOSED
         record = registry.records(db_session, found.case_id)[-1]
         assert record.content == "Besked om att ansökan är avskriven: Dubblett."
-        assert record.direction is Direction.OUT
+        assert record.direction is RecordDirection.OUT
         (mail,) = outbox()
         assert mail.recipient == "fatima@medlefors.example"
         assert "Skäl: Dubblett." in mail.body
@@ -162,7 +162,7 @@ class TestQuestions:
 
     def test_how_far_the_handling_has_come(self, db_session, make, office_actor):
         assert handled(db_session, make(S.DRAFT)).taken == {}
-        decided = handled(db_session, make(S.DECIDED, outcome=Outcome.REJECTED))
+        decided = handled(db_session, make(S.DECIDED, outcome=ApplicationOutcome.REJECTED))
         assert decided.board_on is None
         assert (decided.proposal_made, decided.letter_sent) == (False, False)
         found = make()

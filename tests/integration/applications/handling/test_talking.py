@@ -14,7 +14,7 @@ from app.documents import services as documents
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 from app.registry import queries as registry
-from app.registry.domain import Direction
+from app.registry.domain import RecordDirection
 from tests.factories.applications import full_answers
 from tests.integration.applications.applicant_acts import open_call
 from tests.integration.applications.handling import page_of
@@ -70,7 +70,7 @@ def test_a_request_is_answered_with_words_alone(applicant, browser, db_session, 
     assert (made.state, made.answer_text) == (CompletionState.ANSWERED, said)
     assert said in browser.get(f"{page_of(found)}/skillnad/2").text
     registered = "Komplettering av ansökan, inskickning 2"
-    assert texts(db_session, found) == [(Direction.IN, registered, f"{said}\n")]
+    assert texts(db_session, found) == [(RecordDirection.IN, registered, f"{said}\n")]
 
 
 def test_a_question_is_registered_answered_and_mailed(applicant, browser, db_session, make, outbox):
@@ -82,11 +82,11 @@ def test_a_question_is_registered_answered_and_mailed(applicant, browser, db_ses
     assert "Ja, skriv" in post(browser, f"{page}/1", text="Ja, skriv den nya i en komplettering.")
     question, answer = texts(db_session, found)
     assert question == (
-        Direction.IN,
+        RecordDirection.IN,
         "Fråga från den sökande",
         "Fatima Hadad:\n\nKan vi byta startdag?\n",
     )
-    assert answer[:2] == (Direction.OUT, "Svar på den sökandes fråga")
+    assert answer[:2] == (RecordDirection.OUT, "Svar på den sökandes fråga")
     letter = outbox()[-1]
     assert letter.recipient == "fatima@medlefors.example"
     assert "Ja, skriv den nya" in letter.body

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.applications.domain import ApplicationState, Outcome
+from app.applications.domain import ApplicationOutcome, ApplicationState
 from app.applications.services import completing, handling
 from app.kernel.actor import Role
 from tests.factories.applications import full_answers
@@ -100,7 +100,7 @@ class TestWorkspace:
         assert "Medlefors folkhögskola" in page.words
 
     def test_the_decision_is_told_when_it_is_attested(self, office, make):
-        words = office.get(page_of(make(S.DECIDED, outcome=Outcome.REJECTED))).words
+        words = office.get(page_of(make(S.DECIDED, outcome=ApplicationOutcome.REJECTED))).words
         assert "Avslagen" in words
         assert "§ 62" in words
 
