@@ -6,6 +6,7 @@ from app.annual_report import notifications, queries, routes, services
 from app.annual_report.domain import READ_DOCUMENT, SENTENCES
 from app.annual_report.routes import deciding, writing  # their views join the blueprint
 from app.annual_report.services import adopting, sending, signing
+from app.books.services import book_users
 from app.budget.services.consulting import plan_papers
 from app.kernel import audit, errors, menu, worker
 from app.kernel.hooks import tasks
@@ -27,6 +28,7 @@ def init_app(app: Flask) -> None:
     registry.returns_itself.subscribe(adopting.returns_itself)
     registry.case_panels.subscribe(routes.case_panel)
     plan_papers.subscribe(services.plan_for_members)
+    book_users.subscribe(queries.made_of)
     signed_tables.subscribe(queries.signed_tables)
     frozen_tables.subscribe(queries.frozen_tables)
     audit.verifications.subscribe(signing.verify)

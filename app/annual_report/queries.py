@@ -19,6 +19,7 @@ from app.annual_report.domain import (
 from app.annual_report.models import Discharge, YearDocument, YearSection, YearSending
 from app.association import queries as association
 from app.association.models import MemberOrganisation
+from app.books.domain.outcome import is_year_end
 from app.documents.models import FileVersion
 from app.figures.domain import exhibits, keeping
 from app.kernel import clock, db, history
@@ -271,6 +272,14 @@ def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None
     if found is None or not domain.follows_books(kind, found.state):
         return None
     return Frozen(found.title, found.path, tuple(exhibits.tables_in(frozen_paper(found).chapters)))
+
+
+def made_of(session: Session, ends_on: date) -> str:
+    """Return the title of the locked document that is made of the books to a day, or nothing."""
+    kind = PaperKind.ANNUAL if is_year_end(ends_on) else PaperKind.INTERIM
+    found = find(session, kind, ends_on.year)
+    locked = found and found.state is not DocumentState.DRAFTING
+    return found.title if found and locked and found.until in {None, ends_on} else ""
 
 
 def sealed(session: Session, found: YearDocument) -> PdfExport | None:

@@ -117,7 +117,7 @@ class PlaceRow:
 class PlacingForm(VersionForm):
     """A line, and for costs an initiative, for every account and object; see ``placing_form``."""
 
-    everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer", default=True)
+    everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
     rows: list[PlaceRow]
     planned: Mapping[str, str]
 

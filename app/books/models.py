@@ -17,7 +17,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from app.books.domain import STATE_TAGS, AccountChart, BookState, charts
 from app.books.domain.ledger import Ledger, dimension_of
-from app.books.domain.lines import NOTES, StatementSection
+from app.books.domain.lines import NOTES, StatementSection, as_read
 from app.books.domain.outcome import Belonging, period_words
 from app.kernel.db import Base, in_enum
 
@@ -86,8 +86,12 @@ class Book(Base):
         return [key for key in self.new if not dimension_of(key)]
 
     def shares(self, other: "Book", key: str) -> bool:
-        """Say whether it has placed what a key means in another; numbers of objects are reused."""
-        same = not dimension_of(key) or self.ledger.names.get(key) == other.ledger.names.get(key)
+        """Say whether it has placed what a key means in another, since numbers are reused.
+
+        An account that one of them has no name for is taken to be the same.
+        """
+        names = {as_read(one.ledger.names.get(key, "")) for one in (self, other)}
+        same = len(names) == 1 or ("" in names and not dimension_of(key))
         return same and self.chart is other.chart and key in self.places
 
     def own_line_section(self, key: str) -> StatementSection | None:

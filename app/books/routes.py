@@ -20,7 +20,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import VersionForm
 from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other, too_large_words
-from app.kernel.words import capfirst, counted, day_words
+from app.kernel.words import capfirst, counted, day_words, listed
 
 pages = Blueprint("books", __name__, url_prefix="/bokforing")
 
@@ -120,7 +120,12 @@ def place(book_id: int) -> Answer:
         queries.initiatives_near(session, book),
         planned,
     )
-    if form.submits(services.place, book=book):
+    sent = form.validate_on_submit()
+    others = form.makes(services.place, actor=acting(), book=book, **form.given) if sent else None
+    if others is not None:
+        if others:
+            also = listed(sorted({one.called for one in others}))
+            flash(f"Placeringen är ändrad också i {also}.", "info")
         if left := len(book.unplaced):
             flash(f"Sparat. {counted(left, 'Ett konto', 'konton')} saknar ännu rad.", "warning")
         else:

@@ -22,7 +22,7 @@ from app.books.domain import (
     outcome,
 )
 from app.books.domain.ledger import Ledger, dimension_of
-from app.books.domain.lines import NOTES, StatementSection, own_key
+from app.books.domain.lines import NOTES, StatementSection, as_read, own_key
 from app.books.domain.sie import LOST
 from app.books.models import Book, OwnLine, Placement, TypedYear
 from app.documents.domain import clean_filename
@@ -47,6 +47,8 @@ TYPED_WORDS = {
 line_users: Hook[[Session, str], str] = Hook("line_users")
 # Asked with a year: the line of each initiative that its budget has by name only.
 planned_initiatives: Hook[[Session, int], Mapping[str, str]] = Hook("planned_initiatives")
+# Asked with a book's last day: the title of a locked document that is made of it, or nothing.
+book_users: Hook[[Session, date], str] = Hook("book_users")
 _note = history.Noting("book")
 
 
@@ -169,10 +171,11 @@ def place(
     version: int,
     places: Mapping[str, outcome.Belonging],
     everywhere: bool = False,
-) -> None:
+) -> list[Book]:
     """Put accounts and objects on lines and initiatives (rule PLACE); one without a line waits.
 
-    ``everywhere`` makes the same changes in the other books of the same chart.
+    ``everywhere`` makes the same changes in the other books of the same chart; those that it
+    changed are returned.
     """
     _lock(session, book, version)
     if book.ends_on is None:
@@ -187,10 +190,13 @@ def place(
         elif key in before:
             raise DomainError("books.needs_line", key=key)
     others = [one for one in queries.books(session) if one is not book] if everywhere else []
-    for one in (book, *others):
-        own = {k: to for k, to in changed.items() if one is book or one.shares(book, k)}
-        _move(session, actor, one, own)
+    _move(session, actor, book, changed)
     _placed_if_done(session, actor, book)
+    return [
+        one
+        for one in others
+        if _move(session, actor, one, {k: to for k, to in changed.items() if one.shares(book, k)})
+    ]
 
 
 def _line(session: Session, actor: Actor, book: Book, key: str, wanted: str | None) -> str | None:
@@ -198,11 +204,7 @@ def _line(session: Session, actor: Actor, book: Book, key: str, wanted: str | No
     lines = queries.lines(session)
     if wanted == NEW_LINE and (section := book.own_line_section(key)):
         name = book.ledger.names[key]
-        there = [
-            one.key
-            for one in lines.values()
-            if one.section is section and one.name.lower() == name.lower()
-        ]
+        there = _namesakes(session, name, section)
         return there[0] if there else add_line(session, actor=actor, name=name, section=section)
     if wanted and wanted not in {one.key for one in charts.fitting(book.ledger, key, lines)}:
         raise DomainError("books.wrong_line", key=book.ledger.called(key))
@@ -211,10 +213,12 @@ def _line(session: Session, actor: Actor, book: Book, key: str, wanted: str | No
 
 def _move(
     session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Belonging]
-) -> None:
+) -> bool:
+    before = book.places
+    places = {key: to for key, to in places.items() if to != before.get(key)}
     if not places:
-        return
-    before, names = book.places, queries.PlaceNames.of(session)
+        return False
+    names = queries.PlaceNames.of(session)
     replaced = [(book.ledger.called(key), names(before[key])) for key in places if key in before]
     for key, to in places.items():
         _put(book, key, to)
@@ -222,6 +226,7 @@ def _move(
     what = counted(len(places), book.ledger.called(next(iter(places))), "konton och objekt")
     now = {key: names(to) for key, to in places.items()}
     _note(session, actor, book, "placed", f"placerade {what}", replaced=replaced, now=now)
+    return True
 
 
 def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
@@ -234,8 +239,10 @@ def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
 
 
 def withdraw(session: Session, *, actor: Actor, book: Book, version: int) -> None:
-    """Stop using a book; documents that are frozen keep their figures."""
+    """Stop using a book; one that a locked document is made of can only be replaced."""
     _lock(session, book, version)
+    for title in filter(None, book_users(session, book.ends_on or date.min)):
+        raise DomainError("books.under_document", title=title)
     _advance(session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.called}")
 
 
@@ -255,10 +262,15 @@ def forget_file(session: Session, *, actor: Actor, book: Book, version: int) -> 
     _note(session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar")
 
 
+def _namesakes(session: Session, name: str, section: StatementSection) -> list[str]:
+    """Return the keys of a section's lines whose names read the same."""
+    lines = [one for one in queries.lines(session).values() if one.section is section]
+    return [one.key for one in lines if as_read(one.name) == as_read(name)]
+
+
 def _refuse_twice(session: Session, name: str, section: StatementSection, own: str = "") -> None:
     _lock(session)
-    others = [one for one in queries.lines(session).values() if one.key != own]
-    if any(one.section is section and one.name.lower() == name.lower() for one in others):
+    if set(_namesakes(session, name, section)) - {own}:
         raise DomainError("books.line_twice", field="name")
 
 

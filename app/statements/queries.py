@@ -70,6 +70,9 @@ def closing(session: Session, year: int, *, overview: bool = True) -> domain.Sta
     made = of_money(session, kind, year, signed=signed, overview=overview)
     frozen = filter(None, frozen_tables(session, kind, year))
     since = [fault for one in frozen for fault in checks.overtaken(one, made.tables)]
+    if not (found and found.whole_year):
+        frozen = filter(None, frozen_tables(session, domain.PaperKind.ANNUAL, year))
+        since = [*map(checks.without_books, frozen), *since]
     return replace(made, faults=(*since, *made.faults))
 
 

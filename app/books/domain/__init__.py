@@ -138,6 +138,10 @@ SENTENCES = {
     "books.needs_line": "Konto {key} måste ha en rad, eftersom bokföringen används.",
     "books.wrong_line": "{key} kan inte stå på den raden. Välj en av raderna i listan.",
     "books.changed": "Bokföringen har ändrats under tiden. Ladda om sidan och se vad som gäller.",
+    "books.under_document": (
+        "{title} är låst och bygger på den här bokföringen. Läs in en rättad fil, så ersätter den "
+        "denna. Annars behöver dokumentet först låsas upp eller rättas."
+    ),
     "books.line_twice": "Det finns redan en rad som heter så i den noten.",
     "books.line_used": "Raden används i {where} och kan inte tas bort. Byt namn på den i stället.",
     "books.equity_over_assets": (

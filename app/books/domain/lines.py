@@ -4,6 +4,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 
+from app.kernel.texts import folded
+
 
 class StatementSection(StrEnum):
     """A row of resultaträkning or balansräkning, in the order of print; lines add up to it."""
@@ -144,3 +146,8 @@ def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
     order = list(StatementSection)
     found = sorted([*_FIRST, *added, *_LAST], key=lambda line: order.index(line.section))
     return {line.key: line for line in found}
+
+
+def as_read(name: str) -> str:
+    """Return a name without what no reader tells apart: case, and kinds of spaces and hyphens."""
+    return " ".join(folded(name).casefold().split())

@@ -312,6 +312,12 @@ def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
         yield FailedCheck(OVERTAKEN, "LAST", text.strip(), frozen.path)
 
 
+def without_books(frozen: Frozen) -> FailedCheck:
+    """Return the warning for a frozen årsredovisning whose year is no longer booked to its end."""
+    text = f"{frozen.title} bygger på bokföring för hela året, men någon sådan används inte längre."
+    return FailedCheck(OVERTAKEN, "LAST", text, frozen.path)
+
+
 def unbooked(
     booked: BookOutcome, paid: Mapping[int, int], names: Mapping[int, str]
 ) -> Iterator[FailedCheck]:

@@ -73,7 +73,8 @@ def show(year: int) -> Answer:
     """Show how far a year has come, and what is missing."""
     session, handles = db.session(), acting().may(HANDLE_YEAR)
     found = queries.of_year(session, known_year(year))
-    booked = found.facts.booked_to is not None
+    locked = found.facts.reached(PaperKind.ANNUAL, life.DocumentState.PROPOSED)
+    booked = locked or found.facts.booked_to is not None
     closing = statements.closing(session, year, overview=False) if booked else None
     facts = replace(found.facts, disagrees=closing is not None and closing.disagrees)
     every = domain.steps(facts)

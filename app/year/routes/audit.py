@@ -52,7 +52,7 @@ def show(year: int) -> Answer:
         report=report,
         withdrawn=documents.withdrawn(session, written.get(PaperKind.ANNUAL)),
         papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
-        found=statements.closing(session, year, overview=False) if booked else None,
+        found=statements.closing(session, year, overview=False) if booked or report else None,
         balances=showing.balances(booked) if booked else None,
         payments=payments,
         places={key: places.get(one, "") for key, one in cited.items()},

@@ -132,11 +132,26 @@ def test_next_year_only_the_new_account_is_asked_about(office):
     assert placing.heading == "4 konton, 1 nytt: vart hör det?"
     assert (placing.value("rad-6420"), placing.value("rad-4010")) == ("audit", "structural")
 
-    office.send(placing, rad_4010="individual", everywhere="y")
+    assert "också i" not in office.send(placing, rad_4010="staff").words
+    assert queries.outcome(office.session, 2016).lines["structural"] == 70_000
+    told = office.fill(placing.request.path, rad_4010="individual", everywhere="y")
+    assert "ändrad också i bokföringen för 2016" in told.words
     version = queries.version(office.session, 2)
     office.fill(placing.request.path)
     assert queries.version(office.session, 2) == version
     assert queries.outcome(office.session, 2016).lines["individual"] == 70_000
+
+
+def test_an_account_that_has_another_name_is_asked_about_again(office):
+    office.use(sie())
+    renamed = '#KONTO 4010 "Tolkar"\n#KONTO 1930 "FÖRETAGSKONTO"\n#KONTO 2067 ""'
+    office.send(office.bring(sie(renamed + NEXT, year=2017)))
+    assert queries.book(office.session, 2).new == ["4010", "6420"]
+
+
+def test_own_lines_that_read_the_same_are_one(office):
+    office.fill("/bokforing/egna-rader", name="Tolk\xa0& språk")
+    assert "redan en rad" in office.fill("/bokforing/egna-rader", name="tolk & språk").words
 
 
 def test_rule_place_a_book_is_used_only_when_every_account_has_a_line(office):
@@ -179,6 +194,7 @@ def test_a_corrected_file_replaces_the_former_which_can_be_used_again(office):
         40_000,
     )
     assert "Ersatta filer" in office.client.get("/bokforing").words
+    assert "Nu används bok.se" in office.client.get("/bokforing/filer/1").words
     assert office.client.get("/bokforing/filer/2/period").status_code == 303
     version = {"version": queries.version(office.session, 2)}
     assert office.client.post("/bokforing/filer/2/ta-bort", data=version).status_code == 422

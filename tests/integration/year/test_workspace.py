@@ -8,8 +8,9 @@ from datetime import date
 import pytest
 from openpyxl import load_workbook
 
+from app.books import queries as booked
 from app.books import services as books
-from app.books.domain import AccountChart
+from app.books.domain import AccountChart, BookState
 from app.budget import services
 from app.devtools.bench import figures as bench_figures
 from app.economy.models import Payment
@@ -200,3 +201,23 @@ def test_a_signed_report_leads_the_auditor_on_and_binds_next_years_column(
     assert "är nu 900 500 kr, men i den underskrivna årsredovisningen för 2016 står 900 000" in said
     sign_in(client, Role.DIRECTOR)
     assert "Skicka till revisorer och medlemmar" in words(client, "/aret/2016")
+
+
+def test_rule_last_the_books_of_a_locked_report_stay_and_are_missed_if_gone(
+    db_session, clock, client, sign_in
+):
+    world = create_world(db_session)
+    year_documents.frozen(db_session, world)
+    year_documents.book(db_session, world, month=8)
+    part, whole = booked.books(db_session)
+    sign_in(client, world.director)
+
+    def withdraw(book):
+        return client.post(f"{book.place}/sluta-anvanda", data={"version": book.version_id})
+
+    assert "Årsredovisning 2016 är låst och bygger på" in withdraw(whole).words
+    whole.state = BookState.PLACED  # as an earlier version allowed
+    pages = "/aret/2016", "/aret/2016/revision"
+    assert all("används inte längre" in words(client, one) for one in pages)
+    assert withdraw(part).status_code == 303
+    assert all("används inte längre" in words(client, one) for one in pages)
