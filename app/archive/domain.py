@@ -15,7 +15,7 @@ class RecordKind(StrEnum):
     """What a document in the package is."""
 
     MINUTES = "Protokoll"
-    ALONE = "Omedelbart justerad paragraf"
+    IMMEDIATE = "Omedelbart justerad paragraf"
     CORRECTION = "Rättelse"
     PROOF = "Bevis om anslag"
     DELEGATED = "Beslut utanför sammanträde"

@@ -60,8 +60,8 @@ def _numbers(session: Session, meeting: Meeting) -> set[int]:
     if meeting.state in ATTESTED:
         rows = minutes.paragraphs_of(session, meeting.id)
         return {row.number for row in rows if row.number is not None}
-    alone = minutes.immediate_versions(session, meeting.id)
-    return {one.paragraph_number or 0 for one in alone if not one.waiting}
+    immediate = minutes.immediate_versions(session, meeting.id)
+    return {one.paragraph_number or 0 for one in immediate if not one.waiting}
 
 
 @pages.get("/rattelser")

@@ -38,7 +38,7 @@ class AwardRow(NamedTuple):
     meeting_on: date
     body_name: str
     label: str  # "§ 62"
-    alone: int | None  # its number, when it was attested at once
+    immediate: int | None  # its number, when it was attested at once
     name: str
     organisation: str
     outcome: ApplicationOutcome
@@ -72,7 +72,7 @@ class AwardRow(NamedTuple):
         return KIND_WORDS[self.kind] if self.kind in INHERITING else ""
 
     @property
-    def public_alone(self) -> bool:
+    def public_immediately(self) -> bool:
         """Say whether it is told without the minutes: a grant is public once it is announced.
 
         Minutes that have been published decide what is told, also when they were taken away.
@@ -115,7 +115,7 @@ def awards(
             Meeting.day.label("meeting_on"),
             Body.name.label("body_name"),
             Application.paragraph_label.label("label"),
-            Paragraph.number.label("alone"),
+            Paragraph.number.label("immediate"),
             Application.name.label("name"),
             Application.organisation,
             Application.outcome,
@@ -166,7 +166,7 @@ class NoticedRow(NamedTuple):
     meeting_id: int
     meeting_on: date
     paragraphs: str
-    alone: bool
+    immediate: bool
     published: bool
 
 
@@ -178,7 +178,7 @@ def noticed(session: Session, postings: Collection[int], today: date) -> list[No
             Meeting.id.label("meeting_id"),
             Meeting.day.label("meeting_on"),
             Posting.paragraphs,
-            MinutesVersion.paragraph_id.is_not(None).label("alone"),
+            MinutesVersion.paragraph_id.is_not(None).label("immediate"),
             _published(shown(today)),
         )
         .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)

@@ -309,7 +309,7 @@ def _office_page(
         hand_open=bool(hand.summary_errors),
         published=published,
         exports={one.id: queries.public_pdf(session, one) for one in published[:1]},
-        alone=minutes.immediate_versions(session, meeting.id),
+        immediate=minutes.immediate_versions(session, meeting.id),
         newest_is_same=_is_same(published, treatment),
         events=history.events(session, treatment.version),
         wrong=wrong,

@@ -111,17 +111,17 @@ class Shown:
         )
 
 
-def notice_title(body_name: str, meeting_on: date, *, alone: str = "") -> str:
+def notice_title(body_name: str, meeting_on: date, *, immediate: str = "") -> str:
     """Return "Styrelsens protokoll den 18 november 2016 är justerat".
 
-    ``alone`` is the § of one attested at once: "§ 62 i styrelsens protokoll den … är omedelbart
+    ``immediate`` is the § of one attested at once: "§ 62 i styrelsens protokoll den … är omedelbart
     justerad" (rule IMM).
     """
     day = day_words(meeting_on)
-    if not alone:
+    if not immediate:
         return f"{whose(body_name)} protokoll den {day} är justerat"
     lower = whose(in_text(body_name))
-    return f"{alone} i {lower} protokoll den {day} är omedelbart justerad"
+    return f"{immediate} i {lower} protokoll den {day} är omedelbart justerad"
 
 
 def last_day_to_appeal(posted_on: date) -> date:

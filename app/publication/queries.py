@@ -64,14 +64,14 @@ class NoticeRow(NamedTuple):
     kept_at: str
     broken_at: datetime | None
     posted_at: datetime
-    alone: bool  # one § attested at once (rule IMM)
+    immediate: bool  # one § attested at once (rule IMM)
     dates: str  # every day of the meeting, as the minutes say them
 
     @property
     def title(self) -> str:
         """Return what the notice is called."""
-        alone = self.paragraphs if self.alone else ""
-        return notice_title(self.body_name, self.meeting_on, alone=alone)
+        immediate = self.paragraphs if self.immediate else ""
+        return notice_title(self.body_name, self.meeting_on, immediate=immediate)
 
 
 class AppealRow(NamedTuple):
@@ -116,7 +116,7 @@ def _up(*, today: date) -> Statement:
             # The public is told only what a person has confirmed.
             case((_marked_by_machine(), None), else_=Posting.broken_at).label("broken_at"),
             Posting.posted_at,
-            MinutesVersion.paragraph_id.is_not(None).label("alone"),
+            MinutesVersion.paragraph_id.is_not(None).label("immediate"),
             FileVersion.data["sammantradesdatum"].as_string().label("dates"),
         )
         .join(NoticeBoard, NoticeBoard.id == Posting.notice_board_id)
@@ -341,7 +341,7 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
     )
     ended = NoticeBoard.ended_on
     whole = and_(MinutesVersion.paragraph_id.is_(None), Meeting.state == MeetingState.ATTESTED)
-    alone = and_(
+    immediate = and_(
         MinutesVersion.paragraph_id.is_not(None),
         Meeting.state != MeetingState.FINAL,
         ~_unsigned().exists(),
@@ -360,7 +360,7 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
         .join(NoticeBoard, or_(ended.is_(None), ended >= today))
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(
-            or_(whole, alone),
+            or_(whole, immediate),
             MinutesVersion.voided_at.is_(None),
             ~posted.exists(),
         )

@@ -213,7 +213,7 @@ def _page(
         inside=actor.may(READ_MEETINGS, version.meeting),
         version=version,
         d=data if version.voided_at else signed_context(version),
-        alone=domain.labels_of(data) if version.paragraph_id else None,
+        immediate=domain.labels_of(data) if version.paragraph_id else None,
         paragraphs=[place for place in beside if place != domain.FRONT],
         beside_template="review/_beside.html",
         beside=beside,

@@ -66,11 +66,11 @@ def queue_to_those_who_signed(
 
 def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> Letter:
     held = meetings.meeting(session, version.meeting_id)
-    alone = version.data["paragrafer"][0]["nummer"] if version.paragraph_id else ""
+    immediate = version.data["paragrafer"][0]["nummer"] if version.paragraph_id else ""
     return Letter(
         version=version,
         association=association.get_association(session).name,
-        what=f"{alone} i protokollet" if alone else "Protokollet",
+        what=f"{immediate} i protokollet" if immediate else "Protokollet",
         meeting=f"sammanträdet den {ui.long_date(held.day)} ({domain.spoken(held.body.name)})",
         link=settings.full_address(path.format(day=held.day.address, version=version.id)),
         dates=minutes.attestation(session, version.meeting_id),

@@ -265,12 +265,13 @@ def _minutes(session: Session, version: MinutesVersion) -> Paper:
     if made is not None:
         others.append(Other(made, "med-underskrifter", "Med underskrifterna ifyllda (Word)"))
     data: dict[str, Any] = frozen.data or {}
-    alone = version.paragraph_id is not None
+    immediate = version.paragraph_id is not None
+    what = "Omedelbart justerad" if immediate else "Protokoll"
     day = version.meeting.day.text
     return Paper(
         key=f"minutes_version {version.id}",
-        kind=domain.RecordKind.ALONE if alone else domain.RecordKind.MINUTES,
-        title=f"{'Omedelbart justerad' if alone else 'Protokoll'} {day}, {data['paragrafspann']}",
+        kind=domain.RecordKind.IMMEDIATE if immediate else domain.RecordKind.MINUTES,
+        title=f"{what} {day}, {data['paragrafspann']}",
         decided_on=version.meeting.held_on,
         source=made or frozen,
         sealed=True,

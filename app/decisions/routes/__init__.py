@@ -120,7 +120,7 @@ def show(day: date, place: str) -> Answer:
         return _published(session, minutes, place, rows)
     for row in announced(rows, ends_of(session, {row.meeting_id for row in rows})):
         if (row.meeting_on, domain.place_of(row.label)) == (day, place):
-            return _page(row, row.label, row.alone, [row.award])
+            return _page(row, row.label, row.immediate, [row.award])
     # Taken away: the minutes' own page says since when.
     if disclosure.published_on_day(session, day):
         return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
@@ -180,12 +180,12 @@ def _page(
 def read_at(session: Session, postings: Collection[int]) -> dict[int, PanelLink]:
     """Return where everybody reads what notices are about: a §, or the whole minutes."""
     rows = queries.noticed(session, postings, clock.today())
-    unpublished = [row.meeting_on for row in rows if row.alone and not row.published]
+    unpublished = [row.meeting_on for row in rows if row.immediate and not row.published]
     granted = queries.awards(session, since=min(unpublished)) if unpublished else []
-    known = {(row.meeting_id, row.label) for row in granted if row.public_alone}
+    known = {(row.meeting_id, row.label) for row in granted if row.public_immediately}
     found = {}
     for row in rows:
-        if row.alone and (row.published or (row.meeting_id, row.paragraphs) in known):
+        if row.immediate and (row.published or (row.meeting_id, row.paragraphs) in known):
             found[row.posting_id] = PanelLink(
                 "Läs beslutet", address_of(row.meeting_on, row.paragraphs)
             )
@@ -207,8 +207,8 @@ def decided_at(session: Session, posting_id: int) -> tuple[DecisionLine, ...]:
         if one.meeting_id == row.meeting_id
     ]
     found = _lines_of(session, row.meeting_id, row.meeting_on, minutes)
-    alone = address_of(row.meeting_on, row.paragraphs) if row.alone else ""
-    return tuple(line for line in found if not alone or line.href == alone)
+    immediate = address_of(row.meeting_on, row.paragraphs) if row.immediate else ""
+    return tuple(line for line in found if not immediate or line.href == immediate)
 
 
 def decided_in(session: Session, minutes: NewestRow) -> tuple[DecisionLine, ...]:
@@ -265,7 +265,9 @@ def appeal_of(ends: Ends, meeting_id: int, number: int | None, today: date) -> d
 
 def announced(rows: Iterable[AwardRow], ends: Ends) -> list[AwardRow]:
     """Return the grants whose notice has gone up before any minutes were published."""
-    return [row for row in rows if row.public_alone and (row.meeting_id, row.alone) in ends]
+    return [
+        row for row in rows if row.public_immediately and (row.meeting_id, row.immediate) in ends
+    ]
 
 
 def lines(
@@ -281,7 +283,7 @@ def lines(
         if (line := _line(one, paragraph, awards, ends, today))
     ]
     found += [
-        (row.meeting_on, row.meeting_id, row.alone or 0, _granted(row, ends, today))
+        (row.meeting_on, row.meeting_id, row.immediate or 0, _granted(row, ends, today))
         for row in announced(awards, ends)
     ]
     found.sort(key=lambda one: (-one[0].toordinal(), -one[1], one[2]))
@@ -324,7 +326,7 @@ def _granted(row: AwardRow, ends: Ends, today: date) -> DecisionLine:
         text=row.award.headline,
         href=address_of(row.meeting_on, row.label),
         note=domain.note_of((), [row.award]),
-        **appeal_of(ends, row.meeting_id, row.alone, today)._asdict(),
+        **appeal_of(ends, row.meeting_id, row.immediate, today)._asdict(),
     )
 
 

@@ -71,7 +71,7 @@ def happen_afterwards(player: Player) -> None:
         _send(player, meeting)
     for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.FROZEN)):
         _read(player, meeting)
-    _attest_at_once(player)
+    _attest_immediately(player)
 
 
 def _attested_on(player: Player, meeting: Meeting) -> date:
@@ -193,7 +193,7 @@ def _read(player: Player, meeting: Meeting) -> None:
         )
 
 
-def _attest_at_once(player: Player) -> None:
+def _attest_immediately(player: Player) -> None:
     """Let the decision that an applicant waits for be signed at once, posted and sent by itself."""
     session = player.session
     meeting, paragraph = _found(

@@ -97,11 +97,11 @@ SENTENCES = {
         "Ange en dag efter sammanträdet den {day}, eller lämna dagen tom: då kommer ärendet upp "
         "vid nästa sammanträde, även om det är samma dag."
     ),
-    "outcome.numbered_at_once": (
+    "outcome.numbered_immediately": (
         "Paragrafen justeras omedelbart. Ta bort den omedelbara justeringen innan ärendet utgår."
     ),
-    "at_once.no_decision": "Skriv beslutet innan paragrafen förklaras omedelbart justerad.",
-    "at_once.no_quorum": (
+    "immediate.no_decision": "Skriv beslutet innan paragrafen förklaras omedelbart justerad.",
+    "immediate.no_quorum": (
         "{body} är inte beslutsför i ärendet. Paragrafen kan inte justeras omedelbart."
     ),
     "break.backwards": "Sammanträdet återupptas efter att det har ajournerats. Byt klockslagen.",
@@ -154,8 +154,8 @@ SENTENCES = {
     "omedelbar justering. Begränsa ändringen till andra paragrafer, eller lås upp {label} först om "
     "alla inte har justerat den.",
     "immediate.not_frozen": "Paragrafen är inte låst för omedelbar justering.",
-    "extract.one_alone": "Protokollet är inte justerat ännu. Ta utdrag av en omedelbart justerad "
-    "paragraf i taget.",
+    "extract.one_immediate": "Protokollet är inte justerat ännu. Ta utdrag av en omedelbart "
+    "justerad paragraf i taget.",
     "motion.mover_missing": "Välj vem eller vilka som yrkar.",
     "motion.mover_not_serving": (
         "Bara den som tjänstgör vid ärendet kan yrka något. Det gör inte {name}. Ändra närvaron "

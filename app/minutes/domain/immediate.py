@@ -105,19 +105,19 @@ def whole_problems(facts: MinutesFacts, differing: Mapping[int, Sequence[str]]) 
 def _whole(one: ParagraphFacts, differing: Sequence[str]) -> Iterator[Problem]:
     if one.at_once and one.immediate_version is None:
         yield one.warning(
-            "at_once_not_frozen",
+            "immediate_not_frozen",
             "paragrafen ska justeras omedelbart men är inte låst för det. Lås den "
             "först om den ska justeras för sig.",
         )
     if one.immediate_version is not None and one.immediate_version.attested_on is None:
         yield one.problem(
-            "at_once_not_attested",
+            "immediate_not_attested",
             "paragrafen är låst för omedelbar justering, men alla har inte justerat "
             "den. Vänta tills de har gjort det, eller lås upp den.",
         )
     if differing:
         yield one.problem(
-            "at_once_differs",
+            "immediate_differs",
             "paragrafen är omedelbart justerad och ska lyda likadant i protokollet, "
             f"men {', '.join(differing)} skiljer sig. Återställ det som har ändrats.",
         )

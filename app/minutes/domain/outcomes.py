@@ -304,7 +304,7 @@ def outcome_problems(paragraph: ParagraphFacts) -> Iterator[Problem]:
         yield paragraph.warning("withdrawn_decides", "ärendet utgår men har ett beslut.")
     if paragraph.at_once and IMMEDIATE_CLAUSE not in paragraph.clauses:
         yield paragraph.warning(
-            "at_once_not_said", "paragrafen justeras omedelbart, men beslutet säger det inte."
+            "immediate_not_said", "paragrafen justeras omedelbart, men beslutet säger det inte."
         )
 
 

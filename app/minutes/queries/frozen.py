@@ -47,13 +47,13 @@ class DecisionRow(NamedTuple):
     heading: str
     case_id: int | None
     case_number: str
-    alone: bool = False  # attested by itself, while its minutes are not
+    immediate: bool = False  # attested by itself, while its minutes are not
     clauses: tuple[str, ...] = ()
 
     @property
     def attested(self) -> bool:
         """Say whether the § has been attested, by itself or with its minutes (rule O5)."""
-        return self.alone or self.state in ATTESTED
+        return self.immediate or self.state in ATTESTED
 
 
 @dataclass(frozen=True, slots=True)
@@ -346,7 +346,7 @@ def _paragraphs_of(*, states: Sequence[MeetingState], first: date, last: date) -
             Paragraph.heading,
             Paragraph.case_id,
             func.coalesce(Case.number, "").label("case_number"),
-            and_(Meeting.state.not_in(ATTESTED), _attested_immediately()).label("alone"),
+            and_(Meeting.state.not_in(ATTESTED), _attested_immediately()).label("immediate"),
         )
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Body, Body.id == Meeting.body_id)

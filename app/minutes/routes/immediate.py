@@ -170,7 +170,7 @@ def immediate_word(day: date, number: int) -> Answer:
 
 @pages.post(_PAGE)
 @requires(policies.FREEZE_MINUTES)
-def freeze_at_once(day: date, number: int) -> Answer:
+def freeze_immediate(day: date, number: int) -> Answer:
     """Freeze the § by itself; a second click finds it frozen and changes nothing."""
     meeting, facts, one, version = _found(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)
@@ -190,7 +190,7 @@ def freeze_at_once(day: date, number: int) -> Answer:
 
 @pages.post(f"{_PAGE}/las-upp")
 @requires(policies.FREEZE_MINUTES)
-def unlock_at_once(day: date, number: int) -> Answer:
+def unlock_immediate(day: date, number: int) -> Answer:
     """Open the § again; the signatures given no longer hold (rule UNL)."""
     meeting, facts, one, version = _found(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)

@@ -123,7 +123,7 @@ def closed_doors(day: date, place: int) -> Answer:
 
 @routes.pages.route(f"{routes.ONE}/omedelbart", methods=BOTH)
 @requires(WRITE_MINUTES)
-def at_once(day: date, place: int) -> Answer:
+def declare_immediate(day: date, place: int) -> Answer:
     """Ask, then declare a § attested at once; its number is given now (rules IMM, NUM)."""
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
@@ -134,7 +134,9 @@ def at_once(day: date, place: int) -> Answer:
         return routes.back_to_paragraph(f"{one.label} justeras {word}.", day, one.place)
     numbered = [p for p in facts.paragraphs if p.place <= one.place and not p.numbered]
     span = facts.span_of(numbered[0].place, one.place) if numbered else ""
-    return render_template("minutes/at_once.html", meeting=meeting, paragraph=one, span=span)
+    return render_template(
+        "minutes/declare_immediate.html", meeting=meeting, paragraph=one, span=span
+    )
 
 
 @routes.pages.route(f"{routes.ONE}/val", methods=BOTH)

@@ -199,10 +199,10 @@ def treatment_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     if not rows:
         return CasePanel()
     charter = association.charter(session)
-    alone = _immediate(session, rows, actor)
+    immediate = _immediate(session, rows, actor)
     met = any(row.meeting.state in _HELD for row in rows)
     heading = "Behandlat vid" if met else "Tas upp vid"
-    return CasePanel(heading, tuple(_link(row, actor, charter, alone) for row in rows))
+    return CasePanel(heading, tuple(_link(row, actor, charter, immediate) for row in rows))
 
 
 def _immediate(
@@ -226,14 +226,14 @@ def _immediate(
 
 
 def _link(
-    row: TreatmentRow, actor: Actor, charter: Charter, alone: Mapping[tuple[int, int], bool]
+    row: TreatmentRow, actor: Actor, charter: Charter, immediate: Mapping[tuple[int, int], bool]
 ) -> PanelLink:
     meeting, number = row.meeting, row.number or 0
     text = f"{meeting.body.name} {ui.short_date(meeting.day)}"
     href = url_for("meetings.workspace", day=meeting.day)
     word, kind = _CASE_PANEL_STATES.get(meeting.state, _ON_THE_AGENDA)
     read = meeting.state in _NUMBERED and actor.may(policies.READ_MINUTES, meeting)
-    by_itself = (meeting.id, number) in alone
+    by_itself = (meeting.id, number) in immediate
     if number and (read or by_itself):
         year = meeting.day.year
         name = label(charter.pattern_of(meeting.body_id, year), number, year)
@@ -242,6 +242,6 @@ def _link(
     if by_itself:
         href = url_for("minutes.immediate", day=meeting.day, number=number)
         word, kind = (
-            ("Justerat", "done") if alone[meeting.id, number] else ("Inte justerat", "locked")
+            ("Justerat", "done") if immediate[meeting.id, number] else ("Inte justerat", "locked")
         )
     return PanelLink(text, href, note=row.heading, state=word, kind=kind)

@@ -63,7 +63,7 @@ def read(day: date) -> Answer:
         attested=meeting.state in terms.ATTESTED,
         signs=version is not None and version.waits_for(actor.person_id),
         notes=_notes(meeting) if version else {},
-        alone=_attested_immediately(meeting, context),
+        immediate=_attested_immediately(meeting, context),
         earlier=queries.voided_versions(session, meeting.id)
         if actor.may(policies.FREEZE_MINUTES, meeting)
         else [],

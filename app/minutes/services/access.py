@@ -172,8 +172,8 @@ def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
         return {}
     versions = queries.immediate_versions(session, facts.meeting_id)
     now = whole_context(session, facts)
-    alone = [(facts.by_id(version.paragraph_id or 0), version) for version in versions]
-    return {one.id: differences(version.data, now, one.place) for one, version in alone}
+    immediate = [(facts.by_id(version.paragraph_id or 0), version) for version in versions]
+    return {one.id: differences(version.data, now, one.place) for one, version in immediate}
 
 
 def note_roster(

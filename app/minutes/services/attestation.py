@@ -309,8 +309,8 @@ def extractable(session: Session, meeting: Meeting) -> Sequence[MinutesVersion]:
     version = queries.current_version(session, meeting.id)
     if version is not None and meeting.state in ATTESTED:
         return [version]
-    alone = queries.immediate_versions(session, meeting.id)
-    return [one for one in alone if not one.waiting]
+    immediate = queries.immediate_versions(session, meeting.id)
+    return [one for one in immediate if not one.waiting]
 
 
 def _version_of(session: Session, held: Meeting, numbers: Sequence[int]) -> MinutesVersion:
@@ -320,7 +320,7 @@ def _version_of(session: Session, held: Meeting, numbers: Sequence[int]) -> Minu
     if versions[0].paragraph_id is None or not numbers:
         return versions[0]
     if len(set(numbers)) > 1:
-        raise DomainError("extract.one_alone", field="numbers")
+        raise DomainError("extract.one_immediate", field="numbers")
     known = {one.paragraph_number: one for one in versions}
     return known.get(numbers[0], versions[0])
 

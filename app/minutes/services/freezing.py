@@ -381,7 +381,7 @@ def declare_immediate(
     after that.
 
     Raises:
-        DomainError: ``at_once.no_decision``, ``at_once.no_quorum`` (rule F13);
+        DomainError: ``immediate.no_decision``, ``immediate.no_quorum`` (rule F13);
             ``minutes.not_open``.
     """
     meetings.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
@@ -391,9 +391,9 @@ def declare_immediate(
     facts = queries.minutes_whole(session, meeting.id)
     here = facts.by_id(paragraph.id)
     if not here.clauses:
-        raise DomainError("at_once.no_decision")
+        raise DomainError("immediate.no_decision")
     if not facts.table.quorum(here.place).reached:
-        raise DomainError("at_once.no_quorum", body=facts.body_name)
+        raise DomainError("immediate.no_quorum", body=facts.body_name)
     _give_numbers(session, meeting, upto=paragraph)
     paragraph.at_once = True
     outcomes.add_clause(

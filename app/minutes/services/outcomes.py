@@ -107,7 +107,7 @@ def set_outcome(
     Raises:
         DomainError: ``outcome.no_quorum`` without quorum for what is a decision (rule F13);
             ``outcome.no_reason`` on ``reason``; ``outcome.day_passed`` on ``until``;
-            ``outcome.numbered_at_once``; ``minutes.not_open``.
+            ``outcome.numbered_immediately``; ``minutes.not_open``.
     """
     writable(session, meeting)
     paragraph = open_paragraph(session, meeting, paragraph_id)
@@ -141,7 +141,7 @@ def _check(facts: MinutesFacts, here: ParagraphFacts, ending: Ending) -> None:
     if ending.outcome not in outcomes.outcomes_offered(quorum=quorum):
         raise DomainError("outcome.no_quorum", field="outcome", body=facts.body_name)
     if ending.outcome is Outcome.WITHDRAWN and here.at_once:
-        raise DomainError("outcome.numbered_at_once", field="outcome")
+        raise DomainError("outcome.numbered_immediately", field="outcome")
     if ending.outcome is Outcome.REFERRED_BACK and not ending.reason:
         raise DomainError("outcome.no_reason", field="reason")
     if ending.until is not None and ending.until <= facts.held_on:

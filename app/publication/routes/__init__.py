@@ -345,8 +345,8 @@ def _waiting(
     session: Session, meeting: Meeting, postings: Sequence[Posting]
 ) -> list[queries.WaitingBoard]:
     """Return the boards that the notice of this meeting's minutes is not on yet (rule F7)."""
-    alone = any(one.minutes_version.paragraph_id is not None for one in postings)
-    if meeting.state is not MeetingState.ATTESTED and not alone:
+    immediate = any(one.minutes_version.paragraph_id is not None for one in postings)
+    if meeting.state is not MeetingState.ATTESTED and not immediate:
         return []
     rows = queries.waiting_boards(session, clock.today())
     return [row for row in rows if occasion.address_of(row.held_on) == meeting.day.address]

@@ -44,7 +44,7 @@ notices = Blueprint("notices", __name__, url_prefix="/anslagstavla")
 
 def lead_of(posting: NoticeRow) -> str:
     """Return what has been announced, a sentence."""
-    if posting.alone:
+    if posting.immediate:
         return (
             "Justeringen av paragrafen har tillkännagetts på förbundets anslagstavla. Resten av "
             "protokollet justeras och anslås för sig."
@@ -58,9 +58,9 @@ def facts_of(posting: NoticeRow) -> list[tuple[str, str]]:
     return [
         ("Organ", posting.body_name),
         ("Sammanträdesdatum", " till ".join(days)),
-        ("Paragraf" if posting.alone else "Paragrafer", posting.paragraphs),
+        ("Paragraf" if posting.immediate else "Paragrafer", posting.paragraphs),
         (
-            "Paragrafen justerad" if posting.alone else "Protokollet justerat",
+            "Paragrafen justerad" if posting.immediate else "Protokollet justerat",
             ui.swedish_date(posting.attested_on),
         ),
         ("Anslaget sätts upp", ui.swedish_date(posting.posted_on)),
@@ -270,7 +270,7 @@ def _shown(posting: NoticeRow) -> dict[str, Any]:
         "id": posting.id,  # what the watch looks for (rule K20)
         "title": posting.title,
         "lead": lead_of(posting),
-        "alone": posting.alone,
+        "immediate": posting.immediate,
         "href": url_for("notices.show", posting_id=posting.id),
         "broken": posting.broken_at is not None,
         "state": f"Anslaget till och med {ui.short_date(posting.last_day)}",

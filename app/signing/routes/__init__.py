@@ -72,8 +72,8 @@ def frozen_version(day: date, number: int | None) -> MinutesVersion:
             return found
         authorize(READ_MEETINGS, meeting)
     else:
-        alone = minutes.immediate_versions(session, meeting.id)
-        found = next((one for one in alone if one.paragraph_number == number), None)
+        immediate = minutes.immediate_versions(session, meeting.id)
+        found = next((one for one in immediate if one.paragraph_number == number), None)
         authorize(READ_SIGNING, found)
         allowed = READ_SIGNING.allows(actor, found)
     if found is None or not allowed:

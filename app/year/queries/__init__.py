@@ -138,7 +138,7 @@ def _payments(*, year: int, first: date, last: date) -> db.Statement:
     )
 
 
-def held(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
+def meetings_of(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
     """Return the meetings that have been held in a year, and those of one more day."""
     return meetings.meetings(
         session,
@@ -148,7 +148,7 @@ def held(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]
     )
 
 
-def held_before(session: Session, year: int) -> Sequence[EarlierMinutes]:
+def earlier_minutes_of(session: Session, year: int) -> Sequence[EarlierMinutes]:
     """Return a year's minutes from before the association had its meetings here."""
     asked = select(EarlierMinutes).where(_during(EarlierMinutes.held_on, year))
     return session.scalars(asked.options(joinedload(EarlierMinutes.body))).all()

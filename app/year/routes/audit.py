@@ -27,10 +27,10 @@ pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
 
 def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
     """Yield day, body and address of the year's minutes, and of those that adopt its report."""
-    for one in queries.held(db.session(), year, also=adopted_on):
+    for one in queries.meetings_of(db.session(), year, also=adopted_on):
         href = way("minutes.read", one, day=one.day) if one.state in ATTESTED else ""
         yield one.held_on, one.body.name, href
-    for old in queries.held_before(db.session(), year):
+    for old in queries.earlier_minutes_of(db.session(), year):
         yield old.held_on, old.body.name, way("earlier.read", old, minutes_id=old.id)
 
 

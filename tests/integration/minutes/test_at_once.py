@@ -135,11 +135,11 @@ def test_attestation_at_once_can_be_taken_back_but_not_the_number(opened):
 def test_what_has_no_decision_is_not_attested_at_once(opened):
     with pytest.raises(DomainError) as refused:
         opened.do(freezing.declare_immediate, "Förstudie")
-    assert refused.value.code == "at_once.no_decision"
+    assert refused.value.code == "immediate.no_decision"
     opened.do(freezing.declare_immediate)
     with pytest.raises(DomainError) as refused:
         opened.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
-    assert refused.value.code == "outcome.numbered_at_once"
+    assert refused.value.code == "outcome.numbered_immediately"
 
 
 def test_rule_imm_the_minutes_say_that_it_is_attested_at_once(held):

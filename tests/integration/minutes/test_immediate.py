@@ -229,7 +229,7 @@ def test_rule_imm_a_declared_paragraph_that_is_not_frozen_is_pointed_out(db_sess
 
     codes = [p.code for p in freezing.missing(db_session, cycle.facts(db_session, meeting))]
 
-    assert "freeze.at_once_not_frozen" in codes
+    assert "freeze.immediate_not_frozen" in codes
 
 
 def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_session, world):
@@ -330,7 +330,7 @@ def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, worl
         at_once.sign(db_session, version, user)
 
     for numbers, code in (
-        ([one.number, one.number + 1], "extract.one_alone"),
+        ([one.number, one.number + 1], "extract.one_immediate"),
         ([], "extract.no_paragraphs"),
         ([one.number + 1], "extract.unknown"),
     ):

@@ -92,7 +92,7 @@ def test_rule_f13_without_quorum_only_tabling_and_noting_are_taken(held):
     assert held.row().outcome is Outcome.TABLED
     with pytest.raises(DomainError) as refused:
         held.do(freezing.declare_immediate)
-    assert refused.value.code == "at_once.no_quorum"
+    assert refused.value.code == "immediate.no_quorum"
 
 
 def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held):

@@ -153,7 +153,7 @@ TABLING = "bordlägga ärendet till nästa sammanträde"
         ),
         ({"clauses": (TABLING,)}, ["outcome_missing"]),
         ({"outcome": Outcome.WITHDRAWN, "clauses": ("bevilja",)}, ["withdrawn_decides"]),
-        ({"at_once": True, "clauses": ("bevilja",)}, ["at_once_not_said"]),
+        ({"at_once": True, "clauses": ("bevilja",)}, ["immediate_not_said"]),
         ({"at_once": True, "clauses": ("bevilja", IMMEDIATE_CLAUSE)}, []),
         ({"outcome": Outcome.DECIDED, "clauses": ("bevilja",)}, []),
     ],
