@@ -147,6 +147,21 @@ def person_entity(session: Session, person_id: int) -> Person:
     return db.required(session.get(Person, person_id, options=[joinedload(Person.user)]))
 
 
+def former_names(session: Session, since: datetime) -> dict[int, str]:
+    """Return by person id what those whose row has been changed since a moment were called then."""
+    edits = session.execute(
+        select(Person, AuditEntry.details)
+        .join(AuditEntry, AuditEntry.subject_id == Person.id)
+        .where(AuditEntry.action == "accounts.edit_person", AuditEntry.at >= since)
+        .order_by(AuditEntry.id.desc())
+    )
+    then: dict[int, dict[str, str]] = {}
+    for person, details in edits:
+        now = {"given_name": person.given_name, "family_name": person.family_name}
+        then[person.id] = then.get(person.id, now) | details.get("before", {})
+    return {key: f"{was['given_name']} {was['family_name']}".strip() for key, was in then.items()}
+
+
 def others_at(session: Session, email: str, person_id: int) -> bool:
     """Say whether anybody else in the register shares an address."""
     shared = select(Person.id).where(Person.email == email, Person.id != person_id)

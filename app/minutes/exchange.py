@@ -38,6 +38,7 @@ from app.minutes.domain import terms
 from app.minutes.domain.facts import WRITING_STATES
 from app.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Outcome
 from app.minutes.queries import numbers_in
+from app.minutes.services.attestation import note_imported
 from app.registry import queries as registry_queries
 from app.registry import services as registry
 from app.registry.exchange import BODY, CASES, FILES, MEMBER, PEOPLE, twice
@@ -409,6 +410,7 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
     counters.continue_from(session, name, max(numbers, default=0))
     _note(file, made)
     session.expire_all()
+    note_imported(session, actor, made)
     return made
 
 
@@ -464,6 +466,7 @@ def _note(file: moving.FileReading, meeting: Meeting) -> None:
         sentence=f"läste in sammanträdet {day} från en fil",
         state=meeting.state,
         paragraphs=len(file.document["paragraphs"]),
+        signatures=sum(len(one["attestations"]) for one in file.document["versions"]),
         sha256=[version.sha256 for version in versions],
     )
     file.session.flush()

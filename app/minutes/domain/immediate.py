@@ -4,6 +4,7 @@ The § is the very same unit as in the minutes; around it stands who took part i
 """
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from app.kernel.words import clock_words
@@ -84,6 +85,12 @@ def differences(frozen: Mapping[str, Any], now: Mapping[str, Any], place: int) -
     if _took_part(frozen, 1) != _took_part(now, place):
         found.append("vilka som deltog eller vad de heter i personregistret")
     return list(dict.fromkeys(found))
+
+
+def named(facts: MinutesFacts, names: Mapping[int, str]) -> MinutesFacts:
+    """Return the minutes with other names for some people, by person id."""
+    people = (replace(one, name=names.get(one.person_id, one.name)) for one in facts.attendees)
+    return replace(facts, attendees=tuple(people))
 
 
 def _took_part(data: Mapping[str, Any], place: int) -> list[object]:

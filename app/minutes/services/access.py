@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
+from app.accounts.queries import former_names
 from app.association import queries as association
 from app.kernel import clock, history
 from app.kernel.actor import Actor
@@ -16,7 +17,7 @@ from app.kernel.hooks import Hook, PanelLink
 from app.meetings import queries as meetings
 from app.minutes import documents, queries
 from app.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
-from app.minutes.domain.immediate import differences
+from app.minutes.domain.immediate import differences, named
 from app.minutes.domain.terms import ParagraphNote, ParagraphPanel
 from app.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, Room
 from app.minutes.queries import whole
@@ -56,7 +57,27 @@ def locked_meeting(session: Session, meeting_id: int) -> Meeting:
 
 def whole_context(session: Session, facts: MinutesFacts) -> documents.Context:
     """Return the data of the whole minutes, as they would be frozen now."""
-    return documents.minutes_context(facts, association.get_association(session))
+    return _compared(session, facts)[0]
+
+
+def _compared(
+    session: Session, facts: MinutesFacts
+) -> tuple[documents.Context, dict[int, list[str]]]:
+    """Return that data, and what differs in each § that is frozen by itself (rule IMM).
+
+    In such a § people keep the names that they had when it was frozen.
+    """
+    head, found = association.get_association(session), {}
+    now: dict[str, Any] = documents.minutes_context(facts, head)
+    immediate = any(one.immediate_version for one in facts.paragraphs)
+    for version in queries.immediate_versions(session, facts.meeting_id) if immediate else ():
+        one = facts.by_id(version.paragraph_id or 0)
+        if differences(version.data, now, one.place):
+            as_then = named(facts, former_names(session, version.frozen_at))
+            then: dict[str, Any] = documents.minutes_context(as_then, head)
+            now["paragrafer"][one.place - 1] = then["paragrafer"][one.place - 1]
+            found[one.id] = differences(version.data, then, one.place)
+    return now, found
 
 
 def own_attendance(session: Session, meeting: Meeting, attendance_id: int) -> Attendance:
@@ -168,12 +189,8 @@ def locked(one: ParagraphFacts) -> DomainError:
 
 def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
     """Return what is no longer as it was frozen, by the id of each § that is frozen by itself."""
-    if all(one.immediate_version is None for one in facts.paragraphs):
-        return {}
-    versions = queries.immediate_versions(session, facts.meeting_id)
-    now = whole_context(session, facts)
-    immediate = [(facts.by_id(version.paragraph_id or 0), version) for version in versions]
-    return {one.id: differences(version.data, now, one.place) for one, version in immediate}
+    immediate = any(one.immediate_version for one in facts.paragraphs)
+    return _compared(session, facts)[1] if immediate else {}
 
 
 def note_roster(

@@ -99,29 +99,39 @@ def sign(
         evidence_id=proof.evidence_id,
     )
     session.add(made)
-    _note_signature(session, actor, version, signer, proof)
+    _note_signature(session, actor, version, signer, made)
     _finish_when_all_have_signed(session, actor, version.id)
     return made
 
 
 def _note_signature(
-    session: Session, actor: Actor | None, version: MinutesVersion, signer: Signer, proof: Proof
+    session: Session,
+    actor: Actor | None,
+    version: MinutesVersion,
+    signer: Signer,
+    made: Attestation,
 ) -> None:
     what = "protokollet" if version.paragraph_id is None else "en omedelbart justerad paragraf"
     own = actor is not None and actor.person_id == signer.person_id
-    sentence = f"registrerade att {signer.name} har justerat {what} {METHOD_SHORT[proof.method]}"
-    note(
-        session,
-        actor,
-        version.meeting,
-        "attested",
-        f"justerade {what}" if own and proof.method is not AttestationMethod.ON_PAPER else sentence,
-        sha256=version.sha256,
-        method=proof.method,
-        assurance=proof.assurance,
-        person_id=signer.person_id,
-        attested_on=proof.attested_on.isoformat(),
-    )
+    sentence = f"registrerade att {signer.name} har justerat {what} {METHOD_SHORT[made.method]}"
+    if own and made.method is not AttestationMethod.ON_PAPER:
+        sentence = f"justerade {what}"
+    note(session, actor, version.meeting, "attested", sentence, **_as_logged(made))
+
+
+def _as_logged(one: Attestation) -> dict[str, Any]:
+    kept = {name: getattr(one, name) for name in ("sha256", "method", "assurance", "person_id")}
+    return kept | {"attested_on": one.attested_on.isoformat()}
+
+
+def note_imported(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+    """Give each signature that came with a meeting's file the log row that it is verified by."""
+    for version in (one for one in frozen_versions(session) if one.meeting_id == meeting.id):
+        for signer, one in zip(version.signers, version.signatures, strict=True):
+            if one is not None:
+                sentence = f"läste in underskriften av {signer.name} från en fil"
+                note(session, actor, meeting, "attested", sentence, **_as_logged(one))
+    session.flush()
 
 
 def open_version(session: Session, version_id: int) -> MinutesVersion:
@@ -457,10 +467,18 @@ def _wrong_signatures(
         for row in logged(session, "minutes.attested")
     }
     by_id = {version.id: version for version in versions}
+    # An import used to log its files alone. What came attested can have got no signature here.
+    came_signed: dict[tuple[int, str], Mapping[str, Any]] = {
+        (row.subject_id, sha256): {}
+        for row in logged(session, "minutes.import")
+        if row.details.get("state") in ATTESTED and "signatures" not in row.details
+        for sha256 in row.details.get("sha256", ())
+    }
     for one in (each for each in given if each.minutes_version_id in by_id):
         version = by_id[one.minutes_version_id]
         row = in_log.pop((version.meeting_id, one.person_id, one.sha256), None)
-        for fault in _faults(version, one, row.details if row else None):
+        log = row.details if row else came_signed.get((version.meeting_id, one.sha256))
+        for fault in _faults(version, one, log):
             yield Finding(f"attestation {one.id}", fault)
     for row in in_log.values():
         place = f"audit_entry {row.id}"

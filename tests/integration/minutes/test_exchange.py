@@ -9,15 +9,16 @@ import pytest
 from jsonschema import Draft202012Validator
 
 from app.config import ROOT
+from app.kernel import audit, db, history
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState
 from app.minutes import exchange, queries, services
-from app.minutes.services import freezing
+from app.minutes.services import attestation, freezing
 from app.registry import queries as registry
 from app.signing import services as signing
-from tests.factories import cycle, people
+from tests.factories import at_once, cycle, people
 from tests.factories.minutes import seed_minutes_closed
 from tests.integration.minutes.exchange_help import changed, emptied
 from tests.unit.documents.files import PDF
@@ -51,6 +52,7 @@ def test_a_meeting_survives_the_move_byte_for_byte(
     first, second = round_trip(app, db_session, shared_database)
 
     assert first == second
+    assert audit.verify(db.session()).findings == ()
     document = json.loads(first)
     Draft202012Validator(json.loads(SCHEMA.read_text())).validate(document)
     assert first.endswith(b"\n}\n")
@@ -227,3 +229,45 @@ def test_the_pages_of_a_meeting_that_arrived_can_be_read(
         assert page.status_code == 200, path
     assert client.get("/sammantraden").status_code == 200
     assert client.get("/", follow_redirects=True).status_code == 200
+
+
+def test_a_paragraph_attested_at_once_verifies_where_it_arrives(
+    app, db_session, shared_database, world
+):
+    at_once.attested(db_session, world)
+
+    round_trip(app, db_session, shared_database)
+
+    assert audit.verify(db.session()).findings == ()
+
+
+@pytest.mark.parametrize(
+    ("details", "missed"),
+    [
+        ({"state": "attested"}, 0),
+        ({"state": "frozen"}, 1),
+        ({"state": "attested", "signatures": 3}, 1),
+    ],
+    ids=["an older import", "came unsigned", "logged one by one"],
+)
+def test_only_an_older_import_of_attested_minutes_stands_for_a_missing_log_row(
+    db_session, world, details, missed
+):
+    meeting, version = cycle.frozen(db_session, world)
+    db_session.add(
+        attestation.Attestation(
+            minutes_version_id=version.id,
+            person_id=world.chair.person_id,
+            sha256=version.sha256,
+            method="in_tool",
+            assurance="password",
+            attested_on=HELD,
+            registered_at=version.frozen_at,
+            registered_by="Klubba",
+        )
+    )
+    history.Noting("minutes")(
+        db_session, None, meeting, "import", "läste in", sha256=[version.sha256], **details
+    )
+
+    assert len(attestation.verify_minutes(db_session)[1].findings) == missed

@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import select, update
 from sqlalchemy.exc import DBAPIError
 
+from app.accounts import services as accounts
 from app.kernel import clock as kernel_clock
 from app.kernel import db, history
 from app.kernel.errors import DomainError
@@ -313,3 +314,33 @@ def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_secon
     assert len(faults) == 1
     assert (not kept.waiting) is (kept.voided_at is None)
     assert faults[0] in {"attest.not_frozen", "unlock.attested", "immediate.attested"}
+
+
+def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed(db_session, world):
+    meeting, one = at_once.declared(db_session, world)
+    person, given = world.board_users[3].person, {"actor": cycle.office(world), "meeting": meeting}
+    former, row = person.name, rows_by_person(db_session, meeting)[person.id]
+    spans = {"from_paragraph_id": one.id, "to_paragraph_id": one.id}
+    changes.recuse(db_session, **given, attendance_id=row, **spans)
+    version = freezing.freeze_immediate(db_session, **given, paragraph_id=one.id)
+    for user in cycle.signers(world):
+        at_once.sign(db_session, version, user)
+    for name in ("Åbreg", "Åberg"):
+        facts = accounts.PersonFacts(person.given_name, name, email=person.email)
+        accounts.edit_person(
+            db_session,
+            actor=given["actor"],
+            person_id=person.id,
+            version=person.version_id,
+            facts=facts,
+        )
+    later = cycle.facts(db_session, meeting).at(one.place + 1)
+
+    changes.add_change(
+        db_session, **given, attendance_id=row, kind=ChangeKind.LEFT, from_paragraph_id=later.id
+    )
+    whole = freezing.freeze(db_session, **given).data
+
+    assert whole["paragrafer"][one.place - 1]["jav"] == version.data["paragrafer"][0]["jav"]
+    assert former in version.data["paragrafer"][0]["jav"][0]
+    assert person.name in [each["namn"] for each in whole["beslutande"]]
