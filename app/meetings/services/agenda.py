@@ -206,12 +206,14 @@ def add_item(
     added_late: bool = False,
     marked_up: bool | None = None,
     once: str = "",
+    former_id: int | None = None,
     **values: Unpack[ItemValues],
 ) -> models.AgendaItem:
     """Add an item ahead of the fixed ones at the end; a subordinate one goes last ("13 a").
 
     A background that is copied is read as it was: ``marked_up`` comes along. ``once`` names the
-    form that the item came from, for ``queries.item_of_form``.
+    form that the item came from, for ``queries.item_of_form``. One that is put back has its
+    ``former_id``, by which a summons knows it.
 
     Raises:
         DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
@@ -225,6 +227,8 @@ def add_item(
     item = models.AgendaItem(
         meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **wanted
     )
+    if former_id is not None and session.get(models.AgendaItem, former_id) is None:
+        item.id = former_id
     item.marked_up = is_marked_up(item.background) if marked_up is None else marked_up
     item.clauses = _clauses(clauses)
     _place(session, meeting, item, last=wanted.get("subordinate", False))
@@ -431,6 +435,8 @@ def remove_item(
         f"tog bort ärendet ”{item.heading}”",
         **{name: getattr(item, name) for name in (*_FIELDS, "marked_up", "standing")},
         more=asdict(details_of(item)),
+        item_id=item.id,
+        order=[one.id for one in agenda_queries.items(session, meeting.id)],
         clauses=[clause.text for clause in item.clauses],
         annexes=[paper.title for paper in papers],
         matters=[matter.id for matter in matters],

@@ -350,6 +350,7 @@ def _item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -
         standing=StandingPart(kept.get("standing", StandingPart.NONE)),
         subordinate=kept.get("subordinate", False),
         details=ItemDetails(**kept.get("more", {})),
+        former_id=kept.get("item_id"),
     )
     for matter_id in kept.get("matters", ()):
         matter = session.get(WaitingMatter, matter_id)
@@ -357,6 +358,23 @@ def _item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -
             matter.agenda_item_id = item.id
     papers = kept.get("papers", ())
     annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+    if "order" in kept:
+        order = [one.id for one in agenda_queries.items(session, meeting.id) if one is not item]
+        above = kept["order"][: kept["order"].index(kept["item_id"])]
+        order.insert(max((order.index(n) + 1 for n in above if n in order), default=0), item.id)
+        agenda.order_items(session, actor=actor, meeting=meeting, order=order)
+        _number_as_sent(session, meeting, item, kept["item_id"])
+
+
+def _number_as_sent(session: Session, meeting: Meeting, item: AgendaItem, former_id: int) -> None:
+    """Give an item and its annexes the numbers that the last summons has for them (rule SUM)."""
+    sent = queries.last_document(session, meeting.id)
+    for was in sent.data.get("arenden", ()) if sent else ():
+        if was["id"] == item.id == former_id:
+            item.sent_as = was["nr"]
+            numbers = {(one["titel"], one.get("sha256")): int(one["nr"]) for one in was["bilagor"]}
+            for paper in agenda_queries.papers_of(session, item):
+                paper.number = numbers.pop((paper.title, paper.file_version.sha256), paper.number)
 
 
 earlier_headings: Hook[[Session, int, date], tuple[date, dict[int, str]] | None] = Hook(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.meetings.queries import agenda
-from app.meetings.services import annexes
+from app.meetings.services import annexes, summoning
 from app.minutes.services import writing
 from tests.factories import cycle
 from tests.factories.people import create_world
@@ -69,3 +69,22 @@ def test_a_paragraph_comes_back_with_what_was_written_in_it(db_session, world, o
 
     back = next(p for p in cycle.facts(db_session, meeting).paragraphs if p.case_id)
     assert (back.heading, back.clauses, back.annexes) == (one.heading, one.clauses, one.annexes)
+
+
+def test_an_item_that_was_summoned_to_comes_back_in_its_place_with_nothing_to_tell(
+    db_session, world, office
+):
+    meeting = cycle.summoned(db_session, world)
+    given = {"actor": cycle.office(world), "meeting": meeting}
+    item = agenda.agenda(db_session, meeting.id)[2]
+    annexes.add_annex(db_session, **given, item_id=item.id, filename="Skäl.txt", content=b"Text")
+    summoning.send_summons(db_session, **given, after_version=1, late_accepted=True)
+    before = [(row.label, row.heading) for row in agenda.agenda(db_session, meeting.id)]
+    db_session.commit()
+    office.post(f"{DAY}/dagordning/{item.id}/ta-bort")
+
+    page = office.get(f"{DAY}/borttaget")
+    office.post(next(f for f in page.tree.find(".//main").iter("form")).get("action"))
+
+    assert [(row.label, row.heading) for row in agenda.agenda(db_session, meeting.id)] == before
+    assert summoning.summons_data(db_session, meeting)["andringar"] == []
