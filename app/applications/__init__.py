@@ -60,6 +60,7 @@ def init_app(app: Flask) -> None:
     registry.matter_called.subscribe(proposing.call_up)
     registry.matters_waiting.subscribe(changing.declines_waiting)
     registry.matter_called.subscribe(changing.call_up_decline)
+    registry.decision_unstated.subscribe(workspace.unstated)
     registry.returns_itself.subscribe(deciding.returns_itself)
     registry.matter_panels.subscribe(workspace.matter_panel)
     registry.recusal_hints.subscribe(preparing.board_hints)

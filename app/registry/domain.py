@@ -254,6 +254,14 @@ def days_late(direction: RecordDirection, *, dated: date, registered_on: date) -
     return max(0, working_days_after(dated, registered_on) - 1)
 
 
+class PutOff(NamedTuple):
+    """How a § puts off the whole matter: tabled until a day, or referred back for a purpose."""
+
+    tabled: bool
+    until: date | None  # None is the next meeting
+    purpose: str
+
+
 @dataclass(frozen=True, slots=True)
 class DecisionRecorded:
     """A decision that an attested or frozen § sends back to its case."""
@@ -264,6 +272,7 @@ class DecisionRecorded:
     body_name: str
     paragraph_label: str
     clauses: tuple[str, ...]
+    put_off: PutOff | None = None
 
 
 class DecisionCited(NamedTuple):

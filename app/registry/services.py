@@ -23,7 +23,7 @@ from app.documents import services as documents
 from app.kernel import clock, counters, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.hooks import Hook
+from app.kernel.hooks import Hook, PanelLink
 from app.registry import domain, queries
 from app.registry.models import Case, Record, RecordFile
 
@@ -107,6 +107,11 @@ decision_worded: Hook[[Session, Actor, int, tuple[str, ...]], int] = Hook(
     "registry.decision_worded"
 )
 """Writes a decision's att-satser into the open minutes' §§ about a case; answers with how many."""
+
+decision_unstated: Hook[[Session, int, Actor, Sequence[str]], PanelLink | None] = Hook(
+    "registry.decision_unstated"
+)
+"""Answers with what is left to enter before a § about a case, with its att-satser, has effect."""
 
 returns_itself: Hook[[Session, int], bool] = Hook("registry.returns_itself")
 """Answers whether a case (its id) comes back to a meeting by a way of its own once put off."""
@@ -416,6 +421,7 @@ def record_decision(
     paragraph_label: str,
     clauses: Sequence[str],
     file_version_id: int | None = None,
+    put_off: domain.PutOff | None = None,
 ) -> Record:
     """Bring a decision back to its case: a record, and word to those who subscribe.
 
@@ -430,7 +436,7 @@ def record_decision(
     made = _register(session, actor, queries.case(session, case_id), facts, files)
     session.flush()
     decision = domain.DecisionRecorded(
-        case_id, made.id, meeting_on, body_name, paragraph_label, tuple(clauses)
+        case_id, made.id, meeting_on, body_name, paragraph_label, tuple(clauses), put_off
     )
     decision_recorded(session, actor, decision)
     return made

@@ -93,6 +93,7 @@ def state(
     world: World,
     application: Application,
     kind: DecisionKind = DecisionKind.GRANT,
+    ground: str = "",
     **values: Any,
 ) -> Stated:
     """State what the board decided."""
@@ -103,6 +104,7 @@ def state(
         application_id=application.id,
         version=row.version_id if row else 0,
         wanted=Ruling(kind, **values),
+        ground=ground,
     )
 
 

@@ -49,9 +49,8 @@ SENTENCES = {
     ),
     "grant.no_reasons": "Skriv skälen till avslaget. De står i beslutet och i beslutsmeddelandet.",
     "grant.no_refer_to": "Skriv till vem och för vad ärendet återremitteras.",
-    "grant.no_table_to": "Ange vilket sammanträde ärendet bordläggs till.",
+    "grant.table_to_passed": "Ange en dag efter den {day}, eller lämna fältet tomt.",
     "grant.end_outside": "Ange en dag från {first} till {last}: mellan det gällande och det sökta.",
-    "grant.end_not_attested": "Den justerade paragrafen säger {day}. Ange den dagen.",
     "grant.after_end": (
         "Pengar läggs på {year}, efter det slutdatumet. Bevilja inget för det året, eller begär en "
         "komplettering med andra belopp."
@@ -67,11 +66,9 @@ SENTENCES = {
         "Välj ett av de sammanträden som visas. Dagordningen för de andra går inte att ändra."
     ),
     "board.not_on_agenda": "Ärendet är inte på någon dagordning.",
-    "board.other_outcome": (
-        "Den justerade paragrafen säger ”att {verb}”. Ange det beslut som står i protokollet."
-    ),
-    "board.other_sum": (
-        "Den justerade paragrafen beviljar {sum}. Ange det beslut som står i protokollet."
+    "board.other_words": (
+        "Beslutet lyder inte som den justerade paragrafen, och det går inte att ändra när det är "
+        "sparat. Ändra det, eller skriv varför det ändå är det beslut som paragrafen innehåller."
     ),
     "board.meeting_begun": (
         "Sammanträdet har börjat. Ange vad styrelsen beslutade, eller ta bort paragrafen ur "
@@ -216,8 +213,6 @@ def check_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
         raise DomainError("grant.no_reasons", field="reasons")  # rule A5
     if ruling.kind is DecisionKind.REFER_BACK and not ruling.refer_to:
         raise DomainError("grant.no_refer_to", field="refer_to")
-    if ruling.kind is DecisionKind.TABLE and ruling.table_to is None:
-        raise DomainError("grant.no_table_to", field="table_to")
 
 
 def _check_in_part(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
@@ -358,10 +353,10 @@ def granted_after(
     )
 
 
-def with_end(ruling: Ruling, matter: Matter, *, attested: Sequence[str] = ()) -> Ruling:
+def with_end(ruling: Ruling, matter: Matter, *, attested: bool = False) -> Ruling:
     """Return the ruling with an end of its own only when that is another than was asked.
 
-    ``attested`` is the §, when it is there already: then the day has to be the one that it names.
+    What an ``attested`` § has granted is entered also when it has money after its end.
 
     Raises:
         DomainError: on ``ends_on``.
@@ -373,19 +368,10 @@ def with_end(ruling: Ruling, matter: Matter, *, attested: Sequence[str] = ()) ->
     last = max(before.ends_on, matter.new_end)
     if not first <= chosen <= last:
         raise DomainError("grant.end_outside", field="ends_on", first=first, last=last)
-    named = {one for text in attested for one in _END.findall(_plain(text))[:1]}
-    if named and not named & {day_words(chosen), chosen.isoformat()}:
-        raise DomainError("grant.end_not_attested", field="ends_on", day=min(named))
     late = [year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year]
     if late and not attested:
         raise DomainError("grant.after_end", field="ends_on", year=late[0])
     return replace(ruling, ends_on=None if chosen == matter.new_end else chosen)
-
-
-# The first day after the verb, unless it is the one that the initiative is extended from.
-_END = re.compile(
-    r"(?:förläng|avsluta).*?(?<!från den )(?<!från )\b(\d{1,2} [a-z]+ \d{4}|\d{4}-\d\d-\d\d)"
-)
 
 
 def clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
@@ -559,38 +545,6 @@ def same_words(attested: Iterable[str], composed: Iterable[str]) -> bool:
     """
     found = {_plain(text) for text in attested}
     return all(_plain(text) in found for text in composed)
-
-
-_GRANTS = r"bevilja|bifall|godkänn|förläng|medfinansier|anslå"
-_VERBS = {
-    DecisionKind.GRANT: _GRANTS,
-    DecisionKind.GRANT_IN_PART: _GRANTS,
-    DecisionKind.REJECT: r"avslå|avslag|\b(?:inte|ej|inga)\b",
-    DecisionKind.REFER_BACK: r"återremi",
-    DecisionKind.TABLE: r"bordlägg",
-}
-
-
-def check_as_attested(ruling: Ruling, attested: Sequence[str], proposed: int = 0) -> None:
-    """Refuse a decision that the attested § plainly does not hold: it is final (rule DEC).
-
-    A § in words of its own is the office's to read. ``proposed`` is the proposal's sum.
-
-    Raises:
-        DomainError: ``board.other_outcome`` or ``board.other_sum`` on ``kind``.
-    """
-    text = _plain(" ".join(attested))
-    other = re.match("bevilja|avslå|återremittera|bordlägga", text)
-    given = _has_sum(text, ruling.total)
-    if other and not given and not re.search(_VERBS[ruling.kind], text):
-        raise DomainError("board.other_outcome", field="kind", verb=other[0])
-    if 0 < ruling.total != proposed and not given and _has_sum(text, proposed, "högst "):
-        raise DomainError("board.other_sum", field="kind", sum=kronor(proposed))
-
-
-def _has_sum(text: str, ore: int, before: str = "") -> bool:
-    written = re.escape(_plain(kronor(ore, unit=False)))
-    return ore > 0 and re.search(rf"(?<!\d)(?<!\d ){before}{written}(?! ?\d)", text) is not None
 
 
 def _plain(text: str) -> str:

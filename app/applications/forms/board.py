@@ -52,9 +52,16 @@ class RulingForm(NumbersForm):
         description="Fortsätt meningen: återremittera ärendet …, till exempel till "
         "utvecklingsgruppen för att beskriva målgruppen.",
     )
-    table_to = forms.Day("Bordläggs till sammanträdet")
+    table_to = forms.Day(
+        "Bordläggs till sammanträdet", description="Lämna tomt för nästa sammanträde."
+    )
     ends_on = forms.Day(
         "Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta."
+    )
+    ground = forms.Text(
+        "Varför är det samma beslut som i paragrafen?",
+        description="Till exempel: paragrafen säger medfinansiera, med samma belopp. Det står i "
+        "loggen.",
     )
     version = forms.Version()
 
@@ -136,6 +143,7 @@ def ruling_form(
         **{granting.cell_name(*cell): amounts.get(cell, 0) for cell in granting.in_full(lines)},
     }
     form = RulingForm.with_fields({**fields, "lines": tuple(lines), "new_end": new_end}, data=data)
+    form.ground.flags.optional = False
     if not form.cells:
         whole = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
         form.kind.choices = {str(k): word for k, word in DECISION_WORDS.items() if k in whole}

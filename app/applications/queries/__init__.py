@@ -178,6 +178,19 @@ def attached_files(session: Session, application_id: int) -> list[ApplicationFil
     return [one for one in every_file(session, application_id) if one.removed_at is None]
 
 
+def files_sent(session: Session, sent: Submission) -> list[ApplicationFile]:
+    """Return the attachments that a submission had, the same bytes once."""
+    by_bytes = {one.file_version.sha256: one for one in every_file(session, sent.application_id)}
+    wanted = {one["sha256"] for one in sent.content["files"]}
+    return [one for sha256, one in by_bytes.items() if sha256 in wanted]
+
+
+def counting_files(session: Session, access: Access) -> list[ApplicationFile]:
+    """Return the attachments that go with :func:`counting_answers`."""
+    sent = submissions(session, access.application_id) if access.completion_open else ()
+    return files_sent(session, sent[0]) if sent else attached_files(session, access.application_id)
+
+
 def attachment(session: Session, application_id: int, file_id: int) -> ApplicationFile:
     """Return one attachment that has not been taken off this application; raises NotFound."""
     found = (one for one in attached_files(session, application_id) if one.id == file_id)

@@ -14,7 +14,7 @@ from app.applications.domain.changing import Change, Grant
 from app.applications.domain.differences import FieldChange, asked_otherwise
 from app.applications.domain.granting import AppliedLine, Matter, Ruling
 from app.applications.models import Agreement, Application, ApplicationDecision, RecordedDecision
-from app.applications.queries import answers, counting_answers, every_file, section_row
+from app.applications.queries import answers, counting_answers, section_row
 from app.kernel import db
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
@@ -306,13 +306,6 @@ def asked_changes(session: Session, application: Application) -> tuple[FieldChan
         starts_on = now.get("initiative", {}).get("starts_on")
         before["initiative"] = {**before.get("initiative", {}), "starts_on": starts_on}
     return asked_otherwise(application.form, before, now)
-
-
-def files_sent(session: Session, sent: models.Submission) -> list[models.ApplicationFile]:
-    """Return the attachments that a submission had, the same bytes once."""
-    by_bytes = {one.file_version.sha256: one for one in every_file(session, sent.application_id)}
-    wanted = {one["sha256"] for one in sent.content["files"]}
-    return [one for sha256, one in by_bytes.items() if sha256 in wanted]
 
 
 def any_moved_in(session: Session) -> bool:

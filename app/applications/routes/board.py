@@ -6,7 +6,7 @@ from flask import flash, request
 from sqlalchemy.orm import Session
 
 from app.applications.domain import DECISION_WORDS, Access, ApplicationState
-from app.applications.domain.granting import AppliedLine, Ruling, clauses, in_full, tidied
+from app.applications.domain.granting import AppliedLine, Ruling, in_full, same_words, tidied
 from app.applications.forms.board import AgendaForm, FrameForm, RulingForm, ruling_form
 from app.applications.models import Application, ApplicationDecision
 from app.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
@@ -125,7 +125,7 @@ def _ruling_page(
         template,
         application=application,
         lines=form.lines,
-        clauses=clauses(ruling, deciding.matter_of(application), form.lines) if ruling else (),
+        clauses=proposing.composed(session, application, ruling) if ruling else (),
         frame=years,
         full=in_full(form.lines),
         previewed=form.is_submitted() and ruling is not None,
@@ -138,7 +138,8 @@ def _ruling_page(
 
 def _previewed(application: Application, form: RulingForm) -> Ruling | None:
     """Return the ruling as it would be saved, or None when something is wrong with it."""
-    if form.summary_errors or form.kind.data is None:
+    # The question about other words is answered with the att-satser in sight.
+    if len(form.summary_errors) > len(form.ground.errors) or form.kind.data is None:
         return None
     try:
         return proposing.checked(db.session(), application, form.ruling)
@@ -212,10 +213,15 @@ def decision(found: Application, _: Access) -> Answer:
     session = db.session()
     row, stated = deciding.proposal(session, found.id), deciding.decision(session, found.id)
     form = _form(found, stated, instead=row)
-    if _saves(form) and (made := form.saves(decisions.state_decision, found)):
+    ground = form.ground.data or ""
+    if _saves(form) and (made := form.saves(decisions.state_decision, found, ground=ground)):
         return see_done(_what_follows(made), "applications.decision", application_id=found.id)
     on_agenda = found.state is ApplicationState.ON_AGENDA
     proposed = deciding.ruling_of(row) if row else None
+    attested = deciding.waiting_paragraph(session, found) if on_agenda else None
+    shown = worded(session, found, stated or row)
+    if attested and not form.is_submitted() and not same_words(attested.clauses, shown):
+        form.kind.data = None  # the § says something else: nothing is chosen for the office
     return _ruling_page(
         "applications/decision.html",
         found,
@@ -226,7 +232,7 @@ def decision(found: Application, _: Access) -> Answer:
         if proposed and form.kind.data
         else (),
         stated=stated,
-        attested=deciding.waiting_paragraph(session, found) if on_agenda else None,
+        attested=attested,
         standing=proposing.standing_on(session, found),
         history=deciding.recorded(session, found.case_id) if found.case_id else (),
     )

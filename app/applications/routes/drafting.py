@@ -303,9 +303,12 @@ def _can_be_kept(form: AttachmentForm) -> bool:
 
 
 @routes.view(_FILE, READ_APPLICATION)
-def file(found: Application, _: Access, file_id: int) -> Answer:
-    """Give one attachment."""
-    return routes.stored(queries.attachment(db.session(), found.id, file_id).file_version)
+def file(found: Application, access: Access, file_id: int) -> Answer:
+    """Give one attachment; one that has not been sent is its writers' own."""
+    shown = queries.counting_files(db.session(), access)
+    if acting().may(COMMENT_APPLICATION, access):
+        shown += queries.attached_files(db.session(), found.id)
+    return routes.stored({one.id: one.file_version for one in shown}.get(file_id))
 
 
 @routes.pages.route(f"{_FILE}/ta-bort", methods=BOTH)

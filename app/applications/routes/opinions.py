@@ -133,7 +133,7 @@ def _opinion_page(desk: _Desk, form: OpinionForm) -> Answer:
         comparison=changing.comparison(session, application),
         direction_word=application.direction_words,
         years=preparing.applied_years(session, application.id),
-        files=queries.attached_files(session, application.id),
+        files=queries.counting_files(session, desk.access),
         visible=may_see(session, actor=actor, access=desk.access, round_=desk.standing),
         hints=services.own_hints(
             session,

@@ -32,6 +32,7 @@ from app.applications.routes.applicant_page import (
 )
 from app.applications.routes.board import in_short, worded
 from app.applications.services import agreeing, opinions, proposing, submitting
+from app.applications.services.deciding import is_unstated
 from app.documents.domain import size_words
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor
@@ -207,7 +208,7 @@ def board_panel(
         return None
     row = deciding.proposal(session, application.id)
     stated = deciding.decision(session, application.id)
-    in_effect = deciding.latest_in_effect(session, application.id)
+    in_effect, paragraph = deciding.effect(session, application.id) or (None, None)
     ruling = deciding.ruling_of(row) if row else None
     sees_money = actor.may(policies.SEE_MONEY)
     if ruling is None and sees_money:  # the frame is shown as if all were granted
@@ -224,7 +225,8 @@ def board_panel(
         stated_words=in_short(deciding.ruling_of(stated)) if stated else "",
         in_effect=in_effect,
         decided=worded(session, application, in_effect),
-        standing=proposing.standing_on(session, application),
+        paragraph=paragraph,
+        standing=proposing.standing_on(session, application)[:1] if on_agenda else (),
         begun=on_agenda and proposing.meeting_has_begun(session, application),
         waiting=deciding.waiting_paragraph(session, application) if on_agenda else None,
         letter=deciding.letter(session, in_effect.id) if in_effect else None,
@@ -251,6 +253,21 @@ def matter_panel(session: Session, case_id: int, actor: Actor) -> CasePanel:
     if actor.may(policies.HANDLE_APPLICATION, access):
         links += _for_the_office(session, application)
     return CasePanel(application.about, tuple(links))
+
+
+def unstated(
+    session: Session, case_id: int, actor: Actor, clauses: Sequence[str]
+) -> PanelLink | None:
+    """Return the way to state the decision, when a § with these att-satser would wait for it."""
+    application = queries.application_of_case(session, case_id)
+    if application is None or not is_unstated(session, application, clauses):
+        return None
+    may = actor.may(policies.HANDLE_APPLICATION, queries.access(session, application))
+    return PanelLink(
+        f"beslutet om ansökan {application.name} är inte angivet så som paragrafen lyder. Ange det "
+        "nu, så gäller det när paragrafen är justerad.",
+        url_for("applications.decision", application_id=application.id) if may else "",
+    )
 
 
 def _for_the_office(session: Session, application: Application) -> list[PanelLink]:
@@ -310,7 +327,7 @@ def workspace(application_id: int) -> Answer:
         years=sorted(budget.applied.items()),
         applied_ore=budget.total_applied,
         sections=shown(found.form, content),
-        files=_files(session, found),
+        files=_files(session, found, access),
         submissions=queries.submissions(session, found.id),
         requests=_requests(found, asked),
         questions=question_rows(session, found.id) if office else (),
@@ -321,7 +338,7 @@ def workspace(application_id: int) -> Answer:
     )
 
 
-def _files(session: Session, application: Application) -> list[dict[str, str]]:
+def _files(session: Session, application: Application, access: Access) -> list[dict[str, str]]:
     return [
         {
             "href": url_for("applications.file", application_id=application.id, file_id=file.id),
@@ -329,7 +346,7 @@ def _files(session: Session, application: Application) -> list[dict[str, str]]:
             "note": f"{file.file_version.filename}, {size_words(file.file_version.size)}",
             "when": ui.iso(file.added_at),
         }
-        for file in queries.attached_files(session, application.id)
+        for file in queries.counting_files(session, access)
     ]
 
 

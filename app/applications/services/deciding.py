@@ -1,12 +1,13 @@
 """What the board decided: stated in the meeting, in effect when the § is attested (rule DEC)."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain, queries, services
+from app.applications import domain, notifications, queries, services
 from app.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, Stage
-from app.applications.domain.granting import OUTCOMES, Ruling, check_as_attested, same_words
+from app.applications.domain.granting import OUTCOMES, Ruling, same_words
 from app.applications.models import Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import deciding
 from app.applications.services.proposing import checked, composed, write_ruling
@@ -27,15 +28,23 @@ class Stated:
 
 
 def state_decision(
-    session: Session, *, actor: Actor, application_id: int, version: int, wanted: Ruling
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    version: int,
+    wanted: Ruling,
+    ground: str = "",
 ) -> Stated:
     """Write what the board decided, and put its att-satser into the open minutes.
 
     The application's state changes only when the § is attested (rule DEC): when that has happened
-    already, at once, since the office has then read the § that it states.
+    already, at once, since the office has then read the § that it states. That is final,
+    so a decision in other words than the § needs a ``ground``, which stands in the log.
 
     Raises:
-        DomainError: ``board.not_on_agenda``; on the field that is wrong (rules PART, A5, F3, F4).
+        DomainError: ``board.not_on_agenda``; on the field that is wrong (rules PART, A5, F3, F4);
+            ``board.other_words`` on ``ground``.
         EditConflict: when somebody else stated another decision since ``version``.
     """
     application = queries.application(session, application_id)
@@ -44,13 +53,15 @@ def state_decision(
 
     ruling = checked(session, application, wanted)
     attested = deciding.waiting_paragraph(session, application)
-    if attested is not None:
-        proposal = deciding.proposal(session, application.id)
-        proposed = deciding.ruling_of(proposal).total if proposal else 0
-        check_as_attested(ruling, attested.clauses, proposed)
-    row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     texts = composed(session, application, ruling)
     sentence = "angav vad styrelsen beslutade"
+    if attested is not None and not same_words(attested.clauses, texts):
+        if not ground:
+            raise DomainError("board.other_words", field="ground")
+        place = notifications.letter_place(application)
+        services.refuse_personal_numbers(session, place, services.IN_DECISION, ground=ground)
+        sentence += f", med andra ord än {attested.paragraph_label}: {ground}"
+    row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     services.note(session, actor, application, "decision_stated", sentence, clauses=list(texts))
     if attested is not None:
         _apply(session, actor, application, row, attested)
@@ -62,8 +73,8 @@ def state_decision(
 def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> None:
     """Keep the § that came back to its case, and apply the stated decision if it says the same.
 
-    Without a stated decision, or when the § was worded otherwise after it was stated, the § waits
-    for the office to state what it means. Safe to run again (rule DEC).
+    A § that puts the whole matter off says all there is to say by itself. Any other without a
+    stated decision in its words waits for the office to state it. Safe to run again (rule DEC).
     """
     application = queries.application_of_case(session, came.case_id)
     if application is None or deciding.recorded_by(session, came.record_id) is not None:
@@ -81,8 +92,17 @@ def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> No
     )
     session.add(paragraph)
     session.flush()
-    row = deciding.decision(session, application.id) if waiting else None
-    if row is not None and is_the_same(session, application, row, paragraph):
+    if not waiting:
+        return
+    row = _stated_as(session, application, came.clauses)
+    off = came.put_off
+    if row is None and off and came.meeting_on == deciding.board_day(session, application.id):
+        kind = DecisionKind.TABLE if off.tabled else DecisionKind.REFER_BACK
+        ruling = Ruling(kind, refer_to=off.purpose, table_to=off.until)
+        earlier = deciding.decision(session, application.id)
+        version = earlier.version_id if earlier else 0
+        row = write_ruling(session, None, application, Stage.DECISION, ruling, version)
+    if row is not None:
         # Nobody does it: the last signature did.
         _apply(session, None, application, row, paragraph)
 
@@ -96,14 +116,19 @@ def returns_itself(session: Session, case_id: int) -> bool:
     return application is not None and application.state in domain.UNDECIDED
 
 
-def is_the_same(
-    session: Session,
-    application: Application,
-    row: ApplicationDecision,
-    paragraph: RecordedDecision,
-) -> bool:
-    """Say whether an attested § holds the att-satser of a stated decision (rule DEC)."""
-    return same_words(paragraph.clauses, composed(session, application, deciding.ruling_of(row)))
+def is_unstated(session: Session, application: Application, clauses: Sequence[str]) -> bool:
+    """Say whether a § with these att-satser would wait for the office once it is attested."""
+    on_agenda = application.state is ApplicationState.ON_AGENDA
+    return on_agenda and _stated_as(session, application, clauses) is None
+
+
+def _stated_as(
+    session: Session, application: Application, clauses: Sequence[str]
+) -> ApplicationDecision | None:
+    """Return the stated decision when a § holds its att-satser (rule DEC)."""
+    row = deciding.decision(session, application.id)
+    same = row and same_words(clauses, composed(session, application, deciding.ruling_of(row)))
+    return row if same else None
 
 
 def _apply(

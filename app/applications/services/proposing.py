@@ -17,6 +17,7 @@ from app.applications.services import IN_DECISION, advance, lettering, note, ref
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.words import day_words
 from app.registry import services as registry
 from app.registry.domain import AgendaMatter, MatterPaper, MeetingAhead
 
@@ -57,8 +58,11 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
     lines = deciding.lines_of(session, application.id)
     ruling = granting.tidied(wanted, lines)
     granting.check_ruling(ruling, lines)
-    waiting = deciding.waiting_paragraph(session, application) if application.topic else None
-    attested = waiting.clauses if waiting else ()
+    if ruling.table_to:
+        day = deciding.board_day(session, application.id) or clock.today()
+        if ruling.table_to <= day:
+            raise DomainError("grant.table_to_passed", field="table_to", day=day_words(day))
+    attested = bool(application.topic and deciding.waiting_paragraph(session, application))
     ruling = granting.with_end(ruling, deciding.matter_of(application), attested=attested)
     refuse_personal_numbers(
         session,
@@ -271,7 +275,7 @@ def application_paper(session: Session, application: Application) -> tuple[Matte
         if sent.form.start is Start.FILE:
             found += [
                 MatterPaper(f"{application.name}: {one.title}", one.file_version_id)
-                for one in deciding.files_sent(session, sent)
+                for one in queries.files_sent(session, sent)
             ]
     return tuple(found)
 

@@ -332,6 +332,14 @@ def _ballot_problems(
             f"förslaget föll i {which}, men beslutet är fortfarande förslaget. Skriv vad som "
             "beslutades.",
         )
+    elected = found.winner if ballot.kind is BallotKind.ELECTION else ""
+    decided = " ".join(one.clauses).casefold()
+    # Two words are the name; what follows may be a party or a title.
+    if decided and any(word not in decided for word in re.findall(r"\w+", elected.casefold())[:2]):
+        yield one.warning(
+            "ballot_against",
+            f"{elected} valdes i {which}, men nämns inte i beslutet. Skriv vad som beslutades.",
+        )
     yield from _voters(facts, one, ballot, which)
 
 

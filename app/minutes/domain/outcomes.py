@@ -10,6 +10,7 @@ from app.kernel.words import clock_words, day_words, listed
 from app.meetings.domain import Hours, minutes_after
 from app.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
 from app.minutes.domain.terms import Outcome, Problem
+from app.registry.domain import PutOff
 
 OUTCOME_WORDS = {
     Outcome.NONE: "Inget särskilt",
@@ -187,6 +188,16 @@ def returning(paragraph: ParagraphFacts) -> tuple[Returning, ...]:
         Returning(ending, _left_to_decide(paragraph, texts), partly=True)
         for ending, texts in found.items()
     )
+
+
+def put_off_whole(paragraph: ParagraphFacts) -> PutOff | None:
+    """Return how a § puts off its matter, when outcome and decision both say that and no more."""
+    about = matters(paragraph.clauses)
+    said = ending_in(about) if len(about) == 1 and not put_off_text(about[0]) else None
+    if said is None or said.outcome is not paragraph.outcome:
+        return None
+    tabled = said.outcome is Outcome.TABLED
+    return PutOff(tabled, said.until, said.reason) if tabled or said.reason else None
 
 
 def treated(paragraph: ParagraphFacts, name: str) -> bool:

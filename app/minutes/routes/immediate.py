@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any
@@ -27,12 +28,14 @@ from app.minutes.documents import signed_context
 from app.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import stops
 from app.minutes.domain.immediate import immediate_problems, signers_at
+from app.minutes.domain.outcomes import put_off_whole
 from app.minutes.domain.terms import SIGNER_WORDS, MendedAt, Problem, label
 from app.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.minutes.models import MinutesVersion
 from app.minutes.queries.frozen import WaitingRow
 from app.minutes.routes import pages
 from app.minutes.services import access, freezing
+from app.registry import services as registry
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -254,8 +257,20 @@ def _draft(
             {"name": s.name, "note": SIGNER_WORDS[s.role]} for s in signers_at(facts, one.place)
         ],
         "errors": [_listed(meeting, one, problem) for problem in found],
+        "warnings": unstated([one]),
         "form": form,
     }
+
+
+def unstated(paragraphs: Iterable[ParagraphFacts]) -> list[dict[str, Any]]:
+    """Return lines for the §§ that would have no effect on their cases once they are attested."""
+    return [
+        {"text": f"{one.label}: {link.text}", "href": link.href, "kind": "warning"}
+        for one in paragraphs
+        if one.case_id and one.clauses and not put_off_whole(one)
+        for link in registry.decision_unstated(db.session(), one.case_id, acting(), one.clauses)
+        if link
+    ]
 
 
 def _listed(meeting: Meeting, one: ParagraphFacts, problem: Problem) -> dict[str, str]:

@@ -31,6 +31,7 @@ from app.minutes.forms import ExtractForm, FreezeForm
 from app.minutes.queries import frozen, writing
 from app.minutes.queries.frozen import DecisionRow
 from app.minutes.routes import editor
+from app.minutes.routes.immediate import unstated
 from app.minutes.services import access, attestation, freezing
 from app.minutes.services.writing import dismiss
 
@@ -255,7 +256,7 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
         meeting=meeting,
         facts=facts,
         errors=editor.listed(meeting.day, problems, Weight.ERROR),
-        warnings=editor.listed(meeting.day, problems, Weight.WARNING),
+        warnings=unstated(facts.paragraphs) + editor.listed(meeting.day, problems, Weight.WARNING),
         unsaved=queries.unsaved(session, meeting.id),
         left_out=freezing.not_in_word(session, facts),
         closed=meeting.state is MeetingState.MINUTES_DRAFTING,

@@ -29,6 +29,7 @@ from app.minutes import queries
 from app.minutes.documents import Context, extract_context
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
+from app.minutes.domain.outcomes import put_off_whole
 from app.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
 from app.minutes.models import Attestation, Extract, MinutesVersion, Signer
 from app.minutes.queries.frozen import frozen_versions, logged, signatures
@@ -255,6 +256,7 @@ def record_decision(
             paragraph_label=one.label,
             clauses=_signed_clauses(version)[one.number],
             file_version_id=version.file_version_id,
+            put_off=put_off_whole(one),
         )
 
 

@@ -243,7 +243,8 @@ def test_the_boards_conditions_stand_in_the_agreement_however_they_were_written(
         confirmed=True,
     )
     board.attested(db_session, world, meeting)
-    board.state(db_session, world, application, conditions=["En utvärdering görs."])
+    conditions = ["En utvärdering görs."]
+    board.state(db_session, world, application, ground="Samma villkor.", conditions=conditions)
 
     page = office.get(_agreed(office, application)).text
 

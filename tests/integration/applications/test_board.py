@@ -207,9 +207,9 @@ def test_a_paragraph_without_a_stated_decision_waits_for_the_office(db_session, 
     assert application.state is ApplicationState.ON_AGENDA
     waiting = queries.waiting_paragraph(db_session, application)
     assert waiting.clauses == [GRANTED]
-    with pytest.raises(DomainError, match=r"board\.other_outcome"):
+    with pytest.raises(DomainError, match=r"board\.other_words"):
         board.state(db_session, world, application, DecisionKind.REJECT, reasons="Medel saknas.")
-    with pytest.raises(DomainError, match=r"board\.other_sum"):
+    with pytest.raises(DomainError, match=r"board\.other_words"):
         board.state(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
     stated = board.state(db_session, world, application)
     assert stated.applied
@@ -241,8 +241,9 @@ def test_a_paragraph_worded_otherwise_than_stated_waits_for_the_office(
     )
     board.attested(db_session, world, meeting)
     assert application.state is ApplicationState.ON_AGENDA
+    ground, reasons = "Samma avslag i andra ord.", "Medel saknas."
     stated = board.state(
-        db_session, world, application, DecisionKind.REJECT, reasons="Medel saknas."
+        db_session, world, application, DecisionKind.REJECT, ground, reasons=reasons
     )
     assert stated.applied
     assert application.outcome is ApplicationOutcome.REJECTED

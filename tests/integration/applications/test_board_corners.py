@@ -65,13 +65,11 @@ def test_tabled_without_a_proposal_the_next_round_has_none(db_session, world, ac
         meeting_on=date(2017, 2, 15),
         body_name="Styrelsen",
         paragraph_label="§ 1",
-        clauses=("bordlägga ärendet",),
+        clauses=("bordlägga ärendet till nästa sammanträde",),
     )
     registry.matter_lost(db_session, actor, application.case_id)
     assert application.state is ApplicationState.ON_AGENDA  # its § waits to be stated
-    stated = board.state(
-        db_session, world, application, DecisionKind.TABLE, table_to=date(2017, 4, 28)
-    )
+    stated = board.state(db_session, world, application, DecisionKind.TABLE)
     assert stated.applied
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert queries.proposal(db_session, application.id) is None

@@ -106,7 +106,7 @@ def test_rule_part_the_error_stands_beside_the_cell(office, db_session, applicat
     [
         ({"kind": "reject"}, "Skriv skälen till avslaget"),
         ({"kind": "refer_back"}, "Skriv till vem och för vad"),
-        ({"kind": "table"}, "Ange vilket sammanträde"),
+        ({"kind": "table", "table_to": "2016-01-01"}, "Ange en dag efter den 15 februari 2017"),
         ({"kind": "grant_in_part"}, "Skriv minst ett belopp"),
         ({"kind": "reject", "reasons": "Se 19811218-9876."}, "personnummer"),
         ({"kind": "annat"}, "Välj ett av alternativen"),
@@ -227,6 +227,37 @@ def test_a_paragraph_that_waits_is_shown_and_applied_at_once(
     db_session.refresh(application)
     assert application.outcome is ApplicationOutcome.GRANTED
     assert "Samordningsförbundet beslutar" in office.get(address).text
+
+
+def test_other_words_than_the_attested_paragraph_need_a_ground_that_is_logged(
+    office, db_session, world, application
+):
+    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+    board.attested(db_session, world, meeting)
+    board.propose(db_session, world, application, DecisionKind.REJECT, reasons="Medel saknas.")
+    page = f"/ansokningar/{application.id}"
+    assert "kind" not in office.get(f"{page}/beslut").form()
+    other = _form(conditions="Insatsen redovisar varje år.")
+    asked = office.post(f"{page}/beslut", data=other)
+    assert asked.status_code == 422
+    assert "Varför är det samma beslut" in asked.words
+    assert "som villkor ange att insatsen redovisar" in asked.words
+    office.post(f"{page}/beslut", data=other | {"ground": "Villkoret står i bilagan."})
+    assert "Villkoret står i bilagan." in office.get(page).words
+    db_session.refresh(application)
+    assert application.outcome is ApplicationOutcome.GRANTED
+
+
+def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(
+    office, db_session, world, application
+):
+    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+    lock, decision = f"/sammantraden/{meeting.held_on}/las", f"/ansokningar/{application.id}/beslut"
+    page = office.get(lock)
+    assert "beslutet om ansökan Vägen vidare är inte angivet" in page.words
+    assert decision in page.text
+    office.post(decision, data=_form())
+    assert "är inte angivet" not in office.get(lock).words
 
 
 def test_before_the_board_there_is_nothing_to_decide(office, application):

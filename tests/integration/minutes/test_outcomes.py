@@ -154,21 +154,27 @@ def test_an_application_that_is_put_off_comes_back_by_its_own_way_and_only_once(
     assert waiting(db_session) == []
 
 
-def test_an_application_put_off_in_the_minutes_waits_for_the_office_and_not_in_the_queue(
-    db_session, world
+@pytest.mark.parametrize(
+    ("outcome", "stated", "state"),
+    [
+        (Outcome.TABLED, False, ApplicationState.READY_FOR_BOARD),
+        (Outcome.REFERRED_BACK, True, ApplicationState.REGISTERED),
+    ],
+)
+def test_an_application_follows_the_outcome_of_its_paragraph_whatever_was_stated_before(
+    db_session, world, outcome, stated, state
 ):
     application = board.ready(db_session, world)
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+    if stated:
+        board.state(db_session, world, application)
     here = Held(db_session, world, meeting)
     one = next(p for p in here.facts.paragraphs if p.case_id == application.case_id)
-    outcomes.set_outcome(
-        db_session, actor=here.actor, meeting=meeting, paragraph_id=one.id, outcome=Outcome.TABLED
-    )
+    about = {"actor": here.actor, "meeting": meeting, "paragraph_id": one.id}
+    outcomes.set_outcome(db_session, outcome=outcome, reason="för ny beredning", **about)
     board.attested(db_session, world, meeting)
-    assert application.state is ApplicationState.ON_AGENDA
+    assert (application.state, application.outcome) == (state, None)
     assert waiting(db_session) == []
-    board.state(db_session, world, application, DecisionKind.TABLE, table_to=date(2017, 4, 28))
-    assert application.state is ApplicationState.READY_FOR_BOARD
 
 
 def test_a_paragraph_without_a_case_comes_back_too(held):

@@ -83,20 +83,14 @@ def test_less_than_is_reported_as_used_is_pointed_out():
 
 
 @pytest.mark.parametrize(
-    ("ends_on", "attested", "code"),
-    [
-        (date(2019, 7, 1), [], "end_outside"),
-        (date(2018, 12, 31), [], "after_end"),
-        (None, ["förlänga A till den 31 mars 2019, inte den 30 juni 2019"], "end_not_attested"),
-    ],
+    ("ends_on", "code"), [(date(2019, 7, 1), "end_outside"), (date(2018, 12, 31), "after_end")]
 )
-def test_the_boards_own_end_has_to_fit(ends_on, attested, code):
+def test_the_boards_own_end_has_to_fit(ends_on, code):
     matter = Matter("B", "A", ends_on=date(2019, 6, 30), change=Change(Topic.MONEY, BEFORE))
     ruling = Ruling(DecisionKind.GRANT, {(2019, 1): 100})
-    as_asked = ["förlänga A från den 31 december 2018 till den 30 juni 2019"]
-    assert with_end(ruling, matter, attested=as_asked) == ruling
+    assert with_end(ruling, matter) == ruling
     with pytest.raises(DomainError, match=code):
-        with_end(replace(ruling, ends_on=ends_on), matter, attested=attested)
+        with_end(replace(ruling, ends_on=ends_on), matter)
 
 
 def test_half_a_move_cannot_be_granted():

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext
 from datetime import date
 
 import pytest
@@ -17,7 +16,6 @@ from app.applications.domain.granting import (
     applied_lines,
     asked,
     cell_errors,
-    check_as_attested,
     check_ruling,
     clauses,
     in_full,
@@ -104,7 +102,6 @@ def test_rule_part_each_line_and_year_is_held_by_itself(amounts, codes):
         ),
         (Ruling(DecisionKind.REJECT), "grant.no_reasons", "reasons"),
         (Ruling(DecisionKind.REFER_BACK), "grant.no_refer_to", "refer_to"),
-        (Ruling(DecisionKind.TABLE), "grant.no_table_to", "table_to"),
     ],
 )
 def test_rule_part_and_a5_a_ruling_says_what_its_kind_asks_for(ruling, code, field):
@@ -290,20 +287,3 @@ def test_costs_that_nobody_else_pays_are_lines_of_their_own():
 def test_a_change_of_content_without_money_is_asked_for_as_a_change():
     matter = Matter("Medlefors", "Bron", ApplicationKind.CHANGE)
     assert asked(matter, 0) == "Medlefors ansöker om ändring av insatsen Bron."
-
-
-@pytest.mark.parametrize(
-    ("clause", "refused"),
-    [
-        ("Bordlägga ärendet till nästa sammanträde", True),
-        ("avslå ansökan om 500 000 kr", True),
-        ("avslå ansökan om 500 000 kr, men ge 200 000 kr", False),
-        ("avslå ansökan om nya medel och förlänga tiden", False),
-        ("stödja insatsen", False),
-    ],
-)
-def test_rule_dec_no_grant_is_entered_from_a_paragraph_that_plainly_has_none(clause, refused):
-    grant = Ruling(DecisionKind.GRANT_IN_PART, amounts={(2017, 1): 200_000_00})
-
-    with pytest.raises(DomainError, match="other_outcome") if refused else nullcontext():
-        check_as_attested(grant, [clause])

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import time
+from datetime import date, time
+
+import pytest
 
 from app.minutes.domain.acts import act_words, acts, deliberation_problems
 from app.minutes.domain.facts import (
@@ -16,12 +18,14 @@ from app.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
+from app.minutes.domain.outcomes import put_off_whole
 from app.minutes.domain.terms import (
     BallotKind,
     ChangeKind,
     Choice,
     MendedAt,
     MotionKind,
+    Outcome,
     StatementKind,
     Weight,
 )
@@ -229,3 +233,32 @@ def test_rule_k6_a_decision_that_still_is_the_proposal_that_fell_is_pointed_out(
     assert warned(("avslå ansökan",), NO) == []
     assert warned(("bevilja 50 000 kr",), YES) == []
     assert warned(("bevilja 50 000 kr",), NO, yes_means="bifall till yrkandet från Malm") == []
+
+
+def test_rule_k6_a_decision_that_names_another_than_was_elected_is_pointed_out():
+    def warned(clause):
+        tied = (CandidateFacts("Karin Ek", 2), CandidateFacts("Göran Ek (S)", 2))
+        lots = BallotFacts(
+            1, kind=BallotKind.ELECTION, secret=True, candidates=tied, lot_fell_on="Göran Ek (S)"
+        )
+        one = paragraph(1, clauses=(clause,), deliberation=Deliberation(ballots=(lots,)))
+        facts = minutes(board(), paragraphs=[one])
+        return [problem.code for problem in deliberation_problems(facts, facts.at(1))]
+
+    assert warned("utse Karin Ek") == ["freeze.ballot_against"]
+    assert warned("utse Göran Ek") == []
+
+
+@pytest.mark.parametrize(
+    ("outcome", "clauses", "found"),
+    [
+        ("tabled", ["bordlägga ärendet till den 3 maj 2017"], (True, date(2017, 5, 3), "")),
+        ("referred_back", ["återremittera ärendet till LSG"], (False, None, "till LSG")),
+        ("referred_back", ["återremittera ärendet"], None),
+        ("decided", ["bordlägga frågan om lokal och bevilja resten"], None),
+        ("tabled", ["bordlägga ärendet", "bevilja 50 000 kr"], None),
+        ("tabled", ["bordlägga ärendet till nästa möte i den del som gäller att hyra"], None),
+    ],
+)
+def test_rule_dec_only_a_matter_that_is_put_off_whole_is_said_to_be(outcome, clauses, found):
+    assert put_off_whole(paragraph(1, outcome=Outcome(outcome), clauses=tuple(clauses))) == found

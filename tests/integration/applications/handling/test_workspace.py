@@ -69,6 +69,23 @@ class TestWorkspace:
         )
         assert "Halvskrivet" in office.get(page_of(found)).words
 
+    def test_attachments_are_those_that_were_sent_until_the_completion_is(
+        self, office, applicant, make, ask, attach, answer
+    ):
+        found = make()
+        ask(found, points=[("files", "Bifoga avtalet.")])
+        sent = attach(found, b"Gammalt avtal")
+        answer(found)
+        ask(found, points=[("files", "Byt avtalet.")])
+        sent.removed_at, unsent = sent.added_at, attach(found, b"Nytt avtal")
+        old, new = (f"{page_of(found)}/bilagor/{one.id}" for one in (sent, unsent))
+        page = office.get(page_of(found)).text
+        assert (old in page, new in page) == (True, False)
+        assert (office.get(old).status_code, office.get(new).status_code) == (200, 404)
+        assert applicant.get(new).status_code == 200
+        answer(found)
+        assert (office.get(old).status_code, office.get(new).status_code) == (404, 200)
+
     def test_rule_f5_what_the_office_let_through_is_not_missing(
         self, office, db_session, make, office_actor
     ):
