@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
 from app.association.domain import BodyKind
 from app.association.models import Body, NoticeBoard
 from app.documents.models import FileVersion
-from app.kernel import db, finding
+from app.kernel import clock, db, finding
 from app.kernel.db import Statement, prepared
 from app.kernel.history import AuditEntry
 from app.meetings.domain import MeetingState
@@ -228,13 +228,21 @@ def postings_about(
     return [one for one in found if one.minutes_version.paragraph_id == paragraph_id]
 
 
-def last_day(session: Session, version_id: int) -> date | None:
-    """Return the last day to appeal what one frozen version holds; None before it is posted.
+def _day_to_tell(whole: ColumnElement[bool]) -> ColumnElement[date]:
+    """Choose among the last days of several boards so that nobody loses an appeal (rule K20).
 
-    The first board that the notice was whole on decides; a broken notice starts no period.
+    It is the first that has not passed, since whoever keeps it is in time by every count. The time
+    is over only when it is on all boards, and no broken notice waits to be put up anew.
     """
-    whole = select(func.min(Posting.last_day)).where(Posting.broken_at.is_(None))
-    return session.scalar(whole.where(Posting.minutes_version_id == version_id))
+    running = func.min(case((and_(whole, Posting.last_day >= clock.today()), Posting.last_day)))
+    waiting = func.count(case((and_(~whole, Posting.taken_down_at.is_(None)), 1)))
+    return func.coalesce(running, case((waiting == 0, func.max(case((whole, Posting.last_day))))))
+
+
+def last_day(session: Session, version_id: int) -> date | None:
+    """Return the last day to appeal what one frozen version holds; None while it is not known."""
+    told = select(_day_to_tell(Posting.broken_at.is_(None)))
+    return session.scalar(told.where(Posting.minutes_version_id == version_id))
 
 
 def last_days(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]:
@@ -249,7 +257,7 @@ def last_days(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]
         select(
             MinutesVersion.meeting_id,
             Paragraph.number,
-            func.min(case((whole, Posting.last_day))).label("last_day"),
+            _day_to_tell(whole).label("last_day"),
         )
         .join_from(Posting, MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)

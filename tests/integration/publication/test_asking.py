@@ -272,3 +272,32 @@ def test_the_office_gets_one_letter_within_the_hour_when_nobody_sees_the_board(
     clock.stop("2016-11-21T20:30")
     work(app, db_session)
     assert len(letters(db_session)) == 2 * len(told)
+
+
+@pytest.mark.both_databases
+def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
+    db_session, physical, posted, clock
+):
+    about = {"actor": None, "meeting_id": posted.id}
+    digital = the_notice(db_session, posted)
+
+    def told():
+        (row,) = queries.last_days(db_session, [posted.id])
+        assert queries.last_day(db_session, digital.minutes_version_id) == row.last_day
+        return row.last_day
+
+    clock.stop("2016-11-22T12:00")
+    services.register_posting(
+        db_session, **about, board_id=physical.id, posted_on=date(2016, 11, 22)
+    )
+    assert told() == date(2016, 12, 12)
+    clock.stop("2016-12-13T12:00")
+    assert told() == date(2016, 12, 13)
+
+    clock.stop("2016-12-14T12:00")
+    services.mark_broken(db_session, **about, posting_id=digital.id)
+    assert told() is None
+    services.post_anew(db_session, **about, posting_id=digital.id, posted_on=date(2016, 12, 14))
+    assert told() == date(2017, 1, 4)
+    clock.stop("2017-02-01T12:00")
+    assert told() == date(2017, 1, 4)
