@@ -16,6 +16,7 @@ from app.applications.models import (
     DecisionLetter,
     RecordedDecision,
 )
+from app.correction.models import Correction
 from app.dispatch.domain import Known, Sent, Way, is_applicant
 from app.dispatch.models import Dispatch, DispatchRecipient
 from app.documents.models import FileVersion
@@ -75,7 +76,7 @@ def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[Find]:
 
 
 def _marks_and_acts(paragraph_ids: Sequence[int]) -> db.Statement:
-    """Ask for the provision on secrecy of each §'s item or case, and for what was said at it."""
+    """Ask for the provision on secrecy of each §'s item or case, what was said, and rättelser."""
     provision = func.coalesce(
         func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, ""
     )
@@ -91,6 +92,9 @@ def _marks_and_acts(paragraph_ids: Sequence[int]) -> db.Statement:
             (Motion.paragraph_id, Motion.text),
             (Dissent.paragraph_id, Dissent.motivation),
             (Statement.paragraph_id, Statement.text),
+            (Correction.paragraph_id, Correction.was),
+            (Correction.paragraph_id, Correction.should_be),
+            (Correction.paragraph_id, Correction.reason),
         )
     )
     return union_all(marks, *acts)

@@ -118,7 +118,8 @@ def send(
         checked(choice.way, choice.address, lines[0].name)
     goes = [one for one in picked if one[0].way is not Way.NOT_NEEDED]
     if any(choice.way is Way.MAIL for choice, _ in picked):
-        finds = queries.finds(session, [one.paragraph for one in rows.values()])
+        every = queries.numbered(session, meeting_id)  # also a § that has nobody left to go to
+        finds = queries.finds(session, [one for at, one in every.items() if at in numbers])
         if release.still_inside(session, actor=actor, finds=finds, reason=release_reason):
             raise DomainError("dispatch.secret", field="release_reason")
     _not_needed(session, actor, meeting, picked)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select, update
 
+from app.correction.domain import WantedCorrection
 from app.dispatch import queries, services
 from app.dispatch.domain import Way
 from app.kernel.errors import DomainError
@@ -14,7 +15,8 @@ from app.minutes.domain.terms import StatementKind
 from app.minutes.models import Paragraph
 from app.minutes.services.deliberating import save_statement
 from app.release.models import Release
-from tests.factories import cycle
+from tests.factories import at_once, cycle
+from tests.integration.correction.test_correction import WANTED, correct
 from tests.integration.dispatch.test_sending import TO_ASA, choices, lines, send
 
 
@@ -50,6 +52,23 @@ def test_rule_o3_an_extract_that_may_be_secret_is_mailed_only_when_somebody_says
     assert db_session.scalar(select(Release)).found_in == "§ 5"
 
 
+def test_rule_o3_a_paragraph_that_has_nobody_left_to_go_to_is_looked_through_too(
+    db_session, world, decided
+):
+    other = queries.numbered(db_session, decided.id)[1]
+    secret = update(AgendaItem).where(AgendaItem.id == other.agenda_item_id)
+    db_session.execute(secret.values(secrecy="26 kap. 1 § OSL"))
+
+    with pytest.raises(DomainError, match=r"dispatch\.secret"):
+        services.send(
+            db_session,
+            actor=cycle.office(world),
+            meeting_id=decided.id,
+            numbers=(1, 5),
+            choices=choices(db_session, decided, TO_ASA),
+        )
+
+
 def test_rule_gdpr_what_was_said_at_a_paragraph_is_looked_through_too(db_session, world):
     meeting = cycle.drafted(db_session, world)
     fifth, sixth = (
@@ -61,4 +80,16 @@ def test_rule_gdpr_what_was_said_at_a_paragraph_is_looked_through_too(db_session
 
     assert [one.place for one in queries.finds(db_session, [fifth, sixth])] == [
         f"paragraph:{fifth.id}"
+    ]
+
+
+def test_rule_gdpr_a_rattelse_is_looked_through_too(db_session, world):
+    meeting, _ = cycle.attested(db_session, world)
+    paragraph = db_session.get_one(Paragraph, at_once.the_paragraph(db_session, meeting).id)
+    assert queries.finds(db_session, [paragraph]) == []
+
+    correct(db_session, world, meeting, WantedCorrection.of(WANTED.was, "850101-1236", "Fel."))
+
+    assert [one.where for one in queries.finds(db_session, [paragraph])] == [
+        f"§ {paragraph.number}"
     ]
