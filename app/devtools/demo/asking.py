@@ -80,11 +80,11 @@ def _earlier(session: Session, actor: Actor, year: int) -> None:
             link.asked = years[year][0]
         services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     with at(date(year, 11, 6)):
-        services.advance(session, actor=actor, survey=survey, event=SurveyEvent.CLOSE)
         for link in list(survey.invitations):
             counts = _invented(link, _LINKS[link.group, link.name][year][1])
             answering.add_bundle(session, actor=actor, link=link, counts=counts)
-        services.advance(session, actor=actor, survey=survey, event=SurveyEvent.PUBLISH)
+        for event in (SurveyEvent.CLOSE, SurveyEvent.PUBLISH):
+            services.advance(session, actor=actor, survey=survey, event=event)
 
 
 def ask(session: Session, actor: Actor, today: date) -> None:

@@ -42,6 +42,12 @@ SENTENCES = {
     "survey.single_sheet": (
         "En bunt har minst två blanketter. Ta bort bunten och skriv in blanketten för sig."
     ),
+    "survey.few_late": (
+        "Enkäten är stängd, och skillnaden mot det tidigare resultatet skulle visa vad några få "
+        "har svarat. Blanketter kan nu bara läggas till eller tas bort minst {least} åt gången, "
+        "räknat för varje kön. Samla fler till samma bunt, eller lämna dem utanför. Felräknade "
+        "kryss går fortfarande att rätta."
+    ),
     "paste.nothing": "Det finns inga antal i det som klistrades in.",
     "paste.unknown": (
         "”{row}” är ingen av gruppens frågor. Börja raden med hela frågan eller med till exempel "

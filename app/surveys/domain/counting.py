@@ -65,6 +65,19 @@ def sheets_in(counts: Counts) -> int:
     return sum(sum(rows.get(SHEETS, ())) for rows in counts.values())
 
 
+def gives_away(before: Counts, after: Counts, least: int) -> bool:
+    """Say whether a change is the answers of fewer than ``least`` of a gender (rule SMALL)."""
+
+    def ticks(rows: Mapping[str, list[int]]) -> dict[str, list[int]]:
+        return {key: row for key, row in rows.items() if key != SHEETS and any(row)}
+
+    return any(
+        0 < abs(sum(new.get(SHEETS, ())) - sum(old.get(SHEETS, ()))) < least
+        and ticks(new) != ticks(old)
+        for old, new in ((before.get(one, {}), after.get(one, {})) for one in {*before, *after})
+    )
+
+
 def faults(counts: Counts, questions: Sequence[AskedQuestion]) -> list[tuple[str, str]]:
     """Return gender and key of the rows that cannot be: they have more answers than forms."""
     widths = {SHEETS: 1} | {one.key: len(one.answers) for one in questions}

@@ -7,6 +7,7 @@ from typing import Any
 from sqlalchemy import bindparam, exists, or_, select, update
 from sqlalchemy.orm import Session
 
+from app.association import queries as association
 from app.figures.domain import GENDERS, Gender
 from app.kernel import clock, db, editing
 from app.kernel.actor import Actor
@@ -70,6 +71,13 @@ def _check(link: SurveyInvitation, counts: Counts) -> int:
     return sheets
 
 
+def _refuse_few(session: Session, survey: Survey, before: Counts, after: Counts) -> None:
+    """Refuse what the difference between two results would give away (rules ANON, SMALL)."""
+    least = association.charter(session).smallest_answers
+    if survey.state is SurveyState.CLOSED and counting.gives_away(before, after, least):
+        raise DomainError("survey.few_late", least=least)
+
+
 def add_bundle(
     session: Session, *, actor: Actor, link: SurveyInvitation, counts: Counts, ticket: str = ""
 ) -> SurveyBundle | None:
@@ -80,10 +88,11 @@ def add_bundle(
 
     Raises:
         DomainError: ``survey.not_opened``, ``.published``, ``.counts``, ``.no_sheets``,
-            ``.no_ticks``.
+            ``.no_ticks``, ``.few_late``.
     """
     lock(session, link.survey)
     sheets = _check(link, counts)
+    _refuse_few(session, link.survey, {}, counts)
     ticket = ticket or secrets.token_hex()
     if (added := _added(session, link.code, counts if sheets == 1 else {}, ticket)) is None:
         return None
@@ -130,13 +139,15 @@ def correct_bundle(
         raise DomainError("survey.single_sheet")
     if counts != bundle.counts:
         editing.ensure_current(session, bundle, version=version, fields=_both(bundle, counts))
+        _refuse_few(session, link.survey, bundle.counts, counts)
         bundle.counts = counts
         told = f"rättade bunt {bundle.number}, nu {sheets} blanketter: {link.label}"
         note(session, actor, link.survey, "corrected", told)
 
 
 def remove_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle) -> None:
-    """Take a bundle's counts away; raises ``survey.published``."""
+    """Take a bundle's counts away; raises ``survey.published``, ``.few_late``."""
     link = _locked(session, bundle)
+    _refuse_few(session, link.survey, bundle.counts, {})
     note(session, actor, link.survey, "untyped", f"tog bort bunt {bundle.number}: {link.label}")
     link.bundles = [one for one in link.bundles if one is not bundle]

@@ -6,8 +6,9 @@ import docx
 import pytest
 from openpyxl import load_workbook
 
+from app.association.models import Setting
 from app.figures.domain import Gender
-from app.kernel import history
+from app.kernel import clock, history
 from app.kernel.errors import DomainError
 from app.surveys import queries, services
 from app.surveys.domain import SurveyEvent
@@ -58,6 +59,8 @@ def test_a_bundle_is_saved_once_corrected_and_removed(db_session, client, direct
 
     found = surveys.closed(db_session, director, link)
     assert (found.sheets(), found.answers(FIRST)) == (12, [2, 0, 0, 0, 0, 4])
+    assert "minst 10 åt gången" in client.post(first, data={"do": "remove"}).words
+    db_session.add(Setting(name="smallest_answers", value=2, changed_at=clock.now()))
     client.post(first, data={"do": "remove"})
     found = queries.counted(db_session, 2017)[0].links[0]
     assert (found.sheets(), found.answers(YES_OR_NO, Gender.MEN)) == (6, [0, 2])
@@ -106,8 +109,26 @@ def test_rule_anon_a_single_form_is_counted_and_not_kept(db_session, client, dir
     assert link.bundles == []
     assert history.events(db_session, link.survey)[0].details == {}
     assert surveys.closed(db_session, director, link).answers(FIRST) == [0, 0, 1, 0, 0, 0]
-    send(client, f"{page_of(link)}/bunt/ny", single | {"men-sheets-0": "2"})
+    send(client, f"{page_of(link)}/bunt/ny", single | {"men-sheets-0": "10"})
     assert "minst två" in send(client, f"{page_of(link)}/bunt/1", single).words
+
+
+def test_rule_small_a_few_late_forms_are_not_the_difference_between_two_results(
+    db_session, client, director, link
+):
+    new, first = f"{page_of(link)}/bunt/ny", f"{page_of(link)}/bunt/1"
+    ten = {"women-sheets-0": "10", "women-1.ongoing-5": "9"}
+    surveys.closed(db_session, director, link)
+
+    assert "minst 10 åt gången" in send(client, new, TYPED | ten).words  # two men
+    assert send(client, new, ten).status_code == 303
+    one_more = {"women-sheets-0": "11", "women-1.ongoing-0": "1"}
+    assert "minst 10 åt gången" in send(client, first, one_more).words
+    for miscounted in ({"women-1.ongoing-5": "8"}, {"women-sheets-0": "11"}):
+        assert send(client, first, miscounted).status_code == 303
+
+    found = queries.counted(db_session, 2017)[0].links[0]
+    assert (found.sheets(), found.answers(FIRST)) == (11, [0, 0, 0, 0, 0, 8])
 
 
 def test_bundles_are_typed_between_opening_and_publishing(db_session, client, director):
@@ -120,7 +141,8 @@ def test_bundles_are_typed_between_opening_and_publishing(db_session, client, di
     assert "är publicerad" in send(client, new, TYPED).words
     client.post(f"{survey}/steg/ta-tillbaka")
 
-    assert send(client, new, TYPED).status_code == 303
+    ten_of_each = TYPED | {"women-sheets-0": "10", "men-sheets-0": "10"}
+    assert send(client, new, ten_of_each).status_code == 303
     with pytest.raises(DomainError, match=r"survey\.counts"):
         answering.add_bundle(db_session, actor=director, link=link, counts={"men": {"x": [1]}})
 
