@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 from app.applications import domain
 from app.applications.domain import ApplicationOutcome
+from app.applications.domain.open_data import amount_stands
 from app.disclosure.domain import MASK, anchor, plain
 from app.kernel.money import kronor
 from app.kernel.words import capfirst
@@ -55,18 +56,18 @@ def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Awa
     The application knows what somebody has masked in the §: that is told by no other way.
     """
     text = _flat(plain(paragraph))
+
+    def tells(ore: int) -> bool:
+        return not MASK.search(text) or amount_stands(ore, text)
+
     return [
-        one if _flat(one.summary) in text else one._replace(summary="")
+        one._replace(
+            summary=one.summary if _flat(one.summary) in text else "",
+            applied_ore=one.applied_ore if tells(one.applied_ore) else 0,
+        )
         for one in awards
-        if _mentions(text, one)
+        if _flat(one.name) in text and _flat(one.organisation) in text and tells(one.granted_ore)
     ]
-
-
-def _mentions(text: str, award: Award) -> bool:
-    said = [award.name, award.organisation]
-    if MASK.search(text):  # the amounts may be what is masked
-        said += [kronor(award.granted_ore)] if award.granted_ore else []
-    return all(_flat(one) in text for one in said)
 
 
 def _flat(text: str) -> str:

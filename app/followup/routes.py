@@ -110,9 +110,10 @@ def public_initiative(initiative_id: int) -> Answer:
     if not grants or not all(one.open for one in grants):  # what is moved in is not published
         raise NotFound
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
-    by_year = queries.granted_by_year(session, found)
-    money = InitiativePanel(20, "followup/_money.html", {"by_year": by_year})
-    panels = [money, *filter(None, services.public_panels(session, found))]
+    panels = list(filter(None, services.public_panels(session, found)))
+    if granted_queries.masked(session).isdisjoint(one.application_id for one in grants):
+        by_year = queries.granted_by_year(session, found)
+        panels.insert(0, InitiativePanel(20, "followup/_money.html", {"by_year": by_year}))
     return render_template(
         "followup/public.html",
         initiative=found,
@@ -128,16 +129,18 @@ def public_initiative(initiative_id: int) -> Answer:
 
 def public_addresses(session: Session) -> dict[int, PanelLink]:
     """Return the public page of each initiative that has one, by the ids of its applications."""
+    every, masked = queries.open_initiatives(session), granted_queries.masked(session)
+    no_sum = {one.id for application_id, one in every.items() if application_id in masked}
     return {
         application_id: PanelLink(
             one.name,
             url_for("initiatives.show", initiative_id=one.id),
             note=domain.STATE_WORDS[one.state]
             if one.state is InitiativeState.CANCELLED
-            else f"{kronor(one.granted_ore)} till och med {one.ends_on}, "
-            f"med {without_numbers(one.owner)} som huvudman",
+            else f"{'Medel' if one.id in no_sum else kronor(one.granted_ore)} till och med "
+            f"{one.ends_on}, med {without_numbers(one.owner)} som huvudman",
         )
-        for application_id, one in queries.open_initiatives(session).items()
+        for application_id, one in every.items()
     }
 
 

@@ -107,10 +107,10 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
     grants = granted_queries.granted(session, among=followup.application_ids(found))
     purpose = next((one.summary for one in grants if one.open and one.summary), "")
     of_year = followup.granted_by_year(session, found).get(year, 0)
-    said = (
-        f"Huvudman är {found.owner}. Förbundet har beviljat {kronor(of_year)} för {year} och "
-        f"{kronor(found.granted_ore)} sammanlagt."
-    )
+    said = f"Huvudman är {found.owner}."
+    if granted_queries.masked(session).isdisjoint(one.application_id for one in grants):
+        whole = kronor(found.granted_ore)
+        said += f" Förbundet har beviljat {kronor(of_year)} för {year} och {whole} sammanlagt."
     # The very figures of the initiative's own public page: two periods could be subtracted.
     least = association.charter(session).smallest_group
     results = openly(session, reports.schedule(session, found), least=least)

@@ -1,5 +1,6 @@
 """What has been granted, as open data with the names of the 360Giving standard. Pure."""
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date
@@ -7,10 +8,16 @@ from typing import Any
 
 from app.applications import domain
 from app.applications.domain import ApplicationKind, InitiativeDirection, changing, form
-from app.kernel.money import to_kronor
+from app.kernel.money import kronor, to_kronor
 from app.kernel.spreadsheets import Cell, Ore
 
 CURRENCY = "SEK"
+
+
+def amount_stands(ore: int, text: str) -> bool:
+    """Say whether a text tells an amount, and not only a longer one that holds its figures."""
+    figures = r"\s?".join(kronor(abs(ore), unit=False).split())
+    return not ore or bool(re.search(rf"(?<!\d)(?<!\d\s){figures}(?!\s?\d)", text))
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,7 +25,7 @@ class Granted:
     """One granted application as everybody may see it; persons are never part of it.
 
     ``open`` is false for a case with a confidentiality mark, or a name that the minutes mask:
-    then who and what is left out (rule O2).
+    then who and what is left out (rule O2). An amount is None when a masked § does not tell it.
     """
 
     number: str
@@ -30,8 +37,8 @@ class Granted:
     summary: str
     purposes: tuple[str, ...]
     municipalities: tuple[str, ...]
-    applied_ore: int
-    granted_ore: int
+    applied_ore: int | None
+    granted_ore: int | None
     decided_on: date
     paragraph_label: str
     starts_on: date | None
@@ -104,8 +111,7 @@ def csv_row(one: Granted, funder: Funder) -> tuple[Cell, ...]:
         one.name,
         one.summary,
         CURRENCY,
-        Ore(one.applied_ore),
-        Ore(one.granted_ore),
+        *(None if ore is None else Ore(ore) for ore in (one.applied_ore, one.granted_ore)),
         one.decided_on,
         one.starts_on,
         one.ends_on,
@@ -149,6 +155,8 @@ def _dates(one: Granted) -> dict[str, str]:
     return {name: day.isoformat() for name, day in days.items() if day}
 
 
-def _number(ore: int) -> int | float:
+def _number(ore: int | None) -> int | float | None:
     """Write kronor as JSON has numbers: whole where there are no öre."""
+    if ore is None:
+        return None
     return ore // 100 if ore % 100 == 0 else float(to_kronor(ore))

@@ -7,7 +7,7 @@ from sqlalchemy import extract, func, select
 from sqlalchemy.orm import Session
 
 from app.applications import domain
-from app.applications.domain.open_data import Granted
+from app.applications.domain.open_data import Granted, amount_stands
 from app.applications.models import Application, Submission
 from app.kernel import finding
 from app.kernel.hooks import Hook
@@ -73,6 +73,11 @@ def unnamed(session: Session) -> set[int]:
     return {one.id for one in left if not _is_named(one, left)}
 
 
+def masked(session: Session) -> set[int]:
+    """Return the applications whose § has masks: a sum over them could give an amount away."""
+    return {one.id for one in _left_to_read(session)}
+
+
 def _left_to_read(session: Session) -> dict[Application, str]:
     """Return the applications that a masked § decided, with the text of that §."""
     texts = {key: text for found in masked_paragraphs(session) for key, text in found.items()}
@@ -88,6 +93,10 @@ def _left_to_read(session: Session) -> dict[Application, str]:
 def _stands(words: str, application: Application, left: Mapping[Application, str]) -> bool:
     """Say whether words may be told: of a masked §, only what it still says itself."""
     return application not in left or " ".join(words.split()) in " ".join(left[application].split())
+
+
+def _amount(ore: int, application: Application, left: Mapping[Application, str]) -> int | None:
+    return ore if application not in left or amount_stands(ore, left[application]) else None
 
 
 def _is_named(application: Application, left: Mapping[Application, str]) -> bool:
@@ -133,8 +142,8 @@ def _row(
         summary=finding.without_numbers(summary) if _stands(summary, application, left) else "",
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
         municipalities=tuple(head.get("municipalities") or ()),
-        applied_ore=application.applied_ore,
-        granted_ore=0 if application.declined_on else granted_ore,
+        applied_ore=_amount(application.applied_ore, application, left),
+        granted_ore=0 if application.declined_on else _amount(granted_ore, application, left),
         declined_on=application.declined_on,
         topic=application.topic,
         applicant=finding.without_numbers(application.applicant) if is_open else "",

@@ -144,6 +144,15 @@ def test_rule_gdpr_a_masked_paragraph_that_still_names_a_grant_keeps_its_summary
         assert summary not in client.get(address).text, address
 
 
+def test_rule_gdpr_a_masked_amount_is_told_by_no_other_way(client, granted, publish):
+    publish(place=4, part="", text="600 000", kind=Kind.PERSONAL_DATA)
+
+    for address in ("/", decision_address(granted), *GRANTS):
+        assert "600000" not in "".join(client.get(address).text.split()), address
+    assert "uppgifter i paragrafen är maskade" in client.get(GRANTS[0]).words
+    assert client.get(GRANTS[1]).json["grants"][0]["amountAwarded"] is None
+
+
 def test_what_was_taken_away_is_gone_from_every_list_and_says_so_itself(
     client, db_session, world, granted, meeting, publish
 ):

@@ -65,6 +65,20 @@ def test_rule_gdpr_names_that_are_masked_in_the_paragraph_are_told_nowhere():
     assert awards_in(amount, [WHOLE]) == []
 
 
+@pytest.mark.parametrize(
+    ("amounts", "told"),
+    [
+        ("450 000 kronor av 600000", [PART]),
+        ("450\u00a0000 kr av [maskat: sekretess]", [PART._replace(applied_ore=0)]),
+        ("1 450 000 kr", []),
+    ],
+)
+def test_rule_gdpr_of_a_masked_paragraph_only_the_amounts_that_stand_are_told(amounts, told):
+    clause = f"bevilja Norsjö kommun {amounts} för Växtplats"
+
+    assert awards_in(paragraph(clause, background="Odling [maskat: sekretess]"), [PART]) == told
+
+
 def test_what_a_meeting_decides_about_itself_is_left_out():
     formal = (
         "godkänna dagordningen med tillägget att två ärenden tas upp",
