@@ -5,7 +5,7 @@
  * @module cells
  */
 import { bodyOf, cellsOf } from "./clipboard.js";
-import { choiceOf, choose, fitted } from "./fits.js";
+import { choiceOf, choose, fitted, unchoose } from "./fits.js";
 import { byPhase, columns, isSumOf, namePeriods, NOTHING, NUMBER, sorted } from "./ledger.js";
 
 const LABEL = /^(?:[•·▪o*–-]|\(?(?:\d{1,2}|[a-z])[.)])$/; // what a point begins with, before its tab
@@ -103,11 +103,14 @@ export function start(editor) {
     const over = wanted.flatMap(({ cells, part }, index) => {
       if (index && !row.nextElementSibling) add();
       if (index) row = row.nextElementSibling;
+      const [name] = fieldsOf(row);
+      const called = name.value;
       const fields = fieldsOf(row).slice(column);
       new Set(takes).forEach((to) => {
         const words = cells.filter((cell, at) => cell && to !== undefined && takes[at] === to).join(", ");
         if (words) fields[to].value = words.replace(NOTHING, "");
       });
+      if (called && name.value !== called) unchoose(row); // the choice was about what stood here before
       const chosen = choose(row, [...cells, part].filter(Boolean));
       return cells.filter((cell, at) => cell && cell !== chosen && takes[at] === undefined && !isSumOf(heading, at));
     });

@@ -62,7 +62,8 @@ export function start(editor) {
   const list = /** @type {HTMLElement} */ (editor.querySelector("[data-rows]"));
   const name = editor.dataset.clauses;
   const announcer = editor.querySelector("[data-announce]");
-  const word = editor.dataset.word ?? "att-satser";
+  const [one, many] = editor.dataset.word ? ["rad", editor.dataset.word] : ["att-sats", "att-satser"];
+  const counted = () => `${list.children.length} ${list.children.length === 1 ? one : many}`;
 
   const changed = (/** @type {string} */ words) => {
     renumber(list, name);
@@ -79,7 +80,7 @@ export function start(editor) {
   const act = (/** @type {string} */ what, /** @type {HTMLElement} */ row, /** @type {HTMLElement} */ focus) => {
     const neighbour = row.nextElementSibling ?? row.previousElementSibling;
     acts[what](row);
-    changed(`${words[what]}. ${list.children.length} ${word}.`);
+    changed(`${words[what]}. ${counted()}.`);
     const next = what === "remove" ? neighbour?.querySelector(FIELDS) : focus;
     (next instanceof HTMLButtonElement && next.disabled ? row.querySelector(FIELDS) : next)?.focus();
   };
@@ -102,7 +103,7 @@ export function start(editor) {
       const added = blank(list.lastElementChild);
       list.append(added);
       added.querySelectorAll("textarea").forEach(grow);
-      changed(`${editor.dataset.word ? "Ny rad" : "Ny att-sats"}. ${list.children.length} ${word}.`);
+      changed(`Ny ${one}. ${counted()}.`);
       added.querySelector(FIELDS).focus();
     }
   });

@@ -24,6 +24,9 @@ const choicesOf = (/** @type {Element} */ row) => [...row.querySelectorAll("opti
 /** Finds what a cell says in what can be chosen in a row. */
 export const choiceOf = (/** @type {Element} */ row, /** @type {string} */ cell) => choicesOf(row).find((one) => stem(wordsOf(one)) === stem(cell));
 
+/** Takes back what is chosen in a row. */
+export const unchoose = (/** @type {Element} */ row) => choicesOf(row).forEach((one) => Object.assign(one, { selected: false, checked: false }));
+
 /**
  * Chooses what one of the words says, when nothing is chosen in the row.
  * @param {Element} row

@@ -278,6 +278,14 @@ def _amount_fields(change: Change) -> Iterator[Field]:
             yield Field(amount_name(year, row), f"{label}, {year}", Sort.MONEY, required=False)
 
 
+def named_costs(page: Section, answers: Answers) -> Iterator[Field]:
+    """Yield the questions of a page, the amounts of a new cost by the name that it was given."""
+    for field in page.fields:
+        row = field.name.rpartition("_")[2]
+        name = page.key == AMOUNTS and field.sort is Sort.MONEY and answers.get(f"text_{row}")
+        yield replace(field, label=f"{name}, {field.label.lower()}") if name else field
+
+
 def first_amounts(change: Change) -> dict[str, int]:
     """Return the answers that change no amount."""
     rows = {text: row for row, text in change.rows}

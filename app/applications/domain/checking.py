@@ -39,7 +39,7 @@ def missing(
     found = [lack for page in pages for lack in _required(page, content)]
     checked = [lack for check in _CHECKS for lack in check(content, today)]
     if not goes_on:
-        checked += _check_kind(content)
+        checked += [*_check_kind(content), *_check_start(content, today)]
     found += [lack for lack in checked if _is_asked(form, lack)]
     for one in tailoring.attachments_missing(form, attached):
         found.append(
@@ -120,6 +120,14 @@ def _check_kind(content: Content) -> Iterator[Lack]:
             "”Ansök om förlängning eller ändring”, eller välj ”Ny insats” här."
         )
         yield error("initiative", "kind", KIND_CODE, text)
+
+
+def _check_start(content: Content, today: date) -> Iterator[Lack]:
+    """Point out a new initiative that has begun, as when last year's form is used again."""
+    first = (content.get("initiative") or {}).get("starts_on")
+    if first and first < today.isoformat():
+        text = f"Startdatumet {first} har redan varit. Se över insatsens tid och åren i budgeten."
+        yield warning("initiative", "starts_on", "start.passed", text)
 
 
 def _check_giro(content: Content, _today: date) -> Iterator[Lack]:

@@ -14,6 +14,7 @@ from difflib import SequenceMatcher
 from typing import Any
 
 from app.applications.domain import answering, budget
+from app.applications.domain.changing import named_costs
 from app.applications.domain.form import (
     BUDGET,
     Answers,
@@ -99,7 +100,7 @@ def shown_section(
             given, costs_asked=any(one.name == "costs" for one in section.fields)
         )
     else:
-        found = [_shown(field, given.get(field.name)) for field in section.fields]
+        found = [_shown(field, given.get(field.name)) for field in named_costs(section, given)]
     return tuple(one for one in found if empty or one.words)
 
 

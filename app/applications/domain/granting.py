@@ -248,67 +248,13 @@ def tidied(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
 
 
 # Words that begin a sentence of their own and are no names: small inside another sentence.
-_STARTERS = frozenset(
-    [
-        "Ansökan",
-        "Beloppet",
-        "Budgeten",
-        "De",
-        "Deltagarna",
-        "Den",
-        "Det",
-        "Ekonomin",
-        "Ett",
-        "En",
-        "Flera",
-        "Förbundet",
-        "Förbundets",
-        "Huvudmannen",
-        "I",
-        "Ingen",
-        "Insatsen",
-        "Insatsens",
-        "Kostnaderna",
-        "Medel",
-        "Medlen",
-        "Målgruppen",
-        "Pengarna",
-        "På",
-        "Ramen",
-        "Sökanden",
-        "Styrelsen",
-        "Underlaget",
-        "Utvärderingen",
-        "Vid",
-        "Årets",
-        "Överenskommelse",
-        "Överenskommelsen",
-        "Redovisning",
-        "Redovisningen",
-        "Rapport",
-        "Rapportering",
-        "Resultatet",
-        "Resultaten",
-        "Lägesrapport",
-        "Slutrapport",
-        "Minst",
-        "Ny",
-        "Nya",
-        "Nytt",
-        "Högst",
-        "Alla",
-        "Behovet",
-        "Frågan",
-        "Frågor",
-        "Ärendet",
-        "Till",
-        "För",
-        "Efter",
-        "Innan",
-        "När",
-        "Om",
-        "Att",
-    ]
+_STARTERS = re.compile(
+    "Ansökan|Beloppet|Budgeten|De|Deltagarna|Den|Det|Ekonomin|Ett|En|Flera|Förbundet|"
+    "Förbundets|Huvudmannen|I|Ingen|Insatsen|Insatsens|Kostnaderna|Medel|Medlen|Målgruppen|"
+    "Pengarna|På|Ramen|Sökanden|Styrelsen|Underlaget|Utvärderingen|Vid|Årets|Överenskommelse|"
+    "Överenskommelsen|Redovisning|Redovisningen|Rapport|Rapportering|Resultatet|Resultaten|"
+    "Lägesrapport|Slutrapport|Minst|Ny|Nya|Nytt|Högst|Alla|Behovet|Frågan|Frågor|Ärendet|"
+    "Till|För|Efter|Innan|När|Om|Att"
 )
 _SEVERAL = re.compile(r"[.!?]\s+\S|\n")
 
@@ -535,7 +481,7 @@ def inside(sentence: str) -> str:
     """Return a sentence as part of another one: no leading "att", no full stop, small first."""
     text = re.sub(r"^att\s+", "", " ".join(sentence.split()), flags=re.IGNORECASE).rstrip(".")
     first = text.split(" ", 1)[0]
-    return text[:1].lower() + text[1:] if first in _STARTERS else text
+    return text[:1].lower() + text[1:] if _STARTERS.fullmatch(first) else text
 
 
 def same_words(attested: Iterable[str], composed: Iterable[str]) -> bool:

@@ -353,4 +353,4 @@ class DeclineForm(NumbersForm):
 
     where = "avståendet"
 
-    reason = forms.LongText("Skäl", "Skriv varför sökanden avstår.", limit=_TEXT)
+    reason = forms.LongText("Skäl", "Skriv skälet till avståendet.", limit=_TEXT)

@@ -207,7 +207,13 @@ class GroupMeetingForm(NumbersForm):
         """Return the form filled from a meeting; nobody noted yet means that all were there."""
         form = cls(obj=meeting, version=meeting.version_id)
         names = list(dict.fromkeys(_line(seat) for seat in seats))
-        present = [line for line in meeting.present.splitlines() if line.strip()]
+        noted = f"{meeting.present}\n{meeting.absent}".splitlines()
+        new = [name for name in names if name not in noted]
+        present = [
+            line if line in names else _called_now(line, new)
+            for line in meeting.present.splitlines()
+            if line.strip()
+        ]
         form.seated.choices = {name: name for name in names}
         if not form.is_submitted():
             untouched = not present and not meeting.absent
@@ -238,6 +244,16 @@ class GroupMeetingForm(NumbersForm):
 def _line(seat: SeatRow) -> str:
     """Return "Gun Berg, Norrsele kommun"."""
     return ", ".join(filter(None, (seat.name, seat.member_organisation)))
+
+
+def _called_now(line: str, new: Sequence[str]) -> str:
+    """Return the line of a seat whose holder or member has got another name since it was noted."""
+    name, _, member = line.partition(", ")
+    for one in new:
+        now, _, there = one.partition(", ")
+        if now == name or (there == member and set(now.split()) & set(name.split())):
+            return one
+    return line
 
 
 class MatterForm(Form):

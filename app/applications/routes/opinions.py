@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from functools import partial
 
-from flask import render_template, request
+from flask import flash, render_template, request
 
 from app.applications import domain, notifications, policies, queries
 from app.applications.domain.preparing import Ground
@@ -89,7 +89,15 @@ def _desk(application_id: int) -> _Desk:
 @requires(policies.GIVE_OPINION)
 def opinion(application_id: int) -> Answer:
     """Show the application in short and the person's organisation's opinion, and save it."""
-    desk = _desk(application_id)
+    try:
+        desk = _desk(application_id)
+    except NotFound:  # her list and her letter lead here also when another group has taken over
+        opened(application_id, policies.GIVE_OPINION)
+        now = preparing.standing(db.session(), application_id)
+        if now is None or wants_json() or policies.sits_in(acting(), now.body_id):
+            raise
+        flash(f"Ansökan har lämnats till {now.group} för beredning.", "info")
+        return see_page("applications.preparation", application_id)
     form = OpinionForm.for_opinion(desk.chosen)
     if form.validate_on_submit():
         for _ in form.tries():

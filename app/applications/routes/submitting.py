@@ -16,7 +16,7 @@ from app.applications.queries import changing, deciding
 from app.applications.services import submitting as services
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
-from app.kernel.errors import NotFound
+from app.kernel.errors import NotFound, sentence
 from app.kernel.web import BOTH, Answer
 
 
@@ -176,4 +176,6 @@ def withdraw(application: Application, _: Access) -> Answer:
     form = WithdrawForm()
     if form.submits(services.withdraw, application_id=application.id):
         return routes.see_page("applications.workspace", application.id, "Ansökan är återtagen.")
-    return form.rendered("applications/withdraw.html", application=application)
+    late = services.too_late_to_withdraw(db.session(), application)
+    page = "applications/withdraw.html"
+    return form.rendered(page, application=application, too_late=late and sentence(late))

@@ -234,6 +234,23 @@ def meeting_of_day(
     return found or create_meeting(session, actor=actor, body_id=body.id, held_on=day)
 
 
+def move_matter(session: Session, actor: Actor, found: Preparation, day: date | None) -> None:
+    """Move a matter to the group's meeting of a day; one that was there for it alone goes along."""
+    old = found.meeting
+    if (
+        old
+        and day
+        and old.held_on > clock.today()
+        and not (old.place or old.present or old.other_points)
+        and queries.treated(session, old.id) == (found,)
+        and not queries.group_meeting_of(session, body_id=old.body_id, held_on=day)
+    ):
+        _note(session, actor, old, "save", f"flyttade mötet från {old.held_on} till {day}")
+        old.held_on = day
+    else:
+        found.meeting = meeting_of_day(session, actor=actor, body=found.body, day=day)
+
+
 def create_meeting(
     session: Session, *, actor: Actor, body_id: int, held_on: date, place: str = ""
 ) -> GroupMeeting:

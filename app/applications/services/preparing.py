@@ -24,8 +24,7 @@ from app.applications.models import Application, Opinion, Preparation
 from app.applications.notifications import Recipient, letter_place
 from app.applications.queries import preparing as rows
 from app.applications.queries.deciding import matter_of
-from app.applications.services import IN_OPINION, advance, note, refuse_personal_numbers
-from app.applications.services.opinions import going_on, group, leave_meeting, meeting_of_day, shown
+from app.applications.services import IN_OPINION, advance, note, opinions, refuse_personal_numbers
 from app.association import queries as association
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
@@ -101,7 +100,7 @@ def assign(
             ``transition.blocked`` when the application cannot be prepared now.
     """
     application = queries.application(session, application_id)
-    body = group(session, body_id)
+    body = opinions.group(session, body_id)
     members = rows.seated_members(session, body_id=body.id, day=clock.today())
     if not members:
         raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
@@ -112,7 +111,7 @@ def assign(
         application_id=application.id,
         number=last.number + 1 if last else 1,
         body_id=body.id,
-        meeting=meeting_of_day(session, actor=actor, body=body, day=meets_on),
+        meeting=opinions.meeting_of_day(session, actor=actor, body=body, day=meets_on),
         due_on=due_on,
         assigned_at=clock.now(),
         opinions=[
@@ -136,7 +135,7 @@ def _begin(session: Session, actor: Actor, application: Application, body: Body)
     earlier = rows.open_preparation(session, application.id)
     if earlier is not None:
         earlier.closed_at = clock.now()
-        leave_meeting(earlier)
+        opinions.leave_meeting(earlier)
     note(session, actor, application, "reassign", f"{sentence} i stället")
 
 
@@ -153,9 +152,9 @@ def reschedule(
     Raises:
         DomainError: on ``due_on``; ``preparation.none_open``.
     """
-    found = going_on(rows.open_preparation(session, application_id))
+    found = opinions.going_on(rows.open_preparation(session, application_id))
     preparing.check_due(due_on, meets_on, today=clock.today())
-    found.meeting = meeting_of_day(session, actor=actor, body=found.body, day=meets_on)
+    opinions.move_matter(session, actor, found, meets_on)
     found.due_on = due_on
     when = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
     note(session, actor, found.application, "reschedule", f"ändrade tiden för yttrandena: {when}")
@@ -189,7 +188,7 @@ def set_position(
         EditConflict: when somebody else saved first; carries both texts.
         DomainError: on ``ore``, ``text`` or ``notes``; ``preparation.none_open``.
     """
-    found = going_on(rows.open_preparation(session, application_id))
+    found = opinions.going_on(rows.open_preparation(session, application_id))
     text, notes = text.strip(), notes.strip()
     place = letter_place(found.application)
     refuse_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
@@ -199,7 +198,7 @@ def set_position(
     mine = (stance, ore, text, notes)
     theirs = (found.position, found.position_ore, found.position_text, found.notes)
     fields = [
-        (name, label, shown(ours), shown(stored))
+        (name, label, opinions.shown(ours), opinions.shown(stored))
         for (name, label), ours, stored in zip(_LABELS.items(), mine, theirs, strict=True)
     ]
     editing.ensure_current(session, found, version=version, fields=fields)
@@ -220,7 +219,7 @@ def close(session: Session, *, actor: Actor, application_id: int) -> Application
         DomainError: ``preparation.none_open``; ``transition.blocked`` without the group's
             position, or while a completion is waited for.
     """
-    found = going_on(rows.open_preparation(session, application_id))
+    found = opinions.going_on(rows.open_preparation(session, application_id))
     event, sentence = ApplicationEvent.MAKE_READY, f"avslutade beredningen i {found.body.name}"
     waits = found.position is None
     advance(session, actor, found.application, event, sentence, opinions_open=waits)

@@ -99,7 +99,8 @@ def lacks_of(session: Session, application: Application, content: form.Content) 
     files = queries.attached_files(session, application.id) if attachments(application.form) else []
     found = checking.missing(
         application.form,
-        content,
+        # The kind is chosen when the draft is begun, before its page has been saved.
+        {**content, "initiative": content.get("initiative") or {"kind": str(application.kind)}},
         today=clock.today(),
         goes_on=application.extends_id is not None,
         attached=[one.title for one in files],
@@ -372,7 +373,10 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
     """
     application = queries.application_for_update(session, application_id)
     reason = reason.strip()
-    _leave_agenda(session, actor, application)
+    if refusal := too_late_to_withdraw(session, application):
+        raise refusal
+    if application.state is ApplicationState.ON_AGENDA:
+        registry.matter_taken_off(session, actor, deciding.case_id_of(application))
     if asked := queries.open_request(session, application.id):
         sentence = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         services.advance_request(session, actor, asked, domain.CompletionEvent.WITHDRAW, sentence)
@@ -394,12 +398,8 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         opinions.leave_meeting(preparation)
 
 
-def _leave_agenda(session: Session, actor: Actor, application: Application) -> None:
-    if application.state is not ApplicationState.ON_AGENDA or application.case_id is None:
-        return
-    day = deciding.board_day(session, application.id)
-    if day is None:
-        return
-    if day <= clock.today():
-        raise DomainError("application.board_treats_it")
-    registry.matter_taken_off(session, actor, application.case_id)
+def too_late_to_withdraw(session: Session, application: Application) -> DomainError | None:
+    """Return the refusal from the day that the board treats an application, or None."""
+    on_agenda = application.state is ApplicationState.ON_AGENDA
+    day = deciding.board_day(session, application.id) if on_agenda else None
+    return DomainError("application.board_treats_it") if day and day <= clock.today() else None

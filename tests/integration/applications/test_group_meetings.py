@@ -255,6 +255,18 @@ def test_the_office_notes_a_meeting_and_makes_the_report(client, sign_in, db_ses
     assert "Något har ändrats" in client.get(address_of(meeting, "/rapport")).words
 
 
+def test_somebody_who_has_changed_her_name_is_still_present_once(
+    client, sign_in, db_session, world, meeting
+):
+    sign_in(client, world.director)
+    client.post(address_of(meeting), data=client.get(address_of(meeting)).form(action=""))
+    world.group_users[0].person.family_name = "Nyhlén"
+    client.post(address_of(meeting), data=client.get(address_of(meeting)).form(action=""))
+    db_session.expire_all()
+    assert (len(meeting.present.splitlines()), meeting.absent) == (5, "")
+    assert "Nyhlén" in meeting.present
+
+
 def test_a_refused_report_says_why(client, sign_in, world, meeting):
     sign_in(client, world.director)
     answered = client.post(address_of(meeting, "/rapport"))

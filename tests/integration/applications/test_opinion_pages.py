@@ -98,6 +98,20 @@ def test_rule_prep_the_others_opinions_are_not_in_the_page_before_ones_own(
         assert "2 av 5 har svarat, delade meningar" in page.words
 
 
+def test_who_was_asked_is_told_that_another_group_has_the_application(
+    client, sign_in, db_session, world, application
+):
+    other = create_body(db_session, "Utvecklingsgruppen", kind=world.group.kind)
+    person = world.group_users[1].person
+    create_seat(db_session, person, Role.MEMBER, body=other, member=world.members[0])
+    services.assign(
+        db_session, actor=office(world), application_id=application.id, body_id=other.id
+    )
+    sign_in(client, world.group_users[0])
+    page = client.get(page_of(application, "/yttrande"), follow_redirects=True)
+    assert "har lämnats till Utvecklingsgruppen" in page.words
+
+
 def test_an_opinion_that_is_late_or_too_late_says_so(
     client, sign_in, db_session, world, application, clock
 ):

@@ -203,6 +203,11 @@ def test_the_time_is_moved_and_the_matter_with_it(db_session, world, application
     values = {"actor": office(world), "application_id": application.id}
     services.reschedule(db_session, meets_on=date(2017, 3, 10), due_on=date(2017, 3, 1), **values)
     assert standing(db_session, application).meets_on == date(2017, 3, 10)
+    services.reschedule(db_session, meets_on=date(2017, 3, 17), due_on=None, **values)
+    assert standing(db_session, application).meets_on == date(2017, 3, 17)
+    assert not queries.group_meeting_of(
+        db_session, body_id=world.group.id, held_on=date(2017, 3, 10)
+    )
     services.reschedule(db_session, meets_on=None, due_on=None, **values)
     assert standing(db_session, application).by_when is None
 

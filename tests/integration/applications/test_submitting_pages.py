@@ -52,6 +52,12 @@ class TestCheckAndPreview:
         assert forced.status_code == 422
         assert sentence in forced.words
 
+    def test_the_kind_that_a_draft_was_begun_as_is_not_asked_for(self, client, db_session, fatima):
+        application = create_application(db_session, applicant=fatima, answers={})
+        words = client.get(f"/ansokningar/{application.id}/kontroll").words
+        assert "Gör ett val under" in words
+        assert "Ansökan gäller" not in words
+
     def test_an_extension_of_what_was_granted_is_complete(self, client, db_session, fatima):
         earlier = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED)
         application = create_application(

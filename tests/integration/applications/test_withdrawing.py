@@ -17,7 +17,7 @@ from app.meetings import queries as meetings
 from app.registry import queries as registry
 from tests.factories import board
 from tests.factories.applications import create_application
-from tests.factories.people import create_person, create_world
+from tests.factories.people import create_login, create_person, create_seat, create_world
 from tests.integration.applications.applicant_acts import ask_for_completion
 
 
@@ -161,6 +161,18 @@ class TestWithdrawFromAnAgenda:
         clock.stop("2017-02-24 08:00")
         with pytest.raises(DomainError, match="board_treats_it"):
             submitting.withdraw(db_session, actor=applicant, application_id=application.id)
+
+    def test_the_page_says_so_instead_of_asking(
+        self, client, sign_in, db_session, world, fatima, clock
+    ):
+        application = board.ready(db_session, world, applicant=fatima)
+        create_seat(db_session, fatima, Role.APPLICANT)
+        board.placed(db_session, world, application)
+        clock.stop("2017-02-24 08:00")
+        sign_in(client, create_login(db_session, fatima, password=None))
+        words = client.get(f"/ansokningar/{application.id}/aterta").words
+        assert "Styrelsen behandlar ansökan" in words
+        assert "behandlas inte längre" not in words
 
     def test_the_promise_is_the_day_of_the_agenda(self, db_session, world, application):
         board.placed(db_session, world, application)

@@ -384,6 +384,13 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     story.holds(FIRST | {2019: 180_000})
 
 
+def test_a_draft_is_offered_before_another_is_begun(story):
+    made = story.write("money")
+    page = story.owner.get(f"/ansokningar/{story.first.id}/andra")
+    assert "Det finns redan utkast" in page.words
+    assert f'href="/ansokningar/{made.id}"' in page.text
+
+
 def test_the_board_gives_less_time_than_was_asked(story):
     made = story.send(story.write("time", ends_on="2020-12-31"))
     here = f"/ansokningar/{made.id}"

@@ -93,6 +93,13 @@ def test_the_boards_own_end_has_to_fit(ends_on, code):
         with_end(replace(ruling, ends_on=ends_on), matter)
 
 
+def test_the_amounts_of_a_new_cost_are_shown_by_its_name():
+    _, page = changing.pages(Change(Topic.MONEY, BEFORE), ())
+    labels = {one.name: one.label for one in changing.named_costs(page, {"text_3": "Tolk"})}
+    assert labels["ore_2018_3"] == "Tolk, ny kostnad 1, 2018"
+    assert labels["ore_2018_1"] == "Personal, 2018"
+
+
 def test_half_a_move_cannot_be_granted():
     lines = changed_lines({("Resor", 2018): -100, ("Personal", 2018): 300})
     with pytest.raises(DomainError, match=r"change\.whole"):

@@ -33,6 +33,12 @@ def test_vagen_vidare_lacks_nothing():
     assert lacks(VAGEN_VIDARE) == ()
 
 
+def test_a_new_initiative_whose_start_has_passed_is_pointed_out():
+    later = date(2018, 10, 10)
+    assert found(VAGEN_VIDARE, later) == [("initiative", "starts_on", "start.passed", "warning")]
+    assert lacks(VAGEN_VIDARE, later, goes_on=True) == ()
+
+
 def test_an_empty_application_lacks_something_on_every_page_in_the_order_of_the_form():
     pages = list(dict.fromkeys(one.section for one in lacks({})))
 
