@@ -95,7 +95,7 @@ class InviteForm(forms.Form):
     )
 
 
-class PersonForm(forms.VersionForm):
+class PersonForm(forms.EditForm):
     """What the register keeps about a person."""
 
     given_name = forms.Text("Förnamn", "Fyll i förnamnet.", limit=100)

@@ -32,7 +32,7 @@ class _FileForm(Form):
         return super().given | {"file": Upload(sent.filename, sent.read()) if sent else None}
 
 
-class SectionForm(forms.VersionForm):
+class SectionForm(forms.EditForm):
     """The heading and the prose of a section; it saves itself."""
 
     autosaved = True

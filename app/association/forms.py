@@ -7,10 +7,9 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from typing import Any
-from zlib import crc32
 
 from flask_wtf.file import FileField
-from wtforms import BooleanField, HiddenField, RadioField, SelectField
+from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired, NumberRange, Optional, StopValidation
 from wtforms.widgets import TelInput, URLInput
 
@@ -24,7 +23,16 @@ from app.association.services import SeatValues
 from app.kernel import clock, forms, reading
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.kernel.forms import Day, EmailAddress, Form, LongText, Password, Text, VersionForm, Whole
+from app.kernel.forms import (
+    Day,
+    EmailAddress,
+    Form,
+    LongText,
+    Password,
+    StoredForm,
+    Text,
+    Whole,
+)
 from app.kernel.texts import unmarked
 
 _ADDRESS = 300
@@ -38,43 +46,6 @@ def _one_of(
     choices = {str(value): word for value, word in words.items()}
     messages: dict[str, Any] = {"invalid_value_message": wrong, "invalid_choice_message": wrong}
     return RadioField(label, coerce=kind, choices=choices, **messages)
-
-
-def _mark(value: object) -> str:
-    return f"{crc32(str(value or '').encode()):x}"
-
-
-class StoredForm(Form):
-    """A form about what has no version of its own, which undoes nobody's save without saying so.
-
-    Its ``version`` is a fingerprint of each value that was stored when the page was shown.
-    """
-
-    version = HiddenField()
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self._shown = (self.version.data or "").split()
-        self._stored = [self[name] for name in self._filled]
-        self.version.data = " ".join(_mark(one.object_data) for one in self._stored)
-
-    def validate(self, extra_validators: Any = None) -> bool:
-        """Point out, once, each field that would take the place of what has been saved since."""
-        super().validate(extra_validators)
-        for field, shown in zip(self._stored, self._shown, strict=False):
-            if _mark(field.object_data) not in {shown, _mark(field.data)}:
-                stored = forms.in_words(field, field.object_data)
-                told = (
-                    f"”{field.label.text}” har ändrats till ”{stored}” sedan du "
-                    "öppnade sidan. Ange det som ska gälla och spara igen."
-                )
-                field.errors = [*field.errors, told]
-        return not self.errors
-
-    @property
-    def given(self) -> dict[str, Any]:
-        """Return what is filled in by name."""
-        return self.given_but("version")
 
 
 class SetUpAssociationForm(Form):
@@ -99,7 +70,7 @@ class SetUpAssociationForm(Form):
     web_page = Text("Webbplats", limit=200, widget=URLInput())
 
 
-class AssociationForm(SetUpAssociationForm, VersionForm):
+class AssociationForm(SetUpAssociationForm, forms.EditForm):
     """A change of the same facts."""
 
 

@@ -16,6 +16,7 @@ from app.economy.domain import GIROS
 from app.kernel import clock, money, reading
 from app.kernel.forms import (
     Day,
+    EditForm,
     EmailAddress,
     Form,
     LongText,
@@ -32,7 +33,7 @@ _NAME = 120
 _TWICE = "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett annat namn."
 
 
-class BudgetForm(VersionForm):
+class BudgetForm(EditForm):
     """The amounts of a draft: its rows, and some empty ones to name."""
 
     comment = LongText(

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Mapping
 from datetime import time
 from typing import Protocol, TypedDict
+from zlib import crc32
 
 from sqlalchemy.orm import Session
 
@@ -15,6 +16,11 @@ class HasVersion(HasIdentity, Protocol):
     """Any mapped object with optimistic locking."""
 
     version_id: int
+
+
+def mark(value: object) -> int:
+    """Return a number that changes with a value: the version of what has none of its own."""
+    return crc32(repr(value).encode())
 
 
 def ensure_current(

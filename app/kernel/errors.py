@@ -41,7 +41,8 @@ class EditConflict(DomainError):  # noqa: N818 -- an answer, like NotFound
     ) -> None:
         super().__init__("edit.conflict")
         self.fields = tuple(fields)
-        self.version = version
+        self.version: int | str = version  # a form may put what its page carries in its place
+        self.giving_way = ""  # the version by which their texts hold and the rest of mine is saved
         self.other_person = other_person
         self.other_time = other_time
 

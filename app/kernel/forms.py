@@ -5,7 +5,6 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Any, Concatenate, ParamSpec, Self, TypeVar
-from zlib import crc32
 
 from flask import flash, render_template, request
 from flask_wtf import FlaskForm
@@ -29,7 +28,7 @@ from wtforms.validators import DataRequired, Email, InputRequired, Length, Optio
 from wtforms.validators import ValidationError as ValidationError  # noqa: PLC0414 -- offered here
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget, TextInput
 
-from app.kernel import db, money, reading, texts
+from app.kernel import db, editing, merging, money, reading, texts
 from app.kernel.authz import acting
 from app.kernel.errors import DomainError, EditConflict, sentences
 from app.kernel.partly import Wrong, put_back, wrong_in
@@ -45,6 +44,7 @@ _OWN_WORDS = {
     "Not a valid choice.": "Välj ett av alternativen i listan.",
     "Invalid Choice: could not coerce.": "Välj ett av alternativen i listan.",
 }
+_ON_A_ROW = ("remove:", "up:", "down:")  # how the buttons of a row begin
 _LONG_CODE = 60  # characters
 LONG_PASSWORD = 200  # characters; hashing more would only cost time
 _NOT_EMAIL = "Mejl kan inte skickas till den adressen. Kontrollera den."
@@ -152,15 +152,20 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         try:
             yield
         except EditConflict as conflict:
-            if not self.merged:
-                conflict.fields += tuple(self._differing({name for name, *_ in conflict.fields}))
+            self._complete(conflict)
             raise
         except DomainError as error:
             self.refuse(error)
 
-    def _differing(self, known: set[str]) -> Iterator[tuple[str, str, str, str]]:
-        for field in (self[name] for name in self._filled if name in self):
-            told = any(f"{name}-".startswith(f"{field.name}-") for name in known)
+    def _complete(self, conflict: EditConflict) -> None:
+        if not self.merged:
+            conflict.fields += tuple(self._differing(conflict, self._filled))
+
+    def _differing(
+        self, conflict: EditConflict, names: Iterable[str]
+    ) -> Iterator[tuple[str, str, str, str]]:
+        for field in (self[name] for name in names if name in self):
+            told = any(_within(name, field) for name, *_ in conflict.fields)
             if not told and not isinstance(field.widget, HiddenInput):
                 mine, theirs = in_words(field, field.data), in_words(field, field.object_data)
                 if mine != theirs:
@@ -192,6 +197,10 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         refused = request.method == "POST" and self.summary_errors
         return render_template(template, form=self, **values), 422 if refused else 200
 
+    def next_version(self, stored: int) -> int | str:
+        """Return what a page that stays open builds on, once autosave has stored a version."""
+        return stored
+
     def flash_refusals(self) -> None:
         """Have the next page say what was refused, for a form that has no page of its own."""
         for _, text in self.summary_errors:
@@ -204,6 +213,12 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             self.refusal_sentences += sentences(error)
         else:
             field.errors = [*field.errors, *sentences(error)]
+
+
+def _within(name: str, field: Field) -> bool:
+    """Say whether a name on the page is that of a field, or of a row or cell of it."""
+    has_parts = isinstance(field, FieldList | FormField)
+    return name == field.name or (has_parts and name.startswith(f"{field.name}-"))
 
 
 def _given(field: Field) -> Any:
@@ -457,12 +472,21 @@ class Version(Field):
 
     def process_formdata(self, valuelist: list[Any]) -> None:
         """Read the number; a missing or broken one counts as the oldest."""
-        text = str(valuelist[0]) if valuelist else ""
-        self.data = int(text) if text.isdigit() else 0
+        number = str(valuelist[0] if valuelist else "").partition(" ")[0]
+        self.data = int(number) if re.fullmatch(r"[0-9]{1,18}", number) else 0
 
     def _value(self) -> str:
         """Write the number."""
         return str(self.data or 0)
+
+
+class _MarkedVersion(Version):
+    """The number, and after it the marks of an EditForm: they go wherever the version goes."""
+
+    carried = ""
+
+    def _value(self) -> str:
+        return self.carried or super()._value()
 
 
 class VersionForm(Form):
@@ -476,6 +500,106 @@ class VersionForm(Form):
         return self.version.data or 0
 
 
+class EditForm(VersionForm):
+    """Changes what is stored, and keeps what somebody else has saved in fields left untouched.
+
+    It is filled with all that is stored and its version as it is made (``obj``, ``data`` or
+    defaults), also when it has been sent. Only a field that both have changed is a conflict.
+    """
+
+    version = _MarkedVersion()
+    _sides: merging.Sides | None = None  # when it was sent with marks
+    _began_on = 0  # the version that it was sent with
+    _older = False  # whether another one is stored
+
+    def process(self, formdata: Any = None, obj: Any = None, data: Any = None, **more: Any) -> None:
+        """Read what is stored, then what was sent, and put them together."""
+        if hasattr(obj, "version_id"):
+            more.setdefault("version", obj.version_id)
+        super().process(None, obj, data, **more)
+        stored, self._began_on = merging.marks(self), self.seen
+        if (sent := self.meta.wrap_formdata(self, formdata)) is None:
+            self.version.carried = self._carrying(stored)
+            return
+        super().process(sent, obj, data, **more)
+        self._began_on, carried = self.seen, str(sent.get(self.version.name, ""))
+        if began := merging.unpacked(carried.partition(" ")[2], stored):
+            self._sides = merging.Sides(began, merging.marks(self), stored)
+            self.version.carried = carried
+            on_a_row = str(sent.get("do", "")).startswith(_ON_A_ROW)  # of the rows on the page
+            if self._may_be_older() and not on_a_row:
+                self._merge(self._sides)
+
+    def _may_be_older(self) -> bool:
+        return self.version.object_data not in {None, self.seen}  # none: it knows nothing stored
+
+    def _merge(self, sides: merging.Sides) -> None:
+        self._older = True
+        for name in sides.theirs:
+            merging.take_stored(self[name])
+        self.version.carried = self._carrying(sides.having_seen(sides.theirs))
+        if not sides.disputed:
+            self.version.data = self.version.object_data
+
+    def _carrying(self, marks: merging.Marks, version: int | None = None) -> str:
+        return f"{version or self._began_on} {merging.packed(marks)}"
+
+    def _complete(self, conflict: EditConflict) -> None:
+        """Show only what both have changed; the rest is sent again and put together anew."""
+        if not (self._sides and self._older):
+            return super()._complete(conflict)
+        if disputed := self._sides.disputed:
+            agreed = [one for one in self if one.short_name not in disputed]
+            conflict.fields = tuple(
+                both for both in conflict.fields if not any(_within(both[0], one) for one in agreed)
+            )
+            names = [name for name in self._fields if name in disputed]
+            conflict.fields += tuple(self._differing(conflict, names))
+            if self._sides.mine:
+                conflict.giving_way = self._carrying(self._sides.giving_way())
+        conflict.version = self._carrying(self._sides.having_seen(disputed))
+        return None
+
+    @property
+    def lacks_theirs(self) -> bool:
+        """Say whether the page that autosave sent may lack what somebody else has saved."""
+        return bool(self._older and self._sides and (self._sides.theirs or self.left))
+
+    def next_version(self, stored: int) -> int | str:
+        """Return the version and marks of the page, which stays older while it lacks something."""
+        if self._sides is None:
+            return stored
+        left = [one for one in self if any(_within(wrong["name"], one) for wrong in self.left)]
+        names = {one.short_name for one in left} & self._sides.began.keys()
+        marks = self._sides.sent | {name: self._sides.began[name] for name in names}
+        return self._carrying(marks, None if self.lacks_theirs else stored)
+
+
+class StoredForm(EditForm):
+    """The same for what has no version: a field that both have changed is pointed out, once."""
+
+    def _may_be_older(self) -> bool:
+        return True
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Say what has been saved since in each such field."""
+        super().validate(extra_validators)
+        if sides := self._sides:
+            for field in (one for one in self if one.short_name in sides.disputed):
+                stored = in_words(field, field.object_data) or "(tomt)"
+                told = (
+                    f"”{field.label.text}” har ändrats till ”{stored}” sedan du "
+                    "öppnade sidan. Ange det som ska gälla och spara igen."
+                )
+                field.errors = [*field.errors, told]
+            self.version.carried = self._carrying(sides.having_seen(sides.theirs | sides.disputed))
+        return not self.errors
+
+    def given_but(self, *names: str) -> dict[str, Any]:
+        """Return what is filled in; its service has no version to compare."""
+        return super().given_but("version", *names)
+
+
 class ChoicesForm(Form):
     """Ticks and choices about what has no version: an older page never undoes a newer save."""
 
@@ -483,7 +607,7 @@ class ChoicesForm(Form):
 
     def overtaken(self, stored: object) -> bool:
         """Say, also on the next page, whether something else was ``stored`` when it was shown."""
-        self.version.data = now = f"{crc32(repr(stored).encode()):x}"
+        self.version.data = now = f"{editing.mark(stored):x}"
         if (request.form.get("version") or now) == now:
             return False
         flash(

@@ -57,6 +57,7 @@ _OWN_PAGES = {400, 403, 404, 409, 413, 429, 500, 503}
 _STANDING_ALONE = {500, 503}
 # Pages that somebody may lose the right to while writing on them.
 _REFUSED = {403, 404}
+_VERSION = frozenset({"version"})
 _NEVER_SHOWN = frozenset({"version", "seen", "do", "copy", "code", "assertion"})
 _CHOSEN = re.compile(r"[a-z0-9_:.-]*")  # the value of a choice, not somebody's words
 _DRAIN = 200 * 1024 * 1024
@@ -150,7 +151,8 @@ def saved(form: Any = None, *, version: int, **more: Any) -> Response:
     """
     if form and form.left:
         more["wrong"] = form.left
-    return jsonify(saved_at=ui.clock_time(clock.now()), version=version, **more)
+    builds_on = form.next_version(version) if form else version
+    return jsonify(saved_at=ui.clock_time(clock.now()), version=builds_on, **more)
 
 
 def unsaved(form: Any) -> Answer:
@@ -359,7 +361,7 @@ def _too_large(_error: RequestEntityTooLarge) -> Answer:
 def _conflict(error: EditConflict) -> Answer:
     if wants_json():
         return jsonify(error=409, version=error.version), 409
-    names = frozenset({name for name, *_ in error.fields} | {"version"})
+    names = frozenset({name for name, *_ in error.fields}) | _VERSION
     conflict = {
         "fields": [
             {"name": name, "label": label, "yours": mine, "theirs": theirs}
@@ -369,6 +371,7 @@ def _conflict(error: EditConflict) -> Answer:
         "action": request.full_path.rstrip("?"),
         "version_name": "version",
         "version_value": error.version,
+        "giving_way": error.giving_way and [*_posted(_VERSION), ("version", error.giving_way)],
         "other_person": error.other_person,
         "other_time": error.other_time,
         "back_href": request.referrer or "/",

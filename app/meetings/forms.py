@@ -37,7 +37,7 @@ def _secrecy(what: str) -> forms.Text:
     )
 
 
-class MeetingForm(forms.Form):
+class MeetingForm(forms.EditForm):
     """When and where, and who calls."""
 
     body_id = SelectField("Vilka som sammanträder", coerce=forms.chosen_id)
@@ -66,7 +66,6 @@ class MeetingForm(forms.Form):
         description="Hela adressen. Den börjar med https.",
     )
     convener_id = SelectField("Sammankallande", [Optional()], coerce=forms.chosen_id)
-    version = forms.Version()
 
     @classmethod
     def for_meeting(
@@ -76,7 +75,7 @@ class MeetingForm(forms.Form):
 
         It asks who meets only when there are several ``bodies`` to choose among.
         """
-        form = cls(obj=meeting)
+        form = cls(data=_planned(meeting) if meeting else None)
         if len(bodies) > 1:
             form.body_id.choices = {str(body.id): body.name for body in bodies}
         else:
@@ -84,10 +83,6 @@ class MeetingForm(forms.Form):
         form.convener_id.choices = {"0": "Förbundet, ingen särskild person"} | {
             str(person.id): person.name for person in people
         }
-        if not form.is_submitted() and meeting is not None:
-            form.version.data = meeting.version_id
-            form.ends_on.data = meeting.hours.other_day
-            form.convener_id.data = meeting.convener_id or _NOBODY
         return form
 
     def suggest(self, person_id: int, latest: Meeting | None) -> None:
@@ -103,7 +98,16 @@ class MeetingForm(forms.Form):
         return super().given | {"convener_id": self.convener_id.data or None}
 
 
-class ItemForm(forms.ClauseForm):
+def _planned(meeting: Meeting) -> dict[str, Any]:
+    same = ("held_on", "starts_at", "ends_at", "place", "details", "digital_link")
+    return {name: getattr(meeting, name) for name in same} | {
+        "ends_on": meeting.hours.other_day,
+        "convener_id": meeting.convener_id or _NOBODY,
+        "version": meeting.version_id,
+    }
+
+
+class ItemForm(forms.ClauseForm, forms.EditForm):
     """One agenda item with its proposal."""
 
     autosaved = True
@@ -147,7 +151,6 @@ class ItemForm(forms.ClauseForm):
     )
     # One form makes one item, also when it is sent again because the answer never came.
     once = forms.Text("", widget=HiddenInput(), default=partial(secrets.token_hex, 8))
-    version = forms.Version()
 
     @classmethod
     def for_item(
@@ -225,13 +228,12 @@ class AuthorsForm(forms.Form):
     people = SelectMultipleField("Medförfattare", [Optional()], coerce=forms.chosen_id, choices={})
 
 
-class AuthorForm(forms.ClauseForm):
+class AuthorForm(forms.ClauseForm, forms.EditForm):
     """What a co-author may write: background and proposal."""
 
     autosaved = True
     background = forms.RunningText("Bakgrund", description="Det som ledamöterna behöver veta.")
     clauses = forms.clause_rows()
-    version = forms.Version()
 
 
 class AnnexForm(forms.Form):

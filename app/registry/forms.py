@@ -9,7 +9,7 @@ from werkzeug.datastructures import MultiDict
 from wtforms import MultipleFileField, RadioField, SearchField, SelectField
 
 from app.kernel import clock, texts
-from app.kernel.forms import Day, Form, Text, VersionForm
+from app.kernel.forms import Day, EditForm, Form, Text
 from app.registry import domain
 from app.registry.domain import CaseState, RecordDirection
 from app.registry.models import Case, Record
@@ -60,7 +60,7 @@ class FilterForm(Form):
         return CaseFilter(self.text.data or "", year, state, late=self.state.data == _LATE)
 
 
-class CaseForm(VersionForm):
+class CaseForm(EditForm):
     """A case: what it is about, with whom, and who is responsible."""
 
     heading = Text(
@@ -75,7 +75,7 @@ class CaseForm(VersionForm):
     @classmethod
     def for_case(cls, found: Case | None, people: Mapping[int, str]) -> CaseForm:
         """Return the form, filled from the case when there is one; ``people`` are {id: name}."""
-        form = cls(obj=found, version=found and found.version_id)
+        form = cls(obj=found)
         if found is not None and found.responsible is not None:
             people = {**people, found.responsible.id: found.responsible.name}
         form.responsible_id.choices = _NOBODY | {

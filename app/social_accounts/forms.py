@@ -1,13 +1,22 @@
 """Forms of goals, gender measures, good examples and SCB's file."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, Self
 
 from flask_wtf.file import FileField, FileRequired
 from wtforms import RadioField, SelectField
 from wtforms.validators import InputRequired, Optional
 
-from app.kernel.forms import Form, LongText, RunningText, Text, VersionForm, Whole, chosen_id
+from app.kernel.forms import (
+    EditForm,
+    Form,
+    LongText,
+    RunningText,
+    Text,
+    VersionForm,
+    Whole,
+    chosen_id,
+)
 from app.social_accounts.domain import gender, goals
 from app.social_accounts.domain.examples import PARTS
 from app.social_accounts.domain.goals import Aim, Bound, Yardstick
@@ -23,18 +32,20 @@ def _grouped(yardsticks: Mapping[str, Yardstick]) -> dict[str, Any]:
     return found
 
 
-class Placed(VersionForm):
+class Placed(EditForm):
     """Something with a place in a list; what is new comes last."""
 
     place = SelectField("Plats i ordningen", coerce=chosen_id, validate_choice=False)
 
-    def among(self, rows: Sequence[object], row: object) -> None:
-        """Offer the places of a list, when there is something to choose."""
+    @classmethod
+    def among(cls, rows: Sequence[object], row: object, **stored: Any) -> Self:
+        """Return the form of a row with the places that it may have; a new one comes last."""
+        form = cls(obj=row, place=rows.index(row) + 1 if row in rows else None, **stored)
         if row not in rows or len(rows) == 1:
-            del self.place
-            return
-        self.place.choices = {str(n): str(n) for n in range(1, len(rows) + 1)}
-        self.place.data = self.place.data or rows.index(row) + 1
+            del form.place
+        else:
+            form.place.choices = {str(n): str(n) for n in range(1, len(rows) + 1)}
+        return form
 
 
 class StartForm(Form):
@@ -43,7 +54,7 @@ class StartForm(Form):
     start = RadioField("Börja med", [InputRequired("Välj vad året ska börja med.")])
 
 
-class IntroForm(VersionForm):
+class IntroForm(EditForm):
     """The introduction of the socialt bokslut."""
 
     text = RunningText("Inledning", limit=_PROSE)
@@ -94,7 +105,7 @@ class GoalForm(Placed):
         return goals.aim(self.text.data or "", by, Bound(self.bound.data), self.target.data)
 
 
-class ResultForm(VersionForm):
+class ResultForm(EditForm):
     """How a goal came out."""
 
     result: Any = Text("Resultat", limit=120)
@@ -113,7 +124,7 @@ class YesForm(ResultForm):
     )
 
 
-class MeasureForm(VersionForm):
+class MeasureForm(EditForm):
     """A measure of the gender index."""
 
     name = Text("Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen.")
@@ -153,7 +164,7 @@ class ReopenForm(Form):
     reason = Text("Varför året öppnas", "Skriv varför året öppnas igen.", limit=200)
 
 
-class ExampleForm(VersionForm):
+class ExampleForm(EditForm):
     """A good example."""
 
     heading = Text(PARTS["heading"], "Skriv en rubrik.", limit=120)

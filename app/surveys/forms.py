@@ -10,7 +10,7 @@ from wtforms.validators import InputRequired, NumberRange, Optional, ValidationE
 
 from app.figures.domain import GENDERS, Gender
 from app.kernel.errors import DomainError, sentence
-from app.kernel.forms import Day, Form, LongText, Text, VersionForm, Whole, chosen_id
+from app.kernel.forms import Day, EditForm, Form, LongText, Text, VersionForm, Whole, chosen_id
 from app.kernel.texts import BULLET
 from app.surveys.domain import AskedQuestion, Group, catalogue, counting, pasting, seems_best_first
 from app.surveys.domain.counting import SHEETS, Counts
@@ -36,7 +36,7 @@ class NewForm(_Named):
     start = RadioField("Börja med", [InputRequired("Välj vad enkäten ska börja med.")])
 
 
-class DetailsForm(_Named, VersionForm):
+class DetailsForm(_Named, EditForm):
     """What is said about a survey."""
 
     intro = LongText("Inledning", limit=1000, description="Står ovanför frågorna. Skriv enkelt.")
@@ -172,7 +172,7 @@ class LinkForm(AskedForm):
             raise ValidationError("Välj antingen en insats eller en annan indelning.")
 
 
-def translation_form(texts: Iterable[str], before: Mapping[str, str], version: int) -> VersionForm:
+def translation_form(texts: Iterable[str], before: Mapping[str, str], version: int) -> EditForm:
     """Return a form with a field for each Swedish text."""
     fields = {
         field_of(text): (LongText if "\n" in text else Text)(
@@ -180,7 +180,7 @@ def translation_form(texts: Iterable[str], before: Mapping[str, str], version: i
         )
         for text in texts
     }
-    return VersionForm.with_fields(fields, version=version)
+    return EditForm.with_fields(fields, version=version)
 
 
 class BundleForm(VersionForm):

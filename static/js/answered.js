@@ -5,7 +5,7 @@
  */
 
 /** @typedef {{name: string, label: string, text: string}} Wrong */
-/** @typedef {{saved_at: string, version?: number, hidden?: Record<string, string>, told?: Record<string, string>, address?: string, wrong?: Wrong[]}} Saved */
+/** @typedef {{saved_at: string, version?: number | string, hidden?: Record<string, string>, told?: Record<string, string>, address?: string, wrong?: Wrong[]}} Saved */
 
 /**
  * Takes over what the next save builds on, and the sums that the server has counted.

@@ -78,6 +78,9 @@ export const written = (form) => [...form.elements].some((field) => (field insta
   ? field.value !== field.defaultValue
   : field.type === "text" && field.value !== field.defaultValue));
 
+/** @param {string} [version] its number comes first, then may come marks of the fields */
+const numberOf = (version) => version?.split(" ")[0];
+
 /**
  * Puts a copy back that nobody has written over since; asks about any other that differs.
  * @param {HTMLFormElement} form
@@ -87,7 +90,7 @@ export function offer(form) {
     /** @type {Copy | null} */
     const copy = JSON.parse(localStorage.getItem(key));
     const same = trimmed(copy.fields) === trimmed(texts(form));
-    const untouched = form.elements.copy && copy.version === form.elements.version?.value;
+    const untouched = form.elements.copy && numberOf(copy.version) === numberOf(form.elements.version?.value);
     if (same || !untouched || key !== keyOf(form)) localStorage.removeItem(key);
     if (same) continue;
     const folded = form.closest("details");

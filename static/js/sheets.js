@@ -14,7 +14,7 @@ export const formOf = (sheet) => writing(sheet) ?? sheet.querySelector("form");
 const writing = (sheet) => sheet.querySelector("form[data-autosave]");
 
 /** @param {HTMLElement} sheet */
-const versionOf = (sheet) => Number(formOf(sheet).elements.version.value);
+const versionOf = (sheet) => parseInt(formOf(sheet).elements.version.value, 10);
 
 /**
  * @param {string} html

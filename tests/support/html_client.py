@@ -76,6 +76,11 @@ class Page(TestResponse):
         raise AssertionError(f"no form {action or ''} on {self.request.path}")
 
 
+def number_in(sent: dict[str, Any]) -> int:
+    """Return the number of the version in a form, or in an answer to autosave."""
+    return int(str(sent["version"]).partition(" ")[0])
+
+
 def _fields(form: Element) -> dict[str, Any]:
     values: dict[str, Any] = {}
     for element in form.iter():

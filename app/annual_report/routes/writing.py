@@ -42,7 +42,7 @@ def section(year: int, name: str, section_id: int) -> Answer:
     """Write one section, with the fields to choose from and how it will read."""
     found = _draft(year, name)
     row = queries.section(found, section_id)
-    form = forms.SectionForm(obj=row, data={"version": row.version_id})
+    form = forms.SectionForm(obj=row)
     go_on = request.form.get("do") == "next"
     if form.submits(writing.write, document_id=found.id, section_id=section_id, read_through=go_on):
         if web.wants_json():

@@ -199,7 +199,7 @@ class PaymentRow(Plain):
     ore = forms.Money("Belopp")
 
 
-class AgreementForm(NumbersForm):
+class AgreementForm(NumbersForm, forms.EditForm):
     """The agreement as a draft; the budget's rows are made by :func:`agreement_form`."""
 
     where = "överenskommelsen"
@@ -213,7 +213,6 @@ class AgreementForm(NumbersForm):
     )
     owner_signatory = forms.Text("Undertecknar för huvudmannen", description="Namn och titel.")
     our_signatory = forms.Text("Undertecknar för förbundet", description="Namn och titel.")
-    version = forms.Version()
 
     years: Sequence[int] = ()
     granted: Mapping[int, int] = {}

@@ -23,7 +23,7 @@ from app.applications.domain.tailoring import Start
 from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call, Collaborator
 from app.applications.services.calls import CallFacts
-from app.kernel.forms import Day, Form, LongText, Text, Version
+from app.kernel.forms import Day, EditForm, Form, LongText, Text
 from app.kernel.texts import searched
 
 
@@ -37,7 +37,7 @@ class StartingForm(Form):
     )
 
 
-class CallForm(Form):
+class CallForm(EditForm):
     """What the office writes about a call."""
 
     title = Text(
@@ -60,7 +60,6 @@ class CallForm(Form):
     opens_on = Day("Första ansökningsdag", "Fyll i första dagen att söka.")
     closes_on = Day("Sista ansökningsdag", description="Lämna tomt om man kan söka hela tiden.")
     open_to_all = BooleanField("Öppen för alla. Visas på de öppna sidorna.", default=True)
-    version = Version()
 
     def to_facts(self) -> CallFacts:
         """Return what was typed, as the service wants it."""

@@ -83,7 +83,7 @@ def call_new() -> Answer:
 def call_edit(call_id: int) -> Answer:
     """Change a call."""
     found = queries.call(db.session(), call_id)
-    form = handling.CallForm(obj=found, version=found.version_id)
+    form = handling.CallForm(obj=found)
     if form.validate_on_submit() and form.does(
         services.edit_call,
         actor=acting(),

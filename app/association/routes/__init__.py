@@ -94,7 +94,7 @@ def _shortcomings(
 def edit() -> Answer:
     """Change the association's facts."""
     stored = queries.get_association(db.session())
-    form = forms.AssociationForm(obj=stored, version=stored.version_id)
+    form = forms.AssociationForm(obj=stored)
     if form.validate_on_submit() and form.does(
         services.edit_association,
         actor=acting(),

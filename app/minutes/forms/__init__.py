@@ -24,7 +24,7 @@ def named(people: Iterable[Attendee], nobody: str = "") -> dict[str, str]:
     return first | {str(person.id): person.name for person in people}
 
 
-class ParagraphForm(forms.ClauseForm):
+class ParagraphForm(forms.ClauseForm, forms.EditForm):
     """One § as it is written; ``paragraph`` says which, should the order change meanwhile."""
 
     autosaved = True
@@ -40,7 +40,6 @@ class ParagraphForm(forms.ClauseForm):
     )
     kind = forms.OneOf("Vad paragrafen gäller", KIND_WORDS, "Välj vad paragrafen gäller.")
     paragraph = forms.Whole("Paragraf", widget=HiddenInput())
-    version = forms.Version()
 
     @classmethod
     def of(cls, paragraph: ParagraphFacts, **how: Any) -> ParagraphForm:

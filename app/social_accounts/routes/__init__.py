@@ -57,11 +57,6 @@ def frame(year: int, plan: GoalYear | None) -> dict[str, Any]:
     return {"year": year, "years": years, "plan": plan, "office": office, "may_edit": may_edit}
 
 
-def version_of(row: Any) -> dict[str, int]:
-    """Return what a form needs besides the row's own fields."""
-    return {"version": row.version_id if row else 0}
-
-
 @pages.get("/mal")
 @requires(SEE_GOALS)
 def this_year() -> Answer:
@@ -162,8 +157,7 @@ def area(year: int, area_id: int | None = None) -> Answer:
     """Add or change an area."""
     plan = begun(year)
     row = None if area_id is None else one_of(plan.areas, area_id)
-    form = forms.AreaForm(obj=row, **version_of(row))
-    form.among(plan.areas, row)
+    form = forms.AreaForm.among(plan.areas, row)
     if form.submits(services.save_area, plan=plan, area=row):
         return see_done("Målområdet är sparat.", ".year", year=year)
     return form.rendered("social_accounts/area.html", year=year, area=row, fields=_fields(plan))
@@ -187,9 +181,10 @@ def goal(year: int, goal_id: int | None = None) -> Answer:
     plan = begun(year)
     row = None if goal_id is None else one_of(plan.goals, goal_id)
     area_id = row.area_id if row else chosen_id(request.args.get("omrade"))
-    form = forms.GoalForm(obj=row, area_id=area_id, **version_of(row))
+    form = forms.GoalForm.among(
+        one_of(plan.areas, area_id).goals if row else [], row, area_id=area_id
+    )
     form.area_id.choices = {str(one.id): one.name for one in plan.areas}
-    form.among(one_of(plan.areas, area_id).goals if row else [], row)
     own = {row.measure: row.aim.yardstick} if row else {}
     offered = goals.YARDSTICKS | questions(db.session(), year)
     form.offer(offered if own.keys() <= offered.keys() else offered | own)
@@ -228,7 +223,7 @@ def result(year: int, goal_id: int) -> Answer:
     row = one_of(plan.goals, goal_id)
     by = row.aim.yardstick
     kind = forms.YesForm if by.scale is Scale.YES else forms.ResultForm
-    form = kind(obj=row, **version_of(row))
+    form = kind(obj=row)
     if by.origin != goals.TYPED:
         del form.result
     typed = form.data.get("result") or ""
@@ -252,7 +247,7 @@ def result(year: int, goal_id: int) -> Answer:
 def intro(year: int) -> Answer:
     """Write the introduction of the socialt bokslut."""
     plan = begun(year)
-    form = forms.IntroForm(obj=plan, **version_of(plan))
+    form = forms.IntroForm(obj=plan)
     if form.submits(services.write_intro, plan=plan):
         return see_done(
             "Inledningen är sparad.", "social_documents.page", year=year, name="socialt-bokslut"

@@ -41,7 +41,7 @@ def index(year: int) -> Answer:
 def write(year: int, example_id: int | None = None) -> Answer:
     """Write or change an example."""
     row = None if example_id is None else queries.example(db.session(), year, example_id)
-    form = forms.ExampleForm(obj=row, **routes.version_of(row))
+    form = forms.ExampleForm(obj=row)
     if form.validate_on_submit() and (
         made := form.makes(
             services.write,
@@ -63,7 +63,7 @@ def example(year: int, example_id: int) -> Answer:
     session, actor = db.session(), acting()
     row = queries.example(session, year, example_id)
     authorize(READ_EXAMPLE, row.access)
-    form = forms.AnswerForm(**routes.version_of(row))
+    form = forms.AnswerForm()
     if form.submits(services.answer, example=row, recognisable=form.recognisable.data == "ja"):
         passed = row.state is ExampleState.PASSED
         said = "Exemplet är godkänt." if passed else "Exemplet har gått tillbaka till kansliet."

@@ -36,7 +36,7 @@ def measure(year: int, measure_id: int | None = None) -> Answer:
     """Add or change a measure."""
     plan = routes.begun(year)
     row = None if measure_id is None else routes.one_of(plan.measures, measure_id)
-    form = forms.MeasureForm(obj=row, **routes.version_of(row))
+    form = forms.MeasureForm(obj=row)
     offered = gender.SOURCES | queries.questions(db.session(), year, by_gender=True)
     if row and row.source not in offered:
         offered[row.source] = goals.Yardstick(row.source, row.name, goals.SURVEYS)

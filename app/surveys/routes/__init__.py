@@ -130,7 +130,7 @@ def survey(year: int, survey_id: int) -> Answer:
 def details(year: int, survey_id: int) -> Answer:
     """Change the name, the year, the introduction and the last day."""
     one = found(year, survey_id)
-    form = forms.DetailsForm(obj=one, version=one.version_id)
+    form = forms.DetailsForm(obj=one)
     if form.submits(services.describe, survey=one):
         return back("Uppgifterna är sparade.", one)
     return form.rendered("surveys/details.html", survey=one)

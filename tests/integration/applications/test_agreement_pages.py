@@ -10,7 +10,7 @@ from sqlalchemy import select
 from app.accounts.models import Person
 from app.applications.domain import AgreementState, ApplicationState, DecisionKind
 from app.applications.queries import deciding as queries
-from app.applications.services.agreeing import usual_terms
+from app.applications.services.agreeing import terms_of, usual_terms
 from app.followup.models import Initiative
 from app.minutes.services import writing
 from tests.factories import board, cycle
@@ -172,7 +172,7 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
     assert queries.agreement(db_session, application.id).number == 2
 
 
-def test_the_later_of_two_who_save_sees_the_rows_that_differ(
+def test_the_later_of_two_who_save_keeps_the_others_rows_and_sees_those_that_both_changed(
     office, db_session, world, application
 ):
     board.decided(db_session, world, application=application)
@@ -180,7 +180,10 @@ def test_the_later_of_two_who_save_sees_the_rows_that_differ(
     assert office.post(address).status_code == 303  # the same button once more
     form = office.get(address).form()
     office.post(address, data=form | {"payments-0-ore": "4 000"})
-    page = office.post(address, data=form | {"terms": "Andra villkor"})
+    assert office.post(address, data=form | {"terms": "Andra villkor"}).status_code == 303
+    terms = terms_of(queries.agreement(db_session, application.id))
+    assert (terms.terms, terms.payments[0].ore) == ("Andra villkor", 4_000_00)
+    page = office.post(address, data=form | {"terms": "Tredje", "payments-0-ore": "5 000"})
     assert page.status_code == 409
     assert [one.text for one in page.tree.findall(".//section/h2")] == ["Villkor", "Utbetalningar"]
     assert ", 4 000" in page.words.replace("\xa0", " ")

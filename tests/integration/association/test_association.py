@@ -136,9 +136,12 @@ class TestMembers:
         address = f"/forbundet/medlemmar/{world.members[4].id}"
         form = client.get(address).form()
         client.post(address, data=form | {"party_type": PartyType.REGION})
-        page = client.post(address, data=form | {"name": "Norrsele"})
-        assert "”Slag av medlem” har ändrats till ”Region”" in page.words
+        assert client.post(address, data=form | {"name": "Norrsele"}).status_code == 303
+        page = client.post(address, data=form | {"name": "Norrsele by"})
+        assert "har ändrats till ”Norrsele” sedan" in page.words
         assert client.post(address, data=page.form()).status_code == 303
+        now = client.get(address).form()
+        assert (now["name"], now["party_type"]) == ("Norrsele by", PartyType.REGION)
 
     def test_the_order_is_changed_by_buttons_and_by_dragging(
         self, client: HtmlClient, db_session: Session, world: World, office: Actor

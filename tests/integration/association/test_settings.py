@@ -88,13 +88,16 @@ class TestSettings:
     ) -> None:
         form = client.get("/forbundet/installningar").form()
         first = {"summons_days": "10", "decision_first": "y"}
+        later = {"summons_days": "8", "group_days": "9"}
         client.post("/forbundet/installningar", data=form | first)
-        page = client.post("/forbundet/installningar", data=form | {"group_days": "9"})
+        page = client.post("/forbundet/installningar", data=form | later)
         assert "”Kallelse senast” har ändrats till ”10” sedan du öppnade sidan" in page.words
-        assert "har ändrats till ”Ja”" in page.words
+        assert "har ändrats till ”Ja”" not in page.words
         assert queries.charter(db_session).summons_days == 10
         client.post("/forbundet/installningar", data=page.form() | {"summons_days": "10"})
-        assert queries.charter(db_session) == Charter(summons_days=10, group_days=9)
+        assert queries.charter(db_session) == Charter(
+            summons_days=10, group_days=9, decision_first=True
+        )
 
     def test_rule_o9_the_pattern_of_case_numbers_is_written_in_swedish(
         self, client: HtmlClient, db_session: Session, office: Actor

@@ -12,7 +12,7 @@ from app.kernel import history
 from app.minutes.models import Paragraph, UnsavedText
 from app.minutes.services import freezing
 from tests.factories.minutes import SeedMeeting, seed_minutes_closed, seed_minutes_opened
-from tests.support.html_client import HtmlClient, Page
+from tests.support.html_client import HtmlClient, Page, number_in
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
 JSON = {"Accept": "application/json"}
@@ -78,14 +78,15 @@ def test_autosave_answers_with_time_and_version_and_keeps_the_mark_of_the_propos
 ) -> None:
     form = form_of(office.get(f"{WRITE}/6"), 6)
     first = office.post(f"{WRITE}/6", data=form | {"notes": "En anteckning"}, headers=JSON)
-    assert first.json == {"saved_at": "12.00", "version": int(form["version"]) + 1}
+    assert first.json.keys() == {"saved_at", "version"}
+    assert (first.json["saved_at"], number_in(first.json)) == ("12.00", number_in(form) + 1)
     assert opened.facts.at(6).from_proposal
     again = office.post(
         f"{WRITE}/6",
         data=form | {"version": first.json["version"], "clauses-0": "avslå"},
         headers=JSON,
     )
-    assert again.json["version"] == first.json["version"] + 1
+    assert number_in(again.json) == number_in(first.json) + 1
     assert not opened.facts.at(6).from_proposal
 
 
@@ -103,7 +104,7 @@ def test_what_is_not_changed_gets_no_new_version(office: HtmlClient, opened: See
     form = form_of(office.get(f"{WRITE}/6"), 6)
     for _ in range(2):
         answer = office.post(f"{WRITE}/6", data=form, headers=JSON)
-        assert answer.json["version"] == int(form["version"])
+        assert answer.json["version"] == form["version"]
 
 
 def test_autosave_saves_what_is_right_and_tells_what_is_not(
@@ -154,19 +155,19 @@ def test_two_people_who_save_the_same_paragraph_both_see_both_texts(
     assert office.post(f"{WRITE}/6", data=lost, headers=JSON).status_code == 409
     page = office.post(f"{WRITE}/6", data=lost)
     assert page.status_code == 409
-    for text in ("Ordförandens text", "Kansliets text", "Bara min", "ordförandens sats"):
-        assert text in page.text
+    assert [one.text for one in page.tree.findall(".//section/h2")] == ["Bakgrund"]
+    assert (page.value("background"), "Ordförandens text" in page.words) == ("Kansliets text", True)
     assert "Ingrid Sandahl" in page.words
     found = opened.facts.at(6)
     assert (found.background, found.notes) == ("Ordförandens text", "")
-    settled = page.form() | {"background": "Båda", "version": found.version}
+    settled = page.form() | {"background": "Båda"}
     assert office.post(f"{WRITE}/6", data=settled).status_code == 303
     assert opened.facts.at(6).background == "Båda"
     assert opened.facts.at(6).notes == "Bara min"
     events = office.get(f"{WRITE}/6").words.partition("Händelser i paragrafen")[2]
     assert "Så här stod det innan" in events
     assert "Ordförandens text" in events
-    assert "ordförandens sats" in events
+    assert opened.facts.at(6).clauses[3] == "ordförandens sats"
 
 
 def test_the_same_text_twice_is_no_conflict(office: HtmlClient, opened: SeedMeeting) -> None:

@@ -18,7 +18,7 @@ from tests.factories.minutes import (
     seed_minutes_opened,
     seed_minutes_summoned,
 )
-from tests.support.html_client import HtmlClient
+from tests.support.html_client import HtmlClient, number_in
 
 PAGE = "/sammantraden/2016-11-18/motet"
 WALL = f"{PAGE}/vagg"
@@ -189,7 +189,8 @@ def test_autosave_saves_and_never_moves_the_room(office: HtmlClient, opened: See
     at(opened, 62)
     form = form_of(office) | {"notes": "Under tiden"}
     answer = office.post(PAGE, data=form | {"do": f"go:{opened.paragraph(65)}"}, headers=JSON)
-    assert answer.json == {"saved_at": "09.00", "version": int(form["version"]) + 1}
+    assert answer.json.keys() == {"saved_at", "version"}
+    assert (answer.json["saved_at"], number_in(answer.json)) == ("09.00", number_in(form) + 1)
     assert opened.facts.at(6).from_proposal
     assert where(opened) == 62
     form |= {"version": answer.json["version"], "do": "save"}

@@ -179,7 +179,9 @@ def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db
     assert "finns redan" in send(f"{YEAR}/nytt", text="FÖRSTA", measure="yes").words
     assert "Andra Ja" in send(second, place="1").words.partition("Första")[0]
     assert "Minst 5 5" in send(first, target="5").words
-    assert client.post(first, data=opened | {"text": "Min text"}).status_code == 409
+    assert client.post(first, data=opened | {"target": "6"}).status_code == 409
+    merged = client.post(first, data=opened | {"text": "Min text"}, follow_redirects=True)
+    assert "Min text Minst 5 5" in merged.words.partition("Andra Ja")[2]
     assert "Minst 5 % Uppgift saknas" in send(first, measure="share").words
     send(first, area_id=plan.areas[-1].id)
     send(last, name="Pengar", text="Om pengarna.", place="1")
@@ -188,7 +190,7 @@ def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db
     assert "har mål" in client.post(f"{area}/ta-bort").words
     client.post(f"{second}/ta-bort")
     client.post(f"{area}/ta-bort")
-    assert ([one.text for one in plan.goals], len(plan.areas)) == (["Första"], 4)
+    assert ([one.text for one in plan.goals], len(plan.areas)) == (["Min text"], 4)
 
     new = f"{YEAR}/jamstalldhet/nytt"
     assert "Procenten" in send(new, name="Personal", source="seats", women="80 %", men="2").words

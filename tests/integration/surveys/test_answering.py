@@ -161,7 +161,9 @@ def test_a_translation_is_read_from_the_right_with_swedish_where_it_lacks(client
     assert phone.get(answer(phone, link, shown).location).heading == "شكرا"
     assert "Arabiska , 2 av" in client.get(surveys.survey_page(link)).words
     assert client.post(f"{address}?sprak=ar", data=typed).status_code == 303  # the same again
-    stale = client.post(f"{address}?sprak=ar", data=page.form())
+    client.post(f"{address}?sprak=ar", data=page.form() | {names["Alltid"]: "دائما"})
+    assert sorted(link.survey.translations["ar"].values()) == ["دائما", "سؤال <b>", "شكرا"]
+    stale = client.post(f"{address}?sprak=ar", data=page.form() | {"version": 1})
     assert (stale.status_code, stale.value(names[FIRST.text])) == (409, "سؤال <b>")
     client.post(f"{address}?sprak=ar", data=page.form() | {"version": link.survey.version_id})
     assert link.survey.translations == {}
