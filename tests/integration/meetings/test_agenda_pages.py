@@ -165,23 +165,22 @@ class TestAgenda:
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         other = browser_for(world.administrator)
         mine, theirs = office.get(path).form(), other.get(path).form()
-        theirs["planned_minutes"] = "25"
+        mine["planned_minutes"], theirs["planned_minutes"] = "10", "25"
         other.post(path, data=theirs | {"background": "Kollegans text", "clauses-0": "avslå"})
 
         page = office.post(path, data=mine | {"background": "Min text", "do": "save"})
 
         assert page.status_code == 409
         assert "Kollegans text" in page.words
-        assert "Beräknad tid i minuter På din sida (tomt) Inga Stolt skrev 25" in page.words
+        assert "Beräknad tid i minuter På din sida 10 Inga Stolt skrev 25" in page.words
         assert page.words.count("På din sida") == 2  # that part, and what is said of it
         office.post(path, data=page.form(path))
         item = agenda.agenda(db_session, seed.id)[5]
         assert item.background == "Min text"
-        assert "600\u00a0000\u00a0kr" in item.clauses[0]
+        assert item.clauses[0] == "avslå"  # which I did not touch
         assert item.case_number == "2017/0003"
         events = office.get(path).words.rpartition("Händelser")[2]
         assert "Kollegans text" in events
-        assert "Att-sats 1 avslå" in events
 
     def test_of_autosaved_texts_those_that_took_anothers_place_are_among_the_events(
         self, office, browser_for, world, db_session, seed

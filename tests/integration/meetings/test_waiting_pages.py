@@ -18,6 +18,7 @@ from tests.factories import board
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 from tests.integration.meetings.samples import DAY, ITEM, item_id
+from tests.support.html_client import number_in
 
 
 @pytest.fixture
@@ -313,7 +314,7 @@ class TestCoAuthors:
         saved = author.post(f"{path}/skriv", data=form | {"background": "Nytt"}, headers=as_script)
         wrong = author.post(f"{path}/skriv", data=form | {"background": "\x07"}, headers=as_script)
 
-        assert saved.json["version"] > 1
+        assert number_in(saved.json) > 1
         assert [one["name"] for one in wrong.json["wrong"]] == ["background"]
 
     def test_others_do_not_find_the_item(self, office, db_session, world, meeting, browser_for):
