@@ -6,8 +6,7 @@ from flask_login import LoginManager
 from app.accounts import cli, routes, services
 from app.accounts.domain import OWN_ACCOUNT, SENTENCES
 from app.accounts.routes import account, people
-from app.accounts.services import sessions
-from app.accounts.services.strong import authenticator_apps
+from app.accounts.services import sessions, strong
 from app.kernel import errors, health, menu, worker
 
 
@@ -23,7 +22,7 @@ def init_app(app: Flask) -> None:
     app.before_request(routes.ask_for_second_factor)
     app.cli.add_command(cli.accounts)
     worker.now_and_then.subscribe(sessions.tidy)
-    health.conditions.subscribe(authenticator_apps)
+    health.conditions.subscribe(strong.authenticator_apps)
     menu.add_place(
         app,
         menu.OWN,

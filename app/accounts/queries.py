@@ -12,7 +12,6 @@ from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts import domain, models
-from app.accounts.domain import LoginFactor
 from app.accounts.models import Invitation, LoginSession, Passkey, PendingLogin, Person, Totp, User
 from app.kernel import db
 from app.kernel.actor import Role
@@ -26,7 +25,7 @@ seats_of: Hook[[Session, int, date], frozenset[tuple[Role, int | None]]] = Hook(
 assignments: Hook[[Session, date], dict[int, list[str]]] = Hook("accounts.assignments")
 """Answers with what each person is on a day, in words, by person id; from ``association``."""
 
-login_factor: Hook[[Session], LoginFactor] = Hook("accounts.login_factor")
+login_factor: Hook[[Session], domain.LoginFactor] = Hook("accounts.login_factor")
 """Answers when a login asks for a second factor; subscribed by ``association`` (the charter)."""
 
 association_name: Hook[[Session], str] = Hook("accounts.association_name")
@@ -351,9 +350,9 @@ def assignment_words(session: Session, day: date) -> dict[int, list[str]]:
     return next(iter(assignments(session, day)), {})
 
 
-def login_rule(session: Session) -> LoginFactor:
+def login_rule(session: Session) -> domain.LoginFactor:
     """Return when a login asks for a second factor; those who have one, when nobody decided."""
-    return next(iter(login_factor(session)), LoginFactor.ENROLLED)
+    return next(iter(login_factor(session)), domain.LoginFactor.ENROLLED)
 
 
 def pending_login(session: Session, token: str, *, now: datetime) -> PendingLogin | None:

@@ -8,14 +8,7 @@ from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.annual_report import domain
-from app.annual_report.domain import (
-    REGULARS,
-    DocumentState,
-    PaperKind,
-    Signatory,
-    SignatureAnswer,
-    journey,
-)
+from app.annual_report.domain import DocumentState, PaperKind, Signatory, SignatureAnswer, journey
 from app.annual_report.models import Discharge, YearDocument, YearSection, YearSending
 from app.association import queries as association
 from app.association.models import MemberOrganisation
@@ -103,7 +96,7 @@ def in_state(session: Session, state: DocumentState) -> Sequence[YearDocument]:
 def regulars(session: Session, day: date) -> list[Signatory]:
     """Return the board's regulars on a day, the chair first (rule F22)."""
     seats = association.seats_at(session, body_id=association.board(session).id, day=day)
-    held = sorted((one for one in seats if one.role in REGULARS), key=_rank)
+    held = sorted((one for one in seats if one.role in domain.REGULARS), key=_rank)
     return [
         Signatory(one.person_id, one.name, one.role_word, one.member_organisation or "")
         for one in held
@@ -111,7 +104,7 @@ def regulars(session: Session, day: date) -> list[Signatory]:
 
 
 def _rank(seat: association.SeatRow) -> int:
-    return REGULARS.index(seat.role)
+    return domain.REGULARS.index(seat.role)
 
 
 def awaited(session: Session, found: YearDocument) -> list[Signatory]:

@@ -21,62 +21,53 @@ from app.applications.domain.form import BUDGET, FORMS, LATEST_FORM, Field, Sect
 from app.applications.domain.tailoring import MORE, OWN_NAME, every_section, read
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
-from app.kernel import history, searching, texts
+from app.kernel import exchange, history, searching, texts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.exchange import (
-    FilePart,
-    FileSurvey,
-    Format,
-    Inline,
-    Json,
-    LeftOut,
-    Reference,
-    closed,
-    moving,
-)
-from app.kernel.exchange.moving import FileReading, Writing
+from app.kernel.exchange import moving
 from app.kernel.json_files import JsonProblem
 from app.registry import queries as registry_queries
 from app.registry import services
 from app.registry.exchange import BODY, MEMBER, ONE_CASE, RECORD, SINGLE_FILES, SOMEBODY, read_row
 from app.registry.models import Case, Record
 
-_TEXT: Json = {"type": "string"}
-_WORDS: Json = {"$ref": "#/$defs/words"}
-_ORE: Json = {"type": "integer", "minimum": 0}
-_OWN: Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
+_TEXT: exchange.Json = {"type": "string"}
+_WORDS: exchange.Json = {"$ref": "#/$defs/words"}
+_ORE: exchange.Json = {"type": "integer", "minimum": 0}
+_OWN: exchange.Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
 _WHOLE = {Sort.WHOLE, Sort.EURO}
 _MANY = {Sort.CHOICES, Sort.MUNICIPALITIES}
 
 
-def answers() -> Json:
+def answers() -> exchange.Json:
     """Return the schema of the sections, which may all be missing."""
     found = {one.key: _section(one) for one in every_section(LATEST_FORM)}
     # Only files with ``own_form``, which tells their version, have answers there.
     more = {f"^{MORE}$": found.pop(MORE)}
     day = {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$"}
-    more[f"^{CHANGE}$"] = _saved(closed({"starts_on": day, "ends_on": day, "reason": _TEXT}, ()))
+    more[f"^{CHANGE}$"] = _saved(
+        exchange.closed({"starts_on": day, "ends_on": day, "reason": _TEXT}, ())
+    )
     cells = {r"^ore_\d+_\d+$": _ORE, r"^text_\d+$": _TEXT}
-    more[f"^{AMOUNTS}$"] = _saved(closed({}, ()) | {"patternProperties": cells})
-    return closed(found, ()) | {"patternProperties": more}
+    more[f"^{AMOUNTS}$"] = _saved(exchange.closed({}, ()) | {"patternProperties": cells})
+    return exchange.closed(found, ()) | {"patternProperties": more}
 
 
-def _section(section: Section) -> Json:
+def _section(section: Section) -> exchange.Json:
     own = {"patternProperties": {f"^{OWN_NAME}$": _OWN}}
     return _saved(_budget() if section.key == BUDGET else _rows(section.fields) | own)
 
 
-def _saved(content: Json) -> Json:
+def _saved(content: exchange.Json) -> exchange.Json:
     fields = {"content": content, "saved_at": {"$ref": "#/$defs/moment"}, "saved_by": _TEXT}
-    return closed(fields, fields)
+    return exchange.closed(fields, fields)
 
 
-def _rows(fields: Iterable[Field]) -> Json:
-    return closed({one.name: _answer(one) for one in fields}, ())
+def _rows(fields: Iterable[Field]) -> exchange.Json:
+    return exchange.closed({one.name: _answer(one) for one in fields}, ())
 
 
-def _answer(question: Field) -> Json:
+def _answer(question: Field) -> exchange.Json:
     if question.sort is Sort.ROWS:
         return {"type": "array", "items": _rows(question.fields)}
     if question.sort in _MANY:
@@ -84,35 +75,35 @@ def _answer(question: Field) -> Json:
     return {"type": ["integer" if question.sort in _WHOLE else "string", "null"]}
 
 
-def _budget() -> Json:
+def _budget() -> exchange.Json:
     amounts = {"type": "object", "additionalProperties": _ORE}
     cost = {"category": _TEXT, "text": _TEXT, "financier": _TEXT, "amounts": amounts}
     paid = {"financier": _TEXT, "form": _TEXT, "ore": _ORE}
     whole = {
         "periods": {"type": "array", "items": _WORDS},
-        "costs": {"type": "array", "items": closed(cost, cost)},
-        "financing": {"type": "array", "items": closed(paid, paid)},
+        "costs": {"type": "array", "items": exchange.closed(cost, cost)},
+        "financing": {"type": "array", "items": exchange.closed(paid, paid)},
         "applied": amounts,
     }
-    return closed(whole, whole)
+    return exchange.closed(whole, whole)
 
 
-class _Earlier(Reference):
+class _Earlier(exchange.Reference):
     """The application that another goes on from, by its case's number."""
 
-    shape: Json = BODY.shape
+    shape: exchange.Json = BODY.shape
 
-    def written(self, file: Writing, own: Any) -> str:
+    def written(self, file: moving.Writing, own: Any) -> str:
         """Return the number."""
         number = select(Case.number).join(models.Application).where(models.Application.id == own)
         return file.session.scalars(number).one()
 
-    def missing(self, file: FileSurvey, given: Any) -> str | None:
+    def missing(self, file: exchange.FileSurvey, given: Any) -> str | None:
         """Say that it is not here."""
         found = file.session.scalar(_by_number(given))
         return None if found else f"ansökan {given} finns inte här. Läs in den först."
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: moving.FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the application here."""
         return int(file.session.scalars(_by_number(given)).one())
 
@@ -121,10 +112,10 @@ def _by_number(number: str) -> Any:
     return select(models.Application.id).join(Case).where(Case.number == number)
 
 
-class _Record(Inline):
+class _Record(exchange.Inline):
     """A record of the application's case, which is registered here; no hook is called."""
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def read(self, file: moving.FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the record with these facts, or of a new one."""
         case = ONE_CASE.read(file, file.document["application"]["case"], None)
         facts = read_row(RECORD, given)
@@ -137,16 +128,16 @@ class _Record(Inline):
 
 
 _NOT_MOVED = {
-    "moved_in": LeftOut("a grant from before the move is no application, and has no file")
+    "moved_in": exchange.LeftOut("a grant from before the move is no application, and has no file")
 }
 
 
-def _own(model: Any, *order: str, **more: Any) -> FilePart:
+def _own(model: Any, *order: str, **more: Any) -> exchange.FilePart:
     """Return a part whose rows belong to the application itself."""
-    return FilePart(model=model, parent="application_id", order=order or ("id",), **more)
+    return exchange.FilePart(model=model, parent="application_id", order=order or ("id",), **more)
 
 
-APPLICATION = Format(
+APPLICATION = exchange.Format(
     name="klubba-application",
     what="ansökan",
     title="Application",
@@ -158,10 +149,10 @@ APPLICATION = Format(
         "The file is UTF-8 with sorted keys."
     ),
     key="application",
-    root=FilePart(model=models.Application, left=_NOT_MOVED),
+    root=exchange.FilePart(model=models.Application, left=_NOT_MOVED),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
-        "recorded_decisions": FilePart(
+        "recorded_decisions": exchange.FilePart(
             model=models.RecordedDecision, parent="case_id", through="case_id", first=True
         ),
         "sections": _own(models.ApplicationSection, keyed="key", shape=answers),
@@ -175,7 +166,7 @@ APPLICATION = Format(
             models.CompletionRequest,
             "number",
             parts={
-                "points": FilePart(
+                "points": exchange.FilePart(
                     model=models.CompletionPoint, parent="request_id", order=("position",)
                 )
             },
@@ -185,7 +176,7 @@ APPLICATION = Format(
             models.Preparation,
             "number",
             parts={
-                "opinions": FilePart(
+                "opinions": exchange.FilePart(
                     model=models.Opinion, parent="preparation_id", order=("position", "id")
                 )
             },
@@ -196,10 +187,10 @@ APPLICATION = Format(
             "stage",
             left=_NOT_MOVED,
             parts={
-                "lines": FilePart(
+                "lines": exchange.FilePart(
                     model=models.GrantLine, parent="decision_id", order=("year", "position")
                 ),
-                "letters": FilePart(model=models.DecisionLetter, parent="decision_id"),
+                "letters": exchange.FilePart(model=models.DecisionLetter, parent="decision_id"),
             },
         ),
         "agreements": _own(
@@ -207,10 +198,10 @@ APPLICATION = Format(
             "number",
             left=_NOT_MOVED,
             parts={
-                "reports": FilePart(
+                "reports": exchange.FilePart(
                     model=models.AgreementReport, parent="agreement_id", order=("due_on",)
                 ),
-                "payments": FilePart(
+                "payments": exchange.FilePart(
                     model=models.AgreementPayment, parent="agreement_id", order=("due_on", "id")
                 ),
             },
@@ -219,11 +210,13 @@ APPLICATION = Format(
     links={
         models.Application: _Earlier(),
         Body: BODY,
-        models.Call: Inline(FilePart(model=models.Call), same=("title", "opens_on")),
+        models.Call: exchange.Inline(
+            exchange.FilePart(model=models.Call), same=("title", "opens_on")
+        ),
         Case: ONE_CASE,
         FileVersion: SINGLE_FILES,
-        models.GroupMeeting: Inline(
-            FilePart(model=models.GroupMeeting), same=("body_id", "held_on")
+        models.GroupMeeting: exchange.Inline(
+            exchange.FilePart(model=models.GroupMeeting), same=("body_id", "held_on")
         ),
         MemberOrganisation: MEMBER,
         Person: SOMEBODY,
@@ -299,7 +292,7 @@ def import_application(
     return made
 
 
-def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
+def _taken(session: Session, document: exchange.Json) -> Iterator[JsonProblem]:
     """Report an application whose case is here already."""
     case = document["application"]["case"]
     if case and registry_queries.find_case(session, case["number"]) is not None:
@@ -307,7 +300,7 @@ def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
         yield JsonProblem("$.application.case.number", words)
 
 
-def _form(document: Json) -> Iterator[JsonProblem]:
+def _form(document: exchange.Json) -> Iterator[JsonProblem]:
     version = document["application"]["form_version"]
     if version not in FORMS:
         known = " eller ".join(map(str, FORMS))
@@ -326,7 +319,7 @@ def _form(document: Json) -> Iterator[JsonProblem]:
             yield JsonProblem(f"{place}.own_form", "väntade ett formulär som Klubba har skrivit.")
 
 
-def _head(document: Json) -> Iterator[JsonProblem]:
+def _head(document: exchange.Json) -> Iterator[JsonProblem]:
     """Report what is said twice and differently: amounts and places follow the answers."""
     answers = {key: one["content"] for key, one in document["sections"].items()}
     budget = budget_of(answers.get("budget"))

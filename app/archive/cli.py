@@ -6,7 +6,6 @@ import click
 from flask.cli import AppGroup
 
 from app.archive import services
-from app.archive.services import Exported
 from app.config import data_home
 from app.kernel import db
 from app.kernel.errors import DomainError, sentence
@@ -38,7 +37,7 @@ def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- c
     _print_exported(exported)
 
 
-def _print_exported(exported: Exported) -> None:
+def _print_exported(exported: services.Exported) -> None:
     package = exported.package
     records = sum(len(one.records) for one in package.aggregations)
     files = sum(1 for _ in package.files)

@@ -2,15 +2,14 @@
 
 from flask import Flask
 
-from app.books import cli, domain
-from app.books.routes import pages
+from app.books import cli, domain, routes
 from app.kernel import errors, menu
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    app.register_blueprint(pages)
+    app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
     menu.add_place(
         app,

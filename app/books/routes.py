@@ -10,7 +10,6 @@ from flask import Blueprint, flash, render_template, request, url_for
 from app.books import domain, forms, queries, services
 from app.books.domain import KEEP_BOOKS, SEE_BOOKS, WAITING, BookState, checks, outcome, showing
 from app.books.domain.lines import EQUITY_BROUGHT, NOTES, SECTION_WORDS, StatementSection
-from app.books.domain.outcome import AccountPost, BookOutcome, period_words
 from app.books.models import Book
 from app.documents.domain import MAX_UPLOAD
 from app.figures.domain.exhibits import Table
@@ -213,8 +212,8 @@ _YEAR = "/<int(min=2000, max=2100):year>"
 class _Shown:
     """The books of a year that were asked for, those to compare with, and the year's others."""
 
-    years: list[BookOutcome]
-    others: list[BookOutcome]
+    years: list[outcome.BookOutcome]
+    others: list[outcome.BookOutcome]
 
     @classmethod
     def of(cls, year: int) -> "_Shown":
@@ -229,7 +228,7 @@ class _Shown:
         return cls([found, *(same or before)[-1:]], list(own.values()))
 
 
-def _path(endpoint: str, of: BookOutcome, **values: Any) -> str:
+def _path(endpoint: str, of: outcome.BookOutcome, **values: Any) -> str:
     return url_for(endpoint, year=of.year, till=None if of.whole_year else of.ends_on, **values)
 
 
@@ -258,14 +257,14 @@ def year(year: int) -> Answer:
     return render_template(
         "books/year.html",
         found=found,
-        period=period_words(found.ends_on),
+        period=outcome.period_words(found.ends_on),
         book=book,
         waiting=waiting,
         tables=_tables(shown, queries.PlaceNames.of(session)),
         breaks=[] if found.compared else queries.breaks_of(session, book),
         periods=[
             {
-                "label": period_words(one.ends_on),
+                "label": outcome.period_words(one.ends_on),
                 "href": url_for(".year", year=year, till=one.ends_on),
                 "current": one is found,
             }
@@ -281,7 +280,7 @@ def workbook(year: int) -> Answer:
     """Give the year's tables, and every account with its place."""
     shown, names = _Shown.of(year), queries.PlaceNames.of(db.session())
     found = db.required(next(iter(shown.years), None))
-    title = f"Bokföring {period_words(found.ends_on)}"
+    title = f"Bokföring {outcome.period_words(found.ends_on)}"
     tables = [*_tables(shown, names), showing.every_account(found, names.initiatives)]
     return download_xlsx(as_workbook(title, tables), title)
 
@@ -322,7 +321,7 @@ def initiative(year: int, initiative_id: int) -> Answer:
 
 
 def _behind(
-    year: int, name: str, wanted: Callable[[AccountPost], bool], *, equity: bool = False
+    year: int, name: str, wanted: Callable[[outcome.AccountPost], bool], *, equity: bool = False
 ) -> Answer:
     shown = _Shown.of(year)
     if not shown.years:
@@ -331,7 +330,7 @@ def _behind(
     return render_template(
         "books/behind.html",
         name=name,
-        period=period_words(found.ends_on),
+        period=outcome.period_words(found.ends_on),
         book=queries.book(db.session(), found.book_id),
         accounts=showing.accounts("Konton", shown.years, wanted, equity=equity),
         back=_path(".year", found),

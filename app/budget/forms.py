@@ -10,7 +10,6 @@ from wtforms.validators import InputRequired
 from app.books.domain.lines import BookLine
 from app.budget.domain import SENTENCES, pasting, plan, sharing
 from app.budget.domain.consulting import STANCE_WORDS, Answer, Stance
-from app.budget.domain.plan import Amounts, BudgetItem
 from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, MemberShare, Request
 from app.economy.domain import GIROS
 from app.kernel import clock, money, reading
@@ -49,10 +48,10 @@ class BudgetForm(EditForm):
 
     stated = HiddenField()  # the result that a pasted table says it has, in öre
 
-    items: Sequence[BudgetItem]
+    items: Sequence[plan.BudgetItem]
     lines: Mapping[str, BookLine]
     extra: range
-    planned: Sequence[BudgetItem]
+    planned: Sequence[plan.BudgetItem]
 
     def _years(self, names: Iterable[str]) -> tuple[int, ...]:
         return tuple(self[name].data or 0 for name in names)
@@ -65,7 +64,7 @@ class BudgetForm(EditForm):
         for row in (f"new-{number}" for number in self.extra):
             years = self._years(f"{row}-{at}" for at in plan.YEARS)
             name, line = self[f"{row}-name"], self[f"{row}-line"]
-            item = BudgetItem(line.data or "", name.data or "")
+            item = plan.BudgetItem(line.data or "", name.data or "")
             if not any(years):
                 continue
             if known := there.get(item.line):
@@ -111,7 +110,7 @@ class BudgetForm(EditForm):
         return typed
 
 
-def _choice(item: BudgetItem) -> str:
+def _choice(item: plan.BudgetItem) -> str:
     """Return a line, or an initiative on it, as a new row chooses it."""
     return f"{item.line}:{item.key}" if item.name else item.line
 
@@ -135,7 +134,7 @@ def _cell(label: str, ore: int = 0) -> Field:
 
 def budget_form(
     year: int,
-    amounts: Amounts,
+    amounts: plan.Amounts,
     lines: Mapping[str, BookLine],
     sent: Sent,
     more: int,

@@ -5,8 +5,7 @@ from datetime import date, timedelta
 from typing import Any, NamedTuple
 
 from app.applications import domain
-from app.applications.domain import ApplicationOutcome
-from app.applications.domain.open_data import amount_stands
+from app.applications.domain import ApplicationOutcome, open_data
 from app.disclosure.domain import MASK, anchor, plain
 from app.kernel.money import kronor
 from app.kernel.words import capfirst
@@ -58,7 +57,7 @@ def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Awa
     text = _flat(plain(paragraph))
 
     def tells(ore: int) -> bool:
-        return not MASK.search(text) or amount_stands(ore, text)
+        return not MASK.search(text) or open_data.amount_stands(ore, text)
 
     return [
         one._replace(

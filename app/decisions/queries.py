@@ -12,7 +12,6 @@ from sqlalchemy import ColumnElement, Label, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.applications import domain
-from app.applications.domain import INHERITING, KIND_WORDS, ApplicationKind, ApplicationOutcome
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.models import Application, Submission
 from app.applications.queries import TOPIC
@@ -41,13 +40,13 @@ class AwardRow(NamedTuple):
     immediate: int | None  # its number, when it was attested at once
     name: str
     organisation: str
-    outcome: ApplicationOutcome
+    outcome: domain.ApplicationOutcome
     granted_ore: int
     applied_ore: int
     summary: str | None
     published: bool  # the minutes have been at some time, though they may be taken away
     application_id: int
-    kind: ApplicationKind
+    kind: domain.ApplicationKind
     topic: str | None
     former_owner: str | None
 
@@ -69,7 +68,7 @@ class AwardRow(NamedTuple):
         """Return what it changes in an earlier grant, or nothing."""
         if self.topic:
             return TOPIC_WORDS[Topic(self.topic)]
-        return KIND_WORDS[self.kind] if self.kind in INHERITING else ""
+        return domain.KIND_WORDS[self.kind] if self.kind in domain.INHERITING else ""
 
     @property
     def public_immediately(self) -> bool:

@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.delegation import domain, queries, services
-from app.delegation.domain import DecisionKind
 from app.delegation.forms import DecisionForm
 from app.kernel import clock, db, history, ui
 from app.kernel.actor import Actor
@@ -39,7 +38,7 @@ def index() -> Answer:
     wanted = request.args.get("ar", "")
     year = int(wanted) if wanted.isdigit() and int(wanted) in years else years[0]
     slag = request.args.get("slag", "")
-    kind = DecisionKind(slag) if slag in set(DecisionKind) else None
+    kind = domain.DecisionKind(slag) if slag in set(domain.DecisionKind) else None
     return render_template(
         "delegation/index.html",
         decisions=queries.decisions(session, year=year, kind=kind),

@@ -8,14 +8,8 @@ from sqlalchemy import ColumnElement, and_, func, literal, or_, select, union_al
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import Person
+from app.applications import models
 from app.applications.domain import WriterPart
-from app.applications.models import (
-    Application,
-    ApplicationDecision,
-    Collaborator,
-    DecisionLetter,
-    RecordedDecision,
-)
 from app.correction.models import Correction
 from app.dispatch.domain import Known, Sent, Way, is_applicant
 from app.dispatch.models import Dispatch, DispatchRecipient
@@ -272,18 +266,24 @@ def decision_letters(session: Session, case_ids: Iterable[int]) -> list[LetterRo
         session,
         LetterRow,
         select(
-            RecordedDecision.case_id,
-            RecordedDecision.meeting_on.label("held_on"),
-            Application.id.label("application_id"),
-            Application.organisation,
-            DecisionLetter.sent_at,
+            models.RecordedDecision.case_id,
+            models.RecordedDecision.meeting_on.label("held_on"),
+            models.Application.id.label("application_id"),
+            models.Application.organisation,
+            models.DecisionLetter.sent_at,
         )
-        .join(Application, Application.case_id == RecordedDecision.case_id)
+        .join(models.Application, models.Application.case_id == models.RecordedDecision.case_id)
         # The office may not have stated yet what the § decided about the application.
-        .outerjoin(ApplicationDecision, ApplicationDecision.record_id == RecordedDecision.record_id)
-        .outerjoin(DecisionLetter, DecisionLetter.decision_id == ApplicationDecision.id)
-        .where(RecordedDecision.case_id.in_(wanted))
-        .order_by(RecordedDecision.id),
+        .outerjoin(
+            models.ApplicationDecision,
+            models.ApplicationDecision.record_id == models.RecordedDecision.record_id,
+        )
+        .outerjoin(
+            models.DecisionLetter,
+            models.DecisionLetter.decision_id == models.ApplicationDecision.id,
+        )
+        .where(models.RecordedDecision.case_id.in_(wanted))
+        .order_by(models.RecordedDecision.id),
     )
 
 
@@ -295,11 +295,11 @@ def known(session: Session) -> list[Known]:
         .order_by(Person.sort_key, Person.id)
     )
     applicants = (
-        select(Application.name, Application.organisation, Person.email)
-        .join(Collaborator, Collaborator.application_id == Application.id)
-        .join(Person, Person.id == Collaborator.person_id)
-        .where(Person.email != "", Collaborator.part != WriterPart.FORMER)
-        .order_by(Application.id.desc(), Collaborator.id)
+        select(models.Application.name, models.Application.organisation, Person.email)
+        .join(models.Collaborator, models.Collaborator.application_id == models.Application.id)
+        .join(Person, Person.id == models.Collaborator.person_id)
+        .where(Person.email != "", models.Collaborator.part != WriterPart.FORMER)
+        .order_by(models.Application.id.desc(), models.Collaborator.id)
     )
     return db.read(session, Known, people) + db.read(session, Known, applicants)
 

@@ -15,7 +15,6 @@ from app.dispatch.domain import Sent, State, Way
 from app.dispatch.forms import PostedForm, SendForm
 from app.dispatch.models import DispatchRecipient
 from app.dispatch.queries import LetterRow
-from app.dispatch.services import Outcome
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, authorize, requires
@@ -24,7 +23,6 @@ from app.kernel.forms import Form
 from app.kernel.hooks import Task
 from app.kernel.mail_states import SENT, letter_state
 from app.kernel.outbox import OutboxMessage, letter_of
-from app.kernel.ui import long_date
 from app.kernel.web import BOTH, Answer, download_stored, see_done, see_other
 from app.kernel.words import counted
 from app.meetings import queries as meetings
@@ -215,7 +213,7 @@ def send(day: date) -> Answer:
     )
 
 
-def _outcome_words(done: Outcome) -> str:
+def _outcome_words(done: services.Outcome) -> str:
     parts = []
     if done.mails:
         parts.append(
@@ -314,7 +312,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
             PanelLink(
                 f"{row.recipient}, {row.paragraphs}",
                 url_for("dispatch.index", day=row.held_on),
-                note=f"Sammanträdet den {long_date(row.held_on)}",
+                note=f"Sammanträdet den {ui.long_date(row.held_on)}",
                 state=word,
                 kind=mark,
             )
@@ -339,7 +337,7 @@ def dispatch_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     days = dict.fromkeys(one.held_on for one in left if one.way is not Way.MAIL)
     return [
         Task(
-            f"Expediera beslut från den {long_date(day)}",
+            f"Expediera beslut från den {ui.long_date(day)}",
             url_for("dispatch.index", day=day),
         )
         for day in days

@@ -21,7 +21,6 @@ from app.figures.models import Breakdown, Figure, FigureBatch, Goal
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.history import HasIdentity
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -34,7 +33,7 @@ def save_batch(
     session: Session,
     *,
     actor: Actor,
-    subject: HasIdentity,
+    subject: history.HasIdentity,
     source: str,
     counts: Iterable[domain.FigureCount],
     goals: Iterable[JudgedGoal],

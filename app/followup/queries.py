@@ -12,13 +12,6 @@ from app.accounts.models import Person
 from app.applications import models
 from app.applications import queries as applications
 from app.applications.domain import WriterPart, agreeing
-from app.applications.domain.agreeing import (
-    GrantedLine,
-    PlannedPayment,
-    PlannedReport,
-    Terms,
-    counting,
-)
 from app.applications.domain.budget import ApplicationBudget, budget_of
 from app.applications.domain.changing import Grant, Line, Topic
 from app.applications.queries import TOPIC, changing, deciding, granted
@@ -240,7 +233,7 @@ def _counting(session: Session, found: Initiative) -> Sequence[models.Agreement]
     asked = select(models.Agreement).where(models.Agreement.id.in_(ids)).options(*parts)
     rows = db.remembered(session, f"agreements {ids}", lambda: session.scalars(asked).all())
     known = {one.id: one for one in rows}
-    return counting([known[one] for one in ids])
+    return agreeing.counting([known[one] for one in ids])
 
 
 def report_days(session: Session, found: Initiative) -> list[models.AgreementReport]:
@@ -254,7 +247,7 @@ def planned_payments(session: Session, found: Initiative) -> list[models.Agreeme
     return sorted(rows, key=lambda one: (one.due_on, one.id))
 
 
-def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...]:
+def granted_lines(session: Session, found: Initiative) -> tuple[agreeing.GrantedLine, ...]:
     """Return what is granted by cost and year after all changes: the only place for it.
 
     It is the budget that both parties have signed; each year adds up to what §§ have granted.
@@ -280,15 +273,15 @@ def _in_force(session: Session, found: Initiative) -> changing.InForce:
     )
     return changing.InForce(
         grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
-        terms=Terms(
+        terms=agreeing.Terms(
             budget=ApplicationBudget(
                 costs=tuple(c for one in signed for c in budget_of(one.budget).costs)
             ),
             reports=tuple(
-                PlannedReport(one.due_on, one.final) for one in report_days(session, found)
+                agreeing.PlannedReport(one.due_on, one.final) for one in report_days(session, found)
             ),
             payments=tuple(
-                PlannedPayment(p.due_on, p.ore) for p in planned_payments(session, found)
+                agreeing.PlannedPayment(p.due_on, p.ore) for p in planned_payments(session, found)
             ),
             terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
             our_signatory=signed[-1].our_signatory,

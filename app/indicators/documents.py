@@ -23,7 +23,6 @@ from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.reports import queries as reports
 from app.reports.domain.results import COLUMNS
-from app.reports.queries import SoFar, openly
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -113,7 +112,7 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
         said += f" Förbundet har beviljat {kronor(of_year)} för {year} och {whole} sammanlagt."
     # The very figures of the initiative's own public page: two periods could be subtracted.
     least = association.charter(session).smallest_group
-    results = openly(session, reports.schedule(session, found), least=least)
+    results = reports.openly(session, reports.schedule(session, found), least=least)
     reported = (
         _reported(found.id, results)
         if results
@@ -123,7 +122,7 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 
-def _reported(initiative_id: int, found: SoFar) -> Iterator[str | Table]:
+def _reported(initiative_id: int, found: reports.SoFar) -> Iterator[str | Table]:
     period = f"{day_words(found.since)} till och med {day_words(found.until)}"
     yield f"Huvudmannen har rapporterat från {period}. {found.results.summary()}".strip()
     if found.attended:

@@ -17,8 +17,6 @@ from sqlalchemy.orm import Session
 
 from app.config import Settings, SettingsError, data_home, make_private
 from app.kernel import audit, backup, causes, clock, conditions, db, health, schema, signs, worker
-from app.kernel.audit import AuditReport, Finding
-from app.kernel.backup import Manifest
 from app.kernel.backup_database import refusing
 from app.kernel.health import Condition, HealthState
 from app.kernel.json_files import ImportRefused
@@ -86,15 +84,15 @@ def verify(as_json: bool, head: str) -> None:  # noqa: FBT001 -- click gives it 
         raise SystemExit(1)
 
 
-def _missing_head(head: str, known: set[str]) -> tuple[Finding, ...]:
+def _missing_head(head: str, known: set[str]) -> tuple[audit.Finding, ...]:
     # On paper and on the page it stands in groups.
     if not head or "".join(head.split()).lower() in known:
         return ()
     sentence = "Förseglingen som har sparats utanför systemet finns inte i kedjan."
-    return (Finding("audit_seal", sentence),)
+    return (audit.Finding("audit_seal", sentence),)
 
 
-def _as_text(report: AuditReport, findings: tuple[Finding, ...]) -> str:
+def _as_text(report: audit.AuditReport, findings: tuple[audit.Finding, ...]) -> str:
     looked = [f"  {what}" for what in report.looked]
     lines = ["Kontrollerat:", *looked, *[f"FEL {one.place}: {one.sentence}" for one in findings]]
     if not findings:
@@ -104,7 +102,7 @@ def _as_text(report: AuditReport, findings: tuple[Finding, ...]) -> str:
     return "\n".join([*lines, _head_words(report.head)])
 
 
-def _as_json(report: AuditReport, findings: tuple[Finding, ...]) -> str:
+def _as_json(report: audit.AuditReport, findings: tuple[audit.Finding, ...]) -> str:
     said = {
         "looked": list(report.looked),
         "findings": [asdict(one) for one in findings],
@@ -178,7 +176,7 @@ def _existing(path: Path) -> Path:
     return next(one for one in path.absolute().parents if os.path.exists(one))  # noqa: PTH110
 
 
-def _contents(made: Manifest) -> str:
+def _contents(made: backup.Manifest) -> str:
     return (
         f"{sum(made.rows.values())} rader i {len(made.rows)} tabeller och {len(made.files)} filer, "
         f"senaste förseglingen {made.seal or 'saknas'}"

@@ -1,7 +1,5 @@
 """How the installation is: each part says what is right, and what to do about what is not."""
 
-from __future__ import annotations
-
 import logging
 import threading
 import time

@@ -5,10 +5,9 @@ from sqlalchemy.orm import Session
 from app.kernel import history, outbox
 from app.kernel.actor import Actor
 from app.kernel.hooks import Hook
-from app.kernel.outbox import OutboxMessage
 from app.letters import queries
 
-addressed_at: Hook[[Session, OutboxMessage], str | None] = Hook("letters.addressed_at")
+addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook("letters.addressed_at")
 """Answers with the page where a letter's address is chosen, when that is not the register."""
 
 _note = history.Noting("letters")

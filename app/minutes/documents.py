@@ -10,8 +10,6 @@ from app.kernel.words import capfirst, day_words, listed
 from app.meetings.domain import StandingPart
 from app.minutes.domain import acts, freezing, outcomes, roster, sentences
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, lines_of
-from app.minutes.domain.freezing import AttestationDates
-from app.minutes.domain.roster import Roster, RosterLine
 from app.minutes.domain.terms import LISTS, runs, runs_label, signatures_at
 from app.minutes.models import MinutesVersion
 
@@ -63,7 +61,7 @@ def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
     }
 
 
-def dates_of(facts: MinutesFacts) -> AttestationDates:
+def dates_of(facts: MinutesFacts) -> freezing.AttestationDates:
     """Return when the minutes are to be attested, by the association's rules (rule K7)."""
     return freezing.attestation_dates(facts.hours.last_day, facts.charter)
 
@@ -128,7 +126,7 @@ def _attestation_words(facts: MinutesFacts) -> str:
     return capfirst(f"{place}, {when}" if place else when)
 
 
-def _rosters(lists: Roster) -> Context:
+def _rosters(lists: roster.Roster) -> Context:
     groups = (lists.deciding, lists.not_serving, lists.others)
     return {
         name: [_person(name, entry) for entry in group]
@@ -136,7 +134,7 @@ def _rosters(lists: Roster) -> Context:
     }
 
 
-def _absent(entries: Sequence[RosterLine]) -> list[Value]:
+def _absent(entries: Sequence[roster.RosterLine]) -> list[Value]:
     """Return those with a seat who never came."""
     return [
         {name: value for name, value in _person("franvarande", one).items() if name != "paragrafer"}
@@ -144,7 +142,7 @@ def _absent(entries: Sequence[RosterLine]) -> list[Value]:
     ]
 
 
-def _person(group: str, entry: RosterLine) -> Context:
+def _person(group: str, entry: roster.RosterLine) -> Context:
     person: Context = {
         "namn": entry.name,
         "roll": entry.role,

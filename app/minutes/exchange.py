@@ -19,7 +19,6 @@ from app.earlier import queries as earlier
 from app.kernel import counters, history, notation
 from app.kernel.actor import Actor
 from app.kernel.exchange import FilePart, Format, Json, LeftOut, Parts, RowLink, moving
-from app.kernel.exchange.moving import FileReading
 from app.kernel.json_files import JsonProblem
 from app.kernel.occasion import Occasion
 from app.meetings import queries as meetings
@@ -33,11 +32,10 @@ from app.meetings.models import (
     Summons,
     SummonsRecipient,
 )
-from app.minutes import models
+from app.minutes import models, queries
 from app.minutes.domain import terms
 from app.minutes.domain.facts import WRITING_STATES
 from app.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Outcome
-from app.minutes.queries import numbers_in
 from app.minutes.services.attestation import note_imported
 from app.registry import queries as registry_queries
 from app.registry import services as registry
@@ -96,7 +94,7 @@ def _series(_file: object, given: Json, meeting: Meeting) -> str | None:
     return terms.series_of(meeting.body_id, meeting.held_on.year) if numbered else None
 
 
-def _day(file: FileReading, given: Json, _: object) -> Occasion:
+def _day(file: moving.FileReading, given: Json, _: object) -> Occasion:
     body = file.session.scalars(select(Body).where(Body.name == given["body"])).one()
     return meetings.free_occasion(file.session, body, date.fromisoformat(given["held_on"]))
 
@@ -441,7 +439,7 @@ def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
             "$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other}."
         )
     series = body.id, hours.held_on.year
-    used = numbers_in(session, *series) | earlier.numbers(session, *series)
+    used = queries.numbers_in(session, *series) | earlier.numbers(session, *series)
     for place, paragraph in enumerate(document["paragraphs"]):
         if paragraph["number"] in used:
             words = f"§ {paragraph['number']} är redan använd i {body.name} det året."

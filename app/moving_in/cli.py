@@ -18,7 +18,6 @@ from app.moving_in import documents, queries
 from app.moving_in.domain import moves
 from app.moving_in.domain.rows import Context, ImportRow, texts
 from app.moving_in.services import KINDS, drafting, saving
-from app.moving_in.services.drafting import Reading
 from app.moving_in.services.kind import Kind
 
 
@@ -92,7 +91,7 @@ def _files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:
                 yield path.name, file.read(MAX_UPLOAD + 1)
 
 
-def _print_reading(kind: Kind, reading: Reading, *, whole: bool) -> bool:
+def _print_reading(kind: Kind, reading: drafting.Reading, *, whole: bool) -> bool:
     """Tell what is unsure and what is wrong, and all the rest if asked; False when it is wrong."""
     if reading.refusal:
         click.echo(reading.refusal, err=True)
@@ -116,15 +115,15 @@ def _print_reading(kind: Kind, reading: Reading, *, whole: bool) -> bool:
     return not any(fault for row in reading.rows for fault in moves.faults(groups, row))
 
 
-def _where(kind: Kind, reading: Reading, row: ImportRow) -> str:
+def _where(kind: Kind, reading: drafting.Reading, row: ImportRow) -> str:
     words = (reading.name, row.where, moves.title(kind.by_name[row.group], row))
     return ", ".join(dict.fromkeys(filter(None, words)))
 
 
-def _save(kind: Kind, readings: Sequence[Reading], context: Context) -> None:
+def _save(kind: Kind, readings: Sequence[drafting.Reading], context: Context) -> None:
     if not context.association:
         raise click.ClickException("Förbundet är inte upplagt ännu. Gör det först, i webbläsaren.")
-    by_part: dict[int, Reading] = {}
+    by_part: dict[int, drafting.Reading] = {}
     try:
         with db.own_transaction() as session:
             move = drafting.add(session, actor=None, readings=readings)

@@ -20,16 +20,12 @@ from app.kernel.hooks import Task, in_order, tasks
 from app.kernel.settings import settings
 from app.kernel.spreadsheets import as_xlsx
 from app.kernel.web import Answer, download_xlsx, see_other
-from app.meetings.domain import STATE_WORDS, UNSENT
-from app.meetings.domain.journey import can_be_led
-from app.meetings.domain.replying import answer_words
+from app.meetings.domain import STATE_WORDS, UNSENT, journey, replying
 from app.meetings.policies import READ_AGENDA
 from app.meetings.queries.replies import replies_ahead
 from app.minutes.policies import WRITE_MINUTES
 from app.overview import domain, queries
-from app.overview.domain import When
 from app.reading import queries as reading
-from app.reading.queries import ReadSoFar
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -58,7 +54,7 @@ def index() -> Answer:
     own.sort(key=lambda task: domain.later_day(task, day, coming))
     some, more = domain.taken_in(own)
     numbers = Counter(domain.when(task, day, coming) for task in own)
-    groups: dict[When, list[dict[str, Any]]] = {when: [] for when in When}
+    groups: dict[domain.When, list[dict[str, Any]]] = {when: [] for when in domain.When}
     new = all(one.state in UNSENT for one in [*today, *meetings])
     shown = _shown(session, [*first, *some])
     for task, row in zip(some, shown[len(first) :], strict=True):
@@ -127,13 +123,13 @@ class Card(NamedTuple):
     meeting: Meeting
     today: bool
     answer: tuple[str, str]  # its mark and its word, or nothing when nobody has asked
-    read: ReadSoFar | None  # nothing before there is anything to read
+    read: reading.ReadSoFar | None  # nothing before there is anything to read
     leads: bool  # it goes on or is about to, and this person leads it
 
 
 def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: date) -> list[Card]:
     asked = {
-        row.meeting_id: answer_words(row.answer)
+        row.meeting_id: replying.answer_words(row.answer)
         for row in replies_ahead(session, day)
         if row.person_id == actor.person_id
     }
@@ -145,7 +141,7 @@ def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: dat
             reading.standing(session, one, actor.person_id)
             if actor.may(READ_AGENDA, one) and one.state not in UNSENT
             else None,
-            can_be_led(one.state, one.held_on, day) and actor.may(WRITE_MINUTES, one),
+            journey.can_be_led(one.state, one.held_on, day) and actor.may(WRITE_MINUTES, one),
         )
         for one in meetings
     ]
@@ -215,8 +211,8 @@ def _happenings(limit: int) -> tuple[datetime | None, list[domain.Happening]]:
     return since, domain.once(rows, limit=limit)
 
 
-def _heading(when: When, coming: date | None) -> str:
-    return f"{when} {ui.day_and_month(coming)}" if when is When.MEETING else when
+def _heading(when: domain.When, coming: date | None) -> str:
+    return f"{when} {ui.day_and_month(coming)}" if when is domain.When.MEETING else when
 
 
 @pages.get("/oversikt/kontroll")

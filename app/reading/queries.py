@@ -14,7 +14,6 @@ from app.kernel import db
 from app.kernel.db import Statement, prepared
 from app.meetings import queries as meetings
 from app.meetings.models import AgendaItem, Annex, Meeting
-from app.meetings.queries import ItemRow
 from app.packets.models import PdfCopy
 from app.reading.domain import Digests, changes, digests
 from app.reading.models import PrivateNote, ReadMark
@@ -62,13 +61,13 @@ def _notes(*, meeting_id: int, person_id: int) -> Statement:
     )
 
 
-def shown(items: tuple[ItemRow, ...]) -> Digests:
+def shown(items: tuple[meetings.ItemRow, ...]) -> Digests:
     """Return what tells each item from how it was read before."""
     return {str(item.id): _digests(item) for item in items}
 
 
 @lru_cache(maxsize=512)  # items, some 2 to 10 kB each
-def _digests(item: ItemRow) -> Mapping[str, str]:
+def _digests(item: meetings.ItemRow) -> Mapping[str, str]:
     return digests(
         heading=item.heading,
         presenter=item.presenter,

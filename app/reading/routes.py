@@ -17,7 +17,6 @@ from app.config import ROOT
 from app.documents import services as documents
 from app.documents.domain import CSV, JPEG, PDF, PNG, TXT
 from app.documents.pdf import drawing
-from app.documents.pdf.drawing import Sizes
 from app.kernel import clock, db, web
 from app.kernel.authz import PUBLIC, acting, authorize, csrf_token, current_actor, requires
 from app.kernel.errors import NotFound
@@ -29,11 +28,9 @@ from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingState
 from app.meetings.domain.agenda import KIND_WORDS
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
-from app.meetings.queries import AnnexRow, ItemRow, Papers
 from app.meetings.services import summoning
 from app.packets import queries as packets
 from app.reading import domain, queries, services
-from app.reading.domain import Digests, TextSize
 from app.reading.queries import NoteRow
 from app.registry.domain import READ_REGISTER
 
@@ -95,12 +92,12 @@ def _meeting(day: date) -> Meeting:
     return found
 
 
-def _read(session: Session, meeting: Meeting) -> Papers:
+def _read(session: Session, meeting: Meeting) -> meetings.Papers:
     """Return what the person reads: the office what is being written, others what was sent."""
     return meetings.papers(session, meeting, written=acting().may(PLAN_MEETINGS, meeting))
 
 
-def _annex(meeting: Meeting, number: int) -> AnnexRow:
+def _annex(meeting: Meeting, number: int) -> meetings.AnnexRow:
     office = acting().may(PLAN_MEETINGS, meeting)
     return meetings.annex_read(db.session(), meeting, number, written=office)
 
@@ -145,7 +142,7 @@ def papers(day: date) -> Answer:
     return answer
 
 
-def _news(read: Papers, meeting: Meeting, changed: Mapping[str, str]) -> Mapping[str, str]:
+def _news(read: meetings.Papers, meeting: Meeting, changed: Mapping[str, str]) -> Mapping[str, str]:
     """Return by item what is new; to the office also where others read something else."""
     if read.sent is not None:
         return changed
@@ -164,7 +161,7 @@ class Section(NamedTuple):
 
 
 def _sections(
-    items: tuple[ItemRow, ...],
+    items: tuple[meetings.ItemRow, ...],
     here: str,
     changed: Mapping[str, str],
     notes: Iterable[NoteRow],
@@ -189,17 +186,17 @@ def _sections(
 class ListedPaper(NamedTuple):
     """An annex under its item; ``copied`` when it can be had as PDF too."""
 
-    annex: AnnexRow
+    annex: meetings.AnnexRow
     words: str
     path: str
     version: str
     kind: str
     copied: bool
-    pages: Sizes
+    pages: drawing.Sizes
 
 
 def _papers(
-    annexes: tuple[AnnexRow, ...], here: str, label: str, copies: Mapping[str, str]
+    annexes: tuple[meetings.AnnexRow, ...], here: str, label: str, copies: Mapping[str, str]
 ) -> Markup:
     """Return the annexes of an item, each with its pages as far as they can be drawn."""
     if not annexes:
@@ -219,7 +216,7 @@ def _papers(
     return _part("paper_list", papers, label, _SHOWN, _IMAGES)
 
 
-def _pages(annex: AnnexRow, copies: Mapping[str, str]) -> Sizes:
+def _pages(annex: meetings.AnnexRow, copies: Mapping[str, str]) -> drawing.Sizes:
     pdf = annex.sha256 if annex.media_type == PDF else copies.get(annex.sha256)
     try:
         return _sizes(pdf) if pdf else ()
@@ -228,7 +225,7 @@ def _pages(annex: AnnexRow, copies: Mapping[str, str]) -> Sizes:
 
 
 @lru_cache(maxsize=4 * _REMEMBERED)
-def _sizes(pdf: str) -> Sizes:
+def _sizes(pdf: str) -> drawing.Sizes:
     return drawing.sizes(storage().get(pdf))
 
 
@@ -245,7 +242,7 @@ def _part(name: str, *facts: Hashable) -> Markup:
     return made
 
 
-def _at_their_items(notes: Iterable[NoteRow], items: Iterable[ItemRow]) -> list[NoteRow]:
+def _at_their_items(notes: Iterable[NoteRow], items: Iterable[meetings.ItemRow]) -> list[NoteRow]:
     """Return the notes, those on items that only the summons still has at their place there."""
     kept = list(notes)
     taken = {note.item_id for note in kept}
@@ -258,7 +255,7 @@ def _at_their_items(notes: Iterable[NoteRow], items: Iterable[ItemRow]) -> list[
     ]
 
 
-def _first_time(meeting: Meeting, shown: Digests) -> None:
+def _first_time(meeting: Meeting, shown: domain.Digests) -> None:
     """Note what is read the first time, so that the next time shows what has changed."""
     try:
         with db.own_transaction() as own:
@@ -276,10 +273,10 @@ def _opened(meeting: Meeting) -> None:
         summoning.remember_opening(session, summons_id=sent.id, person_id=acting().person_id)
 
 
-def _size() -> TextSize:
+def _size() -> domain.TextSize:
     """Return the text size that this device has chosen."""
     kept = request.cookies.get(_SIZE_COOKIE, "")
-    return TextSize(kept) if kept in set(TextSize) else TextSize.ORDINARY
+    return domain.TextSize(kept) if kept in set(domain.TextSize) else domain.TextSize.ORDINARY
 
 
 @pages.post(_PAPERS)
@@ -299,7 +296,7 @@ def text_size(day: date) -> Answer:
     """Remember on this device how large the text is to be."""
     wanted = request.form.get("size", "")
     answer = make_response(web.see_other("reading.papers", day=day))
-    if wanted in set(TextSize):
+    if wanted in set(domain.TextSize):
         answer.set_cookie(
             _SIZE_COOKIE, wanted, max_age=_YEAR, samesite="Lax", secure=request.is_secure, path="/"
         )

@@ -13,7 +13,6 @@ from sqlalchemy import inspect, select
 
 from app.accounts import services as accounts
 from app.accounts.models import Person
-from app.accounts.services import PersonFacts
 from app.association.models import Body, MemberOrganisation
 from app.documents import queries as documents_queries
 from app.documents import services as documents
@@ -21,17 +20,7 @@ from app.documents.domain import clean_filename
 from app.documents.models import Document, FileVersion
 from app.kernel import exchange
 from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import (
-    PLACE,
-    FilePart,
-    FileSurvey,
-    Json,
-    LeftOut,
-    ListedRows,
-    Reference,
-    closed,
-    described,
-)
+from app.kernel.exchange import FilePart, FileSurvey, Json, LeftOut, ListedRows, Reference
 from app.kernel.exchange.moving import FileReading, Writing
 from app.kernel.json_files import JsonProblem
 from app.kernel.notation import keys_for
@@ -105,7 +94,9 @@ def shape_of(part: FilePart, **more: Json) -> Json:
     """Return the schema of such a row, with what else the file says beside it."""
     columns = dict(part.columns())
     needed = [name for name, one in columns.items() if exchange.is_needed(one)]
-    return closed({name: described(one) for name, one in columns.items()} | more, [*needed, *more])
+    return exchange.closed(
+        {name: exchange.described(one) for name, one in columns.items()} | more, [*needed, *more]
+    )
 
 
 def twice(path: str, values: Iterable[Any], what: str) -> Iterator[JsonProblem]:
@@ -163,7 +154,7 @@ class Somebody(Reference):
         found = file.session.scalar(select(Person.id).where(*same).order_by(Person.id).limit(1))
         if found is not None:
             return found
-        facts = PersonFacts(**read_row(PERSON, given))
+        facts = accounts.PersonFacts(**read_row(PERSON, given))
         made = accounts.create_person(file.session, actor=file.actor, facts=facts)
         file.session.flush()
         return made.id
@@ -294,8 +285,11 @@ class Files(ListedRows):
     name = "documents"
     no_bytes = "väntade base64 utan mellanslag och radbyten."
     other_bytes = "väntade {}, som är innehållets. Filen kan ha ändrats på vägen."
-    shape = closed(
-        {"document": PLACE, "version": described(inspect(FileVersion).columns["number"])},
+    shape = exchange.closed(
+        {
+            "document": exchange.PLACE,
+            "version": exchange.described(inspect(FileVersion).columns["number"]),
+        },
         ("document", "version"),
     )
 
@@ -303,7 +297,7 @@ class Files(ListedRows):
         """Return the schema of a document."""
         versions = {"type": "array", "minItems": 1, "items": shape_of(VERSION, content=_CONTENT)}
         fields = {"kind": WORDS, "title": TEXT, "versions": versions}
-        return closed(fields, fields)
+        return exchange.closed(fields, fields)
 
     def written(self, file: Writing, own: Any) -> Any:
         """Return the place of the file's document and the number of its version."""
@@ -382,7 +376,7 @@ class Files(ListedRows):
 class SingleFiles(Files):
     """Every file with its bytes, each a document of its own, by its place in the list."""
 
-    shape = PLACE
+    shape = exchange.PLACE
     no_bytes = "väntade filens innehåll som base64."
     other_bytes = "kontrollsumman stämmer inte med innehållet."
 

@@ -15,7 +15,6 @@ from app.documents.models import FileVersion
 from app.kernel import clock, db, history, searching
 from app.kernel.db import Base, Statement, prepared
 from app.kernel.errors import NotFound
-from app.kernel.history import AuditEntry
 from app.registry import domain
 from app.registry.domain import CaseState, RecordDirection, days_late
 from app.registry.models import Case, Record, RecordFile
@@ -316,8 +315,8 @@ def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
                     yield select(key.parent)
 
 
-def log(session: Session, *, year: int) -> Sequence[AuditEntry]:
+def log(session: Session, *, year: int) -> Sequence[history.AuditEntry]:
     """Return everything that was done in the register during a year, oldest first (rule O4)."""
-    own = AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__])
-    found = select(AuditEntry).where(own, *history.during(year))
-    return session.scalars(found.order_by(AuditEntry.id)).all()
+    own = history.AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__])
+    found = select(history.AuditEntry).where(own, *history.during(year))
+    return session.scalars(found.order_by(history.AuditEntry.id)).all()

@@ -9,7 +9,6 @@ from app.kernel.web import Answer, see_other
 from app.kernel.words import counted
 from app.reminders import queries, services
 from app.reminders.domain import SEND_REMINDERS
-from app.reminders.queries import Key
 
 SHOWN = 50
 pages = Blueprint("reminders", __name__, url_prefix="/paminnelser")
@@ -35,7 +34,7 @@ def _key(one: services.AwaitedState) -> str:
     return "{}:{}".format(*one.awaited.key)
 
 
-def _asked() -> list[Key]:
+def _asked() -> list[queries.Key]:
     """Return what the buttons name: "opinion:3", several with commas."""
     parts = [one.partition(":") for one in request.form.get("om", "").split(",")]
     return [(table, int(row_id)) for table, _, row_id in parts if row_id.isdecimal()]

@@ -13,14 +13,8 @@ from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 from app.minutes.queries.frozen import of_signers, versions_of
+from app.review import models
 from app.review.domain import ReadingRow, WaitingSigner
-from app.review.models import (
-    ReviewComment,
-    ReviewMark,
-    ReviewReading,
-    ReviewRefusal,
-    ReviewReminder,
-)
 
 
 class SentBack(NamedTuple):
@@ -48,26 +42,28 @@ class Round(NamedTuple):
     unresolved: int  # comments on any version of the meeting
 
 
-def comments(session: Session, version: MinutesVersion) -> Sequence[ReviewComment]:
+def comments(session: Session, version: MinutesVersion) -> Sequence[models.ReviewComment]:
     """Return the comments on a version and on those before and after it, as they were written."""
     return _comments(session, versions_of(version.meeting_id, version.paragraph_id))
 
 
-def comments_at(session: Session, paragraph_id: int) -> Sequence[ReviewComment]:
+def comments_at(session: Session, paragraph_id: int) -> Sequence[models.ReviewComment]:
     """Return the comments on one §, in the order they were written."""
-    return _comments(session, ReviewComment.paragraph_id == paragraph_id)
+    return _comments(session, models.ReviewComment.paragraph_id == paragraph_id)
 
 
-def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[ReviewComment]:
-    asked = select(ReviewComment).join(ReviewComment.version).where(which)
+def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[models.ReviewComment]:
+    asked = select(models.ReviewComment).join(models.ReviewComment.version).where(which)
     return session.scalars(
-        asked.options(contains_eager(ReviewComment.version)).order_by(ReviewComment.id)
+        asked.options(contains_eager(models.ReviewComment.version)).order_by(
+            models.ReviewComment.id
+        )
     ).all()
 
 
-def comment(session: Session, comment_id: int) -> ReviewComment:
+def comment(session: Session, comment_id: int) -> models.ReviewComment:
     """Return one comment's row; raises NotFound."""
-    return db.required(session.get(ReviewComment, comment_id))
+    return db.required(session.get(models.ReviewComment, comment_id))
 
 
 def addresses(session: Session, version_id: int) -> dict[int, str]:
@@ -91,23 +87,23 @@ def paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:
     return {number: paragraph_id for number, paragraph_id in rows if number is not None}
 
 
-def mark(session: Session, *, version_id: int, person_id: int) -> ReviewMark | None:
+def mark(session: Session, *, version_id: int, person_id: int) -> models.ReviewMark | None:
     """Return somebody's ready mark on a version."""
     return session.scalar(
-        select(ReviewMark).filter_by(minutes_version_id=version_id, person_id=person_id)
+        select(models.ReviewMark).filter_by(minutes_version_id=version_id, person_id=person_id)
     )
 
 
 def marked(session: Session, version_id: int) -> set[int]:
     """Return who (person id) has nothing more to say about a version."""
-    wanted = ReviewMark.minutes_version_id == version_id
-    return set(session.scalars(select(ReviewMark.person_id).where(wanted)))
+    wanted = models.ReviewMark.minutes_version_id == version_id
+    return set(session.scalars(select(models.ReviewMark.person_id).where(wanted)))
 
 
-def refusal(session: Session, version_id: int) -> ReviewRefusal | None:
+def refusal(session: Session, version_id: int) -> models.ReviewRefusal | None:
     """Return who sent a version back and why, None when nobody did."""
-    wanted = ReviewRefusal.minutes_version_id == version_id
-    return session.scalar(select(ReviewRefusal).where(wanted))
+    wanted = models.ReviewRefusal.minutes_version_id == version_id
+    return session.scalar(select(models.ReviewRefusal).where(wanted))
 
 
 def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
@@ -116,34 +112,36 @@ def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
         session,
         ReadingRow,
         select(
-            ReviewReading.person_id,
+            models.ReviewReading.person_id,
             MinutesVersion.id.label("version_id"),
             MinutesVersion.number.label("version_number"),
-            ReviewReading.read_at,
-            ReviewReading.fingerprints,
+            models.ReviewReading.read_at,
+            models.ReviewReading.fingerprints,
         )
-        .join(MinutesVersion, MinutesVersion.id == ReviewReading.minutes_version_id)
+        .join(MinutesVersion, MinutesVersion.id == models.ReviewReading.minutes_version_id)
         .where(
             versions_of(version.meeting_id, version.paragraph_id),
             MinutesVersion.number <= version.number,
         )
-        .order_by(MinutesVersion.number, ReviewReading.id),
+        .order_by(MinutesVersion.number, models.ReviewReading.id),
     )
 
 
 def has_read(session: Session, *, version_id: int, person_id: int) -> bool:
     """Say whether somebody has opened a version."""
-    wanted = select(ReviewReading.id).filter_by(minutes_version_id=version_id, person_id=person_id)
+    wanted = select(models.ReviewReading.id).filter_by(
+        minutes_version_id=version_id, person_id=person_id
+    )
     return session.scalar(wanted) is not None
 
 
 def waiting(session: Session) -> list[WaitingSigner]:
     """Return every signature that a frozen version waits for, by meeting and version."""
     reminded = (
-        select(func.max(ReviewReminder.sent_on))
+        select(func.max(models.ReviewReminder.sent_on))
         .where(
-            ReviewReminder.minutes_version_id == Signer.minutes_version_id,
-            ReviewReminder.person_id == Signer.person_id,
+            models.ReviewReminder.minutes_version_id == Signer.minutes_version_id,
+            models.ReviewReminder.person_id == Signer.person_id,
         )
         .scalar_subquery()
     )
@@ -169,12 +167,14 @@ def unresolved(session: Session) -> list[Commented]:
     statement = (
         select(
             Meeting.day.label("held_on"),
-            func.max(ReviewComment.minutes_version_id).label("version_id"),
-            func.count(ReviewComment.id).label("comments"),
+            func.max(models.ReviewComment.minutes_version_id).label("version_id"),
+            func.count(models.ReviewComment.id).label("comments"),
         )
-        .join(MinutesVersion, MinutesVersion.id == ReviewComment.minutes_version_id)
+        .join(MinutesVersion, MinutesVersion.id == models.ReviewComment.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .where(ReviewComment.resolved_at.is_(None), ReviewComment.by_office.is_(False))
+        .where(
+            models.ReviewComment.resolved_at.is_(None), models.ReviewComment.by_office.is_(False)
+        )
         .group_by(Meeting.id, Meeting.held_on)
         .order_by(Meeting.held_on)
     )
@@ -190,8 +190,8 @@ def sent_back(session: Session) -> list[SentBack]:
         later.c.number > MinutesVersion.number,
     )
     statement = (
-        select(Meeting.day.label("held_on"), ReviewRefusal.name, ReviewRefusal.reason)
-        .join(MinutesVersion, MinutesVersion.id == ReviewRefusal.minutes_version_id)
+        select(Meeting.day.label("held_on"), models.ReviewRefusal.name, models.ReviewRefusal.reason)
+        .join(MinutesVersion, MinutesVersion.id == models.ReviewRefusal.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .where(
             Meeting.state == MeetingState.MINUTES_DRAFTING,
@@ -207,9 +207,9 @@ def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | N
     """Return how it stands with the whole minutes as frozen last, None before the first time."""
     same_meeting = MinutesVersion.__table__.alias("same_meeting")
     left = (
-        select(func.count(ReviewComment.id))
-        .join(same_meeting, same_meeting.c.id == ReviewComment.minutes_version_id)
-        .where(same_meeting.c.meeting_id == meeting_id, ReviewComment.resolved_at.is_(None))
+        select(func.count(models.ReviewComment.id))
+        .join(same_meeting, same_meeting.c.id == models.ReviewComment.minutes_version_id)
+        .where(same_meeting.c.meeting_id == meeting_id, models.ReviewComment.resolved_at.is_(None))
         .scalar_subquery()
     )
     own = exists().where(

@@ -21,7 +21,6 @@ from app.minutes.domain.freezing import attestation_dates
 from app.minutes.domain.terms import signed_for
 from app.review import models, notifications, queries
 from app.review.domain import WaitingSigner, fingerprints, labels_of, to_remind
-from app.review.notifications import Letter
 
 if TYPE_CHECKING:
     from app.minutes.models import MinutesVersion
@@ -64,10 +63,10 @@ def queue_to_those_who_signed(
             notifications.queue_unlocked(session, letter, (signer.name, email))
 
 
-def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> Letter:
+def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> notifications.Letter:
     held = meetings.meeting(session, version.meeting_id)
     immediate = version.data["paragrafer"][0]["nummer"] if version.paragraph_id else ""
-    return Letter(
+    return notifications.Letter(
         version=version,
         association=association.get_association(session).name,
         what=f"{immediate} i protokollet" if immediate else "Protokollet",

@@ -19,12 +19,11 @@ from app.kernel.forms import (
 )
 from app.social_accounts.domain import gender, goals
 from app.social_accounts.domain.examples import PARTS
-from app.social_accounts.domain.goals import Aim, Bound, Yardstick
 
 _PROSE = 20_000  # characters
 
 
-def _grouped(yardsticks: Mapping[str, Yardstick]) -> dict[str, Any]:
+def _grouped(yardsticks: Mapping[str, goals.Yardstick]) -> dict[str, Any]:
     """Return choices under their origins, after one that chooses nothing."""
     found: dict[str, Any] = {"": "Välj"}
     for one in yardsticks.values():
@@ -86,23 +85,23 @@ class GoalForm(Placed):
     bound = RadioField(
         "Resultatet ska vara",
         choices={one.value: word for one, word in goals.BOUND_WORDS.items()},
-        default=Bound.AT_LEAST.value,
+        default=goals.Bound.AT_LEAST.value,
     )
     target = Whole(
         "Målvärde",
         description="Procent för en andel, annars ett antal. Lämna tomt för ja eller nej.",
     )
 
-    def offer(self, yardsticks: Mapping[str, Yardstick]) -> None:
+    def offer(self, yardsticks: Mapping[str, goals.Yardstick]) -> None:
         """Give the measures to choose among."""
         self._yardsticks, self.measure.choices = yardsticks, _grouped(yardsticks)
-        if self.bound.data == Bound.YES:
-            self.bound.data = Bound.AT_LEAST.value
+        if self.bound.data == goals.Bound.YES:
+            self.bound.data = goals.Bound.AT_LEAST.value
 
-    def aim(self) -> Aim:
+    def aim(self) -> goals.Aim:
         """Return the goal as it was typed; raises DomainError on a target that does not suit."""
         by = self._yardsticks[self.measure.data]
-        return goals.aim(self.text.data or "", by, Bound(self.bound.data), self.target.data)
+        return goals.aim(self.text.data or "", by, goals.Bound(self.bound.data), self.target.data)
 
 
 class ResultForm(EditForm):
@@ -138,7 +137,7 @@ class MeasureForm(EditForm):
     men = Whole("Män")
     men_whole = Whole("Av antal män som svarade")
 
-    def offer(self, sources: Mapping[str, Yardstick]) -> None:
+    def offer(self, sources: Mapping[str, goals.Yardstick]) -> None:
         """Give the sources to choose among."""
         self.source.choices = _grouped(sources)
 

@@ -6,8 +6,7 @@ from sqlalchemy.orm import Session
 from app.accounts import notifications, queries
 from app.accounts.domain import Purpose, clean_code
 from app.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
-from app.accounts.services import passkeys, strong
-from app.accounts.services.sessions import note, revoke_all
+from app.accounts.services import passkeys, sessions, strong
 from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
@@ -164,12 +163,12 @@ def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int
         raise DomainError("accounts.nothing_to_reset")
     for model in (Totp, Passkey, RecoveryCode):
         session.execute(delete(model).where(model.user_id == user.id))
-    revoke_all(session, user.id)
+    sessions.revoke_all(session, user.id)
     by = actor.name if actor else "Den som sköter servern"
     notifications.send_reset(session, user, by=by)
     sentence = f"återställde tvåstegsinloggningen för {person.name}"
-    note(session, actor, person, "reset_second_factor", sentence)
+    sessions.note(session, actor, person, "reset_second_factor", sentence)
 
 
 def _log(session: Session, actor: Actor, action: str, sentence: str) -> None:
-    note(session, actor, queries.user(session, actor.user_id), action, sentence)
+    sessions.note(session, actor, queries.user(session, actor.user_id), action, sentence)

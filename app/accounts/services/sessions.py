@@ -8,7 +8,6 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.accounts import domain, queries
-from app.accounts.domain import KnownBrowser, Purpose
 from app.accounts.models import LoginAttempt, LoginSession, PasskeyChallenge, PendingLogin, User
 from app.accounts.services import passkeys, strong
 from app.kernel import clock, history
@@ -43,7 +42,7 @@ def login(
     password: str,
     address: str,
     user_agent: str,
-    browser: KnownBrowser | None = None,
+    browser: domain.KnownBrowser | None = None,
 ) -> SignedInAs | SecondStep:
     """Open a session for the right e-mail address and password, or go on to the second step.
 
@@ -101,7 +100,7 @@ def waiting_login(session: Session, token: str) -> PendingLogin:
 def begin_second_step(session: Session, *, token: str) -> str:
     """Return, as JSON, what the browser asks a passkey of the waiting login."""
     waiting = waiting_login(session, token)
-    return passkeys.begin_assertion(session, waiting.user_id, Purpose.LOGIN)
+    return passkeys.begin_assertion(session, waiting.user_id, domain.Purpose.LOGIN)
 
 
 def finish_login(
@@ -114,7 +113,7 @@ def finish_login(
     """
     waiting = waiting_login(session, token)
     user = waiting.user
-    how = strong.second_factor(session, user, code, assertion, purpose=Purpose.LOGIN)
+    how = strong.second_factor(session, user, code, assertion, purpose=domain.Purpose.LOGIN)
     waiting.consumed_at = clock.now()
     strong.forget_failures(session, strong.own_limits(user, "second-step"))
     if how == "recovery":

@@ -23,14 +23,12 @@ from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
 from app.accounts import domain, queries
-from app.accounts.domain import KnownBrowser, Purpose
 from app.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
 from app.accounts.services import passkeys
 from app.kernel import clock, db, health, hiding
 from app.kernel.actor import Actor
 from app.kernel.conditions import reading
 from app.kernel.errors import DomainError
-from app.kernel.health import Condition, HealthState
 from app.kernel.settings import settings
 
 # OWASP's second choice: strong enough, and four logins at once stay under a worker's memory.
@@ -64,7 +62,7 @@ def renew(user: User, password: str) -> None:
 
 
 def login_limits(
-    email: str, address: str, user: User | None, browser: KnownBrowser | None
+    email: str, address: str, user: User | None, browser: domain.KnownBrowser | None
 ) -> dict[str, int]:
     """Return how many failures each key may have within the window, when somebody logs in.
 
@@ -282,14 +280,14 @@ def second_factor(
     code: str = "",
     assertion: str = "",
     *,
-    purpose: Purpose = Purpose.SIGN,
+    purpose: domain.Purpose = domain.Purpose.SIGN,
     bound_to: str = "",
 ) -> str:
     """Check a passkey's answer or a code, count wrong ones, and return which it was.
 
     Returns "passkey", "totp" or "recovery"; the last never when the purpose is to sign.
     """
-    allowed = own_limits(user, "second-step" if purpose is Purpose.LOGIN else "signed-in")
+    allowed = own_limits(user, "second-step" if purpose is domain.Purpose.LOGIN else "signed-in")
     refuse_too_many(session, allowed)
     try:
         if assertion:
@@ -302,14 +300,14 @@ def second_factor(
         raise
 
 
-def _by_code(session: Session, user: User, code: str, purpose: Purpose) -> str:
+def _by_code(session: Session, user: User, code: str, purpose: domain.Purpose) -> str:
     if not code:
         raise DomainError("accounts.code_missing", field="code")
     factors = queries.second_factors(session, user.id)
     if domain.is_app_code(code) and factors.totp is not None and factors.app_ready:
         use_app_code(session, factors.totp, code)
         return "totp"
-    if purpose is not Purpose.SIGN and use_recovery_code(session, user.id, code):
+    if purpose is not domain.Purpose.SIGN and use_recovery_code(session, user.id, code):
         return "recovery"
     raise DomainError("accounts.wrong_code", field="code")
 
@@ -322,21 +320,21 @@ _ADVICE = (
 
 
 @health.part(PART)
-def authenticator_apps() -> Iterator[Condition]:
+def authenticator_apps() -> Iterator[health.Condition]:
     """Say when SECRET_KEY is another than when apps were added: their owners cannot sign."""
     with reading() as session:
         secrets = session.scalars(select(Totp.secret).where(Totp.confirmed_at.is_not(None))).all()
     lost = sum(not _readable(secret) for secret in secrets)
     if not lost:
-        yield Condition(PART, HealthState.RIGHT, "Koderna kan kontrolleras.")
+        yield health.Condition(PART, health.HealthState.RIGHT, "Koderna kan kontrolleras.")
         return
     # Somebody who has added the app anew has seen that the old key is gone.
-    state = HealthState.STOPPED if lost == len(secrets) else HealthState.WARNING
+    state = health.HealthState.STOPPED if lost == len(secrets) else health.HealthState.WARNING
     said = (
         f"{lost} av {len(secrets)} kodappar kan inte kontrolleras, eftersom SECRET_KEY har bytts. "
         "De som har dem kan inte skriva under."
     )
-    yield Condition(PART, state, said, _ADVICE)
+    yield health.Condition(PART, state, said, _ADVICE)
 
 
 def _readable(stored: str) -> bool:

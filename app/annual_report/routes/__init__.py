@@ -11,7 +11,6 @@ from sqlalchemy.orm import Session
 
 from app.annual_report import documents, domain, queries, services
 from app.annual_report.domain import READ_DOCUMENT, DocumentState, PaperKind, journey, outline
-from app.annual_report.domain.journey import Stage
 from app.annual_report.models import YearDocument
 from app.annual_report.services.writing import begin
 from app.association import queries as association
@@ -137,13 +136,13 @@ def document(year: int, name: str) -> Answer:
     )
 
 
-def _steps(found: YearDocument, current: Stage | None) -> list[dict[str, str]]:
+def _steps(found: YearDocument, current: journey.Stage | None) -> list[dict[str, str]]:
     every = journey.stages(found.kind)
     now = every.index(current) if current else len(every)
     days = {
-        Stage.DECIDE: found.adopted_on or found.meeting_on,
-        Stage.SIGN: found.signed_on,
-        Stage.AUDIT: found.audited_on,
+        journey.Stage.DECIDE: found.adopted_on or found.meeting_on,
+        journey.Stage.SIGN: found.signed_on,
+        journey.Stage.AUDIT: found.audited_on,
     }
     return ui.stepper({one.value: ui.day_and_month(days.get(one)) for one in every}, now)
 
@@ -281,7 +280,7 @@ def _task(session: Session, actor: Actor, found: YearDocument) -> Task | None:
     if found.state is DocumentState.DRAFTING:
         return Task(f"{found.title}: gör klart och lås igen", found.path)
     step = journey.next_step(queries.standing(session, found))
-    if not step.page or step.stage is Stage.AUDIT:
+    if not step.page or step.stage is journey.Stage.AUDIT:
         return None
     href = f"{found.path}/{step.page}"
     return Task(f"{found.title}: {step.label.lower()}", href, others=step.page == "ansvarsfrihet")

@@ -1,7 +1,5 @@
 """The application as a document, its answers and budget, and the request for completion."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """A group's report, the brief, the letters and the agreement: contexts, properties, file names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from typing import Any

@@ -14,7 +14,6 @@ from app.applications.domain import INHERITING, answering, budget, refusals, tai
 from app.applications.domain.form import BUDGET, Answers, Content, Field, Section, Sort
 from app.kernel import reading, texts
 from app.kernel.errors import DomainError
-from app.kernel.reading import UnreadableError
 
 SENTENCES = {
     "paper.not_word": (
@@ -219,7 +218,7 @@ class _Part:
             self.leave(where, f"{told} Början är med. Korta svaret, och ta bort {answering.CUT}.")
         try:
             value = _read(question, text) if _plain(text).strip("-–—") else None
-        except UnreadableError as error:
+        except reading.UnreadableError as error:
             self.leave(where, str(error))
             return {}
         return {} if value is None else {question.name: value}
@@ -292,12 +291,12 @@ def _read(question: Field, text: str) -> Any:
             return chosen
         if len(chosen) != 1:
             sentence = "Välj ett av alternativen, och bara ett."
-            raise UnreadableError(sentence)
+            raise reading.UnreadableError(sentence)
         return chosen[0]
     faults = refusals.Faults()
     value = answering.read_value(question, _READERS.get(question.sort, _one_line)(text), (), faults)
     if faults:
-        raise UnreadableError(faults[0].text)
+        raise reading.UnreadableError(faults[0].text)
     return value
 
 
@@ -319,7 +318,7 @@ def _listed(choices: Mapping[str, str], line: str) -> list[str]:
     """Return the alternative on a line, or those that it lists: "Norsjö och Skellefteå"."""
     try:
         return [_choice(choices, line)]
-    except UnreadableError:
+    except reading.UnreadableError:
         parts = [part for part in _LIST.split(line) if part.strip()]
         if len(parts) <= 1:
             raise
@@ -333,7 +332,7 @@ def _choice(choices: Mapping[str, str], line: str) -> str:
     found = same or [key for key, words in choices.items() if f" {typed}" in f" {_plain(words)}"]
     if len(found) != 1:
         sentence = f"{_quoted(line)} är inget av alternativen: {'; '.join(choices.values())}."
-        raise UnreadableError(sentence)
+        raise reading.UnreadableError(sentence)
     return found[0]
 
 

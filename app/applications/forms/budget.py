@@ -3,8 +3,6 @@
 The posted values are moved, not the fields: what cannot be read yet moves along as it was typed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any

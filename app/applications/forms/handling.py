@@ -11,13 +11,8 @@ from typing import Any, TypeVar
 from wtforms import BooleanField, Field, RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired
 
-from app.applications.domain import (
-    DIRECTION_WORDS,
-    KIND_WORDS,
-    ApplicationKind,
-    InitiativeDirection,
-    asking,
-)
+from app.applications import domain
+from app.applications.domain import ApplicationKind, InitiativeDirection, asking
 from app.applications.domain.listing import STANDING_WORDS, StateGroup, Wanted
 from app.applications.domain.tailoring import Start
 from app.applications.forms import NamedForm, NumbersForm
@@ -228,9 +223,9 @@ class ListForm(Form):
     text = SearchField("Sök", filters=[searched], description="Namn, sökande eller ärendenummer.")
     year = SelectField("Inkommen år", validate_choice=False)
     standing = SelectField("Läge", choices=_words("Alla", STANDING_WORDS), validate_choice=False)
-    kind = SelectField("Slag", choices=_words("Alla", KIND_WORDS), validate_choice=False)
+    kind = SelectField("Slag", choices=_words("Alla", domain.KIND_WORDS), validate_choice=False)
     direction = SelectField(
-        "Inriktning", choices=_words("Alla", DIRECTION_WORDS), validate_choice=False
+        "Inriktning", choices=_words("Alla", domain.DIRECTION_WORDS), validate_choice=False
     )
     municipality = SelectField("Kommun", validate_choice=False)
 

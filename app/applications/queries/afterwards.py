@@ -8,13 +8,7 @@ from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import Session, aliased
 
 from app.applications import domain, models
-from app.applications.domain import (
-    ApplicationOutcome,
-    ApplicationState,
-    DecisionKind,
-    Stage,
-    changing,
-)
+from app.applications.domain import changing
 from app.applications.models import Agreement, Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import TOPIC
 from app.kernel import clock
@@ -61,7 +55,9 @@ def ready(session: Session) -> list[ReadyRow]:
         .where(
             ApplicationDecision.application_id == Application.id,
             ApplicationDecision.record_id.is_not(None),
-            ApplicationDecision.kind.in_((DecisionKind.REFER_BACK, DecisionKind.TABLE)),
+            ApplicationDecision.kind.in_(
+                (domain.DecisionKind.REFER_BACK, domain.DecisionKind.TABLE)
+            ),
         )
         .correlate(Application)
         .scalar_subquery()
@@ -69,13 +65,14 @@ def ready(session: Session) -> list[ReadyRow]:
     proposal = aliased(ApplicationDecision)
     proposed = exists().where(
         proposal.application_id == Application.id,
-        proposal.stage == Stage.PROPOSAL,
+        proposal.stage == domain.Stage.PROPOSAL,
         proposal.round == ended + 1,
     )
     rows = session.execute(
         select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
         .where(
-            Application.state == ApplicationState.READY_FOR_BOARD, Application.case_id.is_not(None)
+            Application.state == domain.ApplicationState.READY_FOR_BOARD,
+            Application.case_id.is_not(None),
         )
         .order_by(Application.id)
     )
@@ -94,7 +91,7 @@ def to_state(session: Session) -> list[WaitingAfterRow]:
         select(Application)
         .join(RecordedDecision, RecordedDecision.case_id == Application.case_id)
         .where(
-            Application.state == ApplicationState.ON_AGENDA,
+            Application.state == domain.ApplicationState.ON_AGENDA,
             RecordedDecision.round.is_not(None),
             ~applied,
         ),
@@ -107,7 +104,9 @@ def without_letter(session: Session) -> list[WaitingAfterRow]:
     return _rows(
         session,
         _in_effect().where(
-            ApplicationDecision.kind != DecisionKind.TABLE, Application.declined_on.is_(None), ~told
+            ApplicationDecision.kind != domain.DecisionKind.TABLE,
+            Application.declined_on.is_(None),
+            ~told,
         ),
     )
 
@@ -120,9 +119,9 @@ def to_agree(session: Session) -> list[WaitingAfterRow]:
     return _rows(
         session,
         _in_effect().where(
-            Application.state == ApplicationState.DECIDED,
+            Application.state == domain.ApplicationState.DECIDED,
             Application.outcome.in_(
-                (ApplicationOutcome.GRANTED, ApplicationOutcome.GRANTED_IN_PART)
+                (domain.ApplicationOutcome.GRANTED, domain.ApplicationOutcome.GRANTED_IN_PART)
             ),
             ApplicationDecision.record_id == Application.decision_record_id,
             ~sent,

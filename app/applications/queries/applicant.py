@@ -8,7 +8,6 @@ from sqlalchemy import ColumnElement, Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.applications import domain, models
-from app.applications.domain import AgreementState, ApplicationState, WriterPart
 from app.applications.domain.calls import CallState
 from app.applications.domain.changing import STILL_CHANGED
 from app.applications.domain.preparing import TO_GROUP, TO_GROUP_NO_MORE
@@ -21,7 +20,7 @@ from app.kernel.errors import NotFound
 
 
 def _written_by(actor: Actor) -> Select[Application]:
-    writes = models.Collaborator.part.in_([WriterPart.WRITE, WriterPart.SUBMIT])
+    writes = models.Collaborator.part.in_([domain.WriterPart.WRITE, domain.WriterPart.SUBMIT])
     return (
         select(Application)
         .join(models.Collaborator)
@@ -78,7 +77,7 @@ def messages(session: Session, application: Application) -> list[Message]:
 
 def drafts_of(session: Session, actor: Actor) -> Sequence[Application]:
     """Return the drafts that a person may write in, the one begun first first."""
-    drafts = _written_by(actor).where(Application.state == ApplicationState.DRAFT)
+    drafts = _written_by(actor).where(Application.state == domain.ApplicationState.DRAFT)
     return session.scalars(
         drafts.options(joinedload(Application.call)).order_by(Application.id)
     ).all()
@@ -87,8 +86,8 @@ def drafts_of(session: Session, actor: Actor) -> Sequence[Application]:
 def offered_to(session: Session, actor: Actor) -> Sequence[Application]:
     """Return the applications whose agreements wait for a person's side to sign."""
     waits = (
-        models.Agreement.state == AgreementState.OFFERED,
-        models.Collaborator.part == WriterPart.SUBMIT,
+        models.Agreement.state == domain.AgreementState.OFFERED,
+        models.Collaborator.part == domain.WriterPart.SUBMIT,
     )
     offered = _written_by(actor).join(models.Agreement).where(*waits)
     return session.scalars(offered.order_by(Application.id)).all()
@@ -140,7 +139,7 @@ class CallRow:
 
 def calls(session: Session, today: date) -> list[CallRow]:
     """Return every call, the latest opened first, with the number of applications."""
-    draft = Application.state == ApplicationState.DRAFT
+    draft = Application.state == domain.ApplicationState.DRAFT
     rows = session.execute(
         select(
             Call,

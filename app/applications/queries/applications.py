@@ -14,12 +14,6 @@ from sqlalchemy import ColumnElement, Select, Text, and_, case, cast, false, fun
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.applications import domain, models, queries
-from app.applications.domain import (
-    ApplicationKind,
-    ApplicationState,
-    CompletionState,
-    InitiativeDirection,
-)
 from app.applications.domain.listing import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
 from app.applications.models import Application, AppliedYear, Call, SavedView, Submission
 from app.applications.queries.frame import standing_grants
@@ -35,7 +29,9 @@ _ON_THE_BOARD = 200  # more cards than this are found in the table
 
 def visible(actor: Actor) -> ColumnElement[bool]:
     """Hold for the applications that READ_APPLICATION lets somebody read."""
-    registered = and_(Application.state != ApplicationState.DRAFT, Application.case_id.is_not(None))
+    registered = and_(
+        Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None)
+    )
     ways: list[ColumnElement[bool]] = [false()]
     if office(actor, None):
         ways += [registered, Application.on_paper.is_(True)]
@@ -47,7 +43,9 @@ def visible(actor: Actor) -> ColumnElement[bool]:
         assigned = select(models.Preparation.application_id).where(
             models.Preparation.body_id.in_(bodies)
         )
-        ways.append(and_(Application.state != ApplicationState.DRAFT, Application.id.in_(assigned)))
+        ways.append(
+            and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned))
+        )
     if applicant(actor, None):
         own = models.Collaborator.person_id == actor.person_id
         ways.append(Application.id.in_(select(models.Collaborator.application_id).where(own)))
@@ -81,7 +79,7 @@ def _rows() -> Select[*tuple[Any, ...]]:
         select(models.CompletionRequest.id)
         .where(
             models.CompletionRequest.application_id == Application.id,
-            models.CompletionRequest.state == CompletionState.OPEN,
+            models.CompletionRequest.state == domain.CompletionState.OPEN,
         )
         .exists()
         .label("completion_open"),
@@ -230,8 +228,8 @@ _GRANTED = func.sum(case((_KEPT, func.coalesce(Application.granted_ore, 0)), els
 class KindSum(NamedTuple):
     """What applications of one kind and direction sum to, in öre."""
 
-    kind: ApplicationKind
-    direction: InitiativeDirection | None
+    kind: domain.ApplicationKind
+    direction: domain.InitiativeDirection | None
     applied: int
     granted: int
 

@@ -12,7 +12,6 @@ from app.applications.domain import ApplicationKind, DecisionKind, Stage, changi
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import Change, Grant
 from app.applications.domain.differences import FieldChange, asked_otherwise
-from app.applications.domain.granting import AppliedLine, Matter, Ruling
 from app.applications.models import Agreement, Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import answers, counting_answers, section_row
 from app.kernel import db
@@ -96,9 +95,9 @@ def case_id_of(application: Application) -> int:
     return db.required(application.case_id)
 
 
-def ruling_of(row: ApplicationDecision) -> Ruling:
+def ruling_of(row: ApplicationDecision) -> granting.Ruling:
     """Return a row as a value."""
-    return Ruling(
+    return granting.Ruling(
         kind=row.kind,
         amounts={(line.year, line.position): line.ore for line in row.lines},
         conditions=tuple(row.conditions.splitlines()),
@@ -109,19 +108,19 @@ def ruling_of(row: ApplicationDecision) -> Ruling:
     )
 
 
-def matter_of(application: Application) -> Matter:
+def matter_of(application: Application) -> granting.Matter:
     """Return what a ruling about the application names."""
-    return db.part(Matter, application, change=application.form.change)
+    return db.part(granting.Matter, application, change=application.form.change)
 
 
-def lines_of(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
+def lines_of(session: Session, application_id: int) -> tuple[granting.AppliedLine, ...]:
     """Return what is applied for, by line and year; a page that only reads asks once."""
     return db.remembered(
         session, f"lines of {application_id}", lambda: _lines(session, application_id)
     )
 
 
-def _lines(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
+def _lines(session: Session, application_id: int) -> tuple[granting.AppliedLine, ...]:
     if change := session.get_one(Application, application_id).form.change:
         after = changing.asked_for(change, counting_answers(session, application_id))
         return granting.changed_lines(changing.difference(change.before, after))

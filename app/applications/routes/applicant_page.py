@@ -8,15 +8,8 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.applications import domain, policies, queries
-from app.applications.domain import (
-    Access,
-    AgreementState,
-    ApplicationOutcome,
-    ApplicationState,
-    journey,
-)
+from app.applications.domain import completing, journey
 from app.applications.domain.checking import SectionState
-from app.applications.domain.completing import titles
 from app.applications.domain.journey import Act, NextStep, Seen, Step
 from app.applications.domain.tailoring import FILES
 from app.applications.models import Application
@@ -35,11 +28,11 @@ from app.registry import services as registry
 from app.registry.services import decisions_published
 
 STATE_MARKS = {
-    ApplicationState.DRAFT: "draft",
-    ApplicationState.DECIDED: "done",
-    ApplicationState.CLOSED: "done",
-    ApplicationState.WITHDRAWN: "skipped",
-    ApplicationState.DISMISSED: "skipped",
+    domain.ApplicationState.DRAFT: "draft",
+    domain.ApplicationState.DECIDED: "done",
+    domain.ApplicationState.CLOSED: "done",
+    domain.ApplicationState.WITHDRAWN: "skipped",
+    domain.ApplicationState.DISMISSED: "skipped",
 }
 _ASKED_OF_THEM = {Act.COMPLETE, Act.SIGN}
 _NEXT = {
@@ -91,9 +84,11 @@ _OWN = (
 )
 
 
-def applicant_page(session: Session, application: Application, access: Access, actor: Actor) -> str:
+def applicant_page(
+    session: Session, application: Application, access: domain.Access, actor: Actor
+) -> str:
     """Return the page of somebody who takes part in the application."""
-    is_draft = application.state is ApplicationState.DRAFT
+    is_draft = application.state is domain.ApplicationState.DRAFT
     draft = check(session, application) if is_draft else None
     seen = _seen(session, application, access, draft)
     act = journey.next_act(seen)
@@ -143,13 +138,13 @@ def _mark(application: Application, act: Act) -> str:
         return "warning"
     if application.declined_on:
         return "skipped"
-    refused = application.outcome is ApplicationOutcome.REJECTED
+    refused = application.outcome is domain.ApplicationOutcome.REJECTED
     return "rejected" if refused else STATE_MARKS.get(application.state, "current")
 
 
 def _refused(session: Session, application: Application) -> dict[str, Any] | None:
     """Return why the board said no and the ways on, when the applicant has been told."""
-    rejected = application.outcome is ApplicationOutcome.REJECTED
+    rejected = application.outcome is domain.ApplicationOutcome.REJECTED
     sent = deciding.sent_letter(session, application.id) if rejected else None
     if sent is None or sent.file_version.data is None:
         return None
@@ -168,7 +163,7 @@ def _refused(session: Session, application: Application) -> dict[str, Any] | Non
 
 
 def _seen(
-    session: Session, application: Application, access: Access, draft: Checked | None
+    session: Session, application: Application, access: domain.Access, draft: Checked | None
 ) -> Seen:
     agreement, agreed_on = whole.agreement_of(session, application.id)
     decided = deciding.latest_in_effect(session, application.id)
@@ -231,7 +226,7 @@ def _to_write(application: Application, draft: Checked) -> dict[str, str]:
         return {"text": stop.text}
     key = draft.hinders[0].section
     return {
-        "label": f"Fortsätt skriva: {titles(application.form)[key]}",
+        "label": f"Fortsätt skriva: {completing.titles(application.form)[key]}",
         "href": part_address(application.id, key),
         "text": _NEXT[Act.TOO_LATE].text
         if is_late(application, clock.today())
@@ -247,7 +242,7 @@ def _next(
         return {"text": f"Ni behöver inte göra något nu. {domain.way_ahead(seen.promise)}".strip()}
     if (
         act is Act.NOTHING
-        and application.state is ApplicationState.DECIDED
+        and application.state is domain.ApplicationState.DECIDED
         and not seen.letter_sent
     ):
         return {"text": "Beslutet skickas till er med e-post."}
@@ -264,7 +259,7 @@ def _to_read(
     session: Session, application: Application, seen: Seen, act: Act
 ) -> list[tuple[str, str]]:
     """Return (words, address) of what can be read about the decision, besides the next step."""
-    offered = seen.agreement not in {None, AgreementState.DRAFT}
+    offered = seen.agreement not in {None, domain.AgreementState.DRAFT}
     prepared = application.outcome is not None and preparing.rounds(session, application.id)
     found = (
         ("Läs beslutet", "sent_letter", seen.letter_sent and act is not Act.READ_DECISION),
@@ -279,7 +274,7 @@ def _to_read(
 
 
 def _sections(application: Application, draft: Checked) -> list[dict[str, str]]:
-    known = titles(application.form)
+    known = completing.titles(application.form)
     return [
         {
             "href": part_address(application.id, key),
@@ -292,7 +287,7 @@ def _sections(application: Application, draft: Checked) -> list[dict[str, str]]:
 
 
 @view(f"{ONE}/besked", policies.READ_APPLICATION)
-def sent_letter(application: Application, _: Access) -> Answer:
+def sent_letter(application: Application, _: domain.Access) -> Answer:
     """Show the letter about the decision as it was sent; before that it is not there (rule DEC)."""
     sent = db.required(deciding.sent_letter(db.session(), application.id))
     data = db.required(sent.file_version.data)
@@ -300,11 +295,11 @@ def sent_letter(application: Application, _: Access) -> Answer:
 
 
 @view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)
-def offered_agreement(application: Application, _: Access) -> Answer:
+def offered_agreement(application: Application, _: domain.Access) -> Answer:
     """Show the agreement as it was offered; a draft is the office's own."""
     session = db.session()
     row = db.required(deciding.agreement(session, application.id))
-    if row.state is AgreementState.DRAFT:
+    if row.state is domain.AgreementState.DRAFT:
         raise NotFound
     return render_template(
         "applications/agreement_told.html",
@@ -312,12 +307,12 @@ def offered_agreement(application: Application, _: Access) -> Answer:
         d=db.required(db.required(row.file_version).data),
         agreement=row,
         replaced_by=changing.replaced_by(session, application),
-        signed=row.state is AgreementState.SIGNED,
+        signed=row.state is domain.AgreementState.SIGNED,
     )
 
 
 @view(f"{ONE}/yttranden", policies.READ_APPLICATION)
-def given_opinions(application: Application, _: Access) -> Answer:
+def given_opinions(application: Application, _: domain.Access) -> Answer:
     """Show the opinions, public records since the § was attested; 404 before."""
     session = db.session()
     if application.outcome is None:

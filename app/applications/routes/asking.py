@@ -5,16 +5,8 @@ from typing import Any
 from flask import render_template, request, url_for
 from werkzeug.datastructures import MultiDict
 
-from app.applications.domain import asking
+from app.applications.domain import asking, tailoring
 from app.applications.domain.form import Section
-from app.applications.domain.tailoring import (
-    FILES,
-    Start,
-    TailoredForm,
-    attachments,
-    section,
-    sections,
-)
 from app.applications.forms.budget import moved_form
 from app.applications.forms.handling import StartingForm
 from app.applications.forms.section import SectionForm, filled, form_class
@@ -67,27 +59,27 @@ def _changed(form: SectionForm, call: Call, part: Section | None) -> bool:
     )
 
 
-def counted(form: TailoredForm) -> str:
+def counted(form: tailoring.TailoredForm) -> str:
     """Return how much is asked: "9 delar med 31 frågor"."""
-    asked = sections(form)
-    number = sum(len(page.fields) for page in asked) + len(attachments(form))
+    asked = tailoring.sections(form)
+    number = sum(len(page.fields) for page in asked) + len(tailoring.attachments(form))
     return f"{len(asked)} delar med {number} frågor"
 
 
 def _row(call: Call, part: Section) -> dict[str, Any]:
     """Return one part as ``link_list`` wants it."""
     form, own = call.form, len(call.form.own_of(part.key))
-    asked = section(form, part.key)
+    asked = tailoring.section(form, part.key)
     left_out = not asked and part.key in form.left_out
-    number = own if part.key == FILES else len(asked.fields) if asked else 0
-    word, several = ("bilaga", "bilagor") if part.key == FILES else ("fråga", "frågor")
+    number = own if part.key == tailoring.FILES else len(asked.fields) if asked else 0
+    word, several = ("bilaga", "bilagor") if part.key == tailoring.FILES else ("fråga", "frågor")
     note = f"{number} {word if number == 1 else several}" if number else f"Inga {several}"
-    if own and part.key != FILES:
+    if own and part.key != tailoring.FILES:
         note += f", varav {own} {'egen' if own == 1 else 'egna'}"
     return {
         "href": url_for("applications.call_part", call_id=call.id, key=part.key),
         "text": part.title,
-        "note": "" if left_out and part.key != FILES else note,
+        "note": "" if left_out and part.key != tailoring.FILES else note,
         "state": "Inte med" if left_out else "",
         "kind": "skipped" if left_out else "",
     }
@@ -120,7 +112,7 @@ def call_start(call_id: int) -> Answer:
     """Put a ready form in the place of what the call asks."""
     form = StartingForm()
     if not form.validate_on_submit() or not form.does(
-        services.begin_from, actor=acting(), call_id=call_id, start=Start(form.start.data)
+        services.begin_from, actor=acting(), call_id=call_id, start=tailoring.Start(form.start.data)
     ):
         found = queries.call(db.session(), call_id)
         return render_template("applications/call_start.html", form=form, call=found), 422

@@ -1,7 +1,5 @@
 """The list of applications, its sums as charts, and what was granted as open data."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

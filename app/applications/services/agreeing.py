@@ -12,14 +12,7 @@ from app.applications import domain, notifications, queries, services
 from app.applications.documents import Context
 from app.applications.documents import board as papers
 from app.applications.domain import AgreementEvent, AgreementState, agreeing, budget
-from app.applications.domain.agreeing import (
-    PlannedPayment,
-    PlannedReport,
-    SignedAgreement,
-    Terms,
-    granted_lines,
-)
-from app.applications.domain.budget import ApplicationBudget, Cost
+from app.applications.domain.agreeing import Terms, granted_lines
 from app.applications.domain.changing import Change, Line, Topic, below_paid
 from app.applications.domain.changing import by_year as sums_by_year
 from app.applications.models import Agreement, AgreementPayment, AgreementReport, Application
@@ -104,7 +97,7 @@ def _conditions(session: Session, application: Application) -> str:
 
 def _granted_budget(
     session: Session, application: Application, by_year: dict[int, int]
-) -> ApplicationBudget:
+) -> budget.ApplicationBudget:
     """Return the granted lines as costs that the association pays."""
     row = deciding.latest_in_effect(session, application.id)
     lines: dict[int, tuple[str, dict[str, int]]] = {}
@@ -113,10 +106,10 @@ def _granted_budget(
         amounts[str(line.year)] = line.ore
     applied = budget.budget_of(queries.answers(session, application.id).get("budget"))
     categories = {cost.words: cost.category for cost in applied.costs}
-    return ApplicationBudget(
+    return budget.ApplicationBudget(
         periods=tuple(str(year) for year in sorted(by_year)),
         costs=tuple(
-            Cost(categories.get(text, "other"), text, budget.ASSOCIATION, amounts)
+            budget.Cost(categories.get(text, "other"), text, budget.ASSOCIATION, amounts)
             for _, (text, amounts) in sorted(lines.items())
         ),
         applied=by_year,
@@ -127,8 +120,8 @@ def terms_of(row: Agreement) -> Terms:
     """Return an agreement as a value."""
     return Terms(
         budget=budget.budget_of(row.budget),
-        reports=tuple(PlannedReport(one.due_on, one.final) for one in row.reports),
-        payments=tuple(PlannedPayment(one.due_on, one.ore) for one in row.payments),
+        reports=tuple(agreeing.PlannedReport(one.due_on, one.final) for one in row.reports),
+        payments=tuple(agreeing.PlannedPayment(one.due_on, one.ore) for one in row.payments),
         terms=row.terms,
         owner_signatory=row.owner_signatory,
         our_signatory=row.our_signatory,
@@ -144,7 +137,7 @@ left_behind: Hook[[Session, int, Actor], list[PanelLink]] = Hook("applications.l
 shown_at: Hook[[Session], dict[int, PanelLink]] = Hook("applications.shown_at")
 """Answers with the public pages of initiatives, by the ids of their applications."""
 
-agreement_signed: Hook[[Session, Actor, SignedAgreement], None] = Hook(
+agreement_signed: Hook[[Session, Actor, agreeing.SignedAgreement], None] = Hook(
     "applications.agreement_signed"
 )
 """Called in the same transaction when an agreement has been signed; initiatives begin here."""
@@ -390,7 +383,7 @@ def sign_agreement(
         _step(session, actor, row, AgreementEvent.SIGN, "signed", sentence)
     label = "Undertecknad överenskommelse"
     services.put_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
-    agreement_signed(session, actor, SignedAgreement(row.id, application.id, signed_on))
+    agreement_signed(session, actor, agreeing.SignedAgreement(row.id, application.id, signed_on))
     if application.state is domain.ApplicationState.DECIDED:  # from now on it is an initiative
         sentence = "avslutade ansökan: överenskommelsen är undertecknad"
         services.advance(session, actor, application, domain.ApplicationEvent.CLOSE, sentence)

@@ -11,7 +11,6 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.accounts import services as people
-from app.accounts.services import PersonFacts
 from app.applications import notifications, queries
 from app.applications.domain import PART_WORDS, WriterPart, completing
 from app.applications.models import Application, Collaborator, SectionComment
@@ -98,7 +97,7 @@ def _person(session: Session, actor: Actor | None, colleague: Colleague) -> tupl
         raise DomainError("application.login_closed", field="email")
     if user is not None:
         return user.person, user.password_hash is None
-    facts = PersonFacts(
+    facts = people.PersonFacts(
         given_name=colleague.given_name.strip(),
         family_name=colleague.family_name.strip(),
         email=colleague.email.strip(),

@@ -11,12 +11,6 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.applications import domain, models, queries, services
-from app.applications.domain import (
-    ApplicationKind,
-    ApplicationState,
-    InitiativeDirection,
-    WriterPart,
-)
 from app.applications.domain.answering import numbers_in, read_answers
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import (
@@ -51,7 +45,7 @@ def create_draft(
     *,
     actor: Actor,
     call_id: int | None = None,
-    kind: ApplicationKind = ApplicationKind.NEW,
+    kind: domain.ApplicationKind = domain.ApplicationKind.NEW,
     extends_id: int | None = None,
     on_paper: bool = False,
     as_file: bool = False,
@@ -95,7 +89,7 @@ def create_draft(
     session.flush()
     person_id = collaborator_id if collaborator_id or on_paper else actor.person_id
     if person_id is not None:
-        join(session, actor, made, person_id, WriterPart.SUBMIT)
+        join(session, actor, made, person_id, domain.WriterPart.SUBMIT)
     if earlier is not None:
         _inherit(session, actor, earlier, made)
     elif as_last_time and (last := applicant.last_sent_by(session, actor)):
@@ -142,7 +136,7 @@ def _inherit(session: Session, actor: Actor, earlier: Application, made: Applica
         content = deepcopy(answers)
         if key == "initiative":
             content["kind"] = str(made.kind)
-        if made.kind is ApplicationKind.EXTENSION and not change:
+        if made.kind is domain.ApplicationKind.EXTENSION and not change:
             content = {n: v for n, v in content.items() if n not in _NEW_FOR_AN_EXTENSION}
             if key == "initiative" and earlier.ends_on:
                 content["starts_on"] = (earlier.ends_on + timedelta(days=1)).isoformat()
@@ -217,7 +211,7 @@ def save_section(
         row.content, row.saved_at, row.saved_by = kept, now, actor.name
         session.flush()
     # What is completed counts in lists and sums when it has been sent (services.completing).
-    if application.state is ApplicationState.DRAFT:
+    if application.state is domain.ApplicationState.DRAFT:
         write_head(session, application, key, row.content)
     return row
 
@@ -281,9 +275,9 @@ def _write_change(session: Session, application: Application, change: Change) ->
 
 def _write_initiative(session: Session, application: Application, content: Answers) -> None:
     application.name = content.get("name") or ""
-    application.kind = ApplicationKind(content.get("kind") or application.kind)
+    application.kind = domain.ApplicationKind(content.get("kind") or application.kind)
     direction = content.get("direction")
-    application.direction = InitiativeDirection(direction) if direction else None
+    application.direction = domain.InitiativeDirection(direction) if direction else None
     application.starts_on = _day(content.get("starts_on"))
     application.ends_on = _day(content.get("ends_on"))
     own = ApplicationPlace.application_id == application.id

@@ -20,7 +20,6 @@ from app.applications.services import advance, keep_scan, news, note, opinions, 
 from app.applications.services.preparing import call_off
 from app.documents import kinds
 from app.documents import services as documents
-from app.documents.services import RenderedFile
 from app.kernel import clock, errors, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -76,7 +75,7 @@ def _attachments(session: Session, application: Application) -> list[papers.Atta
     ]
 
 
-def draft(session: Session, application: Application) -> RenderedFile:
+def draft(session: Session, application: Application) -> documents.RenderedFile:
     """Return the Word document as it would be sent now; nothing is kept."""
     context = draft_context(session, application)
     # Dated to the day, so that the same answers give the same bytes all day.
@@ -84,7 +83,7 @@ def draft(session: Session, application: Application) -> RenderedFile:
     rendered = documents.fill(
         session, kinds.ANSOKAN, context, kinds.ANSOKAN.properties(context, made_at)
     )
-    return RenderedFile(papers.application_filename(application, 0), rendered)
+    return documents.RenderedFile(papers.application_filename(application, 0), rendered)
 
 
 def draft_context(session: Session, application: Application) -> Context:

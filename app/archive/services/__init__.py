@@ -14,7 +14,6 @@ from sqlalchemy.orm import Session
 
 from app.archive import documents as texts
 from app.archive import queries
-from app.archive.documents import METS, XLINK, MetsFile
 from app.archive.domain import FileFacts, PackageFacts, RecordKind, written
 from app.archive.services.papers import Paper, archival_pdf, bundles, gather
 from app.association import queries as association
@@ -66,7 +65,7 @@ SCHEMAS = Path(__file__).parents[1] / "schemas"
 ERMS_PATH = "metadata/descriptive/erms.xml"
 REPRESENTATION = "representations/rep1"
 _INNER = f"{REPRESENTATION}/METS.xml"
-_NAMING = f"{{{METS}}}file", f"{{{METS}}}mdRef"
+_NAMING = f"{{{texts.METS}}}file", f"{{{texts.METS}}}mdRef"
 
 
 def packages_in(path: Path) -> list[Path]:
@@ -131,8 +130,8 @@ def _files(root: Path) -> Iterator[str]:
 
 
 def _href(entry: Any) -> str:
-    holder = entry.find(f"{{{METS}}}FLocat")
-    return str((entry if holder is None else holder).get(f"{{{XLINK}}}href"))
+    holder = entry.find(f"{{{texts.METS}}}FLocat")
+    return str((entry if holder is None else holder).get(f"{{{texts.XLINK}}}href"))
 
 
 def _wrong(root: Path, path: Path, entry: Any) -> Iterator[str]:
@@ -220,11 +219,11 @@ def _put_in_place(unfinished: Path, target: Path) -> None:
 
 
 def _write(root: Path, package: PackageFacts) -> None:
-    def put(href: str, content: bytes, media_type: str = XML) -> MetsFile:
+    def put(href: str, content: bytes, media_type: str = XML) -> texts.MetsFile:
         path = root / href
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(content)
-        return MetsFile(href, _digest(path), len(content), media_type, package.moment)
+        return texts.MetsFile(href, _digest(path), len(content), media_type, package.moment)
 
     data = [_copy(file, root / REPRESENTATION / file.path) for file in package.files]
     outer = texts.package_mets(
@@ -241,11 +240,11 @@ def _write(root: Path, package: PackageFacts) -> None:
     put("METS.xml", outer)
 
 
-def _copy(file: FileFacts, target: Path) -> MetsFile:
+def _copy(file: FileFacts, target: Path) -> texts.MetsFile:
     target.parent.mkdir(parents=True, exist_ok=True)
     with documents.open_content(file) as kept, target.open("wb") as copy:
         shutil.copyfileobj(kept, copy)
-    return MetsFile(file.path, file.sha256, file.size, file.media_type, written(file.created))
+    return texts.MetsFile(file.path, file.sha256, file.size, file.media_type, written(file.created))
 
 
 def _checksums(target: Path) -> Path:

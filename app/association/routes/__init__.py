@@ -12,12 +12,9 @@ from sqlalchemy.orm import Session
 
 from app.accounts.services import PersonFacts
 from app.association import domain, forms, queries, services
-from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, Charter, PartyType
 from app.association.domain.numbers import Numbered
 from app.association.domain.seats import Shortcoming, ending_soon, organisation_number, shortcomings
 from app.association.domain.settings import BY_HEADING
-from app.association.queries import PageHead
-from app.association.services import AssociationFacts
 from app.config import COMMAND
 from app.kernel import clock, db, history, starting
 from app.kernel.actor import Actor
@@ -33,7 +30,7 @@ pages = Blueprint("association", __name__)
 
 
 @pages.get("/forbundet")
-@requires(SEE_ASSOCIATION)
+@requires(domain.SEE_ASSOCIATION)
 def index() -> Answer:
     """Show the association: facts, members, bodies, office, notice boards, what is missing."""
     session, day = db.session(), clock.today()
@@ -53,7 +50,7 @@ def index() -> Answer:
         boards=boards,
         missing=_missing(session, seats, has_boards=bool(boards)),
         entries=history.events(session, association),
-        may_manage=acting().may(MANAGE_ASSOCIATION),
+        may_manage=acting().may(domain.MANAGE_ASSOCIATION),
     )
 
 
@@ -90,7 +87,7 @@ def _shortcomings(
 
 
 @pages.route("/forbundet/andra", methods=BOTH)
-@requires(MANAGE_ASSOCIATION)
+@requires(domain.MANAGE_ASSOCIATION)
 def edit() -> Answer:
     """Change the association's facts."""
     stored = queries.get_association(db.session())
@@ -99,19 +96,19 @@ def edit() -> Answer:
         services.edit_association,
         actor=acting(),
         version=form.seen,
-        facts=form.to(AssociationFacts),
+        facts=form.to(services.AssociationFacts),
     ):
         return see_done("Förbundets uppgifter är sparade.", "association.index")
     return form.rendered("association/edit.html")
 
 
 @pages.route("/forbundet/installningar", methods=BOTH)
-@requires(SEE_ASSOCIATION)
+@requires(domain.SEE_ASSOCIATION)
 def settings() -> Answer:
     """Show what the charter and the rules of procedure decide; the office changes it."""
     charter = queries.charter(db.session())
     form = forms.SettingsForm(obj=domain.as_written(charter))
-    may_manage = acting().may(MANAGE_ASSOCIATION)
+    may_manage = acting().may(domain.MANAGE_ASSOCIATION)
     if (
         may_manage
         and form.validate_on_submit()
@@ -121,7 +118,7 @@ def settings() -> Answer:
     return form.rendered(
         "association/settings.html",
         charter=domain.as_written(charter),
-        default=domain.as_written(Charter()),
+        default=domain.as_written(domain.Charter()),
         changed=domain.differing(charter),
         may_manage=may_manage,
         groups=BY_HEADING,
@@ -272,7 +269,7 @@ def set_up_check() -> Answer:
     given = _whole_answer()
     present = {party for _, party in given["members"]}
     given["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in given["members"]]
-    missing = [domain.MISSING_WORDS[party] for party in PartyType if party not in present]
+    missing = [domain.MISSING_WORDS[party] for party in domain.PartyType if party not in present]
     steps = _steps("kontrollera")
     return form.rendered(
         "association/set_up_check.html", steps=steps, missing=missing, numbered=Numbered, **given
@@ -282,7 +279,7 @@ def set_up_check() -> Answer:
 def _whole_answer() -> dict[str, Any]:
     """Return what every step has been answered with, as the services want it."""
     return {
-        "facts": _answered(forms.SetUpAssociationForm, "forbundet").to(AssociationFacts),
+        "facts": _answered(forms.SetUpAssociationForm, "forbundet").to(services.AssociationFacts),
         "members": _answered(forms.SetUpMembersForm, "medlemmar").to_members(),
         "board_name": _answered(forms.SetUpBoardForm, "styrelsen").board_name.data,
         "next_numbers": _answered(forms.SetUpBoardForm, "styrelsen").to_numbers(),
@@ -296,15 +293,15 @@ def _make(session: Session, form: forms.SetUpPasswordForm) -> None:
     services.set_up(session, password=form.password.data or "", **_whole_answer())
 
 
-def _found() -> PageHead | None:
+def _found() -> queries.PageHead | None:
     """Return the association; one statement per request."""
     if "association" not in g:
         g.association = queries.page_head(db.session())
-    found: PageHead | None = g.association
+    found: queries.PageHead | None = g.association
     return found
 
 
-def association_of_page() -> PageHead | None:
+def association_of_page() -> queries.PageHead | None:
     """Return the association for the page's head; None when the database does not answer."""
     try:
         return _found()
@@ -325,7 +322,7 @@ def set_up_first() -> Answer | None:
 
 def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return what the office has to see to among members and seats (rules F1, F9, F11, F13)."""
-    if not actor.may(MANAGE_ASSOCIATION):
+    if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
     board = queries.board(session)
     seats = queries.seats_in(session, body_id=board.id)

@@ -4,10 +4,9 @@ from itertools import groupby
 
 from flask import request
 
-from app.association import queries, services
+from app.association import queries, routes, services
 from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.forms import NextNumbersForm
-from app.association.routes import pages
 from app.kernel import clock, counters, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
@@ -16,14 +15,14 @@ from app.kernel.web import Answer, see_done, year_tabs
 _PAGE = "/forbundet/nummer"
 
 
-@pages.get(_PAGE)
+@routes.pages.get(_PAGE)
 @requires(SEE_ASSOCIATION)
 def next_numbers() -> Answer:
     """Show the next number of every series in a year."""
     return _page(_form())
 
 
-@pages.post(_PAGE)
+@routes.pages.post(_PAGE)
 @requires(MANAGE_ASSOCIATION)
 def set_next_numbers() -> Answer:
     """Keep the numbers that were changed."""

@@ -6,7 +6,6 @@ from typing import Any
 from flask import Response, request, url_for
 
 from app.association import domain, queries
-from app.association.domain import MANAGE_ASSOCIATION
 from app.association.forms import PapersForm
 from app.association.routes import pages
 from app.documents import queries as files
@@ -26,7 +25,7 @@ _FROM_NOW = "Dokument som redan är gjorda ändras inte."
 
 
 @pages.route(_PAGE, methods=BOTH)
-@requires(MANAGE_ASSOCIATION)
+@requires(domain.MANAGE_ASSOCIATION)
 def papers() -> Answer:
     """Show how the documents look; take a logotype or a letterhead, or take one away."""
     session, form = db.session(), PapersForm()
@@ -62,7 +61,7 @@ def papers() -> Answer:
 
 
 @pages.route(_ONE, methods=BOTH)
-@requires(MANAGE_ASSOCIATION)
+@requires(domain.MANAGE_ASSOCIATION)
 def paper(document: str) -> Answer:
     """Show one kind of document; take the office's own template of it, or go back to Klubba's."""
     kind, form = _kind(document), PapersForm()
@@ -86,7 +85,7 @@ def paper(document: str) -> Answer:
 
 
 @pages.get(f"{_ONE}/mall.docx")
-@requires(MANAGE_ASSOCIATION)
+@requires(domain.MANAGE_ASSOCIATION)
 def paper_template(document: str) -> Answer:
     """Give the template that is in use, to be restyled in Word."""
     kind = _kind(document)
@@ -95,14 +94,14 @@ def paper_template(document: str) -> Answer:
 
 
 @pages.get(f"{_ONE}/exempel.docx")
-@requires(MANAGE_ASSOCIATION)
+@requires(domain.MANAGE_ASSOCIATION)
 def paper_example(document: str) -> Answer:
     """Give an example of the document as Word."""
     return download(_example(_kind(document)), filename=f"exempel-{document}.docx", media_type=DOCX)
 
 
 @pages.get(f"{_ONE}/sida/<int:sheet>.webp")
-@requires(MANAGE_ASSOCIATION)
+@requires(domain.MANAGE_ASSOCIATION)
 def paper_picture(document: str, sheet: int) -> Answer:
     """Give one page of the example as a picture."""
     try:

@@ -18,11 +18,9 @@ from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
 from pyhanko.sign.validation import validate_pdf_signature
 from pyhanko_certvalidator import ValidationContext
 
-from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, median_ms
-from app.devtools.bench.documents import minutes_of_twenty
+from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, documents, median_ms
 from app.documents.pdf import archival, to_archival_pdf, to_pdf
 from app.sealing.services import keys, pades
-from app.sealing.services.keys import SealKey
 
 _ROUNDS = 5
 _NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -30,7 +28,7 @@ _NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
 def measure() -> list[BenchRow]:
     """Measure the way of the minutes from Word to a checked seal."""
-    word = minutes_of_twenty()
+    word = documents.minutes_of_twenty()
     made = to_archival_pdf(word)
     with tempfile.TemporaryDirectory() as folder:
         own = keys.seal_of(Path(folder), "Mätförbundet", _NOW, timedelta())
@@ -51,7 +49,7 @@ def _making(word: bytes, made: bytes) -> BenchRow:
     )
 
 
-def _sealing(made: bytes, sealed: bytes, key: SealKey) -> BenchRow:
+def _sealing(made: bytes, sealed: bytes, key: keys.SealKey) -> BenchRow:
     signer = PdfSigner(PdfSignatureMetadata(field_name="Sig"), pades.signer_of(key))
     return BenchRow(
         "protokoll, 20 §§: sealing",
@@ -62,7 +60,7 @@ def _sealing(made: bytes, sealed: bytes, key: SealKey) -> BenchRow:
     )
 
 
-def _checking(sealed: bytes, key: SealKey) -> BenchRow:
+def _checking(sealed: bytes, key: keys.SealKey) -> BenchRow:
     roots = [pades.asn1(other) for other in key.others]
 
     def bare() -> None:

@@ -13,13 +13,6 @@ from sqlalchemy import func, insert, select
 from sqlalchemy.orm import Session
 
 from app.applications import domain, models
-from app.applications.domain import (
-    ApplicationKind,
-    ApplicationOutcome,
-    ApplicationState,
-    DecisionKind,
-    Stage,
-)
 from app.association.models import Body, NoticeBoard
 from app.documents.domain import DOCX
 from app.documents.models import Document, FileVersion
@@ -207,7 +200,9 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
     for n in range(APPLICATIONS):
         key, case_id, record_id = (first[one] + n for one in (models.Application, Case, Record))
         pending, granted = newest and n >= APPLICATIONS - _PENDING, n % 4 != 0
-        outcome = ApplicationOutcome.GRANTED if granted else ApplicationOutcome.REJECTED
+        outcome = (
+            domain.ApplicationOutcome.GRANTED if granted else domain.ApplicationOutcome.REJECTED
+        )
         if not pending:
             yield _row(
                 models.RecordedDecision,
@@ -225,11 +220,15 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
             id=key,
             case_id=case_id,
             form_version=1,
-            state=ApplicationState.REGISTERED if pending else ApplicationState.CLOSED,
+            state=domain.ApplicationState.REGISTERED if pending else domain.ApplicationState.CLOSED,
             name=f"Insatsen Vägen {n + 1}",
             organisation="Medlefors folkhögskola" if n % 3 else "Norsjö kommun",
             organisation_number="894701-8480",
-            kind=(ApplicationKind.NEW, ApplicationKind.EXTENSION, ApplicationKind.ESF)[n % 3],
+            kind=(
+                domain.ApplicationKind.NEW,
+                domain.ApplicationKind.EXTENSION,
+                domain.ApplicationKind.ESF,
+            )[n % 3],
             direction=domain.InitiativeDirection.STRUCTURAL
             if n % 5 == 0
             else domain.InitiativeDirection.INDIVIDUAL,
@@ -254,8 +253,8 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
                 id=key,
                 application_id=key,
                 round=1,
-                stage=Stage.DECISION,
-                kind=DecisionKind.GRANT if granted else DecisionKind.REJECT,
+                stage=domain.Stage.DECISION,
+                kind=domain.DecisionKind.GRANT if granted else domain.DecisionKind.REJECT,
                 reasons="" if granted else "Ramen räcker inte.",
                 record_id=record_id,
                 written_at=_moment(start + timedelta(days=200)),

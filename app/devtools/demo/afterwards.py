@@ -11,9 +11,7 @@ from app.applications.services import lettering
 from app.correction import services as correction
 from app.correction.domain import WantedCorrection
 from app.devtools import seed_people
-from app.devtools.demo import at, workday
-from app.devtools.demo.happening import paragraph_of
-from app.devtools.demo.people import acting
+from app.devtools.demo import at, happening, people, workday
 from app.devtools.demo.plans import ITEMS
 from app.devtools.demo.play import Player
 from app.disclosure import services as disclosure
@@ -21,7 +19,6 @@ from app.disclosure.domain import Kind
 from app.dispatch import queries as dispatch_queries
 from app.dispatch import services as dispatch
 from app.dispatch.domain import Way
-from app.dispatch.services import Choice
 from app.kernel import clock, db
 from app.kernel.actor import Role
 from app.meetings.domain import MeetingState
@@ -147,7 +144,7 @@ def _send(player: Player, meeting: Meeting) -> None:
             meeting_id=meeting.id,
             numbers=numbers,
             choices=[
-                Choice((line.id,), *_SENT[line.name])
+                dispatch.Choice((line.id,), *_SENT[line.name])
                 for line in dispatch_queries.recipients(session, meeting.id)
                 if line.name in _SENT
             ],
@@ -167,7 +164,7 @@ def _read(player: Player, meeting: Meeting) -> None:
     """Let everybody who signs read: the chair is ready, the attester asks for more."""
     session, cast = player.session, player.cast
     version = player.version(meeting)
-    ingrid, karin = (acting(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin"))
+    ingrid, karin = (people.acting(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin"))
     with at(meeting.held_on + _READ_AFTER, 9):
         review.note_reading(session, version=version, person_id=player.cast.director.person_id)
     with at(meeting.held_on + _READ_AFTER, 12):
@@ -176,7 +173,7 @@ def _read(player: Player, meeting: Meeting) -> None:
             session,
             actor=ingrid,
             version_id=version.id,
-            paragraph_id=paragraph_of(cast, meeting, "competence").id,
+            paragraph_id=happening.paragraph_of(cast, meeting, "competence").id,
             text="Det här stämmer med vad vi kom fram till. Jag har inget att tillägga.",
         )
         review.mark_ready(session, actor=ingrid, version_id=version.id)
@@ -187,7 +184,7 @@ def _read(player: Player, meeting: Meeting) -> None:
             session,
             actor=karin,
             version_id=version.id,
-            paragraph_id=paragraph_of(cast, meeting, "follow_up").id,
+            paragraph_id=happening.paragraph_of(cast, meeting, "follow_up").id,
             text="Ska det inte framgå när styrgruppen för Arbetsspåret återkommer? Jag minns att "
             "vi sade före årsskiftet.",
         )

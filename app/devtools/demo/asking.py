@@ -13,7 +13,6 @@ from app.indicators.domain.entries import FigureEntry, Source, fingerprint
 from app.kernel.actor import Actor
 from app.surveys import domain, services
 from app.surveys.domain import AskedQuestion, SurveyEvent, catalogue, counting, wording
-from app.surveys.domain.counting import Counts
 from app.surveys.models import SurveyInvitation
 from app.surveys.services import answering, designing
 
@@ -49,7 +48,7 @@ def _english() -> dict[str, str]:
     return texts
 
 
-def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> Counts:
+def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Counts:
     """Return counts that are the same at every loading."""
     chance = random.Random(f"{link.survey.year} {link.label}")
     group = link.survey.groups[link.group]

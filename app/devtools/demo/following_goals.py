@@ -15,7 +15,6 @@ from app.kernel.actor import Actor, Role
 from app.social_accounts import queries, services
 from app.social_accounts.domain import goals
 from app.social_accounts.models import GoalYear, GoodExample
-from app.social_accounts.queries import questions
 from app.social_accounts.services import equivalents, examples
 
 _WRITTEN = read("goals")
@@ -83,7 +82,7 @@ def _begin(session: Session, office: Actor, year: int) -> GoalYear:
     areas = dict(zip(_WRITTEN["areas"], plan.areas, strict=True))
     for name, area in areas.items():
         services.save_area(**which, area=area, version=area.version_id, name=name)
-    yardsticks = goals.YARDSTICKS | questions(session, year)
+    yardsticks = goals.YARDSTICKS | queries.questions(session, year)
     for one in _GOALS:
         aim = goals.aim(one.text, yardsticks[one.measure], goals.Bound.AT_LEAST, one.target)
         services.save_goal(**which, area=areas[one.area], aim=aim)

@@ -7,9 +7,8 @@ from functools import partial
 from sqlalchemy import update
 
 from app.accounts.models import Person
-from app.devtools.demo import at, workday
+from app.devtools.demo import at, happening, workday
 from app.devtools.demo.applications import Desk
-from app.devtools.demo.happening import happen
 from app.devtools.demo.people import Cast, acting
 from app.devtools.demo.plans import OFFICE_ROOM, DemoItem, DemoMeeting
 from app.devtools.seed_minutes_play import one_page_pdf
@@ -176,7 +175,7 @@ class Player:
         """Let the office write what the board decides about applications, and close the meeting."""
         for key in demo.applications:
             self.desk.state(key)
-        happen(self.cast, meeting, demo.days)
+        happening.happen(self.cast, meeting, demo.days)
         self.close(meeting, {item.heading: "\n".join(item.dispatch_to) for item in demo.items})
 
     def close(self, meeting: Meeting, sent: Mapping[str, str] | None = None) -> None:

@@ -1,7 +1,5 @@
 """What must or might be masked, and masking: what was decided is carried out (rule GDPR). Pure."""
 
-from __future__ import annotations
-
 import copy
 import hashlib
 import json

@@ -11,9 +11,8 @@ from itertools import compress
 from docx import Document
 from docx.document import Document as WordDocument
 
-from app.documents.engine import package
+from app.documents.engine import markup, package
 from app.documents.engine.fill import render
-from app.documents.engine.markup import prefixes
 from app.documents.engine.package import Element, NotWordError, Parts, Properties, Token, name
 from app.documents.engine.vocabulary import Flag, Rows, Text, Value, Vocabulary
 
@@ -124,10 +123,10 @@ def _suggestion(wrong: str, names: Iterable[str]) -> str:
 
 def _mixed_lists(found: Iterable[Token], vocabulary: Vocabulary) -> Iterator[str]:
     lists = {
-        max((p for p in prefixes(token.path) if p in vocabulary.shape.lists), default="")
+        max((p for p in markup.prefixes(token.path) if p in vocabulary.shape.lists), default="")
         for token in found
     } - {""}
-    around = {outer for path in lists for outer in prefixes(path)}
+    around = {outer for path in lists for outer in markup.prefixes(path)}
     alone = sorted(lists - around)
     if len(alone) > 1:
         yield f"stycket blandar fält ur flera listor ({', '.join(alone)}) – dela upp det"

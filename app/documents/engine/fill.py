@@ -9,7 +9,6 @@ from lxml import etree
 
 from app.documents.engine import charts, package, program
 from app.documents.engine.markup import Layout
-from app.documents.engine.package import Parts, Properties
 from app.documents.engine.program import Numbering, Step
 from app.documents.engine.vocabulary import Look, Run, Shape, Value, Vocabulary
 
@@ -27,7 +26,7 @@ class Rendered:
 
 @dataclass(frozen=True, slots=True)
 class _Prepared:
-    parts: Parts
+    parts: package.Parts
     numbering: Numbering
     look: Look
     programs: Mapping[str, list[Step]]
@@ -37,7 +36,7 @@ def render(
     template: bytes,
     context: Mapping[str, Value],
     *,
-    properties: Properties,
+    properties: package.Properties,
     vocabulary: Vocabulary,
 ) -> Rendered:
     """Fill a template; the same template, data and properties give the same bytes.
@@ -83,7 +82,7 @@ def _prepare(template: bytes, shape: Shape) -> _Prepared:
     return _Prepared(parts, numbering, program.look_of(parts), programs)
 
 
-def marked(parts: Parts, shape: Shape) -> tuple[Numbering, dict[str, str]]:
+def marked(parts: package.Parts, shape: Shape) -> tuple[Numbering, dict[str, str]]:
     """The lists, and by each story's name its text with the layout as processing instructions."""
     numbering, stories = Numbering(parts.first("styles+xml"), parts.first("numbering+xml")), {}
     for name in parts.stories:

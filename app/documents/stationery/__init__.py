@@ -30,7 +30,6 @@ from app.documents.stationery import boxes, placing, received, wordxml
 from app.documents.stationery.letterhead import SAYS_AN_ADDRESS, references, shows_anything
 from app.documents.stationery.looks import Styles, bring_styles, narrow_columns, take_look, theme_of
 from app.documents.stationery.placing import Page, shows_logotype
-from app.documents.stationery.wordxml import Stories
 
 _WIDEST, _HIGHEST = 2_160_000, 648_000  # EMU of a logotype: 6 cm by 1.8
 _GAP = 120  # twips between the letterhead's lines and Klubba's
@@ -120,7 +119,7 @@ class _Dressing:
         for section in found:
             after.write(section)
 
-    def _section(self, section: Any, own: Stories, *, opens: bool) -> None:
+    def _section(self, section: Any, own: wordxml.Stories, *, opens: bool) -> None:
         """Give every kind of page in a section a new header and footer."""
         for old in find(section, "./w:headerReference | ./w:footerReference"):
             remove(old)

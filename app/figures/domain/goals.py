@@ -5,15 +5,8 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from app.figures.domain import (
-    WORK_OR_STUDIES,
-    BreakdownChoice,
-    Common,
-    FigureCount,
-    Measure,
-    keys_of,
-    total,
-)
+from app.figures import domain
+from app.figures.domain import BreakdownChoice, Common, FigureCount, Measure
 from app.figures.domain.showing import number, percent, share
 
 
@@ -40,7 +33,10 @@ COMPUTED = {
     "lasting": "Varaktig insats, arbete eller studier, andel av de avslutade",
     "participants": "Antal deltagare sedan starten, även de som bara räknas som antal",
 }
-_CLASSES = {"work": WORK_OR_STUDIES, "lasting": WORK_OR_STUDIES | {Common.OTHER_LASTING}}
+_CLASSES = {
+    "work": domain.WORK_OR_STUDIES,
+    "lasting": domain.WORK_OR_STUDIES | {Common.OTHER_LASTING},
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,10 +69,10 @@ def computed(
 ) -> GoalResult:
     """Return the result that the participants give."""
     if measure not in _CLASSES:
-        value = total(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
+        value = domain.total(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
         return GoalResult(f"{number(value)} deltagare", value)
-    part = total(counts, Measure.ENDED, among=keys_of(choices, _CLASSES[measure]))
-    whole = total(counts, Measure.ENDED)
+    part = domain.total(counts, Measure.ENDED, among=domain.keys_of(choices, _CLASSES[measure]))
+    whole = domain.total(counts, Measure.ENDED)
     return GoalResult(share(part, whole, "avslutade"), part, whole)
 
 

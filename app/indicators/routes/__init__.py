@@ -8,9 +8,8 @@ from app.documents.domain import DOCX
 from app.figures import services as figures
 from app.figures.domain.exhibits import WholeDocument
 from app.indicators import documents, queries, services
-from app.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS
+from app.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS, results
 from app.indicators.domain.report import SUMMARY, Report, chapter_key, heading, sheets
-from app.indicators.domain.results import doubts, overanswered
 from app.indicators.forms import CommentForm
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
@@ -38,14 +37,14 @@ def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
     exact = queries.report(db.session(), report.now.year, exact=True).now
     said = [
         (chapter_key(ask), f"{heading(chapter_key(ask))}, {ask.group_word.lower()}: {text}")
-        for ask, text in doubts(exact)
+        for ask, text in results.doubts(exact)
     ]
     said += [
         (key, f"{heading(key)}: kommentaren nämner {listed(shares)}, som inte står i tabellerna.")
         for key in report.comments
         if key in {SUMMARY, *report.titles} and (shares := report.strange_shares(key))
     ]
-    found = [] if only else [(one, url_for("surveys.index")) for one in overanswered(exact)]
+    found = [] if only else [(one, url_for("surveys.index")) for one in results.overanswered(exact)]
     found += [
         (text, url_for("indicators.chapter", year=report.now.year, key=key))
         for key, text in said

@@ -1,7 +1,5 @@
 """What of a summons may be read without logging in, and for how long (rules O3, GDPR). Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import timedelta

@@ -17,11 +17,9 @@ from app.kernel.hooks import Task
 from app.kernel.web import BOTH, Answer
 from app.kernel.words import counted
 from app.meetings import domain, forms, queries, routes, services
-from app.meetings.domain import MeetingState, StandingPart
 from app.meetings.domain.agenda import KIND_WORDS, ItemAccess, planned_beyond, starting_times
 from app.meetings.models import AgendaItem, Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
-from app.meetings.queries import AnnexRow, ItemRow
 from app.meetings.queries import agenda as agenda_queries
 from app.meetings.routes import parts, planning
 from app.meetings.services import agenda as agenda_services
@@ -34,17 +32,17 @@ _COPIED = "Ärendena är inlagda. Läs igenom dem."
 _ANNEX = "/<day:day>/bilaga/<int:number>"
 
 
-def _notes(meeting: Meeting, items: Sequence[ItemRow]) -> dict[int, str]:
+def _notes(meeting: Meeting, items: Sequence[queries.ItemRow]) -> dict[int, str]:
     """Return by item id when it comes up, if that is planned, and what it holds."""
     times = starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
     return {row.id: ", ".join(_note(row, at)) for row, at in zip(items, times, strict=True)}
 
 
-def _note(item: ItemRow, at: str) -> Iterator[str]:
+def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
     """Yield "ca kl. 10.15", "Beslut", "2 att-satser", "bilaga 5", as far as there is any."""
     if at:
         yield at
-    if item.standing is StandingPart.NONE:
+    if item.standing is domain.StandingPart.NONE:
         yield KIND_WORDS[item.kind]
     if item.clauses:
         yield counted(len(item.clauses), "1 att-sats", "att-satser")
@@ -206,7 +204,7 @@ def remove_item(day: date, item_id: int) -> Answer:
     return render_template("meetings/remove_item.html", meeting=meeting, item=found, back=back)
 
 
-def _row(meeting: Meeting, item_id: int) -> ItemRow:
+def _row(meeting: Meeting, item_id: int) -> queries.ItemRow:
     rows = agenda_queries.agenda(db.session(), meeting.id)
     return db.required(next((row for row in rows if row.id == item_id), None))
 
@@ -256,13 +254,13 @@ def annex(day: date, number: int) -> Answer:
     return web.download_stored(_readable(day, number, request.args.get("kallelse", type=int)))
 
 
-def _numbered(meeting: Meeting, number: int) -> AnnexRow:
+def _numbered(meeting: Meeting, number: int) -> queries.AnnexRow:
     return db.required(
         agenda_queries.numbered(agenda_queries.annexes(db.session(), meeting.id), number)
     )
 
 
-def _readable(day: date, number: int, version: int | None) -> AnnexRow:
+def _readable(day: date, number: int, version: int | None) -> queries.AnnexRow:
     """Return an annex; whoever signs the minutes reads it although the seat has ended since."""
     session = db.session()
     meeting = queries.meeting_on(session, day)
@@ -421,7 +419,7 @@ def copy_agenda(day: date) -> Answer:
     """Begin the agenda with that of the last meeting; every item is ticked."""
     meeting, session = routes.meeting_for(day, PLAN_MEETINGS), db.session()
     others = agenda_queries.meetings_to_copy_from(session, meeting)
-    held = (one for one in others if one.state is not MeetingState.CANCELLED)
+    held = (one for one in others if one.state is not domain.MeetingState.CANCELLED)
     source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
     if source is None:
         return _from_earlier_minutes(meeting)

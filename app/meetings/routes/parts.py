@@ -18,8 +18,6 @@ from app.kernel.words import counted
 from app.meetings import domain
 from app.meetings.documents import SinceSent, since_sent
 from app.meetings.domain import MeetingState, PanelLack, ReplyAnswer, agenda, journey, replying
-from app.meetings.domain.agenda import KIND_WORDS
-from app.meetings.domain.journey import AgendaFacts, ItemFacts, Lack
 from app.meetings.models import Meeting
 from app.meetings.queries import ItemRow
 from app.meetings.queries.meetings import (
@@ -61,13 +59,13 @@ def _since_summons(whole: MeetingWhole) -> tuple[bool, list[str]]:
     return changed, [name for person_id, name in called.items() if person_id not in had]
 
 
-def facts_of(whole: MeetingWhole, days: int | None) -> AgendaFacts:
+def facts_of(whole: MeetingWhole, days: int | None) -> journey.AgendaFacts:
     """Return what the domain looks at to tell what is missing in a meeting."""
     meeting, called = whole.meeting, whole.convened
     charter = association_queries.charter(db.session())
     fixed = {one.heading for one in agenda.standing_items(charter.fixed_items, "")}
     changed, unsummoned = _since_summons(whole)
-    return AgendaFacts(
+    return journey.AgendaFacts(
         state=meeting.state,
         held_on=meeting.day,
         today=clock.today(),
@@ -82,9 +80,9 @@ def facts_of(whole: MeetingWhole, days: int | None) -> AgendaFacts:
     )
 
 
-def _item_facts(item: ItemRow, fixed: Container[str]) -> ItemFacts:
+def _item_facts(item: ItemRow, fixed: Container[str]) -> journey.ItemFacts:
     empty = not (item.clauses or item.background or item.annexes)
-    return ItemFacts(
+    return journey.ItemFacts(
         id=item.id,
         label=item.label,
         kind=item.kind,
@@ -97,12 +95,12 @@ def _item_facts(item: ItemRow, fixed: Container[str]) -> ItemFacts:
     )
 
 
-def put_right(meeting: Meeting, found: Iterable[Lack]) -> list[PanelLack]:
+def put_right(meeting: Meeting, found: Iterable[journey.Lack]) -> list[PanelLack]:
     """Return what is missing with the place where it is put right."""
     return [PanelLack(lack.text, _place(meeting, lack), lack.kind) for lack in found]
 
 
-def _place(meeting: Meeting, lack: Lack) -> str:
+def _place(meeting: Meeting, lack: journey.Lack) -> str:
     place, _, number = lack.place.partition(":")
     if place == "send":
         return "#skicka"
@@ -193,7 +191,7 @@ def agenda_part(
     marks = marks or tuple(
         "Tillagt efter kallelsen" if sent and not item.sent_as else "" for item in items
     )
-    return _part("agenda")(items, texts, day, KIND_WORDS, editable, times, marks, register)
+    return _part("agenda")(items, texts, day, agenda.KIND_WORDS, editable, times, marks, register)
 
 
 def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:

@@ -23,8 +23,7 @@ from app.meetings.models import Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.queries import sending
 from app.meetings.queries.meetings import MeetingWhole, StoryRow, meeting_of_case
-from app.meetings.routes import may_open, meeting_for, pages, parts
-from app.meetings.routes.replying import replies_part, way_to_answer
+from app.meetings.routes import may_open, meeting_for, pages, parts, replying
 from app.meetings.routes.summons import opened
 from app.meetings.services import by_link
 from app.registry.domain import READ_REGISTER, CasePanel
@@ -44,7 +43,7 @@ def _called(session: Session, meeting: Meeting, actor: Actor) -> Answer:
     return render_template(
         "meetings/called.html",
         meeting=meeting,
-        own=[*own, *way_to_answer(meeting, actor.person_id)],
+        own=[*own, *replying.way_to_answer(meeting, actor.person_id)],
         papers=by_link.links(session, meeting).get(actor.person_id),
         term=association_queries.term_words(session, actor.person_id, clock.today()),
     )
@@ -72,7 +71,7 @@ def workspace(day: date) -> Answer:
     if reads and not office and whole.summonses:
         opened(whole.summonses[0].id)  # the letter leads here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
-    answers, convener = replies_part(whole, actor, office=office), meeting.convener
+    answers, convener = replying.replies_part(whole, actor, office=office), meeting.convener
     said = answers["by_person"] if answers else ()
     # Answers stand beside those whom the forecast counts; a summons holds no more than names.
     called = whole.sent.convened if whole.sent and not said else whole.convened

@@ -20,9 +20,7 @@ from app.meetings.domain import ItemDetails, ItemKind, MeetingState, StandingPar
 from app.meetings.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.queries import ItemRow
 from app.meetings.queries import agenda as agenda_queries
-from app.meetings.queries.agenda import ITEM_REMOVED, heading_of
 from app.meetings.services import agenda, annexes
-from app.meetings.services.agenda import ItemValues
 from app.registry.domain import AgendaMatter, MeetingAhead
 
 
@@ -55,7 +53,7 @@ def place(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter)
     """
     meeting = queries.meeting(session, meeting_id)
     item = queries.item_about(session, meeting_id=meeting.id, case_id=matter.case_id)
-    words: ItemValues = {
+    words: agenda.ItemValues = {
         "heading": matter.heading,
         "kind": ItemKind.DECISION,
         "background": matter.background,
@@ -324,11 +322,11 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
     """
     rows = agenda_queries.removed(session, meeting.id)
     found = db.required(next((row for row in rows if row.id == entry_id), None))
-    if found.action == ITEM_REMOVED:
+    if found.action == agenda_queries.ITEM_REMOVED:
         _item(session, actor, meeting, found)
     else:
         put_back_other(session, actor, meeting, found)
-    heading = heading_of(found)
+    heading = agenda_queries.heading_of(found)
     sentence = f"lade tillbaka ”{heading}”"
     history.Noting("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)
     return heading
@@ -340,7 +338,7 @@ def _item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -
         session,
         actor=actor,
         meeting=meeting,
-        heading=heading_of(entry),
+        heading=agenda_queries.heading_of(entry),
         kind=ItemKind(kept.get("kind", ItemKind.DECISION)),
         background=kept.get("background", ""),
         marked_up=kept.get("marked_up", False),

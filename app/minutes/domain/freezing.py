@@ -1,7 +1,5 @@
 """What must be there before minutes are frozen, who signs, why numbers are missing. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta

@@ -7,8 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.minutes.domain import motions
-from app.minutes.domain.ballots import result
+from app.minutes.domain import ballots, motions
 from app.minutes.domain.facts import (
     BallotFacts,
     MinutesFacts,
@@ -168,7 +167,7 @@ def _answers(facts: MinutesFacts, place: int) -> list[Answer | None]:
     for act in facts.at(place).deliberation.in_turn:
         if isinstance(act, BallotFacts):
             likely = _likeliest_first(questions, answers, act)
-            answers.append(_voted(likely, result(facts, place, act).winner, act))
+            answers.append(_voted(likely, ballots.result(facts, place, act).winner, act))
         else:
             ways = (Answer(one, side, act) for one in questions for side in Side)
             put = (act.asked, act.found)

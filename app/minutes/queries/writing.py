@@ -15,19 +15,10 @@ from app.kernel.db import Statement, prepared
 from app.kernel.history import AuditEntry
 from app.meetings.domain import AGENDA_OPEN, InviteePart, ItemKind, MeetingState
 from app.meetings.models import AgendaItem, Invitee, Meeting
+from app.minutes import models
 from app.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.minutes.domain.freezing import Unfinished, UnlistedNumber
 from app.minutes.domain.terms import series_of
-from app.minutes.models import (
-    Adjournment,
-    Attendance,
-    AttendanceChange,
-    Minutes,
-    MinutesVersion,
-    Paragraph,
-    Room,
-    UnsavedText,
-)
 from app.minutes.queries.frozen import listed_states, over_on
 
 
@@ -48,12 +39,12 @@ def unfinished(session: Session, person_id: int | None = None) -> dict[date, dat
     """
     statement = (
         select(Meeting.day, over_on().label("over_on"))
-        .outerjoin(Minutes, Minutes.meeting_id == Meeting.id)
+        .outerjoin(models.Minutes, models.Minutes.meeting_id == Meeting.id)
         .where(Meeting.state.in_(WRITING_STATES))
     )
     if person_id is not None:
-        own = select(Attendance.meeting_id).where(
-            Attendance.person_id == person_id, Attendance.takes_minutes
+        own = select(models.Attendance.meeting_id).where(
+            models.Attendance.person_id == person_id, models.Attendance.takes_minutes
         )
         statement = statement.where(Meeting.id.in_(own))
     rows = session.execute(statement.order_by(Meeting.held_on, Meeting.id))
@@ -73,12 +64,12 @@ def invited_guests(session: Session, meeting_id: int) -> Sequence[Person]:
 def earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
     """Return the decision that the same body's latest earlier minutes named (rule F16), or ""."""
     found = session.scalar(
-        select(Minutes.distance_basis)
-        .join(Meeting, Meeting.id == Minutes.meeting_id)
+        select(models.Minutes.distance_basis)
+        .join(Meeting, Meeting.id == models.Minutes.meeting_id)
         .where(
             Meeting.body_id == facts.body_id,
             Meeting.held_on < facts.held_on,
-            Minutes.distance_basis != "",
+            models.Minutes.distance_basis != "",
         )
         .order_by(Meeting.held_on.desc(), Meeting.id.desc())
         .limit(1)
@@ -86,73 +77,78 @@ def earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
     return found or ""
 
 
-def paragraphs_of(session: Session, meeting_id: int) -> Sequence[Paragraph]:
+def paragraphs_of(session: Session, meeting_id: int) -> Sequence[models.Paragraph]:
     """Return the rows of the §§ in order."""
     return session.scalars(
-        select(Paragraph)
-        .where(Paragraph.meeting_id == meeting_id)
-        .order_by(Paragraph.position, Paragraph.id)
+        select(models.Paragraph)
+        .where(models.Paragraph.meeting_id == meeting_id)
+        .order_by(models.Paragraph.position, models.Paragraph.id)
     ).all()
 
 
-def paragraph(session: Session, paragraph_id: int) -> Paragraph:
+def paragraph(session: Session, paragraph_id: int) -> models.Paragraph:
     """Return the row of one §; raises NotFound."""
-    return db.required(session.get(Paragraph, paragraph_id))
+    return db.required(session.get(models.Paragraph, paragraph_id))
 
 
-def open_paragraphs_about(session: Session, case_id: int) -> list[Paragraph]:
+def open_paragraphs_about(session: Session, case_id: int) -> list[models.Paragraph]:
     """Return the §§ about a case in minutes that are being written, one for each meeting.
 
     The first that decides goes before one that only informs.
     """
-    decides = Paragraph.kind == ItemKind.DECISION
+    decides = models.Paragraph.kind == ItemKind.DECISION
     rows = session.scalars(
-        select(Paragraph)
-        .join(Meeting, Meeting.id == Paragraph.meeting_id)
-        .where(Paragraph.case_id == case_id, Meeting.state.in_(WRITING_STATES))
-        .order_by(Paragraph.meeting_id, decides.desc(), Paragraph.position, Paragraph.id)
+        select(models.Paragraph)
+        .join(Meeting, Meeting.id == models.Paragraph.meeting_id)
+        .where(models.Paragraph.case_id == case_id, Meeting.state.in_(WRITING_STATES))
+        .order_by(
+            models.Paragraph.meeting_id,
+            decides.desc(),
+            models.Paragraph.position,
+            models.Paragraph.id,
+        )
     )
-    first: dict[int, Paragraph] = {}
+    first: dict[int, models.Paragraph] = {}
     for row in rows:
         first.setdefault(row.meeting_id, row)
     return list(first.values())
 
 
-def changes_of(session: Session, meeting_id: int) -> Sequence[AttendanceChange]:
+def changes_of(session: Session, meeting_id: int) -> Sequence[models.AttendanceChange]:
     """Return the rows of every exception in the meeting's attendance."""
     return session.scalars(
-        select(AttendanceChange)
-        .join(Attendance, Attendance.id == AttendanceChange.attendance_id)
-        .where(Attendance.meeting_id == meeting_id)
-        .order_by(AttendanceChange.id)
+        select(models.AttendanceChange)
+        .join(models.Attendance, models.Attendance.id == models.AttendanceChange.attendance_id)
+        .where(models.Attendance.meeting_id == meeting_id)
+        .order_by(models.AttendanceChange.id)
     ).all()
 
 
-def attendances_of(session: Session, meeting_id: int) -> Sequence[Attendance]:
+def attendances_of(session: Session, meeting_id: int) -> Sequence[models.Attendance]:
     """Return the rows of the roster in order."""
     return session.scalars(
-        select(Attendance)
-        .where(Attendance.meeting_id == meeting_id)
-        .order_by(Attendance.position, Attendance.id)
+        select(models.Attendance)
+        .where(models.Attendance.meeting_id == meeting_id)
+        .order_by(models.Attendance.position, models.Attendance.id)
     ).all()
 
 
-def adjournments(session: Session, meeting_id: int) -> Sequence[Adjournment]:
+def adjournments(session: Session, meeting_id: int) -> Sequence[models.Adjournment]:
     """Return the rows of the meeting's adjournments by time."""
     return session.scalars(
-        select(Adjournment)
-        .where(Adjournment.meeting_id == meeting_id)
-        .order_by(Adjournment.starts_at, Adjournment.id)
+        select(models.Adjournment)
+        .where(models.Adjournment.meeting_id == meeting_id)
+        .order_by(models.Adjournment.starts_at, models.Adjournment.id)
     ).all()
 
 
 def attended_by_seat(session: Session, seat: Seat) -> bool:
     """Say whether somebody is on the roster of a meeting of the body while the seat has held."""
     found = (
-        select(Attendance.id)
-        .join(Meeting, Meeting.id == Attendance.meeting_id)
+        select(models.Attendance.id)
+        .join(Meeting, Meeting.id == models.Attendance.meeting_id)
         .where(
-            Attendance.person_id == seat.person_id,
+            models.Attendance.person_id == seat.person_id,
             Meeting.body_id == seat.body_id,
             Meeting.held_on >= seat.valid_from,
         )
@@ -162,20 +158,20 @@ def attended_by_seat(session: Session, seat: Seat) -> bool:
     return session.scalar(found.limit(1)) is not None
 
 
-def unsaved(session: Session, meeting_id: int) -> Sequence[UnsavedText]:
+def unsaved(session: Session, meeting_id: int) -> Sequence[models.UnsavedText]:
     """Return what people have written in the minutes and could not save, by §."""
     return session.scalars(
-        select(UnsavedText)
-        .join(UnsavedText.paragraph)
-        .where(Paragraph.meeting_id == meeting_id)
-        .order_by(Paragraph.position, UnsavedText.written_at, UnsavedText.id)
-        .options(contains_eager(UnsavedText.paragraph))
+        select(models.UnsavedText)
+        .join(models.UnsavedText.paragraph)
+        .where(models.Paragraph.meeting_id == meeting_id)
+        .order_by(models.Paragraph.position, models.UnsavedText.written_at, models.UnsavedText.id)
+        .options(contains_eager(models.UnsavedText.paragraph))
     ).all()
 
 
-def room_of(session: Session, meeting_id: int) -> Room | None:
+def room_of(session: Session, meeting_id: int) -> models.Room | None:
     """Return where the room is, or None before the first § has been taken up."""
-    return session.get(Room, meeting_id)
+    return session.get(models.Room, meeting_id)
 
 
 def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
@@ -184,9 +180,9 @@ def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
     What lies under an item that became a part of the § above is not counted.
     """
     rows = session.execute(
-        select(Paragraph.id, AgendaItem.planned_minutes)
-        .join(Paragraph.agenda_item)
-        .where(Paragraph.meeting_id == meeting_id)
+        select(models.Paragraph.id, AgendaItem.planned_minutes)
+        .join(models.Paragraph.agenda_item)
+        .where(models.Paragraph.meeting_id == meeting_id)
     )
     return {key: minutes for key, minutes in rows if minutes is not None}
 
@@ -201,16 +197,16 @@ def wall_stamp(session: Session, meeting_id: int) -> tuple[Any, ...]:
         session.execute(
             select(
                 Meeting.state,
-                Minutes.version_id,
-                Room.paragraph_id,
-                Room.since,
-                Paragraph.heading,
-                Paragraph.behind_closed_doors,
+                models.Minutes.version_id,
+                models.Room.paragraph_id,
+                models.Room.since,
+                models.Paragraph.heading,
+                models.Paragraph.behind_closed_doors,
                 select(func.max(AuditEntry.id)).scalar_subquery().label("logged"),
             )
-            .outerjoin(Minutes, Minutes.meeting_id == Meeting.id)
-            .outerjoin(Room, Room.meeting_id == Meeting.id)
-            .outerjoin(Paragraph, Paragraph.id == Room.paragraph_id)
+            .outerjoin(models.Minutes, models.Minutes.meeting_id == Meeting.id)
+            .outerjoin(models.Room, models.Room.meeting_id == Meeting.id)
+            .outerjoin(models.Paragraph, models.Paragraph.id == models.Room.paragraph_id)
             .where(Meeting.id == meeting_id)
         ).first()
         or ()
@@ -240,12 +236,12 @@ def treatments(session: Session, case_id: int) -> list[TreatmentRow]:
 
 def _on_the_table(case_id: int) -> Subquery:
     paragraphs = select(
-        Paragraph.meeting_id,
+        models.Paragraph.meeting_id,
         literal(0).label("of_item"),
-        Paragraph.position,
-        Paragraph.heading,
-        Paragraph.number,
-    ).where(Paragraph.case_id == case_id)
+        models.Paragraph.position,
+        models.Paragraph.heading,
+        models.Paragraph.number,
+    ).where(models.Paragraph.case_id == case_id)
     items = (
         select(
             AgendaItem.meeting_id,
@@ -254,28 +250,34 @@ def _on_the_table(case_id: int) -> Subquery:
             AgendaItem.heading,
             null().cast(Integer),
         )
-        .outerjoin(Paragraph, Paragraph.agenda_item_id == AgendaItem.id)
-        .where(AgendaItem.case_id == case_id, Paragraph.id.is_(None))
+        .outerjoin(models.Paragraph, models.Paragraph.agenda_item_id == AgendaItem.id)
+        .where(AgendaItem.case_id == case_id, models.Paragraph.id.is_(None))
     )
     return union_all(paragraphs, items).subquery("on_the_table")
 
 
 def numbers_given(session: Session) -> list[tuple[int, int]]:
     """Return the (body id, year) of every series in which a § has got a number (rule NUM)."""
-    rows = session.scalars(select(Paragraph.series).where(Paragraph.series.is_not(None)).distinct())
+    rows = session.scalars(
+        select(models.Paragraph.series).where(models.Paragraph.series.is_not(None)).distinct()
+    )
     found = [str(series).split(":") for series in rows]
     return sorted((int(body), int(year)) for body, year in found)
 
 
 def numbers_in(session: Session, body_id: int, year: int) -> set[int]:
     """Return the numbers that a body's §§ of a year have (rule NUM)."""
-    asked = select(Paragraph.number).where(Paragraph.series == series_of(body_id, year))
+    asked = select(models.Paragraph.number).where(
+        models.Paragraph.series == series_of(body_id, year)
+    )
     return {number for number in session.scalars(asked) if number}
 
 
 def unfinished_before(session: Session, body_id: int, day: date, at: time) -> list[Unfinished]:
     """Return the year's earlier meetings that were never held, or have §§ without number (NUM)."""
-    unnumbered = exists().where(Paragraph.meeting_id == Meeting.id, Paragraph.number.is_(None))
+    unnumbered = exists().where(
+        models.Paragraph.meeting_id == Meeting.id, models.Paragraph.number.is_(None)
+    )
     rows = session.execute(
         select(Meeting.day, Meeting.state)
         .where(
@@ -300,23 +302,23 @@ def unlisted_numbers(session: Session, *, year: int, attested_only: bool) -> lis
 @prepared
 def _unlisted(*, listed: Sequence[MeetingState], first: date, last: date) -> Statement:
     unlocked = exists().where(
-        MinutesVersion.meeting_id == Meeting.id,
-        MinutesVersion.paragraph_id.is_(None),
-        MinutesVersion.voided_at.is_not(None),
+        models.MinutesVersion.meeting_id == Meeting.id,
+        models.MinutesVersion.paragraph_id.is_(None),
+        models.MinutesVersion.voided_at.is_not(None),
     )
     return (
         select(
             Meeting.body_id,
-            Paragraph.number,
+            models.Paragraph.number,
             Meeting.day.label("held_on"),
             Meeting.state,
             unlocked.label("unlocked"),
         )
-        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .join(Meeting, Meeting.id == models.Paragraph.meeting_id)
         .where(
             Meeting.state.not_in(listed),
             Meeting.held_on.between(first, last),
-            Paragraph.number.is_not(None),
+            models.Paragraph.number.is_not(None),
         )
-        .order_by(Meeting.body_id, Paragraph.number)
+        .order_by(Meeting.body_id, models.Paragraph.number)
     )

@@ -14,12 +14,10 @@ from app.association import queries as association
 from app.documents import kinds
 from app.documents import services as documents
 from app.documents.engine import Value
-from app.documents.services import RenderedFile
 from app.kernel import clock, history, occasion
 from app.kernel.actor import Actor, Role
 from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError
-from app.kernel.history import HasIdentity
 from app.kernel.hooks import Hook
 from app.kernel.words import day_words
 from app.meetings import queries as meetings
@@ -278,7 +276,7 @@ notice_sentence: Hook[[Session, int], str] = Hook("minutes.notice_sentence")
 
 
 def extract_data(
-    session: Session, *, actor: Actor | None, meeting: HasIdentity, numbers: Sequence[int]
+    session: Session, *, actor: Actor | None, meeting: history.HasIdentity, numbers: Sequence[int]
 ) -> tuple[MinutesVersion, Context]:
     """Return the frozen version and the data of an extract of the §§ with these numbers.
 
@@ -344,7 +342,7 @@ def _as_minutes(version: MinutesVersion) -> Mapping[str, Any]:
 
 
 def make_extract(
-    session: Session, *, actor: Actor | None, meeting: HasIdentity, numbers: Sequence[int]
+    session: Session, *, actor: Actor | None, meeting: history.HasIdentity, numbers: Sequence[int]
 ) -> Extract:
     """Make a certified extract of one or several §§ as a Word document and register it.
 
@@ -376,7 +374,7 @@ def make_extract(
     return made
 
 
-def render_extract(session: Session, day: date, paragraph: int | None) -> RenderedFile:
+def render_extract(session: Session, day: date, paragraph: int | None) -> documents.RenderedFile:
     """Return an extract for the command line, of one § or of all; nothing is kept.
 
     Raises:
@@ -389,7 +387,7 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> Render
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
     _, context = extract_data(session, actor=None, meeting=meeting, numbers=numbers)
     rendered = documents.fill(session, kinds.PROTOKOLLSUTDRAG, context)
-    return RenderedFile(extract_filename(day, numbers), rendered)
+    return documents.RenderedFile(extract_filename(day, numbers), rendered)
 
 
 def extract_filename(day: date, numbers: Sequence[int]) -> str:

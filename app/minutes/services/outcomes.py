@@ -19,8 +19,6 @@ from app.minutes import queries
 from app.minutes.domain import leading, outcomes
 from app.minutes.domain.facts import ActKind, MinutesFacts, ParagraphFacts, PropositionFacts
 from app.minutes.domain.freezing import AttestedMinutes
-from app.minutes.domain.leading import Consequence, Side
-from app.minutes.domain.outcomes import Ending, Returning
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
 from app.minutes.queries import writing
@@ -126,17 +124,17 @@ def set_outcome(
 
 def _ending(
     session: Session, meeting: Meeting, outcome: Outcome, reason: str, until: date | None
-) -> Ending:
+) -> outcomes.Ending:
     """Return what was chosen, without what that outcome has no use for."""
     if outcome is Outcome.REFERRED_BACK:
-        return Ending(outcome, reason=reason.strip())
+        return outcomes.Ending(outcome, reason=reason.strip())
     if outcome is not Outcome.TABLED or until is None:
-        return Ending(outcome)
+        return outcomes.Ending(outcome)
     met = meetings.meeting_that_day(session, body_id=meeting.body_id, day=until)
-    return Ending(outcome, until=until, at_meeting=met is not None)
+    return outcomes.Ending(outcome, until=until, at_meeting=met is not None)
 
 
-def _check(facts: MinutesFacts, here: ParagraphFacts, ending: Ending) -> None:
+def _check(facts: MinutesFacts, here: ParagraphFacts, ending: outcomes.Ending) -> None:
     quorum = facts.table.quorum(here.place).reached
     if ending.outcome not in outcomes.outcomes_offered(quorum=quorum):
         raise DomainError("outcome.no_quorum", field="outcome", body=facts.body_name)
@@ -148,7 +146,7 @@ def _check(facts: MinutesFacts, here: ParagraphFacts, ending: Ending) -> None:
         raise DomainError("outcome.day_passed", field="until", day=day_words(facts.held_on))
 
 
-def write_ending(paragraph: Paragraph, ending: Ending) -> None:
+def write_ending(paragraph: Paragraph, ending: outcomes.Ending) -> None:
     """Keep what became of the matter on its §."""
     paragraph.outcome = ending.outcome
     paragraph.outcome_reason = ending.reason
@@ -161,7 +159,7 @@ def follow_words(session: Session, actor: Actor | None, paragraph: Paragraph) ->
     A § that is attested at once keeps the att-sats that says so (rule IMM).
     """
     said = outcomes.ending_in(paragraph.texts)
-    write_ending(paragraph, said or Ending(Outcome.DECIDED))
+    write_ending(paragraph, said or outcomes.Ending(Outcome.DECIDED))
     if paragraph.at_once and outcomes.IMMEDIATE_CLAUSE not in paragraph.texts:
         decide(session, actor, paragraph, [*paragraph.texts, outcomes.IMMEDIATE_CLAUSE])
     session.flush()
@@ -214,7 +212,7 @@ def _returns_itself(session: Session, one: ParagraphFacts) -> bool:
 
 
 def _wait(
-    session: Session, facts: MinutesFacts, one: ParagraphFacts, back: Returning, which: str
+    session: Session, facts: MinutesFacts, one: ParagraphFacts, back: outcomes.Returning, which: str
 ) -> None:
     meeting_services.wait(
         session,
@@ -264,7 +262,7 @@ class AtParagraph:
     meeting: Meeting
     paragraph_id: int
 
-    def save_finding(self, side: Side, asked: str | None) -> Consequence:
+    def save_finding(self, side: leading.Side, asked: str | None) -> leading.Consequence:
         """Save the answer to the question that the chair saw; a second tap answers no other.
 
         A question between several motions stands in the minutes, unless a vote tells it already.
@@ -272,7 +270,7 @@ class AtParagraph:
         facts, paragraph = self._read()
         said = leading.next_words(facts, paragraph.place)
         if said is None or said.question.asked != asked:
-            return Consequence()
+            return leading.Consequence()
         question, side = said.question, said.settled or side
         if question.found_no and not said.settled:
             put = PropositionFacts(0, question.asked, leading.found(question, side))
@@ -287,24 +285,24 @@ class AtParagraph:
             self.set_outcome(Outcome.DECIDED)
         return follows
 
-    def undo(self) -> Consequence:
+    def undo(self) -> leading.Consequence:
         """Take back the last thing that was found, and what followed from it."""
         facts, paragraph = self._read()
         if not leading.may_undo(facts, paragraph.place):
-            return Consequence()
+            return leading.Consequence()
         follows = self._take_back(facts, paragraph)
         _, now = self._read()
         row = open_paragraph(self.session, self.meeting, self.paragraph_id)
         row.from_proposal = bool(now.proposal) and now.clauses == now.proposal
         return follows
 
-    def _take_back(self, facts: MinutesFacts, paragraph: ParagraphFacts) -> Consequence:
+    def _take_back(self, facts: MinutesFacts, paragraph: ParagraphFacts) -> leading.Consequence:
         last = leading.last_answer(facts, paragraph.place)
         self.set_outcome(Outcome.NONE)
         # Plain approval is no proposition in the minutes: it was the outcome alone.
         left = leading.unanswered(facts, paragraph.place)
         if last is None or (paragraph.outcome is Outcome.DECIDED and left and not left[0].found_no):
-            return Consequence()
+            return leading.Consequence()
         remove_from_paragraph(
             self.session, part=ActKind.PROPOSITION, row_id=last.act.id, **self._about
         )
@@ -316,7 +314,7 @@ class AtParagraph:
         """Save what became of the matter."""
         set_outcome(self.session, outcome=outcome, **self._about)
 
-    def _save(self, follows: Consequence) -> None:
+    def _save(self, follows: leading.Consequence) -> None:
         if follows.reopens:
             self.set_outcome(Outcome.NONE)
         if follows.clauses is not None:

@@ -16,15 +16,7 @@ from app.kernel.errors import DomainError
 from app.moving_in.documents import pdf_tables
 from app.moving_in.documents.pdf_lines import Letter, Letters, lines_of, paragraphs_of
 from app.moving_in.documents.pdf_tables import NEAR, Grid, Rule
-from app.moving_in.domain.flow import together
-from app.moving_in.domain.source import (
-    Source,
-    SourceCell,
-    SourceFormat,
-    SourceParagraph,
-    SourceTable,
-    table_of,
-)
+from app.moving_in.domain import flow, source
 
 _MOST_PAGES = 300
 _MOST_RULES = 5000  # on a page; more is a drawing
@@ -46,7 +38,7 @@ class _Page:
         return top < self.height * _MARGIN or bottom > self.height * (1 - _MARGIN)
 
 
-def read(name: str, content: bytes) -> Source:
+def read(name: str, content: bytes) -> source.Source:
     """Return what stands on every page; nothing for a page that is a picture."""
     with ONE_AT_A_TIME:
         try:
@@ -65,32 +57,37 @@ def read(name: str, content: bytes) -> Source:
     return _source(name, pages)
 
 
-def _source(name: str, pages: list[_Page]) -> Source:
+def _source(name: str, pages: list[_Page]) -> source.Source:
     parts = list(_parts(pages))
     texts = [(page, part) for page, part in parts if not isinstance(part, _Ruled)]
     running = (line[-1].right for _, lines in texts for line in lines if not _has_columns(line))
     edge = max([*running, *(page.width * _NARROWEST for page in pages[:1])], default=math.inf)
-    blocks: list[SourceParagraph | SourceTable] = []
+    blocks: list[source.SourceParagraph | source.SourceTable] = []
     for page, part in parts:
         if not isinstance(part, _Ruled):
             blocks += paragraphs_of(part, page.number, edge)
-        elif (table := table_of(part.rows)).lines:
+        elif (table := source.table_of(part.rows)).lines:
             blocks.append(table)
     rows = pdf_tables.aligned(lines for _, lines in texts)
-    return Source(name, SourceFormat.PDF, tuple(blocks), separated=table_of(rows) if rows else None)
+    return source.Source(
+        name,
+        source.SourceFormat.PDF,
+        tuple(blocks),
+        separated=source.table_of(rows) if rows else None,
+    )
 
 
 @dataclass(slots=True)
 class _Ruled:
     xs: list[float]
     page: int  # the last that it has reached
-    rows: list[list[SourceCell]]
+    rows: list[list[source.SourceCell]]
 
     def goes_on_in(self, grid: Grid, page: _Page) -> bool:
         same = len(self.xs) == len(grid.xs) and math.dist(self.xs, grid.xs) < NEAR
         return same and self.page == page.number - 1
 
-    def add(self, rows: list[list[SourceCell]], page: int) -> None:
+    def add(self, rows: list[list[source.SourceCell]], page: int) -> None:
         """Add a page's rows; the first is the rest of the last if it begins inside a sentence."""
         head, self.page = [one.text for one in self.rows[0]], page
         rows = [row for row in rows if [one.text for one in row] != head]
@@ -103,8 +100,8 @@ class _Ruled:
             and any(one.text[0].islower() for _, one in rests)
         ):
             self.rows[-1] = [
-                SourceCell(
-                    together(above.text, one.text).strip(),
+                source.SourceCell(
+                    flow.together(above.text, one.text).strip(),
                     paragraphs=above.paragraphs + one.paragraphs,
                 )
                 for above, one in cells

@@ -5,20 +5,12 @@ import re
 
 from app.kernel import tables
 from app.kernel.errors import DomainError
-from app.moving_in.domain.source import (
-    Source,
-    SourceCell,
-    SourceFormat,
-    SourceParagraph,
-    SourceTable,
-    kept,
-    table_of,
-)
+from app.moving_in.domain import source
 
 _A_MAIL = re.compile(rb"(?im)^MIME-Version: ")
 
 
-def read(name: str, content: bytes) -> Source | None:
+def read(name: str, content: bytes) -> source.Source | None:
     """Return the text line by line and as a table; None for what is no plain text."""
     text = tables.plain_text(_of_a_mail(content) or tables.decoded(content))
     if text is None:
@@ -26,26 +18,32 @@ def read(name: str, content: bytes) -> Source | None:
     if text.count("\n") > tables.MOST_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1):
         raise _too_long(name)
     text, rows = tables.separated(text)
-    lines = tuple(SourceParagraph(line) for line in map(kept, text.split("\n")) if line)
-    table = table_of(rows) if rows else None
-    return Source(name, SourceFormat.TEXT, lines, separated=table, raw=kept(text))
+    lines = tuple(
+        source.SourceParagraph(line) for line in map(source.kept, text.split("\n")) if line
+    )
+    table = source.table_of(rows) if rows else None
+    return source.Source(
+        name, source.SourceFormat.TEXT, lines, separated=table, raw=source.kept(text)
+    )
 
 
-def read_workbook(name: str, content: bytes) -> Source:
+def read_workbook(name: str, content: bytes) -> source.Source:
     """Return a table for each sheet that holds something."""
     try:
         found = map(_table, tables.workbook(content))
     except tables.TooManyRowsError:
         raise _too_long(name) from None
-    return Source(name, SourceFormat.WORKBOOK, tuple(table for table in found if table.lines))
+    return source.Source(
+        name, source.SourceFormat.WORKBOOK, tuple(table for table in found if table.lines)
+    )
 
 
-def _table(sheet: tables.FileSheet) -> SourceTable:
+def _table(sheet: tables.FileSheet) -> source.SourceTable:
     rows = (
-        [SourceCell(one.text, one.value, one.bold, one.struck) for one in row]
+        [source.SourceCell(one.text, one.value, one.bold, one.struck) for one in row]
         for row in sheet.cells
     )
-    return table_of(rows, sheet.name, hidden=sheet.hidden)
+    return source.table_of(rows, sheet.name, hidden=sheet.hidden)
 
 
 def _too_long(name: str) -> DomainError:

@@ -7,15 +7,7 @@ from collections.abc import Iterator
 from app.documents.domain import strangers_xml
 from app.documents.engine.blocks import inside, text_of
 from app.documents.engine.package import Element
-from app.moving_in.domain.source import (
-    Source,
-    SourceCell,
-    SourceFormat,
-    SourceParagraph,
-    SourceTable,
-    kept,
-    table_of,
-)
+from app.moving_in.domain import source
 
 _W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 _OFF = {"0", "false", "off"}
@@ -23,7 +15,7 @@ _ROMAN = ((10, "x"), (9, "ix"), (5, "v"), (4, "iv"), (1, "i"))
 _DEEPEST = 10  # styles that build on each other
 
 
-def read(name: str, archive: zipfile.ZipFile) -> Source | None:
+def read(name: str, archive: zipfile.ZipFile) -> source.Source | None:
     """Return the paragraphs and tables in order; None for an archive that is not Word's."""
     names = archive.namelist()
     main = next((one for one in names if re.fullmatch(r"word/document\d*\.xml", one)), None)
@@ -41,7 +33,7 @@ def read(name: str, archive: zipfile.ZipFile) -> Source | None:
         if re.fullmatch(r"word/(header|footer)\d*\.xml", path)
         for one in reader.paragraphs(part(path))
     )
-    return Source(name, SourceFormat.WORD, blocks, margins=tuple(margins))
+    return source.Source(name, source.SourceFormat.WORD, blocks, margins=tuple(margins))
 
 
 def _value(element: Element | None, path: str) -> str | None:
@@ -64,49 +56,51 @@ class _Reader:
         self._counts: dict[str | None, dict[int, int]] = {}
         self._begun: set[tuple[str | None, int]] = set()
 
-    def blocks(self, parent: Element) -> Iterator[SourceParagraph | SourceTable]:
+    def blocks(self, parent: Element) -> Iterator[source.SourceParagraph | source.SourceTable]:
         for one in inside(parent, f"{_W}p", f"{_W}tbl"):
             if one.tag == f"{_W}tbl":
-                if (table := table_of(self._rows(one))).lines:
+                if (table := source.table_of(self._rows(one))).lines:
                     yield table
             elif (paragraph := self._paragraph(one)).whole:
                 yield paragraph
 
-    def paragraphs(self, parent: Element) -> Iterator[SourceParagraph]:
+    def paragraphs(self, parent: Element) -> Iterator[source.SourceParagraph]:
         """Yield a table inside as lines with tabs."""
         for block in self.blocks(parent):
-            if isinstance(block, SourceParagraph):
+            if isinstance(block, source.SourceParagraph):
                 yield block
             else:
-                yield from (SourceParagraph("\t".join(line.filled)) for line in block.lines)
+                yield from (source.SourceParagraph("\t".join(line.filled)) for line in block.lines)
 
-    def _rows(self, table: Element) -> Iterator[list[SourceCell]]:
-        above: list[SourceCell] = []
+    def _rows(self, table: Element) -> Iterator[list[source.SourceCell]]:
+        above: list[source.SourceCell] = []
         for row in inside(table, f"{_W}tr"):
-            cells = [SourceCell()] * min(int(_value(row, "trPr/gridBefore") or 0), 63)
+            cells = [source.SourceCell()] * min(int(_value(row, "trPr/gridBefore") or 0), 63)
             for cell in inside(row, f"{_W}tc"):
                 goes_on = _value(cell, "tcPr/vMerge") not in {None, "restart"}
                 cells.append(
                     above[len(cells)] if goes_on and above[len(cells) :] else self._cell(cell)
                 )
-                cells += [SourceCell()] * (min(int(_value(cell, "tcPr/gridSpan") or 1), 63) - 1)
+                cells += [source.SourceCell()] * (
+                    min(int(_value(cell, "tcPr/gridSpan") or 1), 63) - 1
+                )
             above = cells
             yield cells
 
-    def _cell(self, cell: Element) -> SourceCell:
+    def _cell(self, cell: Element) -> source.SourceCell:
         found = tuple(self.paragraphs(cell))
         bold = bool(found) and all(one.bold for one in found)
         runs = [run for run in cell.iter(f"{_W}r") if run.findtext(f"{_W}t", "").strip()]
         struck = all(_value(run, "rPr/strike") not in {None, *_OFF} for run in runs)
         text = "\n".join(one.whole for one in found)
-        return SourceCell(text, bold=bold, struck=struck and bool(runs), paragraphs=found)
+        return source.SourceCell(text, bold=bold, struck=struck and bool(runs), paragraphs=found)
 
-    def _paragraph(self, paragraph: Element) -> SourceParagraph:
+    def _paragraph(self, paragraph: Element) -> source.SourceParagraph:
         styles = self._chain(_value(paragraph, "pPr/pStyle"))
         runs = [run for run in inside(paragraph, f"{_W}r") if run.findtext(f"{_W}t", "").strip()]
         names = [(_value(style, "name") or "").lower() for style in styles]
-        return SourceParagraph(
-            kept(text_of(paragraph)),
+        return source.SourceParagraph(
+            source.kept(text_of(paragraph)),
             label=self._label([paragraph, *styles]),
             bold=bool(runs) and all(self._is_bold(run, styles) for run in runs),
             heading=any(name.startswith(("heading", "rubrik", "title")) for name in names),
@@ -149,7 +143,7 @@ class _Reader:
             at = int(found[1]) - 1
             return _number(counts.get(at, 1), _value(levels.get(str(at)), "numFmt") or "")
 
-        return kept(re.sub(r"%(\d)", written, _value(level, "lvlText") or ""))
+        return source.kept(re.sub(r"%(\d)", written, _value(level, "lvlText") or ""))
 
 
 def _nearest(holders: list[Element], path: str) -> str | None:

@@ -10,7 +10,6 @@ from enum import StrEnum
 from typing import Any
 
 from app.kernel import finding, money, reading
-from app.kernel.reading import UnreadableError
 from app.kernel.texts import clean, one_line
 from app.moving_in.domain.source import key
 
@@ -182,7 +181,7 @@ def _typed(one: Field, text: str) -> Any:
     for value, words in one.choices.items():
         if key(text) in {key(value), key(words)}:
             return str(value)
-    raise UnreadableError(f"Det står ”{text}”. Välj i listan vad som menas.")
+    raise reading.UnreadableError(f"Det står ”{text}”. Välj i listan vad som menas.")
 
 
 def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
@@ -204,7 +203,7 @@ def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
                 values[one.name] = _typed(one, text)
             elif one.required:
                 faults[one.name] = f"Fyll i {one.label[0].lower()}{one.label[1:]}."
-        except UnreadableError as error:
+        except reading.UnreadableError as error:
             unread[one.name], faults[one.name] = text, str(error)
     return replace(
         row,

@@ -10,7 +10,6 @@ from datetime import date, time
 from typing import TypeVar
 
 from app.kernel import reading
-from app.kernel.reading import UnreadableError
 from app.kernel.texts import folded
 
 T = TypeVar("T")
@@ -59,7 +58,7 @@ def or_text(read: Callable[[str], T], text: str) -> T | str:
     """Return what a reader makes of a text, or the text, whose fault the page will name."""
     try:
         return read(text)
-    except UnreadableError:
+    except reading.UnreadableError:
         return text
 
 

@@ -13,7 +13,6 @@ from app.kernel.errors import DomainError, sentence
 from app.kernel.finding import without_numbers
 from app.moving_in import documents, queries
 from app.moving_in.domain import moves, strays
-from app.moving_in.domain.moves import MoveState, RowCorrection
 from app.moving_in.domain.rows import Context, ImportRow
 from app.moving_in.domain.source import Source, SourceFormat
 from app.moving_in.models import Move, MovePart
@@ -76,7 +75,7 @@ def _nothing_in(source: Source, kind: Kind | None) -> DomainError:
 def draft(session: Session, move_id: int) -> Move:
     """Return an import that may still be changed; raises DomainError for any other."""
     move = queries.move(session, move_id, locked=True)
-    if move.state is not MoveState.DRAFT:
+    if move.state is not moves.MoveState.DRAFT:
         raise DomainError("moving_in.no_draft")
     move.changed_at, move.trouble = clock.now(), ""
     return move
@@ -122,7 +121,7 @@ def correct(
     session: Session,
     *,
     move_id: int,
-    given: Mapping[str, RowCorrection],
+    given: Mapping[str, moves.RowCorrection],
     without: int | None = None,
 ) -> None:
     """Keep corrections, each by its row's place ("12-0", a child "12-0-3"); drop one part."""

@@ -20,7 +20,6 @@ from app.kernel.settings import settings
 from app.kernel.words import counted, listed
 from app.moving_in import queries
 from app.moving_in.domain import moves
-from app.moving_in.domain.moves import MoveState
 from app.moving_in.models import Move, MovePart
 from app.moving_in.services.drafting import draft, in_order
 from app.moving_in.services.kind import Kind, Saving
@@ -79,7 +78,7 @@ def ask(session: Session, *, actor: Actor, move_id: int) -> None:
     if work <= moves.AT_ONCE:
         save(session, actor=actor, move=move)
     else:
-        move.state = MoveState.SAVING
+        move.state = moves.MoveState.SAVING
 
 
 def save(
@@ -104,7 +103,7 @@ def save(
             raise DomainError("moving_in.nothing_to_save")
         saved = sum(part.saved for part in move.parts)
         note(session, actor, move, "save", f"flyttade in {brought(move)}", rows=saved)
-    move.state, move.made = MoveState.SAVED, made
+    move.state, move.made = moves.MoveState.SAVED, made
     for part in move.parts:
         part.rows, part.content, part.made = [], b"", shares.get(part, {})
 
@@ -147,10 +146,10 @@ def brought(move: Move) -> str:
 def keep_refusals(session: Session, *, move_id: int, error: DomainError) -> None:
     """Make it a draft again that shows why it was not saved."""
     move = queries.move(session, move_id, locked=True)
-    if move.state not in {MoveState.DRAFT, MoveState.SAVING}:
+    if move.state not in {moves.MoveState.DRAFT, moves.MoveState.SAVING}:
         return
     refusals = error.refusals if isinstance(error, RowsRefusedError) else {}
-    move.state, move.trouble = MoveState.DRAFT, sentence(error)
+    move.state, move.trouble = moves.MoveState.DRAFT, sentence(error)
     for part in move.parts:
         part.rows = [
             {**row, "refused": refusals.get((part.id, n), {})} for n, row in enumerate(part.rows)
@@ -172,7 +171,7 @@ def progress(move_id: int) -> int:
 def save_next() -> None:
     """Save the import that has waited longest. A worker that is killed has saved none of it."""
     with db.new_session(read_only=True) as session:
-        waiting = [one.id for one in queries.moves(session, MoveState.SAVING)]
+        waiting = [one.id for one in queries.moves(session, moves.MoveState.SAVING)]
     if not waiting:
         return
     move_id = waiting[-1]
@@ -199,6 +198,6 @@ def _save_waiting(move_id: int) -> None:
 
     with db.own_transaction() as session:
         move = queries.move(session, move_id, locked=True)
-        if move.state is MoveState.SAVING:
+        if move.state is moves.MoveState.SAVING:
             actor = actor_of(accounts.user(session, db.required(move.user_id)))
             save(session, actor=actor, move=move, advanced=advanced)

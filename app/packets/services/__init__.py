@@ -15,7 +15,6 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
-from app.meetings.queries import Papers
 from app.packets import queries
 from app.packets.domain import FRONT, Contents, PacketChapter, Paper
 from app.packets.models import Packet
@@ -57,7 +56,7 @@ def contents_of(session: Session, meeting: Meeting) -> Contents:
     )
 
 
-def _chapters(papers: Papers) -> Iterable[PacketChapter]:
+def _chapters(papers: meetings.Papers) -> Iterable[PacketChapter]:
     for item in papers.items:
         yield PacketChapter(
             item.label, item.heading, tuple(db.part(Paper, row) for row in item.annexes)

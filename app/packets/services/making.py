@@ -32,8 +32,6 @@ from app.meetings.services import by_link
 from app.packets import documents as pdf
 from app.packets import queries
 from app.packets.documents import binding, joining
-from app.packets.documents.binding import PaperPdf
-from app.packets.documents.joining import Unreadable
 from app.packets.domain import OFFICE, Contents, Paper, Way, way_of
 from app.packets.models import Packet, PdfCopy
 from app.packets.services import ask, contents_of, summons_as_word
@@ -55,7 +53,7 @@ _UNKNOWN = "Filer av det här slaget kan inte visas i en PDF."
 WHERE = "Öppna den från sammanträdets sida i Klubba:"
 
 
-def part_of(paper: Paper, held_on: date, folder: Path) -> PaperPdf:
+def part_of(paper: Paper, held_on: date, folder: Path) -> binding.PaperPdf:
     """Return one annex as PDF in the folder; what cannot become one gets a page that says so.
 
     Raises:
@@ -69,7 +67,7 @@ def part_of(paper: Paper, held_on: date, folder: Path) -> PaperPdf:
         if isinstance(error, PdfLater) and error.code != _NO_PART:
             raise
         reason = errors.sentence(error)
-    except Unreadable as error:
+    except joining.Unreadable as error:
         reason = _LOCKED if error.locked else _DAMAGED
     except PdfDamaged:
         reason = _DAMAGED
@@ -87,10 +85,10 @@ class _CannotShow(Exception):  # noqa: N818 -- an answer: the Swedish reason on 
     """The paper cannot be shown as pages."""
 
 
-def _part(content: bytes, stamp: str, path: Path, *, left_out: bool = False) -> PaperPdf:
+def _part(content: bytes, stamp: str, path: Path, *, left_out: bool = False) -> binding.PaperPdf:
     pages = len(joining.opened(content).pages)
     path.write_bytes(content)
-    return PaperPdf(stamp, path, pages, left_out)
+    return binding.PaperPdf(stamp, path, pages, left_out)
 
 
 def _pdf(paper: Paper) -> bytes:

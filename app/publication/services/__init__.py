@@ -28,7 +28,6 @@ from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
 from app.minutes.domain.freezing import AttestedMinutes
 from app.publication import domain, queries
-from app.publication.domain import DecisionLine, Pause
 from app.publication.models import Posting
 from app.publication.services.proving import attested_behind, prove_closing, prove_posting
 
@@ -247,7 +246,7 @@ def _step_when_on_every_board(
         step(session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence)
 
 
-Pauses = tuple[Pause, ...]
+Pauses = tuple[domain.Pause, ...]
 
 
 def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
@@ -265,14 +264,14 @@ def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pause
     found = _unseen(session, asked)
     for one in asked:
         if one.broken_at is not None:
-            found.setdefault(one.id, (Pause(one.posted_at, one.broken_at),))
+            found.setdefault(one.id, (domain.Pause(one.posted_at, one.broken_at),))
     return found
 
 
 def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
     since = min(one.posted_at for one in postings)
     tolerance = timedelta(hours=association.charter(session).board_shown_tolerance_hours)
-    spans, vouched = queries.spans(session, since), list[Pause]()
+    spans, vouched = queries.spans(session, since), list[domain.Pause]()
 
     def pauses(one: Posting) -> Pauses:
         until = min(clock.now(), domain.midnight(one.take_down_on))
@@ -281,7 +280,7 @@ def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
         )
 
     if any(pauses(one) for one in postings):  # seldom: the log is not asked for nothing
-        vouched += [Pause(row.begins, row.ends) for row in queries.vouched(session, since)]
+        vouched += [domain.Pause(row.begins, row.ends) for row in queries.vouched(session, since)]
     return {one.id: found for one in postings if (found := pauses(one))}
 
 
@@ -407,7 +406,7 @@ def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: 
 read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook("publication.read_at")
 """Asked with ids of postings: where everybody reads what they are about, of what is published."""
 
-decided_at: Hook[[Session, int], tuple[DecisionLine, ...]] = Hook("publication.decided_at")
+decided_at: Hook[[Session, int], tuple[domain.DecisionLine, ...]] = Hook("publication.decided_at")
 """Asked with the id of a posting: the published decisions that it is about, a line each."""
 
 

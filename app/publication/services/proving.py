@@ -26,7 +26,6 @@ from app.association.domain import ROLE_WORDS
 from app.documents import kinds
 from app.documents import services as documents
 from app.documents.engine import Rendered
-from app.documents.services import RenderedFile
 from app.kernel import clock, db, history, outbox, pace
 from app.kernel.actor import OFFICE, Actor, Role
 from app.kernel.errors import DomainError
@@ -156,7 +155,7 @@ def _official(session: Session, actor: Actor | None) -> tuple[str, str]:
     )
 
 
-def render_proof(session: Session, day: date, _paragraph: int | None) -> RenderedFile:
+def render_proof(session: Session, day: date, _paragraph: int | None) -> documents.RenderedFile:
     """Return the newest proof of posting of a meeting for the command line.
 
     Raises:
@@ -167,7 +166,7 @@ def render_proof(session: Session, day: date, _paragraph: int | None) -> Rendere
     file = postings[-1].proof if postings else None
     if file is None:
         raise DomainError("posting.nothing_posted")
-    return RenderedFile(file.filename, Rendered(documents.content(file), file.sha256, ()))
+    return documents.RenderedFile(file.filename, Rendered(documents.content(file), file.sha256, ()))
 
 
 OURSELVES = "Klubba"  # what a look of our own says that it is

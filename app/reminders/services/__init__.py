@@ -43,7 +43,6 @@ from app.kernel.outbox import queue_mail
 from app.reminders import queries
 from app.reminders.domain import USUAL_DAYS, is_time, next_day
 from app.reminders.models import Reminder, StoppedReminder
-from app.reminders.queries import Key
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +72,7 @@ class Awaited:
     noted: Callable[[datetime], None] | None = None  # keeps the moment where one's own page has it
 
     @property
-    def key(self) -> Key:
+    def key(self) -> queries.Key:
         """Return what tells it apart."""
         return self.subject.__tablename__, self.subject.id
 
@@ -124,14 +123,14 @@ def send_due(session: Session) -> None:
             _send(session, None, one)
 
 
-def _still_awaited(session: Session, keys: Sequence[Key]) -> list[AwaitedState]:
+def _still_awaited(session: Session, keys: Sequence[queries.Key]) -> list[AwaitedState]:
     found = [one for one in standings(session) if one.awaited.key in keys]
     if not found:
         raise DomainError("reminder.over")
     return found
 
 
-def send(session: Session, *, actor: Actor, keys: Sequence[Key]) -> int:
+def send(session: Session, *, actor: Actor, keys: Sequence[queries.Key]) -> int:
     """Remind of some things now; return how many letters there are.
 
     Raises:
@@ -208,7 +207,7 @@ def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
 _note = history.Noting("reminder")
 
 
-def stop(session: Session, *, actor: Actor, keys: Sequence[Key], wanted: bool) -> None:
+def stop(session: Session, *, actor: Actor, keys: Sequence[queries.Key], wanted: bool) -> None:
     """Let the program remind nobody of something, or begin again; twice is once.
 
     Raises:

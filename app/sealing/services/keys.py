@@ -1,7 +1,5 @@
 """The key that seals, the roots that seals are checked against, and an authority of our own."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections.abc import Callable

@@ -4,8 +4,6 @@ Baseline B-B; B-T when a timestamp authority is configured. What long-term valid
 (B-LT, B-LTA: revocation lists and renewed timestamps in the file) is left out.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor

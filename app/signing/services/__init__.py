@@ -20,7 +20,6 @@ from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
 from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.terms import AttestationMethod
-from app.minutes.services import Proof
 from app.sealing import queries as sealing_queries
 from app.sealing import services as sealing
 from app.signing import queries
@@ -113,7 +112,7 @@ def record(
     on_paper = method is AttestationMethod.ON_PAPER
     made = []
     for person_id, day in proven.days.items():
-        proof = Proof(
+        proof = minutes_services.Proof(
             method,
             day,
             assurance=proven.assurance,

@@ -4,15 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from app.figures import domain
-from app.figures.domain import (
-    COMMON_WORDS,
-    GENDERS,
-    BreakdownChoice,
-    Common,
-    FigureCount,
-    Gender,
-    Measure,
-)
+from app.figures.domain import BreakdownChoice, Common, FigureCount, Gender, Measure
 from app.figures.domain.exhibits import Row, RowWeight, Table, count_cell
 from app.figures.domain.goals import GoalResult
 from app.figures.domain.showing import number, share, why_hidden, without_small
@@ -25,8 +17,11 @@ _ROWS = {
     "participants": "Deltagare under året",
     "new": "varav nya",
     "ended": "Avslutade",
-    **{one.value: f"varav {word.lower()}" for one, word in COMMON_WORDS.items()},
-    **{one.value: f"varav till {COMMON_WORDS[one].lower()}" for one in domain.WORK_OR_STUDIES},
+    **{one.value: f"varav {word.lower()}" for one, word in domain.COMMON_WORDS.items()},
+    **{
+        one.value: f"varav till {domain.COMMON_WORDS[one].lower()}"
+        for one in domain.WORK_OR_STUDIES
+    },
 }
 _ENDS = {
     "work": domain.WORK_OR_STUDIES,
@@ -91,7 +86,7 @@ class Participants:
         """Return all participants by gender, and each initiative's; totals are added up here."""
         genders = {
             one: word
-            for one, word in {**GENDERS, Gender.ALL: "Totalt"}.items()
+            for one, word in {**domain.GENDERS, Gender.ALL: "Totalt"}.items()
             if one is not Gender.NOT_STATED or self.exact["participants", one]
         }
         # The mere row of a reason would tell why a few ended.
@@ -99,7 +94,7 @@ class Participants:
         whole = [
             Row(key, label, tuple(count_cell(self.shown[key, one]) for one in genders))
             for key, label in _ROWS.items()
-            if key not in COMMON_WORDS or (reasons and self.exact[key, Gender.ALL])
+            if key not in domain.COMMON_WORDS or (reasons and self.exact[key, Gender.ALL])
         ]
         each = [
             Row(str(key), names[key], tuple(count_cell(line[one]) for one in _BY_INITIATIVE))
@@ -158,11 +153,11 @@ def participants(
 ) -> Participants:
     """Add up the reports; what Läget i insatserna hides stays hidden here (rule SMALL)."""
     every = [one for own in counts.values() for one in own]
-    columns = {one: _column(every, choices, year, one) for one in GENDERS}
+    columns = {one: _column(every, choices, year, one) for one in domain.GENDERS}
     columns[Gender.ALL] = _column(every, choices, year, None)
     cells = {(row, one): value for one, own in columns.items() for row, value in own.items()}
     sums: list[tuple[_Key, Sequence[_Key]]] = [
-        ((row, Gender.ALL), [(row, one) for one in GENDERS]) for row in columns[Gender.ALL]
+        ((row, Gender.ALL), [(row, one) for one in domain.GENDERS]) for row in columns[Gender.ALL]
     ]
     sums += [
         ((whole, one), [(str(row), one) for row in sorted(parts)])

@@ -13,14 +13,7 @@ from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.surveys import domain, queries
-from app.surveys.domain import (
-    SURVEY_MACHINE,
-    AskedQuestion,
-    Group,
-    SurveyEvent,
-    SurveyState,
-    counting,
-)
+from app.surveys.domain import AskedQuestion, Group, SurveyEvent, SurveyState, counting
 from app.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 note = history.Noting("survey")
@@ -194,7 +187,7 @@ def advance(session: Session, *, actor: Actor, survey: Survey, event: SurveyEven
     """Open, close or publish a survey, or take its publishing back (rule ANON)."""
     queries.lock(session, survey)
     done = f"{_DONE[event]} enkäten {survey.title}"
-    history.Stepping(SURVEY_MACHINE)(session, actor, survey, event, done, readiness(survey))
+    history.Stepping(domain.SURVEY_MACHINE)(session, actor, survey, event, done, readiness(survey))
     if event is SurveyEvent.OPEN:
         for link in survey.invitations:
             _lay_out(link)
