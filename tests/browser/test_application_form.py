@@ -361,6 +361,8 @@ def test_costs_without_headings_keep_their_columns(writing: Any) -> None:
         ["premises", "Hyra", "Förbundet", "4 000"],
     ]
     expect(page.locator("#costs")).to_contain_text("Ingen plats fanns för 12, 50 000, 4, 1 000.")
+    rows = pasted(page, "costs-0-text", [["Lokalhyra", "20 000"], ["Fika", "1 500"]])
+    assert [row[0] for row in rows] == ["premises", ""]
 
 
 def test_costs_are_sorted_and_summed_as_people_write_them(writing: Any) -> None:
@@ -368,8 +370,6 @@ def test_costs_are_sorted_and_summed_as_people_write_them(writing: Any) -> None:
     page.locator("#periods-0").fill("2027")
     rows = pasted(page, "costs-0-text", [["Löner inkl. PO", "20 000:-"], ["Hyra", "1.500 kr"]])
     assert [row[0] for row in rows] == ["staff", "premises"]
-    rows = pasted(page, "costs-0-text", [["Lokalhyra", "20 000"], ["Fika", "1 500"]])
-    assert [row[0] for row in rows] == ["premises", ""]
     page.locator("#costs-1-amounts-0").fill("1,5 tkr")
     expect(page.locator("[data-sum=column-0]")).to_have_text("21 500 kr")
     page.locator("#applied-0-ore").press("Enter")

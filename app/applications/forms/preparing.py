@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
-from wtforms import RadioField, SelectField, SelectMultipleField
+from wtforms import RadioField, SelectField
 from wtforms.validators import InputRequired, Optional
-from wtforms.widgets import CheckboxInput, ListWidget
 
 from app.applications.domain import STANCE_WORDS, Stance, preparing
 from app.applications.domain.preparing import Ground
 from app.applications.forms import NumbersForm
-from app.kernel.forms import Day, Form, LongText, Money, Text, Version
+from app.kernel.forms import Day, Form, LongText, Money, Text, Ticks, Version
 
 if TYPE_CHECKING:
     from app.applications.models import GroupMeeting, Opinion, Preparation
@@ -181,11 +180,8 @@ class GroupMeetingForm(NumbersForm):
 
     held_on = Day("Dag", "Fyll i vilken dag gruppen möts.")
     place = Text("Plats")
-    seated = SelectMultipleField(
-        "Närvarande",
-        widget=ListWidget(prefix_label=False),
-        option_widget=CheckboxInput(),
-        description="De som inte är markerade står som frånvarande i rapporten.",
+    seated = Ticks(
+        "Närvarande", description="De som inte är markerade står som frånvarande i rapporten."
     )
     others = LongText(
         "Fler närvarande",

@@ -15,18 +15,17 @@ from wtforms import (
     FormField,
     RadioField,
     SelectField,
-    SelectMultipleField,
     StringField,
     TextAreaField,
 )
 from wtforms import Form as PlainForm
-from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
+from wtforms.widgets import HiddenInput
 
 from app.applications.domain import checking, differences, refusals, tailoring
 from app.applications.domain.answering import YES_NO_WORDS, numbers_in, read_answers
 from app.applications.domain.form import Answers, Field, Section, Sort
 from app.kernel import db, partly, reading
-from app.kernel.forms import LONG_TEXT, Day, Form, LongText, Money, Text, Version, Whole
+from app.kernel.forms import LONG_TEXT, Day, Form, LongText, Money, Text, Ticks, Version, Whole
 
 
 def _by_words(field: Any, text: str) -> str:
@@ -77,11 +76,8 @@ class Radios(RadioField):
         self.data = (_by_words(self, str(valuelist[0]).strip()) if valuelist else "") or None
 
 
-class SomeOf(SelectMultipleField):
+class SomeOf(Ticks):
     """Several choices, as checkboxes."""
-
-    widget = ListWidget(prefix_label=False)
-    option_widget = CheckboxInput()
 
     def __init__(self, label: str, choices: Mapping[str, str], **kwargs: Any) -> None:
         super().__init__(label, choices=dict(choices), validate_choice=False, **kwargs)

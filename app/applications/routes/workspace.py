@@ -224,7 +224,6 @@ def board_panel(
         stated=stated,
         stated_words=in_short(deciding.ruling_of(stated)) if stated else "",
         in_effect=in_effect,
-        decided=worded(session, application, in_effect),
         paragraph=paragraph,
         standing=proposing.standing_on(session, application)[:1] if on_agenda else (),
         begun=on_agenda and proposing.meeting_has_begun(session, application),
