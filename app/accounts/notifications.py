@@ -1,5 +1,7 @@
 """The mails that the capability sends."""
 
+import re
+
 from sqlalchemy.orm import Session
 
 from app.accounts import queries
@@ -45,6 +47,11 @@ def _send(
 def invitation_link(token: str) -> str:
     """Return the whole address of a one-time link."""
     return full_address(f"/inbjudan/{token}")
+
+
+def relinked(body: str, token: str) -> str:
+    """Return the text of a letter with another one-time link."""
+    return re.sub(r"(?<=/inbjudan/)[\w-]+", token, body)
 
 
 def send_invitation(session: Session, invitation: Invitation, *, link: str, by: str) -> None:

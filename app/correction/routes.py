@@ -127,6 +127,10 @@ def sign(day: date, number: int) -> Answer:
     """Sign the rättelse."""
     meeting = _correctable(day, number)
     form = SignCorrectionForm()
+    for row in queries.of_meeting(db.session(), meeting.id):
+        if row.sha256 == form.sha256.data:
+            sentence = f"{title(row.number)} är redan undertecknad."
+            return see_done(sentence, "correction.correction", day=day, number=row.number)
     if form.validate_on_submit() and (
         kept := form.makes(
             services.correct,

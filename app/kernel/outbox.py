@@ -220,19 +220,18 @@ def undelivered() -> tuple[ColumnElement[bool], ...]:
     return OutboxMessage.failed_at > clock.now() - KEPT_UP, sa.not_(set_aside)
 
 
-def readdress(session: Session, *, old: str, new: str) -> bool:
-    """Let refused letters follow somebody to a corrected address; returns whether there were any.
+def readdress(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage]:
+    """Let waiting and refused letters follow somebody to a corrected address, and return them.
 
-    They are not sent by that.
+    The refused ones are not sent by that.
     """
     theirs = func.lower(OutboxMessage.recipient) == func.lower(old)
-    followed = session.scalars(
+    return session.scalars(
         update(OutboxMessage)
-        .where(*undelivered(), theirs)
+        .where(sa.and_(*undelivered()) | sa.and_(*_waiting()), theirs)
         .values(recipient=new)
-        .returning(OutboxMessage.id)
-    )
-    return bool(followed.all())
+        .returning(OutboxMessage)
+    ).all()
 
 
 def messages_about(

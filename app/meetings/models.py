@@ -255,6 +255,8 @@ class SummonsRecipient(Base):
     email: Mapped[str]  # empty when the person has none and gets it on paper
     outbox_message_id: Mapped[int | None] = mapped_column(ForeignKey("outbox_message.id"))
 
+    person: Mapped[Person] = relationship()
+
 
 class SummonsOpening(Base):
     """When somebody first opened one sending of the summons in the tool."""

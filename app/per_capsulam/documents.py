@@ -10,6 +10,7 @@ from app.association import queries as association_queries
 from app.documents.engine import prose
 from app.kernel import clock, ui
 from app.kernel.words import moment_words
+from app.minutes.domain.sentences import vacant_words
 from app.per_capsulam import queries
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, votes_words
 from app.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision
@@ -32,6 +33,8 @@ def decision_context(
     who, all_of_them = "varje ordinarie ledamot", "ordinarie ledamöter"
     if any(voter.serves for voter in found.holders):
         who, all_of_them = f"{who}, eller en ersättare på ledig plats,", "tillfrågade"
+    vacant = charter.board_seats - len(answers)
+    empty = f" {found.body.name} hade {vacant_words(vacant)}." if vacant > 0 else ""
     sent = found.sent_at or clock.now()
     return {
         "dokumenttyp": "Beslut per capsulam",
@@ -51,7 +54,7 @@ def decision_context(
         ],
         "utfall": (
             f"Alla {len(answers)} {all_of_them} har svarat och godtagit formen. "
-            f"I saken svarade de {votes_words(answers)}.{_changed(found)}"
+            f"I saken svarade de {votes_words(answers)}.{_changed(found)}{empty}"
         ),
         "beslut_inledning": charter.decision_words if won else "Förslaget har fallit.",
         "att": list(found.clauses) if won else [],

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from flask import Blueprint, abort, render_template, url_for
+from flask import Blueprint, abort, flash, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.accounts import domain
@@ -19,8 +19,16 @@ from app.kernel.errors import DomainError, sentences
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.web import BOTH, Answer, download_stored, see_done, see_other
 from app.kernel.words import listed
+from app.minutes.domain.sentences import vacant_words
 from app.per_capsulam import forms, policies, queries, services
-from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, STATE_WORDS, PcState, votes_words
+from app.per_capsulam.domain import (
+    FORM_WORDS,
+    MATTER_WORDS,
+    SENTENCES,
+    STATE_WORDS,
+    PcState,
+    votes_words,
+)
 from app.per_capsulam.models import PerCapsulamDecision
 from app.registry.domain import CasePanel
 from app.sealing import queries as sealing
@@ -122,8 +130,12 @@ def answer(decision_id: int) -> Answer:
     """Answer, about the form and about the matter, after strong login."""
     session, actor = db.session(), acting()
     found = queries.decision(session, decision_id)
-    was_asked = any(voter.person_id == actor.person_id for voter in found.voters)
-    if was_asked and not actor.may(policies.ANSWER_PER_CAPSULAM, found):
+    own = {voter.id for voter in found.voters if voter.person_id == actor.person_id}
+    if own and not actor.may(policies.ANSWER_PER_CAPSULAM, found):
+        why = "not_yours" if found.state is PcState.ASKED else "not_asked"
+        if any(one.voter_id in own for one in found.counted):
+            why = "answered"
+        flash(SENTENCES[f"per_capsulam.{why}"], "info")
         return see_other("per_capsulam.decision", decision_id=decision_id)
     authorize(policies.ANSWER_PER_CAPSULAM, found)
     form = forms.AnswerForm()
@@ -250,7 +262,9 @@ def send(decision_id: int) -> Answer:
     if form.submits(services.send, decision_id=decision_id):
         told = f"Frågan skickas nu till {len(voters)} ledamöter."
         return see_done(told, "per_capsulam.decision", decision_id=decision_id)
-    return form.rendered("per_capsulam/send.html", found=found, voters=voters)
+    vacant = association_queries.charter(db.session()).board_seats - len(voters)
+    empty = vacant_words(vacant) if vacant > 0 else ""
+    return form.rendered("per_capsulam/send.html", found=found, voters=voters, empty=empty)
 
 
 @pages.route(f"{ONE}/aterta", methods=BOTH)

@@ -343,7 +343,7 @@ _ENDS = {  # what the log says, and what people are told
         "stoppade frågan",
         (
             "{because} Inget beslut har fattats. Frågan kan tas upp vid ett kort sammanträde på "
-            "distans, eller avgöras av ordföranden om den är brådskande."
+            "distans{urgent}."
         ),
     ),
     PcEvent.LAPSE: (
@@ -364,7 +364,10 @@ def _end(
     sentence, told = _ENDS[event]
     found.ended_because = because
     _step(session, actor, found, event, sentence)
-    _queue_outcome(session, found, told.format(because=because, name=actor.name if actor else ""))
+    recused = any(one.form is FormAnswer.RECUSED and one.voter.leads for one in found.answers)
+    urgent = "" if recused else ", eller avgöras av ordföranden om den är brådskande"
+    name = actor.name if actor else ""
+    _queue_outcome(session, found, told.format(because=because, name=name, urgent=urgent))
 
 
 def _queue_outcome(session: Session, found: PerCapsulamDecision, told: str) -> None:
@@ -494,6 +497,10 @@ def _ask(
     if earlier := voter.successor_of:
         why = f"i stället för {earlier.name}, vars uppdrag har upphört"
     notifications.ask(session, found, voter, why=why)
+    if before is not None and before.serves:
+        told = f"{voter.name} svarar nu i stället för dig. Ett svar från dig räknas inte längre."
+        email = before.person.email
+        notifications.queue_outcome(session, found, email=email, name=before.name, told=told)
     _note(session, actor, found, "asked", f"frågade {voter.name} {why}".strip())
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, render_template, url_for
+from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
@@ -339,6 +339,19 @@ def comment_panel(
             for row in rows
         ),
     )
+
+
+def signer_reads(session: Session, version: MinutesVersion, actor: Actor) -> PanelLink | None:
+    """Note that a signer reads a version where it is signed; tell what is new since the last."""
+    if request.method == "GET":  # a refused form holds the database that the note would wait for
+        services.remember_reading(session, version=version, person_id=actor.person_id)
+    readings = queries.readings(session, version) if version.number > 1 else []
+    earlier = _earlier(readings, version, actor.person_id)
+    if earlier is None:
+        return None
+    changed = domain.changed_words(domain.fingerprints(earlier.data), version.data)
+    href = url_for("review.review", day=version.meeting.day, version_id=version.id)
+    return PanelLink(f"Du läste version {earlier.number}, och {changed}.", href)
 
 
 def own_comments(session: Session, version: MinutesVersion, actor: Actor) -> list[PanelLink]:

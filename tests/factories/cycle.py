@@ -88,7 +88,7 @@ def hold(session: Session, world: World, meeting: Meeting) -> Meeting:
         secretary_id=rows[world.director.person_id],
         attester_ids=[rows[world.board_users[2].person_id]],
         attestation_place="Kansliet i Älvby",
-        attestation_on=date(held_on.year, held_on.month, 28),
+        attestation_on=held_on.replace(day=max(held_on.day, 28)),
         attestation_time=time(13),
     )
     read_every_decision(session, world, meeting)

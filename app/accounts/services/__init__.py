@@ -73,14 +73,22 @@ def edit_person(
     if earlier is None:
         return False
     person.sort_key = domain.sort_key(facts.family_name, facts.given_name)
-    if person.user is not None:
-        _give_address(session, actor, person.user, facts.email)
-    sentence = f"ändrade uppgifterna om {facts.name}"
-    note(session, actor, person, "edit_person", sentence, **earlier)
     left = earlier["before"].get("email", "")
     moved = left.lower() != facts.email.lower() and "" not in {left, facts.email}
     alone = moved and not queries.others_at(session, left, person_id)
-    return alone and outbox.readdress(session, old=left, new=facts.email)
+    # Before the former address is written to: that letter must stay there.
+    letters = outbox.readdress(session, old=left, new=facts.email) if alone else ()
+    if person.user is not None:
+        links = queries.waiting_invitations(session, person.user.id)
+        lives = {one.id: one.expires_at - clock.now() for one in links}
+        _give_address(session, actor, person.user, facts.email)
+        for one in (each for each in letters if each.subject_type == Invitation.__tablename__):
+            if (life := lives.get(one.subject_id, timedelta())) > timedelta():
+                token, made = _new_invitation(session, person.user, life)  # the former link is void
+                one.subject_id, one.body = made.id, notifications.relinked(one.body, token)
+    sentence = f"ändrade uppgifterna om {facts.name}"
+    note(session, actor, person, "edit_person", sentence, **earlier)
+    return any(one.failed_at for one in letters)
 
 
 def _check_name(facts: PersonFacts) -> None:

@@ -88,6 +88,7 @@ def election_words(details: ItemDetails) -> str:
     """Return "Väljs: två justerare, för 2017": what is elected, how many and for what term."""
     of, count, term = details.election_of, details.election_count, details.election_term
     what = f"{_COUNTS.get(count, str(count))} {of}" if count else of
+    what = re.sub(r"^en (?=\w*(?:ombud|biträde|utskott|presidium)\b)", "ett ", what)
     return f"Väljs: {what}{f', {term}' if term else ''}" if of else ""
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, exists, or_, select
+from sqlalchemy import ColumnElement, ColumnExpressionArgument, exists, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.accounts.models import Person
@@ -36,16 +36,18 @@ class ReplyRow(NamedTuple):
     asked_for: date
 
 
-def _still_called() -> ColumnElement[bool]:
+def _still_called(
+    person_id: ColumnExpressionArgument[Any] = Reply.person_id,
+) -> ColumnElement[bool]:
     """Hold for those whom the meeting still calls: a seat may end after the letter."""
     seated = exists().where(
-        Seat.person_id == Reply.person_id,
+        Seat.person_id == person_id,
         Seat.body_id == Meeting.body_id,
         Seat.valid_from <= Meeting.held_on,
         or_(Seat.valid_to.is_(None), Seat.valid_to >= Meeting.held_on),
     )
     invited = exists().where(
-        Invitee.person_id == Reply.person_id,
+        Invitee.person_id == person_id,
         Invitee.meeting_id == Meeting.id,
         Invitee.part == InviteePart.OTHER,
     )
@@ -110,12 +112,12 @@ def is_called(session: Session, row: Reply) -> bool:
 
 
 def left_by_substitutes(session: Session, today: date) -> Sequence[Meeting]:
-    """Return the coming meetings where a substitute who was asked to serve has lost the seat."""
+    """Return the coming meetings where an asked substitute, or the regular, has lost the seat."""
     gone = exists().where(
         Reply.meeting_id == Meeting.id,
         Reply.asked_for == Meeting.held_on,
         Reply.serves_for_id.is_not(None),
-        ~_still_called(),
+        or_(~_still_called(), ~_still_called(Reply.serves_for_id)),
     )
     coming = Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today
     return session.scalars(select(Meeting).where(*coming, gone).order_by(Meeting.id)).all()

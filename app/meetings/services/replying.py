@@ -46,7 +46,7 @@ Med vänlig hälsning
 
 _RELEASED = """Hej {name}
 
-{other} kommer till {whose} sammanträde den {when}. Du behöver därför inte tjänstgöra.
+{other} {why} {whose} sammanträde den {when}. Du behöver därför inte tjänstgöra{more}.
 
 Med vänlig hälsning
 {association}
@@ -175,7 +175,7 @@ def _log_sentence(actor: Actor | None, row: Reply, word: str) -> str:
 
 
 def ask_after_lost_seats(session: Session) -> None:
-    """Ask the next substitute when the one who was asked has lost the seat; for the worker."""
+    """Ask and release substitutes when somebody has lost the seat; for the worker."""
     for meeting in left_by_substitutes(session, clock.today()):
         queries.lock_meeting(session, meeting.id)
         _settle(session, meeting, link_of=reply_link)
@@ -187,11 +187,21 @@ def _settle(
     """Ask and release substitutes as the answers stand, and tell those it concerns (rule SUB)."""
     rows = reply_rows(session, meeting.id)
     seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
-    found = shift(called_by_seats(seats, rows))
+    called = called_by_seats(seats, rows)
+    found = shift(called)
+    regulars = {one.person_id for one in called if one.regular}
+    substitutes = {one.person_id for one in called if one.substitute}
     of = {row.person_id: row for row in rows}
     post = _Post(session, meeting, link_of)
     for substitute, regular in found.released:
-        post.release(of[substitute], of.get(regular))
+        row = of[substitute]
+        if substitute in substitutes and row.answer is not ReplyAnswer.ABSENT:
+            post.release(
+                row,
+                accounts_queries.person_entity(session, regular).name,
+                comes=regular in regulars,
+            )
+        row.serves_for_id = None
     for substitute, regular in found.asked:
         post.ask(of[substitute], of[regular])
     left = {regular for _, regular in found.released} | {by.person_id if by else 0}
@@ -211,13 +221,11 @@ class _Post:
     meeting: Meeting
     link_of: LinkOf | None
 
-    def release(self, row: Reply, regular: Reply | None) -> None:
-        """Let a substitute who was asked be free, and say so if the regular comes after all."""
-        row.serves_for_id = None
-        if regular is None or ReplyAnswer.ABSENT in {row.answer, regular.answer}:
-            return
-        other = regular.person.name
-        self._send(row, "Du behöver inte tjänstgöra.", _RELEASED, other=other)
+    def release(self, row: Reply, other: str, *, comes: bool) -> None:
+        """Tell a substitute that the regular comes after all, or else has lost the seat."""
+        why = "kommer till" if comes else "är inte längre ledamot vid"
+        more = "" if comes else f" för {other}, men är kallad som ersättare"
+        self._send(row, "Du behöver inte tjänstgöra.", _RELEASED, other=other, why=why, more=more)
         self._log(f"löste {row.person.name} från att tjänstgöra för {other}")
 
     def ask(self, row: Reply, regular: Reply) -> None:

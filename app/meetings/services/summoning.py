@@ -79,8 +79,9 @@ def whom_it_concerns(
 
 
 def who_got(rows: Iterable[SummonsRecipient]) -> list[Convenee]:
-    """Return the recipients of a sending as people to write to."""
-    return [Convenee(row.person_id, row.name, "", "", row.email, required=True) for row in rows]
+    """Return the recipients of a sending as people to write to, as the register has them now."""
+    people = (row.person for row in rows)
+    return [Convenee(one.id, one.name, "", "", one.email, required=True) for one in people]
 
 
 def _got(

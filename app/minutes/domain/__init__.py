@@ -30,6 +30,7 @@ SENTENCES = {
     "minutes.attester_absent": (
         "{name} är inte närvarande vid sammanträdet. Ändra närvaron eller välj en annan justerare."
     ),
+    "minutes.attested_before": "Dagen ligger före sammanträdet. Ange samma dag eller en senare.",
     "minutes.heading_missing": "Skriv en rubrik för paragrafen.",
     "minutes.numbered": (
         "Paragrafen har fått sitt nummer och kan inte flyttas eller tas bort. Nya paragrafer "

@@ -1,11 +1,11 @@
 """What the roster must say before the minutes are frozen (rules F16, K12, ATT). Pure."""
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, recused
 from app.minutes.domain.sentences import at_distance
-from app.minutes.domain.terms import ChangeKind, MendedAt, Mode, Problem
+from app.minutes.domain.terms import BOARD, ChangeKind, MendedAt, Mode, Problem, Weight
 
 _DUTIES = {
     ChangeKind.CHAIRING: ("leda", Presence.WHOLE),
@@ -29,6 +29,18 @@ def roster_problems(facts: MinutesFacts) -> Iterator[Problem]:
         for change in person.changes:
             yield from _while_away(facts, person, change)
             yield from _in_vain(facts, person, change)
+
+
+def unseated(facts: MinutesFacts, sitting: Container[int]) -> Iterator[Problem]:
+    """Point out who is there as one of the body, and not among the day's person ids (rule F11)."""
+    for one in facts.attendees:
+        if one.capacity in BOARD and one.person_id not in sitting and facts.table.ever_present(one):
+            sentence = (
+                f"{one.name} står som närvarande, men har inget uppdrag som gäller på "
+                "sammanträdesdagen. Rätta närvaron, eller uppdraget under Förbundet."
+            )
+            where = MendedAt.ATTENDANCE
+            yield Problem("freeze.unseated", None, sentence, where, Weight.WARNING, one.id)
 
 
 def _distance(facts: MinutesFacts) -> Iterator[Problem]:

@@ -228,14 +228,15 @@ def _added(
     )
 
 
-def meanings(facts: MinutesFacts, place: int) -> tuple[str, str]:
+def meanings(facts: MinutesFacts, place: int, asked: str = "") -> tuple[str, str]:
     """Return what yes and no would mean in the next ballot of a §, from its motions.
 
-    A vote is called on the question that was just put; before any is written in, on the next one.
+    A vote is called on the question that is ``asked``, or else on the one that was just put; before
+    any is written in, on the next one.
     """
     happened, questions = facts.at(place).deliberation, suggestions(facts, place)
     last = next(reversed(happened.in_turn), None)
-    just_put = last.asked if isinstance(last, PropositionFacts) else None
+    just_put = asked or (last.asked if isinstance(last, PropositionFacts) else None)
     chosen = next((each for each in questions if each.asked == just_put), None)
     if chosen is None:
         left = still_to_put(facts, place) or questions[-1:]
@@ -291,8 +292,8 @@ def election_clause(
         raise DomainError("election.no_first", field="first")
     if first is not None and last is not None and last < first:
         raise DomainError("election.backwards", field="last")
-    words = _term(first, last) or " ".join(term.split())
-    return f"utse {listed(names)} till {' '.join(office.split())} {words}".rstrip()
+    office, term = (" ".join(text.split()).rstrip(".") for text in (office, term))
+    return f"utse {listed(names)} till {office} {_term(first, last) or term}".rstrip()
 
 
 def _term(first: date | None, last: date | None) -> str:

@@ -67,8 +67,8 @@ class MotionForm(ActForm):
         "Yrkar att",
         limit=2000,
         description=(
-            "Behövs för ändring och tillägg, till exempel: beloppet ändras till 400 000 kr. Lämnas "
-            "tomt för de vanliga orden."
+            "Behövs för ändring och tillägg. Skriv en hel att-sats, eftersom den kan bli beslutet: "
+            "bevilja insatsen 400 000 kr för 2027. Lämnas tomt för de vanliga orden."
         ),
     )
     withdrawn = BooleanField("Yrkandet är återtaget")

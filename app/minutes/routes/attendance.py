@@ -26,7 +26,7 @@ from app.minutes.policies import WRITE_MINUTES
 from app.minutes.queries import writing
 from app.minutes.routes.outcomes import substitute_words
 from app.minutes.services import attendance as attendance_services
-from app.minutes.services import changes
+from app.minutes.services import changes, freezing
 from app.minutes.services import session as session_services
 
 if TYPE_CHECKING:
@@ -99,7 +99,8 @@ def _warnings(facts: MinutesFacts) -> list[str]:
         "tjänstgöring av annat skäl än jäv ska normalt inte börja tjänstgöra på nytt."
         for person in returned(facts.table)
     ]
-    found += [problem.sentence for problem in roster_problems(facts)]
+    problems = (*freezing.without_seat(db.session(), facts), *roster_problems(facts))
+    found += [problem.sentence for problem in problems]
     return found + [text for person in facts.table.attendees if (text := _offer(facts, person))]
 
 

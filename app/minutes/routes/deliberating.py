@@ -302,7 +302,8 @@ def _shown(at: Here, stored: BallotFacts | None) -> BallotFacts:
     asked = request.args.get("fraga", stored.question if stored else "")
     question = asked if asked in at.facts.table.asked(at.one.place) else ""
     if stored is None:
-        made = forms.new_ballot(way or forms.OPEN, *meanings(at.facts, at.one.place))
+        means = meanings(at.facts, at.one.place, request.args.get("om", ""))
+        made = forms.new_ballot(way or forms.OPEN, *means)
         return replace(made, question=question)
     if way not in forms.WAY_WORDS or way == forms.way_of(stored):
         return replace(stored, question=question)
@@ -360,7 +361,7 @@ def _page(at: Here, stored: BallotFacts | None, form: forms.BallotForm, now: Bal
 def _address(at: Here, stored: BallotFacts | None, way: str, question: str) -> str:
     """Return where the ballot is held another way, or about another question of the §."""
     where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **routes.origin()}
-    where |= {"row_id": stored.id} if stored else {}
+    where |= {"row_id": stored.id} if stored else {"om": request.args.get("om")}
     where |= {"fraga": question} if len(at.facts.table.asked(at.one.place)) > 1 else {}
     return url_for("minutes.ballot", slag=way, **where)
 

@@ -134,8 +134,10 @@ def declare_immediate(day: date, place: int) -> Answer:
         return routes.back_to_paragraph(f"{one.label} justeras {word}.", day, one.place)
     numbered = [p for p in facts.paragraphs if p.place <= one.place and not p.numbered]
     span = facts.span_of(numbered[0].place, one.place) if numbered else ""
+    first = freezing.to_freeze_first(db.session(), facts) if numbered else []
+    earlier = [each.sentence for each in first if each.code == "freeze.earlier_not_frozen"]
     return render_template(
-        "minutes/declare_immediate.html", meeting=meeting, paragraph=one, span=span
+        "minutes/declare_immediate.html", meeting=meeting, paragraph=one, span=span, earlier=earlier
     )
 
 

@@ -250,6 +250,7 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
     session = db.session()
     facts = queries.minutes_whole(session, meeting.id)
     problems = [*freezing.to_freeze_first(session, facts), *freezing.missing(session, facts)]
+    problems += freezing.without_seat(session, facts)
     form.version.data = freezing.fingerprint(session, facts)
     return form.rendered(
         "minutes/freeze.html",

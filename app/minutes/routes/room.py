@@ -19,8 +19,9 @@ from app.meetings.domain import AGENDA_OPEN, MeetingState, StandingPart
 from app.meetings.policies import READ_MEETINGS
 from app.meetings.services import own_notes
 from app.minutes import documents, queries, routes
-from app.minutes.domain.acts import acts
+from app.minutes.domain.acts import acts, deliberation_problems
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.minutes.domain.freezing import stops
 from app.minutes.domain.leading import Consequence, Side, may_undo, next_words, unwritten_amendment
 from app.minutes.domain.terms import Outcome
 from app.minutes.domain.wall import Wall, mark_of, recused_at, undecided, wall_of
@@ -255,6 +256,7 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         "begun": here.at is not None,
         "undecided": [one for one in undecided(facts) if one.place < paragraph.place],
         "amended": unwritten_amendment(facts, paragraph.place),
+        "lacking": [one.sentence for one in stops(deliberation_problems(facts, paragraph))],
         "undoable": may_undo(facts, paragraph.place),
         "attesters": [one.name for one in facts.attesters]
         if paragraph.standing is StandingPart.ATTESTERS
@@ -283,6 +285,7 @@ def lead_on(day: date) -> Answer:
                 follows = at.save_finding(Side(act), request.form.get("asked"))
             elif act == "undo":
                 follows = at.undo()
+                flash("Ångrat. Läs förslaget som det lyder nu innan du frågar igen.", "info")
             elif act in {Outcome.NOTED, Outcome.DECIDED}:
                 at.set_outcome(Outcome(act))
             elif target := _target_of(facts, paragraph, act):

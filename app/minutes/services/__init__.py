@@ -7,6 +7,7 @@ from app.minutes.services.access import (
     paragraph_notes,
     paragraph_panels,
     signed_files,
+    signer_reads,
     unlocked,
 )
 from app.minutes.services.attestation import (

@@ -142,6 +142,11 @@ own_comments: Hook[[Session, MinutesVersion, Actor], Sequence[PanelLink]] = Hook
 )
 """Answers with what somebody who is to sign a version has said about it, and what became of it."""
 
+signer_reads: Hook[[Session, MinutesVersion, Actor], PanelLink | None] = Hook(
+    "minutes.signer_reads"
+)
+"""Called when a signer is shown a version; answers with what has changed since an earlier one."""
+
 signed_files: Hook[[Session, int], FileVersion | None] = Hook("minutes.signed_files")
 """Answers with the document of a frozen version (its id) that has the signatures in."""
 

@@ -27,6 +27,7 @@ from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.minutes import queries
 from app.minutes.domain import freezing
+from app.minutes.domain.attending import unseated
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes, SignerFacts, signers
 from app.minutes.domain.immediate import (
@@ -60,6 +61,12 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
         return []
     earlier = writing.unfinished_before(session, facts.body_id, facts.held_on, facts.starts_at)
     return freezing.out_of_order(earlier)
+
+
+def without_seat(session: Session, facts: MinutesFacts) -> list[Problem]:
+    """Return those present whose seat has been ended since the meeting was opened (rule F11)."""
+    seats = association.seats_at(session, body_id=facts.body_id, day=facts.held_on)
+    return list(unseated(facts, {seat.person_id for seat in seats}))
 
 
 def fingerprint(session: Session, facts: MinutesFacts) -> str:

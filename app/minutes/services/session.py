@@ -377,6 +377,8 @@ def set_duties(
     attesters = [rows[key] for key in dict.fromkeys(attester_ids) if key in rows]
     chair, secretary = rows.get(chair_id or 0), rows.get(secretary_id or 0)
     _check_duties(chair, secretary, attesters)
+    if attestation_on is not None and attestation_on < meeting.held_on:
+        raise DomainError("minutes.attested_before", field="attestation_on")
     told = _Attesting.of(minutes, [row for row in rows.values() if row.attests])
     for row in rows.values():
         row.chairs, row.takes_minutes = row is chair, row is secretary

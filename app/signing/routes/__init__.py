@@ -183,6 +183,7 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
         "sign": form,
         "has": accounts.second_factors(session, actor.user_id),
         "said": said,
+        "since": list(filter(None, minutes_services.signer_reads(session, version, actor))),
         "d": signed_context(version),
     }
 

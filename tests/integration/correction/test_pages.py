@@ -59,6 +59,9 @@ def test_rule_unl_the_chair_writes_reviews_and_signs_a_rattelse(
     answer = sign_page(db_session, world, chair, attested)
 
     assert answer.status_code == 303
+    again = {**TYPED, "sha256": re.search(r'name="sha256"[^>]* value="(\w+)"', review.text)[1]}
+    told = chair.post(f"{page}/underteckna", data=again, follow_redirects=True).text
+    assert "är redan undertecknad" in told
     with counting() as statements:
         shown = chair.get(f"{DAY}/rattelser/1")
     assert len(statements) <= 18

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from app.accounts import services as accounts
 from app.kernel import clock as kernel_clock
 from app.kernel import history
 from app.kernel.actor import Role
+from app.kernel.errors import DomainError
 from app.kernel.mail_states import UNCERTAIN
 from app.kernel.outbox import queue_mail
 from tests.factories.people import create_world
@@ -127,3 +129,18 @@ def test_others_than_the_office_have_neither_page_nor_task(client, sign_in, worl
 
     assert client.get("/brev").status_code == 403
     assert "som inte kom fram" not in client.get("/oversikt").words
+
+
+def test_an_invitation_that_waits_follows_with_a_new_link(office, db_session, outbox):
+    siv = person_at(db_session, WRONG)
+    links = [accounts.invite(db_session, actor=None, person_id=siv.id, email=WRONG) for _ in "ab"]
+    page = f"/forbundet/personer/{siv.id}/andra"
+
+    office.post(page, data={**office.get(page).form(), "email": RIGHT})
+
+    void, letter = outbox()
+    assert (letter.recipient, links[0] in void.body) == (RIGHT, True)
+    token = letter.body.partition("/inbjudan/")[2].split()[0]
+    assert accounts.usable_invitation(db_session, token).user.email == RIGHT
+    with pytest.raises(DomainError, match="invitation_expired"):
+        accounts.usable_invitation(db_session, links[1].rpartition("/")[2])

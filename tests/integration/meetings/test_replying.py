@@ -320,3 +320,31 @@ class TestRefusals:
 
         assert stopped.value.code == "reply.too_many"
         assert replying.reply_behind(db_session, token=token, address="192.0.2.2")
+
+
+def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(
+    db_session, world, summoned, say, outbox
+):
+    regular, substitute = world.board_users[2], world.board_users[7]
+    say(regular, NO)
+    row = say(substitute, YES)
+    before = len(outbox())
+    ended = update(Seat).filter_by(person_id=regular.person_id)
+    db_session.execute(ended.values(valid_to=date(2017, 2, 20)))
+
+    for _ in range(2):
+        replying.ask_after_lost_seats(db_session)
+
+    (told,) = outbox()[before:]
+    assert (told.recipient, row.serves_for_id) == (substitute.person.email, None)
+    assert f"{regular.person.name} är inte längre ledamot" in told.body
+
+
+def test_a_cancellation_goes_to_the_address_that_the_register_has_now(
+    db_session, world, summoned, outbox
+):
+    world.board_users[2].person.email = "ny@hemma.example"
+
+    summoning.cancel_meeting(db_session, actor=None, meeting=summoned, reason="Snöoväder")
+
+    assert "ny@hemma.example" in [mail.recipient for mail in outbox()]

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
-import pytest
+from datetime import date
 
+import pytest
+from sqlalchemy import update
+
+from app.association.models import Seat
 from app.minutes.domain.facts import BallotFacts, MotionFacts
-from app.minutes.domain.terms import MotionKind, Outcome
+from app.minutes.domain.terms import Choice, MotionKind, Outcome
 from app.minutes.services import deliberating, outcomes
 from app.reading import services as reading
 from tests.factories import people as factory
@@ -215,3 +219,46 @@ def test_the_vice_chair_leads_when_the_roster_says_so(chair, new_client, sign_in
     chair.post(duties, data=chair.get(duties).form() | {"chair": opened.attendee("osten")})
 
     assert "§ 62" in press(vice, f"go:{opened.paragraph(62)}").words
+
+
+def test_the_vote_is_about_the_question_that_the_page_names_and_tells_what_it_lacks(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    move(opened, MotionKind.REFERRAL_BACK)
+    move(opened, MotionKind.REJECTION)
+    links = {a.text: a.get("href") for a in press(chair, "yes").tree.iter("a")}
+
+    assert chair.get(links["Votering om förra frågan"]).form()["no_means"] == "återremiss"
+    assert chair.get(links["Votering"]).form()["no_means"] == "avslag på förslaget"
+    votes = ((opened.attendee("karin"), Choice.YES),)
+    ballot = BallotFacts(0, yes_means="bifall till förslaget", no_means="avslag", votes=votes)
+    save(opened, deliberating.save_ballot, ballot=ballot)
+    words = chair.get(PAGE).words
+    assert "i omröstningen saknas hur" in words
+    assert "Ändra omröstningen" in words
+
+
+def test_what_the_secretary_wrote_stays_and_is_shown_when_the_finding_is_taken_back(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    press(chair, "yes")
+    save(opened, outcomes.write_decision, clauses=["bevilja 400 000 kr"])
+
+    assert "som det lyder nu att bevilja 400 000 kr" in press(chair, "undo").words
+    assert opened.facts.at(6).clauses == ("bevilja 400 000 kr",)
+
+
+def test_rule_f11_who_has_lost_the_seat_since_the_opening_is_pointed_out(client, sign_in, opened):
+    ended = update(Seat).filter_by(person_id=opened.user("karin").person_id)
+    opened.session.execute(ended.values(valid_to=date(2016, 11, 10)))
+    sign_in(client, opened.user("helena"))
+
+    for page in ("narvaro", "las"):
+        words = client.get(f"/sammantraden/2016-11-18/{page}").words
+        assert words.count("står som närvarande, men har inget uppdrag") == 1
+
+
+def test_the_attestation_is_not_planned_before_the_meeting(chair):
+    duties = "/sammantraden/2016-11-18/narvaro/uppdrag"
+
+    refused = chair.post(duties, data=chair.get(duties).form() | {"attestation_on": "2016-11-17"})
+
+    assert "Dagen ligger före sammanträdet" in refused.words

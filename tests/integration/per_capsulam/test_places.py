@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from app.accounts.models import User
-from app.association.models import Seat
+from app.association.models import Seat, Setting
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 from app.per_capsulam import queries, services
@@ -149,7 +149,7 @@ def test_a_substitute_without_a_login_is_named_and_not_called_in(
 
 
 def test_the_successor_comes_before_the_substitute_who_was_called_in(
-    db_session, world, director, asked, say, end_seat, appoint
+    db_session, world, director, asked, say, end_seat, appoint, outbox, client, sign_in
 ):
     leaving, substitute = world.board_users[4], world.board_users[5]  # of another member
     end_seat(leaving)
@@ -169,7 +169,13 @@ def test_the_successor_comes_before_the_substitute_who_was_called_in(
     assert asked.counted == []
     with pytest.raises(DomainError, match="not_a_voter"):
         say(substitute, asked)
+    assert outbox()[-1].recipient == substitute.person.email
+    assert "Per Ny svarar nu i stället för dig" in outbox()[-1].body
     say(new, asked)
+    sign_in(client, substitute)
+    words = client.get(f"{PATH}/{asked.id}/svara", follow_redirects=True).words
+    assert "Du svarar inte längre på frågan." in words
+    assert "Per Ny svarar i stället, och svaret räknas inte" in words
 
 
 def test_a_whole_new_board_is_asked_each_for_the_place_of_the_same_member(
@@ -365,3 +371,29 @@ def test_a_no_to_the_form_stops_the_question_also_when_a_place_is_empty(
     end_seat(world.board_users[4])
     found = say(world.chair, asked, form=FormAnswer.NO, matter=None)
     assert found.state is PcState.STOPPED
+
+
+def test_rule_pc_a_seat_that_is_vacant_from_the_start_is_told(
+    db_session, world, director, draft, say, office
+):
+    found = draft()
+    db_session.merge(Setting(name="board_seats", value=6, changed_at=found.created_at))
+    assert "Styrelsen har en vakant plats" in office.get(f"{PATH}/{found.id}/skicka").words
+    services.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
+
+    for user in world.board_users[:5]:
+        found = say(user, found)
+
+    assert found.file_version.data["utfall"].endswith("Styrelsen hade en vakant plats.")
+
+
+@pytest.mark.parametrize(("who", "advised"), [(0, False), (2, True)])
+def test_a_recused_chair_is_not_advised_to_decide_and_a_second_answer_is_told_off(
+    world, asked, say, outbox, client, sign_in, who, advised
+):
+    say(world.board_users[who], asked, form=FormAnswer.RECUSED)
+
+    assert ("avgöras av ordföranden" in outbox()[-1].body) is advised
+    sign_in(client, world.board_users[who])
+    again = client.post(f"{PATH}/{asked.id}/svara", follow_redirects=True)
+    assert "Du har redan svarat" in again.words

@@ -368,3 +368,20 @@ def test_the_office_has_a_task_until_what_signers_wrote_has_been_seen_to(
     assert told not in signer.get("/oversikt").words
     office.post(f"{PAGE}/kommentar/{kept.id}/atgardad")
     assert told not in office.get("/oversikt").words
+
+
+def test_who_reads_where_it_is_signed_has_read_and_is_told_there_what_has_changed(
+    db_session, world, as_user
+):
+    meeting, version, _ = frozen(db_session, world)
+    chair, signing = as_user(world.chair), "/sammantraden/2016-11-18/justering"
+    assert "Du läste version" not in chair.get(signing).words
+    assert queries.has_read(db_session, version_id=version.id, person_id=world.chair.person_id)
+    refused(db_session, version, world.chair)
+    change(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
+    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    db_session.commit()
+
+    told = chair.get(signing).words.partition("Du läste version 1, och § ")[2]
+
+    assert "har ändrats sedan dess. Jämför lydelserna" in told

@@ -111,7 +111,7 @@ class TestMails:
         text = request_text(self.letter)
         assert text.startswith(
             "För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den "
-            "2017-03-01."
+            "1 mars 2017."
         )
         assert "Budget\nLokaler saknas.\n\nBilagor\nIntyget.\n\nRing." in text
         assert "LÄNK" in text
@@ -121,5 +121,5 @@ class TestMails:
         assert "\n\n\n" not in text
 
     def test_the_reminders_say_whether_the_day_has_passed(self):
-        assert "ska vara hos oss senast den 2017-03-01" in reminder_text(self.letter, late=False)
-        assert "skulle ha kommit senast den 2017-03-01" in reminder_text(self.letter, late=True)
+        assert "ska vara hos oss senast den 1 mars 2017" in reminder_text(self.letter, late=False)
+        assert "skulle ha kommit senast den 1 mars 2017" in reminder_text(self.letter, late=True)

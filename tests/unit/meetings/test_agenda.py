@@ -133,6 +133,7 @@ def test_an_election_says_what_how_many_and_for_what_term():
         == "Väljs: två revisorer, för 2018"
     )
     assert election_words(ItemDetails(None, "delegater", 15, "")) == "Väljs: 15 delegater"
+    assert election_words(ItemDetails(None, "ombud till NNS", 1, "")) == "Väljs: ett ombud till NNS"
     assert (
         election_words(ItemDetails(None, "ordförande", None, "för 2018"))
         == "Väljs: ordförande, för 2018"

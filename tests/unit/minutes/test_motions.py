@@ -9,6 +9,7 @@ import pytest
 from app.minutes.domain.facts import BallotFacts, Deliberation, MotionFacts, PropositionFacts
 from app.minutes.domain.motions import (
     body_words,
+    election_clause,
     may_move,
     meanings,
     motion_sentences,
@@ -218,3 +219,9 @@ def test_names_and_bodies_in_running_text():
     assert owner("Karin Wallmark") == "Karin Wallmarks"
     assert body_words(minutes(board())) == "styrelsen"
     assert body_words(replace(minutes(board()), body_name="LSG")) == "LSG"
+
+
+def test_a_closing_full_stop_is_left_out_of_an_election():
+    clause = election_clause(["Eva Ek"], office="firmatecknare.", term="för 2027.")
+
+    assert clause == "utse Eva Ek till firmatecknare för 2027"

@@ -53,8 +53,8 @@ def test_each_goes_once_on_working_days_and_never_at_night(make, ask, letters, o
     assert letters("03-03 21:30", "03-06 08:00", "03-07 08:00", "05-02 08:00") == [2, 3, 3, 3]
 
     first, second = outbox()[1:]
-    assert "ska vara hos oss senast den 2017-03-01" in first.body
-    assert "skulle ha kommit senast den 2017-03-01" in second.body
+    assert "ska vara hos oss senast den 1 mars 2017" in first.body
+    assert "skulle ha kommit senast den 1 mars 2017" in second.body
     assert f"/ansokningar/{found.id}/komplettering/1" in second.body
 
 
