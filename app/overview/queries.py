@@ -4,13 +4,29 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, String, and_, cast, exists, func, or_, select, true
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy import (
+    ColumnElement,
+    Select,
+    String,
+    and_,
+    case,
+    cast,
+    exists,
+    func,
+    or_,
+    select,
+    true,
+)
+from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.accounts.models import User
+from app.annual_report.domain import KIND_WORDS
+from app.annual_report.models import YearDocument, YearSection
 from app.applications.domain import WRITERS_ACTS
 from app.applications.models import Application
 from app.association.models import Association, Body, Seat
+from app.books.models import Book
+from app.budget.models import BudgetYear, Consultation, ContributionYear
 from app.documents.models import Stationery
 from app.economy.models import PaymentRequest
 from app.followup.models import Initiative
@@ -132,7 +148,34 @@ def _about(model: Any) -> ColumnElement[bool]:
     return and_(AuditEntry.subject_type == model.__tablename__, AuditEntry.subject_id == model.id)
 
 
-def _logged() -> Select[*tuple[Any, ...]]:
+def _of_the_year() -> list[Any]:
+    """Return what each thing of a year is called, for the log rows about it."""
+    later = aliased(AuditEntry)
+    # SQLite gives a removed row's id to the next one.
+    gone = (
+        exists()
+        .where(
+            later.subject_type == AuditEntry.subject_type,
+            later.subject_id == AuditEntry.subject_id,
+            later.id >= AuditEntry.id,
+            later.details["gone"].as_boolean(),
+        )
+        .correlate(AuditEntry)
+    )
+    kind = case(*((YearDocument.kind == one, f"{words} ") for one, words in KIND_WORDS.items()))
+    title = select(kind + cast(YearDocument.year, String))
+    named = {
+        YearDocument: title,
+        YearSection: title.join_from(YearDocument, YearSection),
+        BudgetYear: select("Budget " + cast(BudgetYear.year, String)),
+        Consultation: select("Samråd " + cast(Consultation.year, String)),
+        ContributionYear: select("Medlemsbidrag " + cast(ContributionYear.year, String)),
+        Book: select(Book.filename),
+    }
+    return [name.where(_about(model), ~gone).scalar_subquery() for model, name in named.items()]
+
+
+def _logged(*more: Any) -> Select[*tuple[Any, ...]]:
     sent = Application.submitted_at.is_not(None)
     return select(
         AuditEntry.at,
@@ -151,6 +194,7 @@ def _logged() -> Select[*tuple[Any, ...]]:
             .where(_about(PaymentRequest))
             .scalar_subquery(),
             select(Case.number).where(_about(Case)).scalar_subquery(),
+            *more,
             "",
         ).label("about"),
     ).outerjoin(Meeting, _about(Meeting))
@@ -179,5 +223,6 @@ def happenings(session: Session, actor: Actor, since: datetime) -> list[Happenin
 
 def log(session: Session, year: int) -> list[Happening]:
     """Return all that was done during a year, oldest first (rule O4)."""
-    statement = _logged().where(*history.during(year), AuditEntry.action.not_in(_UNTOLD))
+    told = AuditEntry.action.not_in(_UNTOLD)
+    statement = _logged(*_of_the_year()).where(*history.during(year), told)
     return db.read(session, Happening, statement.order_by(AuditEntry.at, AuditEntry.id))

@@ -1,7 +1,7 @@
 """The year of meetings: deadlines, a new year's days, the annual cycle and its wheel. Pure."""
 
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
@@ -243,6 +243,17 @@ def duty_lateness(duty: Duty, today: date) -> str:
     if today > duty.due_on:
         return "late"
     return "due" if today >= duty.remind_from else "coming"
+
+
+def outstanding(asked: Sequence[Duty], today: date) -> list[Duty]:
+    """Return what is due or late; last year's samråd has no point once its budget is decided."""
+    decided = {one.due_on.year for one in asked if one.kind is DutyKind.BUDGET and one.done_on}
+    return [
+        one
+        for one in asked
+        if duty_lateness(one, today) in {"due", "late"}
+        and not (one.kind is DutyKind.CONSULTATION and one.due_on.year in decided - {today.year})
+    ]
 
 
 SIZE = 400  # of the square that the wheel is drawn in

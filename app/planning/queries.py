@@ -89,11 +89,12 @@ def last_before(session: Session, *, body_id: int, year: int) -> int | None:
     return day.year if day else None
 
 
-def asked(session: Session, year: int) -> tuple[Duty, ...]:
-    """Return what a year asks for, with the day and the place of what is done."""
-    rows = session.scalars(select(DutyDone).where(DutyDone.year == year))
-    done = {row.kind: (row.done_on, row.reference) for row in rows}
-    return duties(year, done, began(session))
+def asked(session: Session, *years: int) -> tuple[Duty, ...]:
+    """Return what some years ask for, with the day and the place of what is done."""
+    done: dict[int, dict[DutyKind, tuple[date, str]]] = {year: {} for year in years}
+    for row in session.scalars(select(DutyDone).where(DutyDone.year.in_(years))):
+        done[row.year][row.kind] = row.done_on, row.reference
+    return tuple(one for year in years for one in duties(year, done[year], began(session)))
 
 
 def began(session: Session) -> date:

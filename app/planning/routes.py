@@ -248,14 +248,16 @@ def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Point out to the office what the year asks for, from its day until it is done (F18, F20)."""
     if not office(actor, None):
         return []
+    years = [today.year]
+    if date.min < queries.began(session) < date(today.year, 1, 1):
+        years.insert(0, today.year - 1)
     return _waiting_plan(session, today) + [
         Task(
             one.heading,
-            url_for("planning.duty", year=today.year, kind=one.kind),
+            url_for("planning.duty", year=one.due_on.year, kind=one.kind),
             one.due_on,
         )
-        for one in queries.asked(session, today.year)
-        if domain.duty_lateness(one, clock.today()) in {"due", "late"}
+        for one in domain.outstanding(queries.asked(session, *years), today)
     ]
 
 

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
+from app.accounts.models import Person
 from app.kernel import db
 from app.kernel.db import Base, in_enum
 from app.social_accounts.domain.examples import PARTS, Access, ExampleState
@@ -148,6 +149,8 @@ class GoodExample(Base):
     read_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     remark: Mapped[str] = mapped_column(default="")  # of the one who read it
     version_id: Mapped[int] = mapped_column()
+
+    read_by: Mapped[Person | None] = relationship(foreign_keys=[read_by_id])
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 

@@ -198,6 +198,9 @@ class Sources:
         if plan and plan.adopted:
             used, allowed = whole_kronor(costs), whole_kronor(sum(map(plan.total, _SPENT)))
             words = f"{showing.number(used)} kr mot budgetens {showing.number(allowed)} kr"
+            words += (
+                ", avskrivningar inräknade" if booked.total(StatementSection.DEPRECIATION) else ""
+            )
             found["budget"] = Reading(words, int(used <= allowed))
         return {key: replace(one, early=not booked.whole_year) for key, one in found.items()}
 

@@ -166,7 +166,8 @@ def _books(session: Session, year: int, until: date | None, *, whole: bool) -> B
     if not own:
         return None
     month = None if whole else (year - 1, own[-1].ends_on.month)
-    same = next((one for day, one in every.items() if (day.year, day.month) == month), None)
+    parts = (one for one in every.values() if not one.whole_year)
+    same = next((one for one in parts if (one.year, one.ends_on.month) == month), None)
     return Books(own[-1], every.get(date(year - 1, 12, 31)), books.lines(session), same)
 
 

@@ -40,11 +40,13 @@ def sie(year: int = 2016, *, costs: int = 900_000, equity: int = 200_000) -> byt
     return "\n".join(lines).encode("cp437")
 
 
-def book(session: Session, world: World, year: int = 2016, month: int = 12, **amounts: int) -> None:
+def book(
+    session: Session, world: World, year: int = 2016, month: int = 12, day: int = 31, **amounts: int
+) -> None:
     """Read in a year's books and use them."""
     actor = office(world)
     made = books.add(session, actor=actor, brought=books.read("bok.se", sie(year, **amounts)))
-    period = books.Period(date(year, month, 31), AccountChart.BAS, made.dimension)
+    period = books.Period(date(year, month, day), AccountChart.BAS, made.dimension)
     books.confirm(session, actor=actor, book=made, version=made.version_id, period=period)
     places = book_queries.suggestions(session, made)
     books.place(session, actor=actor, book=made, version=made.version_id, places=places)

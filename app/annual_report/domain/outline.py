@@ -283,9 +283,17 @@ class Draft:
         """Return every table that is printed."""
         return tuple(tables_in((*self.chapters, *self.annexed)))
 
+    def in_text(self, section: Written) -> list[prose.Remark]:
+        """Return what there is to say about the very words of a section."""
+        text = f"{section.heading}\n{section.text}"
+        return prose.remarks(text, self.computed.fields) + [
+            prose.Remark(f"{number} ser ut som ett personnummer.", stops=False)
+            for number in finding.numbers_shown(text)
+        ]
+
     def remarks(self, section: Written) -> list[prose.Remark]:
-        """Return what there is to say about the text of a section."""
-        found = prose.remarks(f"{section.heading}\n{section.text}", self.computed.fields)
+        """Return the same, and whether its text is missing or last year's."""
+        found = self.in_text(section)
         if not section.text and usual(self.computed.kind, section.key).required:
             found.append(prose.Remark("Texten saknas."))
         if section.from_year:

@@ -7,7 +7,6 @@ from app.annual_report.domain import WRITE_DOCUMENT, DocumentState, outline
 from app.annual_report.models import YearDocument
 from app.annual_report.routes import ONE, done, load, only_in, pages, section_state
 from app.annual_report.services import writing
-from app.figures.domain import prose
 from app.kernel import db, history, web
 from app.kernel.authz import acting, requires
 from app.kernel.forms import chosen_id
@@ -29,7 +28,7 @@ def _written(found: YearDocument, section_id: int) -> tuple[outline.Draft, outli
 
 def _remarks(draft: outline.Draft, written: outline.Written) -> dict[str, str]:
     """Return what the page says about a text, and says anew at every save."""
-    found = prose.remarks(f"{written.heading}\n{written.text}", draft.computed.fields)
+    found = draft.in_text(written)
     return {
         "wrong": " ".join(one.text for one in found if one.stops),
         "typed": " ".join(one.text for one in found if not one.stops),

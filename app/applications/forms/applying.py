@@ -50,6 +50,9 @@ class ColleagueForm(NamedForm):
         [InputRequired("Välj vad kollegan ska kunna göra.")],
         choices={str(part): words for part, words in PART_WORDS.items()},
         default=str(WriterPart.WRITE),
+        description=(
+            "Om ansökan beviljas kan alla som skriver också skicka in rapporter och rekvisitioner."
+        ),
     )
 
 

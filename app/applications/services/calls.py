@@ -276,6 +276,13 @@ def set_frame(
     return write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
 
 
+def remove_frame(session: Session, *, actor: Actor | None, found: FundFrame) -> None:
+    """Leave a year without a frame, since the decision that gave it no longer holds."""
+    sentence = f"tog bort ramen för {found.year}, som kom från {found.source}"
+    _note(session, actor, found, "removed", sentence, before=found.ore)
+    session.delete(found)
+
+
 def write_frame(
     session: Session, *, actor: Actor | None, year: int, ore: int | None, source: str, version: int
 ) -> FundFrame:

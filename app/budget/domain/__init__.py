@@ -63,7 +63,8 @@ SENTENCES = {
     "consultation.exists": "Förslaget är redan utskickat på samråd.",
     "consultation.no_draft": "Det finns inget budgetförslag för {year} att samråda om.",
     "consultation.day": "Sista dag att svara ska vara i dag eller senare.",
-    "consultation.closed": "Samrådet är avslutat. Vänd dig till förbundets kansli.",
+    "consultation.closed": "Samrådet är redan avslutat.",
+    "consultation.over": "Samrådet är avslutat. Vänd dig till förbundets kansli.",
     "consultation.no_text": "Skriv medlemmens synpunkter, eller välj ett annat svar.",
     "consultation.changed": (
         "Svaret har ändrats sedan sidan visades. Se vad som gäller nu, och skicka igen om du vill "

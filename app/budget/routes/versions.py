@@ -36,6 +36,7 @@ pages = Blueprint("budget", __name__, url_prefix="/budget")
 _ONE = "/<int:year>/<int:number>"
 _PLANNING_FROM = 9  # the month from which it is next year's budget that one comes for
 _MORE_ROWS = 3
+_TO_AND_FROM_THE_BOARD = {"budget.proposed", "budget.put_off"}
 
 
 @pages.get("")
@@ -78,6 +79,11 @@ def _page(year: int, row: Budget | None = None) -> Answer:
     standing = registry.matter_meetings(session, found.case_id or 0) if row.clause else ()
     holding = next((one for one in every if one.state is BudgetState.ADOPTED), None)
     since = holding.decided_on + timedelta(days=1) if holding and holding.decided_on else date.min
+    events = history.events(session, found)
+    last = next((one for one in events if one.action in _TO_AND_FROM_THE_BOARD), None)
+    put_off = last.details if last and last.action == "budget.put_off" else None
+    if put_off:
+        since = date.fromisoformat(put_off["day"]) + timedelta(days=1)
     return render_template(
         "budget/version.html",
         row=row,
@@ -90,7 +96,8 @@ def _page(year: int, row: Budget | None = None) -> Answer:
         consulted=queries.consultation(session, year),
         revision=queries.revision(session, plan),
         places=registry.places_of(session, acting(), {v.cited for v in every if v.adopted_by_id}),
-        events=history.events(session, found),
+        put_off=put_off,
+        events=events,
         **around,
         **(_weighed(session, plan) if row is every[0] else {"cautions": (), "equity": None}),
     )

@@ -45,10 +45,12 @@ def locked(session: Session, year: int, version: int | None = None) -> BudgetYea
     return found
 
 
-def log(session: Session, actor: Actor | None, year: BudgetYear, action: str, did: str) -> None:
+def log(
+    session: Session, actor: Actor | None, year: BudgetYear, action: str, did: str, **details: str
+) -> None:
     """Note an act on one of a year's versions; pages from before it no longer hold."""
     year.version_id += 1
-    _note(session, actor, year, action, did)
+    _note(session, actor, year, action, did, **details)
 
 
 def case_of(session: Session, actor: Actor | None, year: BudgetYear) -> int:

@@ -100,7 +100,8 @@ def follow_decision(session: Session, _actor: Actor | None, came: DecisionRecord
         # Nobody does it: the last signature did.
         _adopt(session, None, year, row, came.paragraph_label, came.meeting_on, came.record_id)
         return
-    if ending_in(came.clauses) is None:  # what is put off comes again with its att-sats
+    put_off = ending_in(came.clauses) is not None
+    if not put_off:  # what is put off comes again with its att-sats
         row.heard = {
             "record_id": came.record_id,
             "reference": came.paragraph_label,
@@ -108,7 +109,9 @@ def follow_decision(session: Session, _actor: Actor | None, came: DecisionRecord
             "clauses": list(came.clauses),
         }
     said = "; ".join(f"att {one}" for one in came.clauses)
-    log(session, None, year, "heard", f"tog emot {came.paragraph_label}, {came.meeting_on}: {said}")
+    did = f"tog emot {came.paragraph_label}, {came.meeting_on}: {said}"
+    where = {"reference": came.paragraph_label, "day": came.meeting_on.isoformat(), "said": said}
+    log(session, None, year, "put_off" if put_off else "heard", did, **where)
 
 
 def interpret(session: Session, *, actor: Actor, row: Budget, version: int, adopts: bool) -> None:
@@ -210,12 +213,10 @@ def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -
     ):
         what = "Budget" if plan.year == year else "Plan i budget"
         ore, source = plan.frame(year), f"{what} {plan.year}, {plan.reference}, {plan.decided_on}"
+        version = had.version_id if had else 0
+        calls.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
     elif had and had.source.startswith((f"Budget {changed},", f"Plan i budget {changed},")):
-        ore, source = had.ore, f"Ur budget {changed}, som har ändrats eller tagits tillbaka"
-    else:
-        return
-    version = had.version_id if had else 0
-    calls.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
+        calls.remove_frame(session, actor=actor, found=had)
 
 
 def freeze(session: Session, *, actor: Actor | None, year: int) -> int | None:

@@ -97,10 +97,10 @@ def _invite(session: Session, view: MemberView, email: str) -> None:
         notifications.mail_proposal(session, view, token)
 
 
-def _open(session: Session, found: Consultation) -> BudgetYear:
+def _open(session: Session, found: Consultation, *, by_link: bool = False) -> BudgetYear:
     year = locked(session, found.year)
     if found.closed_on:
-        raise DomainError("consultation.closed")
+        raise DomainError("consultation.over" if by_link else "consultation.closed")
     return year
 
 
@@ -128,7 +128,7 @@ def answer(
     Raises:
         DomainError: on ``text`` or ``answered_on``; when the samråd is closed.
     """
-    year, found = _open(session, view.consultation), view.consultation
+    year, found = _open(session, view.consultation, by_link=actor is None), view.consultation
     if said == view.answer:  # sent twice
         return
     _take_turn(view, version)

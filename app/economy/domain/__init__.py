@@ -196,6 +196,10 @@ SENTENCES = {
     "payment.before_agreement": (
         "Överenskommelsen undertecknades {day}. Inget kan ha betalats före den dagen."
     ),
+    "payment.before_paid": (
+        "Till och med {day} var {paid} utbetalt, så beloppet kan inte ha kommit tillbaka då. "
+        "Kontrollera dagen."
+    ),
     "payment.none_to_list": "Det finns inga attesterade utbetalningar att sätta upp på en lista.",
     "payment.held": (
         "Rekvisition {number} för {name} ryms inte längre. Öppna och stoppa den, eller anteckna "

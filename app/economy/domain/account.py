@@ -145,6 +145,11 @@ class Account:
         """Return what the owner is to pay back (rule BACK)."""
         return sum(one.owed for one in self.lines)
 
+    @property
+    def net_left(self) -> int:
+        """Return what can be requested, when what is owed has been set off (rule BACK)."""
+        return max(self.left - self.owed, 0)
+
     def standing_for(self, application_id: int) -> int:
         """Return what one § pays for, now that later ones have lowered or moved amounts."""
         return sum(ore for (one, _), ore in self.grants.items() if one == application_id)
@@ -320,11 +325,16 @@ class Due(NamedTuple):
 
 def due(account: Account, plan: Iterable[tuple[date, int]], today: date) -> Due:
     """Return what the agreement's plan lets the owner request by now."""
+    reached = [(day, ore) for day, ore in plan if day <= today + AHEAD]
     ore, first = -sum(one.taken + one.released for one in account.lines), None
-    for day, planned in plan:
-        if day <= today + AHEAD:
-            ore += planned
-            first = first or (day if ore > 0 else None)
+    agreed = [(year, sum(one.agreed for one in account.of(year))) for year in account.years]
+    # What a year can no longer pay of its part of the plan is not taken from the next one.
+    for year, share in _in_turn(sum(planned for _, planned in reached), agreed):
+        gone = sum(one.taken + one.released for one in account.of(year))
+        ore -= max(share - gone - account.left_in(year), 0)
+    for day, planned in reached:
+        ore += planned
+        first = first or (day if ore > 0 else None)
     ore = min(ore, account.left)
     return Due(ore, first) if ore > 0 else Due()
 
@@ -346,6 +356,14 @@ def spread(account: Account, ore: int) -> dict[Key, int]:
             shares[at] += rest
         found |= {one.key: got for one, got in zip(lines, shares, strict=True) if got}
     return found
+
+
+def ahead(account: Account, planned: Due, amounts: Mapping[Key, int]) -> Counter[int]:
+    """Return by year how much of some amounts the plan has not come to."""
+    found = Counter[int]()
+    for sign, these in ((1, amounts), (-1, spread(account, planned.ore))):
+        found.update(summed((key.year, sign * ore) for key, ore in these.items()))
+    return +found
 
 
 def move_limit(account: Account, year: int, percent: int) -> int:

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.documents.domain import DOCX
 from app.economy import documents, domain, forms, queries, routes
 from app.economy.domain import RequestEvent, RequestState
-from app.economy.domain.account import Account, Key, spread, unpayable
+from app.economy.domain.account import Account, Key, ahead, spread, unpayable
 from app.economy.models import PaymentRequest
 from app.economy.services import requesting
 from app.followup import queries as followup
@@ -113,6 +113,7 @@ def write(initiative_id: int) -> Answer:
     money = queries.account(session, found)
     likely = money.if_used(queries.reported(session, found))
     due = queries.due_now(session, found, likely)
+    due = due._replace(ore=min(due.ore, money.net_left))
     form = _request_form(
         row, money, spread(likely, due.ore), queries.payee(session, found), found.owner
     )
@@ -337,8 +338,8 @@ def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[s
                 f"{kronor(after)} skulle bli utbetalt."
             )
     due = queries.due_now(session, found, money)
-    if row.ore > due.ore:
-        yield f"Beloppet är {kronor(row.ore - due.ore)} mer än utbetalningsplanen anger hittills."
+    for year, ore in ahead(money, due, row.amounts).items():
+        yield f"Beloppet för {year} är {kronor(ore)} mer än utbetalningsplanen anger hittills."
     if money.owed and not queries.claims(session, found):
         yield f"{kronor(money.owed)} för mycket är utbetalt för andra kostnader. Slutreglera först."
     if money.unknown:

@@ -158,6 +158,10 @@ def enter_repayment(
     money, found = _open(session, entry), entry.found
     services.raise_first(rules.beyond_paid(money, amounts))
     _check_day(found, day)
+    standing = (one for one in queries.payments(session, found) if not one.struck_on)
+    paid = sum(one.ore for one in standing if one.paid_on and one.paid_on <= day)
+    if sum(amounts.values()) > paid:
+        raise DomainError("payment.before_paid", field="day", day=day, paid=kronor(paid))
     made = services.add_payment(
         session,
         entry.actor,

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.kernel import db, history
@@ -10,7 +10,7 @@ from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
-from app.kernel.web import BOTH, Answer, see_done
+from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.social_accounts import forms, queries, routes
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, chapters, examples
 from app.social_accounts.domain.examples import READ_EXAMPLE, ExampleState
@@ -62,6 +62,10 @@ def example(year: int, example_id: int) -> Answer:
     """Show an example with what may point somebody out, and take the second person's answer."""
     session, actor = db.session(), acting()
     row = queries.example(session, year, example_id)
+    if row.asks_chair and not actor.may(READ_EXAMPLE, row.access):  # two are asked, one answers
+        why = f"{row.read_by.name} har redan svarat" if row.read_by else "Kansliet skriver om det"
+        flash(f"Exemplet väntar inte på något svar. {why}.", "info")
+        return see_other(".index", year=year)
     authorize(READ_EXAMPLE, row.access)
     form = forms.AnswerForm()
     if form.submits(services.answer, example=row, recognisable=form.recognisable.data == "ja"):

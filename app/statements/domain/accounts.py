@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from datetime import date
+from datetime import date, timedelta
 
 from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, BookLine, StatementSection
 from app.books.domain.outcome import BookOutcome
@@ -60,10 +60,12 @@ class Books:
 
 
 def period(booked: BookOutcome) -> str:
-    """Write "2024", or "januari–augusti 2025" as short as a column wants it."""
+    """Write "2024", "jan–aug 2025" or "1 jan–20 dec 2025", as short as a column wants it."""
     if booked.whole_year:
         return str(booked.year)
     month = day_words(booked.ends_on, "MMMM")[:3]
+    if (booked.ends_on + timedelta(days=1)).day > 1:
+        return f"1 jan–{booked.ends_on.day} {month} {booked.year}"
     return f"{'jan' if booked.ends_on.month == 1 else f'jan–{month}'} {booked.year}"
 
 

@@ -146,7 +146,8 @@ def test_rule_gdpr_a_personnummer_is_not_frozen_without_a_reason(office, db_sess
     make.write(db_session, world, found, "events", "Hon, 121212-1212, fick arbete.")
     refused = office.post(f"{REPORT}/las")
     assert refused.status_code == 422
-    assert "121212-…" in refused.words
+    (link,) = [a for a in refused.tree.iter("a") if "121212-…" in "".join(a.itertext())]
+    assert "121212-… ser ut som ett personnummer" in office.get(link.get("href")).words
     assert (
         office.post(f"{REPORT}/las", data={"release_reason": "Ett testnummer"}).status_code == 303
     )

@@ -58,6 +58,7 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
 
     assert "2 av 5 medlemmar har svarat" in desk.send(ACT, {"do": "avsluta"}).words
     assert [*desk.duties()] == ["consultation"]
+    assert "är redan avslutat." in desk.send(ACT, {"do": "avsluta"}).words
     late = {"stance": "agrees", "answered_by": "Siv"}
     assert "Samrådet är avslutat" in member.post(link, data=late).words
     desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)

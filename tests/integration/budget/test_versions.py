@@ -25,12 +25,12 @@ def proposed(desk):
     return meeting
 
 
-def decide(desk, *clauses, case_id=None):
+def decide(desk, *clauses, case_id=None, day=date(2017, 2, 15)):
     return registry.record_decision(
         desk.session,
         actor=None,
         case_id=case_id or queries.budget_year(desk.session, 2018).case_id,
-        meeting_on=date(2017, 2, 15),
+        meeting_on=day,
         body_name="Styrelsen",
         paragraph_label="§ 9",
         clauses=clauses,
@@ -69,6 +69,15 @@ def test_a_proposal_that_the_board_turns_down_is_a_draft_again(desk):
     assert desk.plan().state == "draft"
     decide(desk, "avslå förslaget igen")
     assert "andra ord" not in desk.press("faststall-inte").words
+
+
+def test_a_tabled_proposal_says_so_until_it_is_proposed_again(desk):
+    meeting = proposed(desk)
+    decide(desk, "bordlägga ärendet", day=date(2017, 2, 24))
+    told = desk.client.get("/budget/2018").words
+    assert "§ 9, 2017-02-24, att bordlägga ärendet. Förslaget står inte längre" in told
+    again = desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id).words
+    assert ("står på dagordningen för" in again, "beslutade i" in again) == (True, False)
 
 
 def test_a_paragraph_in_other_words_waits_for_the_office_and_a_tabled_one_for_the_board(desk):
@@ -115,7 +124,7 @@ def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
     desk.press("ta-bort", number=2)
     assert (desk.frames()[2018], desk.plan().number) == (600, 1)
     desk.press("ta-tillbaka")
-    assert desk.duties() == {}
+    assert (desk.duties(), 2018 in desk.frames()) == ({}, False)
     assert "är sparad" in desk.fill("/ansokningar/ram?ar=2018", ore="1").words
 
 

@@ -80,6 +80,7 @@ def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
     desk.enter("aterkrav", amount="9 000", giro=GIRO)
     assert "redan ett återkrav" in desk.enter("aterkrav", amount="5")
     assert "som har betalats ut" in desk.enter("aterbetalning", rent="10 001", day=TODAY)
+    assert "var 0 kr utbetalt" in desk.enter("aterbetalning", rent="1", day="2017-04-02")
     desk.enter("aterbetalning", rent="3 000", day=TODAY, goes_to="initiative")
     assert (desk.frame, desk.money.left) == (100_000, 53_000 * KR)
     desk.enter("aterbetalning", rent="2 000", day=TODAY)

@@ -5,12 +5,16 @@ from __future__ import annotations
 from dataclasses import replace
 from io import BytesIO
 
+import pytest
 from openpyxl import load_workbook
 
+from app.annual_report.domain import PaperKind
+from app.annual_report.services import writing
 from app.applications.services import calls
 from app.association import queries, services
 from app.kernel.actor import Role
-from tests.factories import cycle
+from app.overview.queries import log
+from tests.factories import cycle, year_documents
 from tests.factories.people import create_world
 
 
@@ -36,3 +40,19 @@ def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, cl
     assert "ändrade inställningen ”Beslut per capsulam används” från nej till ja" in done
     assert done[-1].startswith("satte ramen för 2017")
     assert "Informationsärenden" in client.get("/forbundet").words  # the text that was replaced
+
+
+@pytest.mark.both_databases
+def test_the_log_names_the_document_and_the_file(db_session, clock):
+    world = create_world(db_session)
+    actor = cycle.office(world)
+    draft = writing.begin(db_session, actor=actor, kind=PaperKind.INTERIM, year=2016)
+    writing.discard(db_session, actor=actor, document_id=draft.id)
+    year_documents.book(db_session, world)
+    year_documents.written(db_session, world)
+
+    about = {one.sentence: one.about for one in log(db_session, 2017)}
+
+    assert about["började på delårsrapport 2016"] == ""
+    assert about["började använda bokföringen för 2016"] == "bok.se"
+    assert {what for did, what in about.items() if "skrev i" in did} == {"Årsredovisning 2016"}

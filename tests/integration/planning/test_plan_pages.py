@@ -8,6 +8,10 @@ from io import BytesIO
 import pytest
 from docx import Document
 
+from app.planning import services as planning
+from app.planning.domain import DutyKind
+from app.planning.routes import duty_tasks
+from tests.factories import cycle
 from tests.factories import meetings as make
 
 PLAN = "/sammantraden/plan/2017"
@@ -77,6 +81,20 @@ def test_a_duty_is_noted_and_taken_back_on_its_page(office, world):
     page = office.get(office.post(f"{DUTY}/angra").location)
 
     assert "§ 12" not in page.words
+
+
+def test_a_duty_that_is_not_done_is_a_task_after_the_turn_of_the_year(app, db_session, world):
+    director = cycle.office(world)
+
+    def left_after(kind):
+        done = {"year": 2017, "kind": kind, "done_on": date(2017, 2, 10), "reference": "§ 3"}
+        planning.mark_duty(db_session, actor=director, **done)
+        with app.test_request_context():
+            return [one.href for one in duty_tasks(db_session, director, date(2018, 1, 5))]
+
+    late = [f"{PLAN}/uppgift/{one}" for one in ("consultation", "budget")]
+    assert left_after(DutyKind.ANNUAL_REPORT) == late
+    assert left_after(DutyKind.BUDGET) == []
 
 
 @pytest.mark.parametrize(

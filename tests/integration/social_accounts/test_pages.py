@@ -321,6 +321,8 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     assert "Skriv vad som gör" in answer(chair, "ja")
     read = chair.get(path).form()
     answer(chair, "ja", "Åldern.")
+    late = answer(chair, "nej", "Det går bra.")
+    assert ("har redan svarat" in late, "23-åring" in late) == (True, False)
     asked, returned = outbox()
     assert (path in asked.body, path in returned.body) == (True, True)
     assert (asked.recipient != returned.recipient, "23-åring" in asked.body) == (True, False)

@@ -221,3 +221,11 @@ def test_rule_last_the_books_of_a_locked_report_stay_and_are_missed_if_gone(
     assert all("används inte längre" in words(client, one) for one in pages)
     assert withdraw(part).status_code == 303
     assert all("används inte längre" in words(client, one) for one in pages)
+
+
+def test_books_that_end_in_december_are_no_whole_year(db_session, clock):
+    world = create_world(db_session)
+    year_documents.book(db_session, world, 2015)
+    year_documents.book(db_session, world, day=20)
+    (table,) = statements.closing(db_session, 2016).exhibits["income_statement"]
+    assert table.columns[-2:] == ("1 jan–20 dec 2016", "Helår 2015")

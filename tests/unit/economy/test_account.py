@@ -142,3 +142,18 @@ def test_no_more_is_suggested_than_a_sent_report_says_was_used():
     account = Account(lines, {(1, STAFF.year): 10_000}).if_used({STAFF: 5000})
 
     assert rules.spread(account, 8000) == {STAFF: 3000, RENT: 1000}
+
+
+@pytest.mark.parametrize("staff", [{"cut": 100}, {"used": 700}])
+def test_what_a_year_has_lost_is_not_offered_from_the_next(staff):
+    money, today = account(paid=300, **staff), date(2018, 1, 10)
+    plan = [(date(2017, 2, 15), 1000), (date(2018, 2, 15), 300), (date(2018, 8, 15), 200)]
+    due = rules.due(money, plan, today)
+    assert rules.spread(money, due.ore) == {STAFF: 400, RENT: 200}
+    assert rules.ahead(money, due, {STAFF: 400, NEXT: 100}) == {2018: 100}
+    assert rules.due(money, plan, date(2018, 2, 1)).ore == 600 + 300
+
+
+def test_rule_back_what_is_owed_is_counted_off_what_is_left():
+    assert account(paid=800, used=750).net_left == 200 + 500 - 50
+    assert account(paid=800, used=0).net_left == 0
