@@ -310,20 +310,13 @@ def type_year(
     row = queries.typed_year(session, year)
     if row is None:
         session.add(row := TypedYear(year=year))
-    before = {name: getattr(row, name) for name in figures}
-    changed = [name for name in figures if figures[name] != before[name]]
-    if not changed:
-        return
-    fields = [
-        (name, TYPED_WORDS[name], _typed(name, figures[name]), _typed(name, before[name]))
-        for name in figures
+    texts = [
+        (name, TYPED_WORDS[name], _typed(name, mine), _typed(name, getattr(row, name)))
+        for name, mine in figures.items()
     ]
-    if row.version_id:
-        editing.ensure_current(session, row, version=version, fields=fields)
-    for name in changed:
-        setattr(row, name, figures[name])
-    replaced = [(label, old) for name, label, _, old in fields if old and name in changed]
-    _note(session, actor, row, "typed", f"skrev in nyckeltal för {year}", replaced=replaced)
+    if earlier := editing.save(session, row, figures, version=version, texts=texts):
+        replaced = [(label, old) for label, old in earlier["replaced"] if old]
+        _note(session, actor, row, "typed", f"skrev in nyckeltal för {year}", replaced=replaced)
 
 
 def _typed(name: str, value: int | None) -> str:

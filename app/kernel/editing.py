@@ -2,6 +2,8 @@
 
 from collections.abc import Iterable, Mapping
 from datetime import time
+from itertools import zip_longest
+from types import MappingProxyType
 from typing import Protocol, TypedDict
 from zlib import crc32
 
@@ -10,6 +12,8 @@ from sqlalchemy.orm import Session
 from app.kernel import history
 from app.kernel.errors import EditConflict
 from app.kernel.history import HasIdentity
+
+Both = tuple[str, str, str, str]  # form field name, Swedish label, mine, theirs
 
 
 class HasVersion(HasIdentity, Protocol):
@@ -24,15 +28,9 @@ def mark(value: object) -> int:
 
 
 def ensure_current(
-    session: Session,
-    subject: HasVersion,
-    *,
-    version: int,
-    fields: Iterable[tuple[str, str, str, str]],
+    session: Session, subject: HasVersion, *, version: int, fields: Iterable[Both] = ()
 ) -> None:
-    """Refuse a save that builds on an older version than the stored one.
-
-    ``fields`` holds (form field name, Swedish label, mine, theirs), as EditConflict wants them.
+    """Refuse a save or an act that builds on an older version than the stored one.
 
     Raises:
         EditConflict: with the fields, the stored version, and who saved it when.
@@ -61,31 +59,41 @@ def save(
     values: Mapping[str, object],
     *,
     version: int,
-    labels: Mapping[str, str],
+    labels: Mapping[str, str] = MappingProxyType({}),
+    texts: Iterable[Both] = (),
 ) -> Earlier | None:
     """Put values in the place of the stored ones; return what stood there, None when nothing did.
 
-    ``labels`` are of the fields whose texts people compare.
+    ``labels`` are of the values that people compare as they stand. ``texts`` are what they compare
+    in other words, or what the caller then writes in rows of other tables: a new version too.
 
     Raises:
         EditConflict: when somebody else saved first; carries both texts.
     """
     before = {name: getattr(subject, name) for name in values}
     changed = [name for name, value in values.items() if value != before[name]]
-    if not changed:
-        return None
     fields = [
         (name, label, shown(values[name]), shown(before[name]))
         for name, label in labels.items()
         if name in values
     ]
-    ensure_current(session, subject, version=version, fields=fields)
+    fields += texts
+    replaced = [(label, theirs) for _, label, mine, theirs in fields if mine != theirs]
+    if not changed and not replaced:
+        return None
+    if subject not in session.new:  # a new row has no version yet
+        ensure_current(session, subject, version=version, fields=fields)
+        if not changed:
+            subject.version_id += 1
     for name in changed:
         setattr(subject, name, values[name])
-    return Earlier(
-        before={name: shown(before[name]) for name in changed},
-        replaced=[(label, theirs) for name, label, _, theirs in fields if name in changed],
-    )
+    return Earlier(before={name: shown(before[name]) for name in changed}, replaced=replaced)
+
+
+def both_clauses(mine: Iterable[str], theirs: Iterable[str]) -> list[Both]:
+    """Return two lists of att-satser side by side, named as a ClauseForm has them."""
+    pairs = enumerate(zip_longest(mine, theirs, fillvalue=""))
+    return [(f"clauses-{n}", f"Att-sats {n + 1}", *both) for n, both in pairs]
 
 
 def shown(value: object) -> str:

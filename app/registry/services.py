@@ -285,12 +285,10 @@ def edit_case(
     stored = found.responsible.name if found.responsible else ""
     theirs = dict(zip(_LABELS, (found.heading, found.counterpart, stored), strict=True))
     changed = domain.differences(theirs, mine)
-    if not changed:
+    values = {**mine, "responsible_id": responsible_id}
+    labels = {name: _LABELS[name] for name in ("heading", "counterpart")}
+    if not editing.save(session, found, values, version=version, labels=labels):
         return found
-    texts = [(name, _LABELS[name], mine[name], theirs[name]) for name in ("heading", "counterpart")]
-    editing.ensure_current(session, found, version=version, fields=texts)
-    found.heading, found.counterpart = mine["heading"], mine["counterpart"]
-    found.responsible_id = responsible_id
     sentence = f"ändrade ärendet: {', '.join(_LABELS[name].lower() for name in changed)}"
     replaced = [(_LABELS[name], before) for name, (before, _) in changed.items()]
     _note(session, actor, found, "edit_case", sentence, changes=changed, replaced=replaced)

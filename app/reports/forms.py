@@ -2,20 +2,19 @@
 
 from typing import Any
 
-from wtforms import HiddenField, RadioField, SelectField
+from wtforms import RadioField, SelectField
 from wtforms.validators import Optional
 
 from app.kernel.forms import (
-    Form,
+    EditForm,
     LongText,
     Money,
     Text,
     ValidationError,
-    Version,
     VersionForm,
     Whole,
 )
-from app.reports.domain.sheet import Question, Sheet, Sort, marks
+from app.reports.domain.sheet import Question, Sheet, Sort
 
 _MOST = 100_000
 
@@ -31,22 +30,10 @@ class ActForm(VersionForm):
         self.reason.flags.optional = False
 
 
-class ReportForm(Form):
+class ReportForm(EditForm):
     """A draft: what is missing is asked for when it is sent."""
 
     autosaved = True
-    version = Version()
-    shown = HiddenField()  # see shown_as
-
-    @property
-    def seen(self) -> set[str] | None:
-        """Return the marks of what the page showed; None for an older copy that is put back."""
-        version, *found = "".join(self.shown.raw_data or ()).split(",")
-        return (
-            set(found)
-            if version.isdecimal() and int(version[:9]) <= (self.version.data or 0)
-            else None
-        )
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
@@ -90,16 +77,10 @@ def _field(question: Question) -> Any:
     return {Sort.COUNT: _Count, Sort.MONEY: _Amount, Sort.LINE: Text}[question.sort](question.label)
 
 
-def shown_as(version: int, seen: set[str]) -> str:
-    """Return what a page carries about the answers that it shows."""
-    return ",".join([str(version), *sorted(seen)])
-
-
 def report_form(sheet: Sheet, version: int) -> ReportForm:
     """Return the form of a report, filled with what is stored."""
     fields = {name: _field(question) for name, question in sheet.questions.items()}
-    own = {"version": version, "shown": shown_as(version, marks(sheet.answers))}
-    form = ReportForm.with_fields(fields, data={**sheet.answers, **own})
+    form = ReportForm.with_fields(fields, data=sheet.answers, version=version)
     for name, question in sheet.questions.items():
         form[name].flags.optional = name in {*sheet.texts, "attended"} and not question.required
     return form

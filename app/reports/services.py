@@ -13,9 +13,9 @@ from app.documents.kinds.reports import INSATSRAPPORT
 from app.figures import services as figures
 from app.followup import services as followup
 from app.followup.domain import InitiativeState
-from app.kernel import clock, history
+from app.kernel import clock, editing, history
 from app.kernel.actor import Actor, office
-from app.kernel.editing import ensure_current, shown
+from app.kernel.editing import shown
 from app.kernel.errors import DomainError
 from app.kernel.finding import numbers_shown
 from app.registry import services as registry
@@ -23,7 +23,7 @@ from app.registry.domain import RecordDirection
 from app.reminders.services.arriving import arrived
 from app.reports import documents, domain, notifications, queries
 from app.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
-from app.reports.domain.sheet import Sheet, faults, touched
+from app.reports.domain.sheet import Sheet, faults
 from app.reports.models import ProgressReport, ReportVersion
 
 if TYPE_CHECKING:
@@ -80,11 +80,8 @@ def save(
     number: int,
     version: int,
     answers: Mapping[str, Any],
-    seen: set[str] | None = None,
 ) -> ProgressReport:
     """Save a draft, whether it adds up or not.
-
-    With ``seen``, the marks of what the page showed, two people can write in different fields.
 
     Raises:
         DomainError: ``report.personal_number``, or why it is closed.
@@ -95,22 +92,13 @@ def save(
     for name, value in given.items():
         if isinstance(value, str):
             _refuse_numbers(value, name)
-    mine = both = {name for name in sheet.questions if given.get(name) != sheet.answers.get(name)}
-    if seen is not None:
-        mine = mine & touched(given, seen)
-        both = mine & touched(sheet.answers, seen)
-    if number in own.rows and both:
-        differing = [
-            (name, one.label, one.show(given.get(name)), one.show(sheet.answers.get(name)))
-            for name, one in sheet.questions.items()
-            if name in both and not one.choices
-        ]
-        ensure_current(session, own.rows[number], version=version, fields=differing)
+    texts = [
+        (name, one.label, one.show(given.get(name)), one.show(sheet.answers.get(name)))
+        for name, one in sheet.questions.items()
+        if not one.choices
+    ]
     row = _row(session, own, number)
-    merged = {
-        name: (given if name in mine else sheet.answers).get(name) for name in sheet.questions
-    }
-    row.answers = {name: value for name, value in merged.items() if value is not None}
+    editing.save(session, row, {"answers": given}, version=version, texts=texts)
     session.flush()
     # One row in the log for a stretch of writing, not one for each field.
     latest = [(one.action, one.user_id) for one in history.events(session, row, limit=1)]

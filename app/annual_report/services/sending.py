@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from datetime import date
 from hashlib import sha256
 from typing import TYPE_CHECKING
-from zlib import crc32
 
 from sqlalchemy.orm import Session
 
@@ -15,7 +14,7 @@ from app.annual_report import notifications, queries
 from app.annual_report.domain import DocumentEvent, DocumentState
 from app.annual_report.models import Discharge, YearDocument, YearSending
 from app.annual_report.services import Upload, advance, check_day, note, take_in
-from app.kernel import clock, db, outbox
+from app.kernel import clock, db, editing, outbox
 from app.kernel.actor import Actor, office
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words, listed
@@ -190,7 +189,7 @@ def version_of(row: Discharge | queries.DischargeRow | Answer | None) -> int:
     if row is None or row.granted is None:
         return 0
     day = row.day if isinstance(row, Answer) else row.decided_on
-    return crc32(f"{day} {row.granted} {(row.remark or '').strip()}".encode())
+    return editing.mark([day, row.granted, (row.remark or "").strip()])
 
 
 def note_discharge(

@@ -22,7 +22,7 @@ from app.applications.queries.applicant import public_call, sign_up, sign_ups_si
 from app.applications.services import collaborating, drafting, note
 from app.kernel import clock, db, editing, history, money
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError, EditConflict
+from app.kernel.errors import DomainError
 
 
 @dataclass(frozen=True, slots=True)
@@ -300,16 +300,11 @@ def write_frame(
         raise DomainError("frame.negative", field="ore")
     source = source.strip()
     found = frame_queries.frame_of(session, year)
-    before = found.ore if found else None
     if found is None:
-        found = FundFrame(year=year)
-        session.add(found)
-    elif (found.ore, found.source) == (ore, source):
-        return found
-    elif version != found.version_id:
-        fields = [("ore", "Ram", money.kronor(ore), money.kronor(found.ore))]
-        raise EditConflict(fields, version=found.version_id)
-    found.ore, found.source = ore, source
-    sentence = f"satte ramen för {year} till {money.kronor(ore)}"
-    _note(session, actor, found, "set", sentence, before=before, source=source)
+        session.add(found := FundFrame(year=year))
+    before = found.ore
+    texts = [("ore", "Ram", money.kronor(ore), money.kronor(before or 0))]
+    if editing.save(session, found, {"ore": ore, "source": source}, version=version, texts=texts):
+        sentence = f"satte ramen för {year} till {money.kronor(ore)}"
+        _note(session, actor, found, "set", sentence, before=before, source=source)
     return found

@@ -80,17 +80,15 @@ def save_opinion(
         amount = check_stance(stance, ore, "-", application.applied_ore)
     refuse_personal_numbers(session, notifications.letter_place(application), IN_OPINION, text=text)
     kept = Ground(ground) if ground else ""
-    if (found.stance, found.ore, found.text, found.ground) == (stance, amount, text, kept):
-        return found
-    fields = [
+    values = {"stance": stance, "ore": amount, "text": text, "ground": kept}
+    texts = [
         ("stance", "Ställning", _word(stance, kept), _word(found.stance, found.ground)),
         ("ore", "Belopp", shown(amount), shown(found.ore)),
         ("text", "Skäl", text, found.text),
     ]
-    editing.ensure_current(session, found, version=version, fields=fields)
-    found.stance, found.ore, found.text, found.ground = stance, amount, text, kept
-    sentence = f"skrev på yttrandet från {found.organisation}"
-    history.note(session, actor=actor, action="opinion.save", subject=found, sentence=sentence)
+    if editing.save(session, found, values, version=version, texts=texts):
+        sentence = f"skrev på yttrandet från {found.organisation}"
+        history.note(session, actor=actor, action="opinion.save", subject=found, sentence=sentence)
     return found
 
 

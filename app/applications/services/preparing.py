@@ -195,16 +195,15 @@ def set_position(
     ore = (
         preparing.check_stance(stance, ore, text, found.application.applied_ore) if stance else None
     )
-    mine = (stance, ore, text, notes)
-    theirs = (found.position, found.position_ore, found.position_text, found.notes)
-    fields = [
-        (name, label, opinions.shown(ours), opinions.shown(stored))
-        for (name, label), ours, stored in zip(_LABELS.items(), mine, theirs, strict=True)
+    values = {"position": stance, "position_ore": ore, "position_text": text, "notes": notes}
+    texts = [
+        (name, label, opinions.shown(ours), opinions.shown(getattr(found, column)))
+        for (name, label), (column, ours) in zip(_LABELS.items(), values.items(), strict=True)
     ]
-    editing.ensure_current(session, found, version=version, fields=fields)
-    if found.position is not stance or found.position_at is None:
+    if not (earlier := editing.save(session, found, values, version=version, texts=texts)):
+        return found
+    if "position" in earlier["before"]:
         found.position_at = clock.now() if stance else None
-    found.position, found.position_ore, found.position_text, found.notes = mine
     sentence = f"skrev in ställningstagandet från {found.body.name}"
     history.note(
         session, actor=actor, action="preparation.position", subject=found, sentence=sentence

@@ -155,12 +155,10 @@ def write(
     outside = sorted({one.name for one in amounts if one.is_planned and one.name in reserved})
     if outside != row.reserved:
         changes.append(("reserved", "Söks inte", listed(outside), listed(row.reserved)))
-    if not changes:
+    if not editing.save(session, year, {}, version=version, texts=changes):
         return
-    editing.ensure_current(session, year, version=version, fields=changes)
     _put(row, amounts)
     row.comment, row.reserved = comment, outside
-    year.version_id += 1
     were = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
     did = f"ändrade version {row.number} av budgeten för {row.year}"
     _note(session, actor, year, "written", did, replaced=[("Före ändringen", were)])

@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict
 from functools import partial
-from itertools import zip_longest
 from typing import Any, TypedDict, Unpack
 
 from sqlalchemy import delete, update
@@ -166,6 +165,7 @@ _note = history.Noting("agenda")
 _note_item = history.Noting("agenda_item")
 LONGEST = 24 * 60  # minutes
 _FIELDS = ("heading", "kind", "background", "presenter", "case_id", "subordinate")
+_LABELS = {"heading": "Rubrik", "background": "Bakgrund", "presenter": "Föredragande"}
 
 
 class ItemValues(TypedDict, total=False):
@@ -337,12 +337,10 @@ def edit_item(
     before = {name: getattr(item, name) for name in wanted}
     earlier = tuple(clause.text for clause in item.clauses)
     proposal = earlier if clauses is None else att_clauses(clauses)
-    if before == wanted and earlier == proposal:
+    texts = editing.both_clauses(proposal, earlier)
+    saved = editing.save(session, item, wanted, version=version, labels=_LABELS, texts=texts)
+    if not saved:
         return item
-    texts = _texts(wanted, before, proposal, earlier)
-    editing.ensure_current(session, item, version=version, fields=texts)
-    for name, value in wanted.items():
-        setattr(item, name, value)
     if before["background"] != item.background:
         item.marked_up = is_marked_up(item.background)
     if earlier != proposal:
@@ -350,7 +348,7 @@ def edit_item(
     was = {
         "before": {name: None if value is None else str(value) for name, value in before.items()},
         "clauses": list(earlier),
-        "replaced": [(label, theirs) for _, label, mine, theirs in texts if mine != theirs],
+        "replaced": saved["replaced"],
     }
     action = "autosaved" if autosaved else "edited"
     _note_item(session, actor, item, action, f"ändrade ärendet ”{item.heading}”", **was)
@@ -363,21 +361,6 @@ def _write_clauses(session: Session, item: models.AgendaItem, proposal: Sequence
     item.clauses = []
     session.flush()  # the old rows leave before the new ones take their places
     item.clauses = _clauses(proposal)
-    # A changed proposal is a new version of the item, even when its own columns are the same.
-    flag_modified(item, "heading")
-
-
-def _texts(
-    wanted: Mapping[str, str],
-    before: Mapping[str, str],
-    proposal: Sequence[str],
-    earlier: Sequence[str],
-) -> list[tuple[str, str, str, str]]:
-    """Return (form field, label, mine, theirs) of every text."""
-    labels = (("heading", "Rubrik"), ("background", "Bakgrund"), ("presenter", "Föredragande"))
-    fields = [(name, label, wanted[name], before[name]) for name, label in labels]
-    clauses = enumerate(zip_longest(proposal, earlier, fillvalue=""))
-    return fields + [(f"clauses-{n}", f"Att-sats {n + 1}", *both) for n, both in clauses]
 
 
 def move_item(

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Container, Iterable, Sequence
 from datetime import timedelta
-from itertools import zip_longest
 from typing import TYPE_CHECKING
 
 from sqlalchemy import delete, update
@@ -62,26 +60,24 @@ def save_paragraph(
     paragraph = open_paragraph(session, meeting, paragraph_id)
     if not heading.strip():
         raise DomainError("minutes.heading_missing", field="heading")
-    mine = _Text(
-        heading=clean_heading(heading),
-        background=background.strip(),
-        notes=notes.strip(),
-        dispatch_to=dispatch_to.strip(),
-        clauses=att_clauses(clauses),
-        kind=kind or paragraph.kind,
-    )
-    theirs = _Text.of(paragraph)
-    replaced = [(label, stored) for _, label, _, stored in mine.against(theirs)]
-    touched = paragraph.from_proposal and (confirmed or mine.clauses != theirs.clauses)
-    if mine == theirs and not touched:
-        return paragraph
-    if differing := list(mine.against(theirs)):
-        editing.ensure_current(session, paragraph, version=version, fields=differing)
-    mine.write(paragraph)
-    paragraph.from_proposal = paragraph.from_proposal and not touched
-    flag_modified(paragraph, "heading")  # a new version even when only the clauses changed
-    session.flush()
-    _note_once(session, actor, paragraph, replaced)
+    values = {
+        "heading": clean_heading(heading),
+        "background": background.strip(),
+        "notes": notes.strip(),
+        "dispatch_to": dispatch_to.strip(),
+        "kind": kind or paragraph.kind,
+    }
+    decision = att_clauses(clauses)
+    touched = paragraph.from_proposal and (confirmed or decision != paragraph.texts)
+    texts = editing.both_clauses(decision, paragraph.texts)
+    earlier = editing.save(session, paragraph, values, version=version, labels=_LABELS, texts=texts)
+    if earlier:
+        _mark_up(paragraph, earlier["before"])
+        write_clauses(paragraph, decision)
+    if earlier or touched:
+        paragraph.from_proposal = paragraph.from_proposal and not touched
+        session.flush()
+        _note_once(session, actor, paragraph, earlier["replaced"] if earlier else [])
     return paragraph
 
 
@@ -115,49 +111,13 @@ _LABELS = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class _Text:
-    """What is written in a §, as a whole."""
-
-    heading: str
-    background: str
-    notes: str
-    dispatch_to: str
-    clauses: tuple[str, ...]
-    kind: ItemKind
-
-    @classmethod
-    def of(cls, paragraph: Paragraph) -> _Text:
-        """Read what is stored."""
-        fields = {name: getattr(paragraph, name) for name in _LABELS}
-        return cls(**fields, clauses=paragraph.texts, kind=paragraph.kind)
-
-    @property
-    def fields(self) -> dict[str, str]:
-        """Return the running texts by name."""
-        return {name: getattr(self, name) for name in _LABELS}
-
-    def write(self, paragraph: Paragraph) -> None:
-        """Put the text into the row."""
-        if self.background != paragraph.background:
-            paragraph.marked_up = is_marked_up(self.background)
-        if self.notes != paragraph.notes:
-            marked = prose_lines(self.notes, marked=True) != prose_lines(self.notes)
-            paragraph.notes_marked_up = marked
-        for name, value in self.fields.items():
-            setattr(paragraph, name, value)
-        paragraph.kind = self.kind
-        write_clauses(paragraph, self.clauses)
-
-    def against(self, theirs: _Text) -> Iterable[tuple[str, str, str, str]]:
-        """Return the fields that differ, for the page that shows both texts."""
-        for name, label in _LABELS.items():
-            if self.fields[name] != theirs.fields[name]:
-                yield name, label, self.fields[name], theirs.fields[name]
-        pairs = zip_longest(self.clauses, theirs.clauses, fillvalue="")
-        for index, (mine, other) in enumerate(pairs):
-            if mine != other:
-                yield f"clauses-{index}", f"Att-sats {index + 1}", mine, other
+def _mark_up(paragraph: Paragraph, changed: Container[str]) -> None:
+    """Note whether the texts that have been changed are written with marks."""
+    if "background" in changed:
+        paragraph.marked_up = is_marked_up(paragraph.background)
+    if "notes" in changed:
+        notes = paragraph.notes
+        paragraph.notes_marked_up = prose_lines(notes, marked=True) != prose_lines(notes)
 
 
 def write_clauses(paragraph: Paragraph, texts: Sequence[str]) -> None:
@@ -287,20 +247,19 @@ def remove_paragraph(
     if whole.happened_at(session, paragraph.id):
         raise DomainError("minutes.used_in_deliberations")
     paragraph_leaving(session, paragraph.id)
-    text = _Text.of(paragraph)
     history.note(
         session,
         actor=actor,
         action="minutes.paragraph_removed",
         subject=meeting,
         sentence=f"tog bort paragrafen ”{paragraph.heading}”",
-        clauses=list(text.clauses),
-        kind=text.kind,
+        clauses=list(paragraph.texts),
+        kind=paragraph.kind,
         agenda_item_id=paragraph.agenda_item_id,
         case_id=paragraph.case_id,
         marked_up=paragraph.marked_up,
         notes_marked_up=paragraph.notes_marked_up,
-        **text.fields,
+        **{name: getattr(paragraph, name) for name in _LABELS},
     )
     case_id = paragraph.case_id
     session.delete(paragraph)
@@ -320,8 +279,9 @@ def put_back(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry
     kept = entry.details
     kind = ItemKind(kept.get("kind", ItemKind.DECISION))
     made = add_paragraph(session, actor=actor, meeting=meeting, heading=kept["heading"], kind=kind)
-    texts = {name: kept[name] for name in _LABELS}
-    _Text(**texts, clauses=tuple(kept["clauses"]), kind=kind).write(made)
+    for name in _LABELS:
+        setattr(made, name, kept[name])
+    write_clauses(made, kept["clauses"])
     made.marked_up = kept.get("marked_up", False)
     made.notes_marked_up = kept.get("notes_marked_up", False)
     made.case_id = kept.get("case_id")

@@ -87,16 +87,6 @@ def is_prose(name: str) -> bool:
     return name in _PROGRESS or name in _FINAL or name.endswith(("-result", "-comment"))
 
 
-def marks(answers: Mapping[str, Any]) -> set[str]:
-    """Return a short mark of each answer, by which a page remembers what it has shown."""
-    return {f"{name}:{_key(value)}" for name, value in answers.items() if value not in (None, "")}
-
-
-def touched(answers: Mapping[str, Any], seen: set[str]) -> set[str]:
-    """Return the fields whose answers are other than a page has shown."""
-    return {mark.partition(":")[0] for mark in marks(answers) ^ seen}
-
-
 @dataclass(frozen=True)
 class Sheet:
     """A report with everything around it; ``earlier`` and ``later`` hold figures by report."""

@@ -18,8 +18,8 @@ from app.kernel.web import BOTH, Answer, saved, see_done, see_other, unsaved, wa
 from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries, services
 from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, closed
-from app.reports.domain.sheet import changes, faults, live_texts, marks
-from app.reports.forms import ActForm, report_form, shown_as
+from app.reports.domain.sheet import changes, faults, live_texts
+from app.reports.forms import ActForm, report_form
 from app.reports.models import ReportVersion
 from app.reports.queries import Schedule
 
@@ -117,20 +117,15 @@ def write(initiative_id: int, number: int) -> Answer:
                 actor=acting(),
                 initiative=own.initiative,
                 number=number,
-                version=form.version.data or 0,
+                version=form.seen,
                 answers=form.data,
-                seen=form.seen,
             )
     unread = {one["name"]: one["text"] for one in (*form.left, *wrong_in(form))}
     if row and wants_json():
         told = live_texts(replace(sheet, answers=row.answers), unread)
-        seen = marks({name: form[name].data for name in sheet.questions})
-        # A page that lacks another's answers keeps its old version, and is asked before it
-        # writes over them.
-        whole = seen == marks(row.answers)
-        version = row.version_id if whole else form.version.data or 0
-        told["others-wrong"] = "" if whole else "Någon annan har också skrivit. Ladda om sidan."
-        return saved(form, version=version, told=told, hidden={"shown": shown_as(version, seen)})
+        others = "Någon annan har också skrivit. Ladda om sidan."
+        told["others-wrong"] = others if form.lacks_theirs else ""
+        return saved(form, version=row.version_id, told=told)
     if row and request.form.get("do") == "check":
         return see_other("reports.check", **here)
     if row:

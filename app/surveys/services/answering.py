@@ -137,10 +137,9 @@ def correct_bundle(
     link = _locked(session, bundle)
     if (sheets := _check(link, counts)) == 1:
         raise DomainError("survey.single_sheet")
-    if counts != bundle.counts:
-        editing.ensure_current(session, bundle, version=version, fields=_both(bundle, counts))
-        _refuse_few(session, link.survey, bundle.counts, counts)
-        bundle.counts = counts
+    before, texts = bundle.counts, _both(bundle, counts)
+    if editing.save(session, bundle, {"counts": counts}, version=version, texts=texts):
+        _refuse_few(session, link.survey, before, counts)
         told = f"rättade bunt {bundle.number}, nu {sheets} blanketter: {link.label}"
         note(session, actor, link.survey, "corrected", told)
 

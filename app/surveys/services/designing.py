@@ -149,8 +149,8 @@ def translate(
         return
     # Of two who share the work, each leaves the other's rows empty.
     kept = [(name, text, mine or theirs, theirs) for name, text, mine, theirs in changed]
-    editing.ensure_current(session, survey, version=version, fields=kept)
     every = survey.translations | {language.code: {text: new for text, new in texts.items() if new}}
-    survey.translations = {code: one for code, one in every.items() if one}
+    values = {"translations": {code: one for code, one in every.items() if one}}
+    editing.save(session, survey, values, version=version, texts=kept)
     earlier = [(text, old) for _, text, _, old in changed if old]
     note(session, actor, survey, "translated", f"översatte till {language.name}", replaced=earlier)

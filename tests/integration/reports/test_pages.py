@@ -270,7 +270,8 @@ def test_two_write_in_different_fields_and_are_asked_about_the_same(first, owner
     computer = owner.get(write).form() | {"ahead": "Ny grupp."}
     submit(owner, write, {"obstacles": "Lokalen."})
     answer = owner.post(write, data=computer, headers=JSON).json
-    computer |= {"version": answer["version"], **answer["hidden"], "ahead": "Två grupper."}
+    assert "Någon annan har också skrivit" in answer["told"]["others-wrong"]
+    computer |= {"version": answer["version"], "ahead": "Två grupper."}
     page = owner.post(write, data=computer, follow_redirects=True)
     assert (page.value("obstacles"), page.value("ahead")) == ("Lokalen.", "Två grupper.")
     conflict = owner.post(write, data=computer | {"obstacles": "Bussen."})
