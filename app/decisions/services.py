@@ -94,7 +94,7 @@ def queue_letters(session: Session) -> None:
     waiting = queries.behind(session)
     if not waiting:
         return
-    notices = _each_once(publication.notices(session, clock.today()))
+    notices = sorted(publication.notices(session, clock.today()), key=lambda one: one.posted_at)
     name = association.get_association(session).name
     for one in waiting:
         since = one.told_until or clock.now()
@@ -105,9 +105,3 @@ def queue_letters(session: Session) -> None:
                     session, one, notice, address=address, link=_link(one), association=name
                 )
         one.told_until = max([since, *(notice.posted_at for notice in notices)])
-
-
-def _each_once(notices: list[publication.NoticeRow]) -> list[publication.NoticeRow]:
-    """Return the notices in the order they went up; what is on two digital boards is one."""
-    about = {(one.body_name, one.meeting_on, one.paragraphs, one.posted_on): one for one in notices}
-    return sorted(about.values(), key=lambda one: one.posted_at)

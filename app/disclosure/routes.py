@@ -278,9 +278,11 @@ def undo(day: date, mark: str) -> Answer:
     """Take back a decision."""
     meeting = _meeting(day)
     held = services.gather(db.session(), meeting.id).held
-    key = db.required(next((key for key in held if domain.mark_of(key) == mark), None))
+    key = next((key for key in held if domain.mark_of(key) == mark), None)
     form = Form()
-    if form.validate_on_submit():
+    if key is None:
+        flash("Beslutet är redan ångrat.", "info")
+    elif form.validate_on_submit():
         form.does(services.undo, actor=acting(), meeting_id=meeting.id, key=key)
         flash("Beslutet är ångrat.", "success")
     return see_other("disclosure.show", day=day)

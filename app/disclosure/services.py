@@ -232,7 +232,7 @@ decided_in: Hook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = Hook(
 )
 """Asked with published minutes: the decisions in them, a line each."""
 
-REPLACED = "Ersatt av version {number}, som maskerar mer."
+REPLACED = "Ersatt av version {number}, som maskar mer."
 ENDED = "Tiden för publiceringen har gått ut."
 
 

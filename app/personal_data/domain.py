@@ -11,6 +11,7 @@ from app.kernel.actor import office, permission, signed_in
 from app.meetings.domain import ANSWER_WORDS
 from app.minutes.domain.ballots import CHOICE_WORDS
 from app.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
+from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -68,6 +69,9 @@ WORDS: Mapping[tuple[str, str], Mapping[Any, str]] = {
     ("reply", "answer"): ANSWER_WORDS,
     ("vote", "choice"): CHOICE_WORDS,
     ("application_collaborator", "part"): PART_WORDS | domain.FORMER_WORDS,
+    ("per_capsulam_answer", "form"): FORM_WORDS,
+    ("per_capsulam_answer", "matter"): MATTER_WORDS,
+    ("opinion", "stance"): domain.STANCE_WORDS,
     CONTACT: form.CONTACT_ROLES,
 }
 _MEETING = ("meeting",)
@@ -147,7 +151,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             _MEETING,
             alone="Inte svarat på kallelsen till",
         ),
-        Held("reply", "serves_for_id", {"asked_at": "Ersättare tillfrågad"}, _MEETING),
+        Held("reply", "serves_for_id", {}, _MEETING, alone="Ersättare tillfrågad till"),
         Held("calendar_feed", "person_id", {"made_at": "Egen kalenderadress"}),
     ),
     "Sammanträden och protokoll": (
@@ -199,7 +203,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held(
             "per_capsulam_answer",
             "voter_id",
-            {"statement": "Svar", "answered_at": "Svarade"},
+            {"form": "Svar", "matter": "Röst", "statement": "Yttrande", "answered_at": "Svarade"},
             ("per_capsulam_decision",),
         ),
     ),
@@ -207,7 +211,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held(
             "year_signature",
             "person_id",
-            {"function": "Skrev under som", "signed_on": "Dag", "how": "Anteckning"},
+            {"function": "Skrev under som", "signed_on": "Dag", "how": "Sätt, vittne eller skäl"},
             ("year_document",),
         ),
     ),
@@ -257,7 +261,18 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             {"text": "Fråga till kansliet", "asked_at": "Ställd"},
             _APPLICATION,
         ),
-        Held("opinion", "given_by_id", {"text": "Synpunkt", "sent_at": "Skickad"}, _APPLICATION),
+        Held(
+            "opinion",
+            "given_by_id",
+            {
+                "stance": "Ställningstagande",
+                "ore": "Belopp",
+                "text": "Synpunkt",
+                "ground": "Skäl till jäv",
+                "sent_at": "Skickad",
+            },
+            _APPLICATION,
+        ),
     ),
     "Brev och handlingar": (
         Held("outbox_message", "recipient", {"heading": "Brev", "sent_at": "Skickat"}),
@@ -278,6 +293,9 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held("unsaved_text", "user_id", {"text": "Osparad text"}, _AT_PARAGRAPH, private=True),
     ),
     "Händelser i loggen": (Held("audit_entry", "user_id", {"at": "När", "sentence": "Vad"}),),
+    "Ändringar av uppgifterna om dig": (
+        Held("audit_entry", "subject_id", {"at": "När", "actor_name": "Vem", "sentence": "Vad"}),
+    ),
 }
 
 LEFT: Mapping[str, str] = {

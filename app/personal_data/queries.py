@@ -12,6 +12,9 @@ from sqlalchemy.orm import Session
 from app.accounts.models import Person, User
 from app.applications.queries.applications import named_in
 from app.kernel.db import Base, table_of
+from app.kernel.history import AuditEntry
+from app.kernel.money import kronor
+from app.kernel.outbox import OutboxMessage
 from app.kernel.searching import contains
 from app.kernel.texts import folded
 from app.personal_data import domain
@@ -30,7 +33,23 @@ def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
     # Another may have the same name: the office judges that, and nobody else reads it.
     contacts = _contacts(session, _emails(session, person), "" if themselves else person.name)
     ours = {held: _names(_by(held), person) for held in _HELD if themselves or not held.private}
+    letters = next(held for held in ours if held.table == OutboxMessage.__tablename__)
+    ours[letters] = or_(ours[letters], *_to_former_addresses(session, person))
     return list(_copy(session, ours, contacts))
+
+
+def _to_former_addresses(session: Session, person: Person) -> Iterator[ColumnElement[bool]]:
+    """Yield the letters to each address that the person has left, while it was the person's."""
+    changes = select(AuditEntry.details["before"]["email"].as_string(), AuditEntry.at).where(
+        _names(table_of(AuditEntry).c.subject_id, person)
+    )
+    since = None
+    for address, until in session.execute(changes.order_by(AuditEntry.id)):
+        if address is not None:
+            made = OutboxMessage.created_at
+            during = made.between(since, until) if since else made <= until
+            yield and_(func.lower(OutboxMessage.recipient) == address.lower(), during)
+            since = until
 
 
 def about_others(session: Session, *, name: str, email: str) -> list[Told]:
@@ -84,7 +103,7 @@ def _rows(session: Session, held: Held, ours: ColumnElement[bool]) -> Iterator[F
     subjects = _subjects(session, table, ours) if about_what else {}
     for row in rows:
         told = [
-            (label, domain.WORDS.get((column.table.name, column.name), {}).get(value, value))
+            (label, _said(column, value))
             for (label, column), value in zip(asked, row, strict=False)
             if value not in (None, "")
         ]
@@ -93,6 +112,11 @@ def _rows(session: Session, held: Held, ours: ColumnElement[bool]) -> Iterator[F
             told[0] = (held.alone, told[0][1])
         if told:
             yield (*told, *subjects.get(tuple(row[len(asked) :]), ()))
+
+
+def _said(column: Column[Any], value: Any) -> Any:
+    words = domain.WORDS.get((column.table.name, column.name), {})
+    return kronor(value) if column.name == "ore" else words.get(value, value)
 
 
 def _joined(table: Table, *targets: Table) -> FromClause:
@@ -173,6 +197,8 @@ def _names(column: Column[Any], person: Person) -> ColumnElement[bool]:
     key = pointed_at(column)
     if column.table is _PERSON or (key is not None and key.table is _PERSON):
         return column == person.id
+    if column.name == "subject_id":
+        return and_(column.table.c.subject_type == _PERSON.name, column == person.id)
     if column.name == "user_id":
         return column.in_(users)
     if key is None:

@@ -33,6 +33,8 @@ class MeetingNotice(NamedTuple):
     starts_at: time
     place: str
     summoned_at: datetime | None  # the first time
+    told_at: datetime | None  # the last time
+    cancelled: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,13 +148,23 @@ def marked_by_machine(session: Session, postings: Sequence[int]) -> set[int]:
 
 
 def notices(session: Session, today: date) -> list[NoticeRow]:
-    """Return the notices of attested minutes on the public board, the newest first."""
-    return db.read(session, NoticeRow, _up(today=today))
+    """Return the notices of attested minutes on the public board, the newest first.
+
+    What stands alike on two digital boards is one notice.
+    """
+    rows = db.read(session, NoticeRow, _up(today=today))
+    alike = {(x.body_name, x.meeting_on, x.paragraphs, x.posted_on, x.broken_at): x for x in rows}
+    return list(alike.values())
 
 
-def notice(session: Session, posting_id: int, today: date) -> NoticeRow:
-    """Return one notice that is up on the public board; raises NotFound."""
-    return db.required(next((row for row in notices(session, today) if row.id == posting_id), None))
+def notice(session: Session, posting_id: int, today: date) -> NoticeRow | None:
+    """Return one notice on the public board, None when it has come down; raises NotFound."""
+    for row in db.read(session, NoticeRow, _up(today=today)):
+        if row.id == posting_id:
+            return row
+    digital = select(Posting.id).join(Posting.notice_board).where(NoticeBoard.digital)
+    db.required(session.scalar(digital.where(Posting.id == posting_id)))
+    return None
 
 
 def has_notices(session: Session, board_id: int) -> bool:
@@ -162,16 +174,18 @@ def has_notices(session: Session, board_id: int) -> bool:
 
 
 def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
-    """Return the coming meetings of the board whose summons has been sent."""
+    """Return the coming meetings of the board whose summons has been sent, also the cancelled."""
     coming = db.read(session, MeetingNotice, _coming(today=today))
     return [one._replace(place=finding.without_numbers(one.place)) for one in coming]
 
 
 @prepared
 def _coming(*, today: date) -> Statement:
-    summoned = (
-        select(func.min(Summons.sent_at)).where(Summons.meeting_id == Meeting.id).scalar_subquery()
+    summoned, told = (
+        select(pick(Summons.sent_at)).where(Summons.meeting_id == Meeting.id).scalar_subquery()
+        for pick in (func.min, func.max)
     )
+    cancelled = and_(Meeting.state == MeetingState.CANCELLED, Meeting.calendar_sequence > 0)
     return (
         select(
             Meeting.id,
@@ -180,11 +194,13 @@ def _coming(*, today: date) -> Statement:
             Meeting.starts_at,
             Meeting.place,
             summoned.label("summoned_at"),
+            told.label("told_at"),
+            cancelled.label("cancelled"),
         )
         .join(Body, Body.id == Meeting.body_id)
         .where(
             Body.kind == BodyKind.BOARD,
-            Meeting.state == MeetingState.SUMMONED,
+            or_(Meeting.state == MeetingState.SUMMONED, cancelled),
             Meeting.held_on >= today,
         )
         .order_by(Meeting.held_on, Meeting.id)

@@ -17,7 +17,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
 from app.kernel.settings import settings
-from app.kernel.web import BOTH, Answer, download_large, see_other
+from app.kernel.web import BOTH, Answer, download_large, see_other, too_large_words
 from app.kernel.words import counted
 from app.sealing import queries, services
 from app.sealing.domain import FOLLOW_PDF, MAKE_PDF_AGAIN, SealCheck
@@ -90,6 +90,10 @@ def pdf_file(export_id: int) -> Answer:
 
 @pages.route("/kontrollera", methods=BOTH)
 @requires(PUBLIC)
+@too_large_words(
+    "Filen är för stor för att kontrolleras här. Dela eller ändra den inte, för då går sigillet "
+    "sönder. Hör av dig till förbundet, så kontrollerar kansliet den."
+)
 def check() -> Answer:
     """Tell anybody whether a PDF has the association's seal and is unchanged; nothing is kept."""
     form = CheckForm()

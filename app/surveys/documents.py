@@ -19,7 +19,9 @@ def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
     # From right to left, boxes on one line would change places with the Swedish words.
     line = "     ".join(one.replace(" ", "\u00a0") for one in boxes)
     below = say.language.direction == "rtl" or len(line) > _LINE
-    return ["\n".join(boxes) if below else line]  # one paragraph, which no page break parts
+    # One paragraph, which no page break parts. The template has a space without width after the
+    # field: a field alone would become a paragraph for each line.
+    return ["\n".join(boxes) if below else line]
 
 
 def _worded(text: str, say: Voice) -> str:

@@ -301,11 +301,12 @@ def _line(
     if not decided:
         return None
     own = awards_in(minutes.meeting_id, paragraph, awards)
+    corrected = "Paragrafen har rättats, läs rättelsen. " if paragraph.get("rattelser") else ""
     return DecisionLine(
         when=_when(minutes.meeting_on, paragraph["nummer"], today),
         text=domain.title_of(paragraph["rubrik"], own),
         href=address_of(minutes.meeting_on, paragraph["nummer"]),
-        note=domain.note_of(decided, own),
+        note=corrected + domain.note_of(decided, own),
         **appeal_of(ends, minutes.meeting_id, paragraph["tal"], today)._asdict(),
     )
 

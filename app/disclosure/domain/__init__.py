@@ -83,7 +83,7 @@ SENTENCES: Mapping[str, str] = {
     "disclosure.number_left": "Protokollet kan inte publiceras: det som skulle visas innehåller "
     "fortfarande ett personnummer, i {places}.",
     "disclosure.changed": "Något har ändrats sedan du förhandsgranskade. Läs igenom på nytt.",
-    "disclosure.same": "Det som skulle publiceras är detsamma som redan är publicerat.",
+    "disclosure.same": "Protokollet är redan publicerat, precis så här.",
     "disclosure.not_published": "Protokollet är inte publicerat.",
     "disclosure.no_unpublish_reason": "Skriv varför protokollet avpubliceras.",
     "disclosure.past": "Dagen då protokollet avpubliceras måste ligga framåt i tiden.",

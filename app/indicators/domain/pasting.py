@@ -333,6 +333,8 @@ class _Reader:
             for role in ("part", "whole", "asked", "rate")
         )
         if key in ASKS:
+            if not parts and all(" av " in one for one in wholes.values()):  # "Svar: 2 av 3"
+                parts, wholes = wholes, {}
             options = {one.role: cell for one, cell in given.items() if one.role in OPTIONS}
             heading = next((one.heading.lower() for one in given if one.role == "part"), "antal")
             if options and (Gender.ALL not in parts or re.match(f"{_TOTAL}|alla", heading)):

@@ -29,8 +29,10 @@ def _chosen(year: int) -> dict[str, Offer]:
 @site.get("")
 @requires(PUBLIC)
 def index() -> Answer:
-    """Show the latest year that anything is chosen of."""
-    latest = next(iter(queries.chosen(db.session())), None)
+    """Show the latest year that has anything to show."""
+    years = queries.chosen(db.session())
+    shown = (one for one in years if any(x.links or x.chapters() for x in _chosen(one).values()))
+    latest = next(shown, None)
     return year(latest) if latest else render_template("indicators/public.html", year="", parts=())
 
 

@@ -161,6 +161,8 @@ def edit_meeting(
             day = queries.free_occasion(session, meeting.body, meeting.held_on, meeting.id)
             _rename_case(session, actor, meeting, day)
             meeting.day = day
+        if meeting.state is MeetingState.SUMMONED:  # a subscribed calendar has it before any letter
+            meeting.calendar_sequence += 1
     if later:
         for case_id in agenda.cases_on_agenda(session, meeting.id):
             registry.matter_moved(session, case_id, meeting.held_on)

@@ -29,7 +29,6 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.kernel import causes, clock, db, settings, ui
 from app.kernel.authz import PUBLIC, requires
-from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
 from app.kernel.web import Answer
 from app.publication import domain, queries, services
@@ -105,12 +104,13 @@ def _notice(one: NoticeRow, number: str) -> FeedEntry:
 def _meeting(one: MeetingNotice, number: str, page: str) -> FeedEntry:
     at = _moment(one.summoned_at or domain.midnight(clock.today()))
     told = f"Kl. {ui.clock_time(one.starts_at)}, {one.place}"
+    off = "Inställt: " if one.cancelled else ""
     return FeedEntry(
         id=_id(number, "sammantrade", one.id),
-        title=f"{one.body_name} sammanträder {ui.swedish_date(one.held_on)}",
+        title=f"{off}{one.body_name} sammanträder {ui.swedish_date(one.held_on)}",
         href=f"{page}#sammantraden",
         published=at,
-        updated=at,
+        updated=_moment(one.told_at) if one.told_at else at,
         lines=(told,),
     )
 
@@ -219,7 +219,7 @@ def feed() -> Answer:
     head = association.get_association(session)
     number, page = head.organisation_number, _absolute("notices.index")
     meetings = queries.coming_meetings(session, today)
-    moments = filter(None, [*(one.summoned_at for one in meetings), queries.last_change(session)])
+    moments = filter(None, [*(one.told_at for one in meetings), queries.last_change(session)])
     whole = {
         "id": _id(number),
         "title": f"Anslagstavla, {head.name}",
@@ -243,11 +243,10 @@ def show(posting_id: int) -> Answer:
     """Show one notice as long as it is up, and then what it was about when that is published."""
     session = db.session()
     reading = dict(_readable(session, [posting_id])).get(posting_id)
-    try:
-        found = queries.notice(session, posting_id, clock.today())
-    except NotFound:
+    found = queries.notice(session, posting_id, clock.today())
+    if found is None:
         if reading is None:
-            raise
+            return render_template("publication/taken_down.html"), 410
         return redirect(reading.href, 303)  # type: ignore[return-value]
     return render_template(
         "publication/notice.html",

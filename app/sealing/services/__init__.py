@@ -177,6 +177,8 @@ def check_seal(content: bytes) -> SealCheck:
     """
     if not content.startswith(b"%PDF-"):
         return SealCheck(valid=False, fault="Filen är inte en PDF.")
+    if _MARK not in content and b"%%EOF" not in content[-1024:]:
+        return SealCheck(valid=False, fault="Filen är inte hel. Hämta den på nytt.")
     if _MARK not in content:
         return SealCheck(valid=False, fault="Filen har inget sigill.")
     # The libraries take tens of megabytes that pages do without.

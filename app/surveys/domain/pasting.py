@@ -31,7 +31,8 @@ def read_counts(text: str, questions: Sequence[AskedQuestion]) -> dict[str, list
     bare: list[tuple[Cells, Cells]] = []
     known = {_folded(answer) for one in questions for answer in one.answers}
     for cells in lines:
-        if len(known & set(map(_folded, cells))) > 1 and _is_heading(cells, questions):
+        answers = len(known & set(map(_folded, cells))) > 1 and _is_heading(cells, questions)
+        if answers or _is_other_heading(cells):
             heading = [_folded(one) for one in cells]
             continue
         at = next((at for at, cell in enumerate(cells[:2]) if _is_label(cell)), None)
@@ -76,6 +77,13 @@ def _is_heading(cells: Cells, questions: Sequence[AskedQuestion]) -> bool:
         return True
     scales = ({_folded(answer) for answer in one.answers} for one in questions)
     return said[0] in {"", *_BESIDE} and any(scale <= set(said) for scale in scales)
+
+
+def _is_other_heading(cells: Cells) -> bool:
+    """Say whether a row heads the columns by words, "Fråga, Kvinnor, Män", whatever they are."""
+    words = [one for one in map(_folded, cells[1:]) if _is_label(one) and one not in _BESIDE]
+    corner = _folded(cells[0]) if cells else ""
+    return corner in {"", *_BESIDE} and len(words) > 1 and not re.search(r"\d", "".join(cells))
 
 
 def _question(label: str, questions: Sequence[AskedQuestion]) -> AskedQuestion:

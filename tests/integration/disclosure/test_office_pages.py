@@ -76,7 +76,7 @@ def test_what_may_stand_needs_its_reason_beside_the_field(browser, minutes):
     assert "Kansliets växel" in page.words
     assert browser.post(first(page, "/angra/")).status_code == 303
     assert "1 av 1 fynd är kvar" in browser.get(PAGE).words
-    assert browser.post(f"{PAGE}/angra/{mark}").status_code == 404
+    assert "redan ångrat" in browser.post(f"{PAGE}/angra/{mark}", follow_redirects=True).words
     assert browser.post(f"{PAGE}/fynd/{'0' * 12}", data={"verdict": "mask"}).status_code == 404
 
 

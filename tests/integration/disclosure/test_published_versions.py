@@ -32,7 +32,7 @@ def test_a_new_version_that_masks_more_takes_the_earlier_one_away(
     second = publish(meeting)
 
     assert (second.number, second.supersedes_id) == (2, first.id)
-    assert first.unpublish_reason == "Ersatt av version 2, som maskerar mer."
+    assert first.unpublish_reason == "Ersatt av version 2, som maskar mer."
     assert second.word.document_id == first.word.document_id
 
 

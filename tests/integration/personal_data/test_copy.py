@@ -7,11 +7,13 @@ from io import BytesIO
 import openpyxl
 import pytest
 
+from app.accounts.services import PersonFacts, edit_person
 from app.applications.models import ApplicationSection
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.outbox import queue_mail
 from app.reading.models import PrivateNote
+from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.factories.applications import create_application
 from tests.factories.people import create_person, create_world
@@ -66,6 +68,27 @@ def test_somebody_reads_and_takes_home_all_that_is_stored_about_them(client, sig
         assert words in page.words
         assert words in told
     assert "Inte svarat på kallelsen till: 2017-02-24" in page.words
+
+
+@pytest.mark.both_databases
+def test_letters_to_a_former_address_are_in_the_copy_until_it_was_left(
+    db_session, world, clock, client, sign_in
+):
+    person, old = create_person(db_session, "Gun Gäst", email="gun@a.example"), "gun@a.example"
+    about = {"recipient": old, "body": "Hej", "subject_type": "person", "subject_id": person.id}
+    queue_mail(db_session, heading="Till Gun", **about).sent_at = clock.move(days=1)
+    facts = PersonFacts(given_name="Gun", family_name="Gäst", email="gun@b.example")
+    who = {"actor": cycle.office(world), "person_id": person.id, "version": person.version_id}
+    edit_person(db_session, **who, facts=facts)
+    clock.move(days=1)
+    queue_mail(db_session, heading="Till efterträdaren", **about)
+    sign_in(client, world.director)
+
+    told = client.post(f"/personuppgifter/om/{person.id}", data={"som": "sida"}).words
+
+    assert "Till Gun" in told
+    assert "ändrade uppgifterna om Gun Gäst" in told
+    assert "Till efterträdaren" not in told
 
 
 def test_the_office_takes_out_the_copy_for_one_without_login_and_the_log_says_so(

@@ -8,6 +8,8 @@ import pytest
 from sqlalchemy import select
 
 from app.documents import services as documents
+from app.meetings.services.planning import edit_meeting
+from app.meetings.services.summoning import cancel_meeting
 from app.minutes import services as minutes_services
 from app.minutes.models import Minutes
 from app.minutes.services import freezing
@@ -115,6 +117,31 @@ def test_rule_k18_a_meeting_that_is_planned_or_past_is_not_on_the_board(
     assert "Inget sammanträde är utlyst just nu." in client.get("/anslagstavla").words
 
 
+def test_a_meeting_that_is_moved_or_cancelled_says_so_to_those_who_meant_to_come(
+    db_session, world, client
+):
+    meeting = cycle.summoned(db_session, world, date(2016, 12, 9))
+    about = {"actor": cycle.office(world), "meeting": meeting}
+    same = {"held_on": meeting.held_on, "starts_at": meeting.starts_at, "ends_at": meeting.ends_at}
+
+    edit_meeting(db_session, **about, version=meeting.version_id, **same, place="Folkets hus")
+    assert "SEQUENCE:1" in client.get("/kalender/sammantraden.ics").text
+    cancel_meeting(db_session, **about, reason="Sjukdom")
+
+    for address in ("/anslagstavla", "/anslagstavla/flode.xml"):
+        assert "Inställt:" in client.get(address).text
+    assert "9 december" not in client.get("/").words
+
+
+def test_a_notice_on_two_digital_boards_is_shown_once(db_session, world, client):
+    create_notice_board(db_session, "Den nya tavlan", digital=True)
+    meeting, _ = cycle.attested(db_session, world)
+
+    assert client.get("/anslagstavla").words.count("är justerat") == 1
+    both = queries.postings_of(db_session, meeting.id)
+    assert [client.get(f"/anslagstavla/{one.id}").status_code for one in both] == [200, 200]
+
+
 def test_rule_o5_nothing_of_unattested_minutes_is_reached_by_guessing(db_session, world, client):
     meeting, version = cycle.frozen(db_session, world)
     assert client.get("/anslagstavla/1").status_code == 404
@@ -134,7 +161,8 @@ def test_rule_k20_the_notice_is_gone_at_midnight_even_when_the_worker_rests(
     clock.stop("2016-12-12T23:59")
     assert client.get(address).status_code == 200
     clock.stop("2016-12-13T00:00")
-    assert client.get(address).status_code == 404
+    gone = client.get(address)
+    assert (gone.status_code, "begär ut det" in gone.words) == (410, True)
     assert "Inget protokoll är anslaget just nu." in client.get("/anslagstavla").words
 
 

@@ -126,7 +126,8 @@ def _signed(content: bytes, name: str, own: SealKey) -> bytes:
 def test_what_is_no_sealed_pdf_is_told_without_reading_it(app):
     with app.app_context():
         assert check_seal(b"PK").fault == "Filen är inte en PDF."
-        assert check_seal(b"%PDF-1.7").fault == "Filen har inget sigill."
+        assert "inte hel" in check_seal(b"%PDF-1.7").fault
+        assert check_seal(b"%PDF-1.7 %%EOF").fault == "Filen har inget sigill."
         assert not check_seal(b"%PDF-1.7 /ByteRange [0 1 2 3]").valid
 
 

@@ -31,14 +31,14 @@ def send(client, address, typed):
 def test_the_form_has_every_question_with_boxes_also_from_the_right(client, link):
     def lines(language):
         content = client.get(f"{page_of(link)}/blankett.docx?sprak={language}").data
-        return {one.text: one for one in docx.Document(BytesIO(content)).paragraphs}
+        return {x.text.rstrip("\u200b"): x for x in docx.Document(BytesIO(content)).paragraphs}
 
     link.survey.translations = {"ar": {FIRST.text: "سؤال", "Ja": "نعم"}}
     swedish, arabic = lines("sv"), lines("ar")
 
     assert all(f"{at}. {one.text}" in swedish for at, one in enumerate(surveys.QUESTIONS, 1))
     assert "☐\u00a0Nej     ☐\u00a0Ja" in swedish
-    assert "☐ نعم – Ja" in arabic
+    assert "☐ Nej\n☐ نعم – Ja" in arabic  # one paragraph, which no page break parts
     assert "<w:bidi/>" in arabic["1. سؤال"]._p.xml
     assert "<w:bidi/>" not in swedish[f"1. {FIRST.text}"]._p.xml
 

@@ -172,3 +172,8 @@ def test_the_sheet_to_fill_is_read_back_whole(source, cells):
     text = "\n".join(map("\t".join, [head, *([*row, *cells] for row in rows)]))
     found = understand(text, source, 2024)
     assert (list(found.entries), found.left, found.remarks) == (list(LABELS), [], [])
+
+
+def test_a_count_of_so_many_under_the_heading_svar_is_the_result():
+    found = understand(f"Grupp\tFråga\tSvar\nDeltagare pågående\t{USEFUL}\t2 av 3", OWN, 2024)
+    assert list(found.entries.values()) == [FigureEntry("1.ongoing", 2, 3)]

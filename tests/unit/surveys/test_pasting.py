@@ -61,6 +61,7 @@ def test_answers_that_are_numbers_are_not_taken_for_counts():
         ("1. Trivs du?|0|2|5", "unknown"),
         ("Fråga 1|0|2|5\nÄr stödet bra?|1|1|1", "twice"),
         ("|Ofta|Alltid\nFråga 1|2|5", "heading"),
+        ("Fråga|Kvinnor|Män|Annat\nFråga 1|3|4|0", "heading"),
         ("Fråga 1|0 %|29 %|71 %", "number"),
         ("Fråga 1|0|0,29|0,71", "number"),
         ("Fråga 1|0|-2|5", "number"),
