@@ -4,12 +4,17 @@ from __future__ import annotations
 
 from app.applications.queries import granted as grants
 from app.association.models import Setting
+from app.correction import services as correction
+from app.correction.domain import WantedCorrection
 from app.disclosure import services as disclosure
 from app.disclosure.domain import Kind
 from app.kernel import clock as now
+from app.kernel.actor import Role
 from app.kernel.ui import long_date, swedish_date
 from app.publication import queries as publication
 from tests.factories import cycle
+from tests.factories.people import PASSWORD
+from tests.support.second_factor import strong
 
 GOT = "Vägen vidare får 600\u00a0000\u00a0kr"
 GRANTS = ("/beviljade-insatser", "/beviljade-insatser.json", "/beviljade-insatser.csv")
@@ -151,6 +156,24 @@ def test_rule_gdpr_a_masked_amount_is_told_by_no_other_way(client, granted, publ
         assert "600000" not in "".join(client.get(address).text.split()), address
     assert "uppgifter i paragrafen är maskade" in client.get(GRANTS[0]).words
     assert client.get(GRANTS[1]).json["grants"][0]["amountAwarded"] is None
+
+
+def test_a_line_says_that_its_paragraph_is_corrected(
+    client, db_session, world, granted, meeting, publish
+):
+    wanted = WantedCorrection.of("Medlefors folkhögskola", "Medlefors skola", "Fel namn.")
+    about = {
+        "actor": world.actor(world.chair, Role.CHAIR),
+        "meeting": meeting,
+        "number": int(granted.paragraph_label.removeprefix("§ ")),
+        "wanted": wanted,
+    }
+    sha256 = correction.prepare(db_session, **about).sha256
+    signed = strong(db_session, world.chair, PASSWORD)
+    correction.correct(db_session, **about, sha256=sha256, strong=signed)
+    publish()
+
+    assert client.get("/beslut").words.count("Paragrafen har rättats") == 1
 
 
 def test_what_was_taken_away_is_gone_from_every_list_and_says_so_itself(

@@ -221,3 +221,14 @@ def test_a_comment_whose_results_are_gone_is_passed_over(db_session, client, off
     services.comment(db_session, actor=office, year=2016, key="1", text="Hela 80 %.", version=0)
 
     assert client.get(YEAR).status_code == 200
+
+
+def test_the_results_open_on_the_latest_year_that_has_something_to_show(db_session, client, office):
+    for year in (2015, 2016):
+        closed_survey(db_session, office, year, Stora=(15, 20, 0, 0))
+        send(client, f"/indikatorer/{year}/publicera", keys=[OVERVIEW])
+    assert client.get("/resultat").heading == "Resultat 2016"
+
+    client.post("/enkater/2016/2/steg/ta-tillbaka")
+
+    assert client.get("/resultat").heading == "Resultat 2015"
