@@ -16,11 +16,14 @@ from app.applications.models import Agreement, Application
 from app.applications.queries import deciding
 from app.applications.services import agreeing
 from app.applications.services.agreeing import terms_of
+from app.disclosure import services as disclosure
+from app.disclosure.domain import Kind, Verdict
 from app.followup import queries, services
 from app.followup.domain import InitiativeState
 from app.followup.models import Initiative
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
+from app.meetings.models import Meeting
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
@@ -400,3 +403,23 @@ def _leads_to(page, text: str, beginning: str = "/") -> str:
         a.get("href") for a in page.tree.find(".//main").iter("a") if "".join(a.itertext()) == text
     ]
     return next(href for href in found if href.startswith(beginning)).partition("#")[0]
+
+
+def test_rule_gdpr_an_amount_that_the_minutes_mask_is_not_told_of_the_initiative(
+    client, db_session, world, initiative
+):
+    day = initiative.application.decided_on
+    meeting_id = db_session.scalars(select(Meeting.id).where(Meeting.held_on == day)).one()
+    about = {"actor": cycle.office(world), "meeting_id": meeting_id}
+    disclosure.mask_by_hand(
+        db_session, **about, place=4, part="", text="600 000", kind=Kind.PERSONAL_DATA
+    )
+    for one in disclosure.gather(db_session, meeting_id).left:
+        disclosure.decide(db_session, **about, key=one.key, verdict=Verdict.MASK)
+    sha256 = disclosure.gather(db_session, meeting_id).sha256
+    disclosure.publish(db_session, **about, sha256=sha256, unpublish_on=None)
+
+    grants = client.get("/beviljade-insatser")
+    for page in (grants, client.get(_leads_to(grants, "Följ insatsen Vägen vidare"))):
+        assert "Visas inte" in page.words
+        assert "600\xa0000" not in page.text
