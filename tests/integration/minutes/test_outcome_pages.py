@@ -259,7 +259,7 @@ def test_an_application_is_pointed_to_its_own_page(db_session, world, as_user):
     one = next(p for p in rows if p.case_id == application.case_id)
     day = meeting.held_on.isoformat()
     page = as_user(world.director).get(f"/sammantraden/{day}/protokoll/skriv/{one.place}/utfall")
-    assert "kansliet anger beslutet på ansökan" in page.words
+    assert "Andra beslut om den anger kansliet på ansökan" in page.words
 
 
 def test_nothing_of_it_can_be_done_once_the_minutes_are_frozen(db_session, world, meeting, office):
