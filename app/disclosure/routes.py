@@ -52,15 +52,17 @@ PUBLISH_MINUTES = permission("disclosure.publish", office)
 public = Blueprint("published", __name__, url_prefix="/protokoll")
 pages = Blueprint("disclosure", __name__, url_prefix="/sammantraden/<day:day>/publicering")
 
-_MASK = re.compile(r"\[maskat: [^\]<>]+\]")
+
+def _marked(found: re.Match[str]) -> str:
+    """Mark a mask; a bracket that somebody has left open may reach over tags, and is none."""
+    return found[0] if "<" in found[0] else f'<span class="masked">{found[0]}</span>'
 
 
 def minutes_markup(data: Mapping[str, Any]) -> Markup:
     """Return the masked minutes as HTML; what is masked is marked, and says why in words."""
     template = current_app.jinja_env.get_template("disclosure/_minutes.html")
     text = template.render(d=data, anchor=domain.anchor, reasons=masking.reasons_for_masks(data))
-    marked = _MASK.sub(lambda found: f'<span class="masked">{found[0]}</span>', text)
-    return Markup(marked)  # noqa: S704 -- the template escapes
+    return Markup(domain.MASK.sub(_marked, text))  # noqa: S704 -- the template escapes
 
 
 def title_of(body_name: str) -> str:
@@ -445,7 +447,7 @@ def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         for row in queries.newest(session, clock.today())
         for one in row.data["paragrafer"]
         if one["dnr"] == case.number and clock.day_of(row.published_at) <= marked_on
-        if not _MASK.fullmatch(one["rubrik"])  # the whole § is masked already
+        if not domain.MASK.fullmatch(one["rubrik"])  # the whole § is masked already
     )
     return CasePanel("Publicerat på webben", links)
 

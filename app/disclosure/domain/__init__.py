@@ -62,7 +62,7 @@ _EXPLANATIONS: Mapping[str, str] = {
     "personuppgift": "Uppgifter om enskilda personer publiceras inte när de inte behövs för att "
     "förstå beslutet (artikel 5.1 c i EU:s dataskyddsförordning).",
 }
-MASK = re.compile(r"\[maskat: ([^\]]+)\]")
+MASK = re.compile(r"\[maskat: ([^\[\]]+)\]")
 """What stands where something was masked; the group is why."""
 
 SENTENCES: Mapping[str, str] = {

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date
 
 import pytest
@@ -9,6 +10,7 @@ import pytest
 from app.correction.models import Correction
 from app.disclosure import queries, services
 from app.disclosure.domain import Kind
+from app.disclosure.routes import minutes_markup
 from app.documents import services as documents
 from app.documents.domain import PDF
 from app.kernel import clock as kernel_clock
@@ -24,6 +26,7 @@ from app.sealing import queries as sealing
 from tests.factories import cycle
 from tests.integration.disclosure.minutes import PLACE, SECRET, TELLING
 from tests.integration.publication.test_watch import answering
+from tests.unit.disclosure.data import paragraph, public
 
 PAGE = "/protokoll/2016/2016-11-18"
 OFFICE = "/sammantraden/2016-11-18/publicering"
@@ -374,3 +377,13 @@ def test_rule_o3_a_case_that_is_marked_afterwards_tells_the_office_what_is_publi
     mark_case(db_session, actor=None, case_id=case_id, mark=mark)
 
     assert OFFICE in client.get(f"/diarium/{case_id}").text
+
+
+def test_a_bracket_left_open_marks_nothing_and_hides_no_mask(app):
+    headings = {1: "Om [maskat: a", 2: "Om b] och [maskat: c [maskat: personnummer]"}
+    data = public(*(paragraph(number, rubrik=one) for number, one in headings.items()))
+
+    with app.test_request_context():
+        text = minutes_markup(data)
+
+    assert set(re.findall(r'"masked">(.*?)</span>', text, re.DOTALL)) == {"[maskat: personnummer]"}
