@@ -8,6 +8,7 @@ import zlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from io import BytesIO
+from pathlib import PurePath
 
 from lxml import etree
 
@@ -202,6 +203,12 @@ def in_a_name(text: str) -> str:
 def annex_title(text: str) -> str:
     """Return the title without a number of its own: annexes are numbered where they are listed."""
     return _OWN_NUMBER.sub(r"\g<before>", text.strip()).strip()
+
+
+def annex_name(title: str, filename: str) -> str:
+    """Return what a new annex is called: the title that was typed, or else its file's name."""
+    stem = PurePath(filename).stem.replace("_", " ")
+    return annex_title(title) or annex_title(stem) or "Bilaga"
 
 
 def extension_of(name: str) -> str:

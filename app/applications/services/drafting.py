@@ -4,7 +4,6 @@ from collections.abc import Collection, Iterable, Mapping
 from copy import deepcopy
 from dataclasses import replace
 from datetime import date, timedelta
-from pathlib import PurePath
 from typing import Any
 
 from sqlalchemy import delete
@@ -31,7 +30,7 @@ from app.applications.models import Application, ApplicationPlace, ApplicationSe
 from app.applications.queries import applicant, applications, changing, deciding
 from app.applications.services import join, note, refuse_number_in_reason, refuse_personal_numbers
 from app.documents import services as documents
-from app.documents.domain import annex_title
+from app.documents.domain import annex_name
 from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict
@@ -321,8 +320,7 @@ def add_file(
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
     code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
     refuse_personal_numbers(session, names_place(application_id), code, file=names)
-    stem = PurePath(filename).stem.replace("_", " ")
-    named = annex_title(title) or annex_title(stem) or "Bilaga"
+    named = annex_name(title, filename)
     file = documents.store(
         session,
         actor=actor,

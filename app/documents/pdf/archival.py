@@ -229,15 +229,22 @@ def _with_plain_ends(content: bytes) -> bytes:
             )
         if not unclear:
             return content
-        stream = BytesIO()
-        pdf.save(
-            stream,
-            deterministic_id=True,
-            fix_metadata_version=False,
-            compress_streams=False,
-            stream_decode_level=pikepdf.StreamDecodeLevel.none,
-            object_stream_mode=pikepdf.ObjectStreamMode.preserve,
-        )
+        return saved_as_packed(pdf)
+
+
+def saved_as_packed(pdf: pikepdf.Pdf) -> bytes:
+    """Return the file; packed anew, data could end with half a line break, which spoils PDF/A."""
+    import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
+
+    stream = BytesIO()
+    pdf.save(
+        stream,
+        deterministic_id=True,
+        fix_metadata_version=False,
+        compress_streams=False,
+        stream_decode_level=pikepdf.StreamDecodeLevel.none,
+        object_stream_mode=pikepdf.ObjectStreamMode.preserve,
+    )
     return stream.getvalue()
 
 

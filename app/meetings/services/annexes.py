@@ -1,12 +1,11 @@
 """Annexes: files that belong to the meeting, numbered per meeting."""
 
 from collections.abc import Iterable
-from pathlib import PurePath
 
 from sqlalchemy.orm import Session
 
 from app.documents import services as documents
-from app.documents.domain import annex_title
+from app.documents.domain import annex_name, annex_title
 from app.kernel import history
 from app.kernel.actor import Actor
 from app.meetings import queries
@@ -38,8 +37,7 @@ def add_annex(
     if item_id is not None:
         agenda.item(session, meeting_id=meeting.id, item_id=item_id)
     media_type = documents.check_upload(filename, content)
-    stem = PurePath(filename).stem.replace("_", " ")
-    named = annex_title(title) or annex_title(stem) or "Bilaga"
+    named = annex_name(title, filename)
     version = documents.store(
         session,
         actor=actor,

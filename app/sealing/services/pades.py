@@ -34,6 +34,7 @@ from pyhanko.sign.validation.status import PdfSignatureStatus, SignatureCoverage
 from pyhanko_certvalidator import ValidationContext
 from pyhanko_certvalidator.registry import SimpleCertificateStore
 
+from app.documents.pdf.archival import saved_as_packed
 from app.kernel.errors import DomainError
 from app.kernel.machine import Passing
 from app.sealing.domain import SealCheck
@@ -75,17 +76,7 @@ def with_field(content: bytes) -> bytes:
         page.Tabs = pikepdf.Name.S
         pdf.Root.AcroForm = pikepdf.Dictionary(Fields=pikepdf.Array([field]), SigFlags=3)
         _tag(pdf, field, page, key)
-        stream = BytesIO()
-        pdf.save(
-            stream,
-            deterministic_id=True,
-            fix_metadata_version=False,
-            # Packed anew, data could again end with half a line break, which spoils PDF/A.
-            compress_streams=False,
-            stream_decode_level=pikepdf.StreamDecodeLevel.none,
-            object_stream_mode=pikepdf.ObjectStreamMode.preserve,
-        )
-    return stream.getvalue()
+        return saved_as_packed(pdf)
 
 
 def _next_key(pdf: pikepdf.Pdf) -> int:
