@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
@@ -241,7 +242,7 @@ def move_in(session: Session, initiative: Initiative) -> None:
 
 def move_out(session: Session, initiative: Initiative) -> None:
     """Remove what :func:`move_in` made."""
-    for row in queries.schedule(session, initiative).rows.values():
-        if row.state is ReportState.BEFORE:
-            session.delete(row)
+    made = select(ProgressReport).filter_by(initiative_id=initiative.id, state=ReportState.BEFORE)
+    for row in session.scalars(made).all():
+        session.delete(row)
     session.flush()

@@ -300,3 +300,32 @@ def test_an_unsigned_report_is_corrected_too(db_session, world, director):
 def test_verifying_passes_a_report_that_waits_for_its_signatures(db_session, world):
     make.adopted(db_session, world)
     assert signing.verify(db_session)[0].findings == ()
+
+
+def test_the_audit_gets_another_day_and_an_early_answer_is_taken_back(
+    db_session, world, director, clock
+):
+    found = make.signed(db_session, world)
+    at = {"actor": director, "document_id": found.id, "file": make.AUDIT}
+    sending.take_audit(db_session, day=TODAY, **at)
+    first, later = found.audit.id, clock.move(days=1).date()
+
+    sending.take_audit(db_session, day=later, **at)
+
+    assert (found.audit.id, found.audited_on) == (first, later)
+    member = {"actor": director, "document_id": found.id, "member_id": world.members[0].id}
+    sending.note_discharge(db_session, answer=sending.Answer(later, granted=True), **member)
+    sending.remove_discharge(db_session, **member)
+    assert (found.state, found.discharges) == (DocumentState.AUDITED, [])
+
+
+def test_what_somebody_finished_while_the_worker_looked_is_not_finished_again(
+    db_session, world, monkeypatch
+):
+    found = make.signed(db_session, world)
+    final = found.final_id
+    monkeypatch.setattr(queries, "in_state", lambda *_: [found])  # as it was read a moment ago
+
+    signing.finish_after_ended_terms(db_session)
+
+    assert (found.state, found.final_id) == (DocumentState.SIGNED, final)

@@ -7,7 +7,7 @@ from io import BytesIO
 import pytest
 from docx import Document
 
-from app.annual_report import queries
+from app.annual_report import queries, services
 from app.annual_report.domain import DocumentState, PaperKind
 from app.annual_report.services import adopting, writing
 from app.kernel import history
@@ -177,3 +177,21 @@ def test_what_is_frozen_stands_until_it_is_reopened(office, browser_of, db_sessi
     assert refusal(writing.discard, found) == "has_case"
     assert refusal(adopting.reopen, found) == "not_proposed"
     assert found.state is DocumentState.DRAFTING
+
+
+def test_two_people_at_the_same_moment_begin_one_document(db_session, director, monkeypatch):
+    which = {"actor": director, "kind": PaperKind.ANNUAL, "year": 2016}
+    first = writing.begin(db_session, **which)
+    seen = iter([None, first])  # the second one looked before the first had saved
+    monkeypatch.setattr(queries, "find", lambda *_: next(seen))
+
+    assert writing.begin(db_session, **which) is first
+    assert len(history.events(db_session, first)) == 1
+
+
+def test_the_members_get_no_plan_that_is_unfinished_or_adopted(db_session, director):
+    found = writing.begin(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
+    assert services.plan_for_members(db_session, 2017) is None
+    found.state = DocumentState.ADOPTED
+    with db_session.no_autoflush:
+        assert services.plan_for_members(db_session, 2017) is None

@@ -68,6 +68,12 @@ def sql(table: str, statement: str, model: type, where: str = "") -> Callable[[S
     return change
 
 
+def notice_with_another_id(session: Session) -> str:
+    """Let a notice be one that the log has never heard of."""
+    sql("posting", "UPDATE posting SET id = 999", Posting)(session)
+    return "posting 999"
+
+
 def other_bytes_under_the_signature(session: Session) -> str:
     """Put other bytes in place of the signed ones, on disk and in every row but the log."""
     version = session.scalars(select(MinutesVersion)).one()
@@ -161,6 +167,7 @@ ATTACKS = {
         ),
         "är justerat, men dess version är upphävd",
     ),
+    "a notice that was never put up": Attack(notice_with_another_id, "det finns inte i loggen"),
     "a notice": Attack(
         sql("posting", "DELETE FROM posting", Posting), "finns i loggen men har tagits bort"
     ),

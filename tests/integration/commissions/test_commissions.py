@@ -370,3 +370,38 @@ def test_the_database_itself_keeps_what_was_reported(given):
     given.report(made)
     with pytest.raises(DBAPIError):
         given.session.execute(text("UPDATE commission SET report = 'annat'"))
+
+
+def come_up(given, later, day, outcome=None):
+    """Hold and attest a meeting that takes up the one matter that waits."""
+    later(f"{day}T08:00")
+    meeting = cycle.summoned(given.session, given.world, day)
+    [matter] = (one for one in queue(given.session) if one.waits)
+    at = {"actor": given.actor, "meeting": meeting}
+    item = waiting.take_up(given.session, waiting_id=matter.id, **at)
+    later(f"{day}T18:00")
+    given.meeting = cycle.hold(given.session, given.world, meeting)
+    if outcome:
+        rows = cycle.facts(given.session, meeting).paragraphs
+        [treated] = (one.id for one in rows if one.agenda_item_id == item.id)
+        outcomes.set_outcome(given.session, paragraph_id=treated, outcome=outcome, **at)
+    given.attest()
+
+
+@pytest.mark.parametrize("meanwhile", [False, True])
+def test_a_tabled_report_counts_when_it_comes_up_again_unless_one_was_given_meanwhile(
+    given, later, meanwhile
+):
+    made = given.give()
+    given.attest()
+    later()
+    services.bring_up_due(given.session)
+    come_up(given, later, DUE, Outcome.TABLED)
+    if meanwhile:
+        given.report(made)
+        told = queue(given.session)[-1]
+        waiting.drop(given.session, actor=given.actor, waiting_id=told.id, reason="Väntar redan")
+
+    come_up(given, later, date(2017, 2, 24))
+
+    assert given.row(made).reported_on == (DUE if meanwhile else date(2017, 2, 24))

@@ -393,3 +393,13 @@ def test_the_database_itself_keeps_whom_a_paragraph_goes_to(db_session, world, d
     sent = DispatchRecipient.dispatch_id.is_not(None)
     both = update(DispatchRecipient).where(sent).values(not_needed="Nej")
     assert refused(db_session, both)
+
+
+def test_who_needed_no_extract_can_be_opened_again(db_session, world, decided):
+    send(db_session, world, decided, TO_FILE)
+    row = lines(db_session, decided)[5, "Akten"]
+    assert states(db_session, decided)["Akten"] is not State.OPEN
+
+    services.reopen(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
+
+    assert states(db_session, decided)["Akten"] is State.OPEN

@@ -112,7 +112,7 @@ class TestAsking:
         assert row.answer is YES
 
     def test_a_meeting_moved_to_another_day_asks_anew_also_by_the_old_link(
-        self, db_session, world, summoned, say
+        self, db_session, world, summoned, say, clock
     ):
         person = world.chair.person_id
         old = replying.token_for(summoned.id, person, summoned.held_on)
@@ -127,6 +127,11 @@ class TestAsking:
         assert (row.answer, row.answered_at, row.asked_for) == (None, None, date(2017, 3, 3))
         assert not [r for r in queries.replies(db_session, summoned.id) if r.serves_for_id]
         assert replying.reply_behind(db_session, token=old, address="") is row
+        with pytest.raises(DomainError, match=r"reply\.unknown"):
+            replying.reply_behind(db_session, token=old[::-1], address="")
+        clock.stop("2017-03-04T08:00")
+        with pytest.raises(DomainError, match=r"reply\.unknown"):
+            replying.reply_behind(db_session, token=old, address="")
 
     def test_a_new_hour_keeps_the_answers(self, db_session, world, summoned, say):
         say(world.chair, FAR)

@@ -11,8 +11,9 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.history import AuditEntry
 from app.meetings import queries, services
 from app.meetings.domain import ItemKind, WaitingReason
+from app.meetings.queries.agenda import removed
 from app.meetings.services import agenda, summoning
-from app.meetings.services.waiting import take_up
+from app.meetings.services.waiting import put_back, take_up
 
 DAY = date(2017, 2, 24)
 
@@ -165,3 +166,16 @@ def test_only_those_of_the_body_wait_for_its_meeting(world, wait, waiting):
     wait("Om gruppen", body_id=world.group.id)
 
     assert waiting() == []
+
+
+def test_an_item_that_is_put_back_leaves_a_struck_matter_struck(
+    db_session, director, meeting, wait
+):
+    at, matter = {"actor": director, "meeting": meeting}, wait("Budget")
+    item = take_up(db_session, waiting_id=matter.id, **at)
+    agenda.remove_item(db_session, item_id=item.id, **at)
+    services.drop(db_session, actor=director, waiting_id=matter.id, reason="Klart")
+    [entry] = removed(db_session, meeting.id)
+
+    assert put_back(db_session, entry_id=entry.id, **at) == "Budget"
+    assert (matter.agenda_item_id, matter.dropped_because) == (None, "Klart")

@@ -47,3 +47,20 @@ def made(session):
     found = len(session.scalars(select(PdfCopy)).all())
     session.commit()
     return found
+
+
+def test_a_file_that_cannot_become_pdf_is_told_of_once(db_session, clock, monkeypatch, caplog):
+    world = create_world(db_session)
+    meeting = make.create_meeting(db_session, world)
+    file = {"filename": "underlag.docx", "content": documents.template(KALLELSE)}
+    annexes.add_annex(db_session, actor=make.director(world), meeting=meeting, item_id=None, **file)
+    make.send_summons(db_session, world, meeting)
+    db_session.commit()
+    monkeypatch.setattr(making, "_left_alone", {})
+    monkeypatch.setenv("PATH", "")  # a machine without LibreOffice
+
+    for _ in range(2):
+        making.copy_next()
+
+    assert made(db_session) == 0
+    assert caplog.text.count("En bilaga kan inte visas") == 1

@@ -289,3 +289,15 @@ def test_the_word_document_has_the_day_that_a_meeting_was_moved_to(db_session, d
     tables = docx.Document(BytesIO(made.content)).tables
     cells = [[cell.text for cell in row.cells] for table in tables for row in table.rows]
     assert ["fre 10 mars", "inställt", "Stadshuset", "–"] in [row[:4] for row in cells]
+
+
+def test_adopting_leaves_a_meeting_at_other_hours_of_the_day_alone(
+    db_session, director, plan, board_id
+):
+    evening = {"held_on": date(2017, 2, 24), "starts_at": time(18), "ends_at": time(20)}
+    own = meetings.create_meeting(
+        db_session, actor=director, body_id=board_id, place="Annan plats", **evening
+    )
+
+    assert services.adopt(db_session, actor=director, plan=plan) == 2
+    assert plan.days[0].meeting_id not in {None, own.id}

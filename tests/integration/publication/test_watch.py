@@ -159,3 +159,9 @@ def test_rule_k20_a_note_from_a_clock_that_was_ahead_does_not_stop_the_next_ones
 
     ahead = start + timedelta(hours=14)
     assert spans(db_session) == [(start, start + timedelta(minutes=10)), (ahead, ahead)]
+
+
+def test_rule_k20_a_server_that_does_not_answer_itself_proves_nothing():
+    with socket.socket() as silent:  # has its port, and does not listen
+        silent.bind(("127.0.0.1", 0))
+        assert proving.look_inside(silent, "https://klubba.example", [1]) is proving.Look.UNKNOWN

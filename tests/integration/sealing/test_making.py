@@ -288,3 +288,12 @@ def test_a_killed_worker_leaves_nothing_half_made(db_session, app, store, clock,
     made(db_session, export)
 
     assert (export.state, export.tries) == (JobState.DONE, 2)
+
+
+def test_without_a_key_the_pdf_waits_and_says_why(db_session, store, configured, tmp_path):
+    configured(key_file=tmp_path / "borta")
+
+    export = made(db_session, services.ask(db_session, source=store(), sealed=True))
+
+    assert (export.state, export.file_version) == (JobState.QUEUED, None)
+    assert "nyckel" in export.trouble

@@ -61,3 +61,12 @@ def test_scb_gets_pensions_apart_and_the_boards_fees_among_the_staffs():
         2,
         1,
     ]
+
+
+def test_eight_accounts_are_named_and_more_are_counted():
+    def sources(many):
+        outcome = books(*((str(1930 + n), "cash", 1) for n in range(many)))
+        return {one.source for one in scb_facts(outcome, PARTIES).values()}
+
+    assert "Bokfört på 1930, 1931, 1932, 1933, 1934, 1935, 1936 och 1937." in sources(8)
+    assert "Bokfört på 9 konton från 1930 till 1938." in sources(9)

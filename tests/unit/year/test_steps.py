@@ -134,3 +134,12 @@ def test_the_auditor_gets_every_account_as_it_is_booked():
     assert printed([table], "balances.0-cash") == ["Kassa och bank", "0,00", "900,00"]
     assert printed([table], "balances.1-state") == ["Driftbidrag från staten", "–", "−900,00"]
     assert printed([table], "balances.total")[2] == "0,00"
+
+
+def test_a_budget_without_a_plan_wants_both_and_leaves_the_rest_to_a_begun_plan():
+    wanted = domain.wants(facts("2026-01-10", has_budget=True), Stage.BUDGET)
+    assert [one.text for one in wanted] == [
+        "Verksamhetsplanen är inte påbörjad.",
+        "Budgeten för 2026 är inte fastställd.",
+    ]
+    assert not list(domain.wants(facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET))

@@ -186,3 +186,10 @@ def test_a_round_without_a_last_day_is_never_late(db_session, world, letters):
     in_preparation(db_session, world, due_on=None, meets_on=None)
     first, later = letters("02-15 13:00", "03-24 09:00")
     assert later == first
+
+
+def test_a_reminder_masks_a_personnummer_that_nobody_has_explained(make, ask, letters, outbox):
+    ask(make()).points[0].text = "Vem är 811228-9874?"  # the page would have refused it
+
+    assert letters("02-27 09:00") == [2]
+    assert "Vem är [maskat: personnummer]?" in outbox()[1].body
