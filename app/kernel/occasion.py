@@ -21,7 +21,7 @@ class Occasion(date):
     """A date that also says which of the day's meetings is meant: "2017-02-24-2".
 
     It is a date in every other way: equal to the plain one, written and stored like it. Two
-    meetings of a day differ, so that what is remembered for one never answers for the other.
+    meetings of a day differ, so that a set or a dict never takes one for the other.
     """
 
     apart = ""  # what an address has after the day

@@ -4,7 +4,7 @@ import hashlib
 import re
 from collections.abc import Callable, Iterable, Mapping
 from datetime import date, datetime, time
-from functools import cache, lru_cache
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +18,6 @@ from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
 from app.kernel.words import capfirst, day_words
 
-_REMEMBERED = 1024  # frames of pages, some 2 kB each
 # Markup and what is typed or chosen are passed over; the group is a date in text.
 _DATE = re.compile(
     r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL
@@ -127,12 +126,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
 
 def part(name: str, /, **facts: Any) -> Markup:
     """Return a part of a page, rendered from these facts alone."""
-    environment = current_app.jinja_env
-    template = environment.get_template(name)
-    # Jinja's own render goes through all globals several times, which a list does for every row.
-    known = {**environment.globals, **facts}
-    context = environment.context_class(environment, known, template.name, template.blocks)
-    return Markup("".join(template.root_render_func(context)))  # noqa: S704 -- it escapes
+    return Markup(current_app.jinja_env.get_template(name).render(facts))  # noqa: S704 -- it escapes
 
 
 def init_app(app: Flask) -> None:
@@ -144,14 +138,6 @@ def init_app(app: Flask) -> None:
     app.jinja_env.lstrip_blocks = True
     _serve_assets(app)
 
-    # The same facts always give the same HTML, so nothing is ever out of date (ADR 13).
-    @lru_cache(maxsize=_REMEMBERED)
-    def rendered(template: str, facts: tuple[tuple[str, Any], ...]) -> Markup:
-        return part(template, **dict(facts))
-
-    def remembered(template: str, **facts: Any) -> Markup:
-        return rendered(template, tuple(facts.items()))
-
     @app.context_processor
     def page() -> dict[str, Any]:
         return {
@@ -160,7 +146,7 @@ def init_app(app: Flask) -> None:
             "csrf_token": csrf_token,
         }
 
-    app.jinja_env.globals.update(remembered=remembered, csrf_token=csrf_token, way=way)
+    app.jinja_env.globals.update(csrf_token=csrf_token, way=way)
 
 
 _FOR_EVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from datetime import time
-from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy.orm import Session
@@ -26,7 +25,6 @@ if TYPE_CHECKING:
 Context = dict[str, Any]
 _AFTER = {"Nytt": "Tillagt efter kallelsen", "Ändrat": "Ändrat efter kallelsen"}
 HELD_AFTER_ALL = "Sammanträdet hålls. Beskedet om att det är inställt gäller inte längre."
-_REMEMBERED = 64  # agendas held against their summons
 
 
 def summons_context(session: Session, meeting: Meeting, before: Summons | None) -> Context:
@@ -126,12 +124,9 @@ def since_sent(
     if meeting.state is not MeetingState.SUMMONED:
         return SinceSent({}, ())
     data = data or sent_data(session, meeting.id)
-    return _since(data, tuple(items), meeting.starts_at) if data else SinceSent({}, ())
-
-
-@lru_cache(maxsize=_REMEMBERED)
-def _since(data: str, items: tuple[ItemRow, ...], starts_at: time) -> SinceSent:
-    sent, now = json.loads(data), {"arenden": _items(items, "", starts_at)}
+    if not data:
+        return SinceSent({}, ())
+    sent, now = json.loads(data), {"arenden": _items(items, "", meeting.starts_at)}
     left = {item.id for item in items}
     gone = tuple(item["rubrik"] for item in sent["arenden"] if item["id"] not in left)
     marks = {item_id: _AFTER[mark] for item_id, mark in changes.mark_changes(sent, now).items()}

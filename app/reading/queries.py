@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 from datetime import datetime
-from functools import lru_cache
 from typing import NamedTuple
 
 from sqlalchemy import or_, select
@@ -66,7 +65,6 @@ def shown(items: tuple[meetings.ItemRow, ...]) -> Digests:
     return {str(item.id): _digests(item) for item in items}
 
 
-@lru_cache(maxsize=512)  # items, some 2 to 10 kB each
 def _digests(item: meetings.ItemRow) -> Mapping[str, str]:
     return digests(
         heading=item.heading,

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Hashable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from datetime import date
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from flask import Blueprint, Response, current_app, make_response, render_template, request, url_for
-from markupsafe import Markup
+from flask import Blueprint, Response, make_response, render_template, request, url_for
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
@@ -18,7 +17,7 @@ from app.documents import services as documents
 from app.documents.domain import CSV, JPEG, PDF, PNG, TXT
 from app.documents.pdf import drawing
 from app.kernel import clock, db, web
-from app.kernel.authz import PUBLIC, acting, authorize, csrf_token, current_actor, requires
+from app.kernel.authz import PUBLIC, acting, authorize, current_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form, LongText, Version
 from app.kernel.storage import storage
@@ -77,7 +76,7 @@ log = logging.getLogger(__name__)
 _PAPERS = "/<day:day>/las-handlingar"
 _SIZE_COOKIE = "klubba-text"
 _YEAR = 365 * 24 * 3600
-_REMEMBERED = 512  # items, some 2 to 10 kB each
+_MEASURED = 2048  # files whose pages are known
 _DRAWN = 256  # pages, some 50 to 100 kB each
 _IMAGES = frozenset({PNG, JPEG})
 _SHOWN = frozenset({PDF, TXT, CSV}) | _IMAGES  # by the browser itself, without running anything
@@ -118,18 +117,24 @@ def papers(day: date) -> Answer:
         _opened(meeting)
     notes = _at_their_items(queries.notes(session, **own), items)
     copies = queries.readable_as_pdf(session, meeting.id)
-    rows = tuple((i.id, i.label, i.heading, str(i.id) in changed) for i in items)
     here = url_for("reading.papers", day=meeting.day)
     page = render_template(
         "reading/papers.html",
         meeting=meeting,
         time=read.time,
-        contents=_part("contents", rows),
-        sections=_sections(items, here, _news(read, meeting, changed), notes, copies),
+        address=here,
+        items=items,
+        kinds=KIND_WORDS,
+        news=_news(read, meeting, changed),
+        register=actor.may(READ_REGISTER),
+        notes={note.item_id: note for note in notes},
+        annexes={item.id: _papers(item.annexes, here, copies) for item in items},
+        shown=_SHOWN,
+        images=_IMAGES,
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,
         left=[note for note in notes if note.item_id is None],
-        loose=_papers(tuple(a for a in read.annexes if a.item_id is None), here, "", copies),
+        loose=_papers((one for one in read.annexes if one.item_id is None), here, copies),
         size=_size(),
         sizes=domain.SIZE_WORDS,
         last_day=meeting.hours.last_day,
@@ -150,39 +155,6 @@ def _news(read: meetings.Papers, meeting: Meeting, changed: Mapping[str, str]) -
     return {str(item_id): mark for item_id, mark in marks.items()} | dict(changed)
 
 
-class Section(NamedTuple):
-    """An item on the page: what everybody reads, one's own note, and the way to its neighbours."""
-
-    id: int
-    item: Markup
-    note: Markup
-    papers: Markup
-    onwards: Markup
-
-
-def _sections(
-    items: tuple[meetings.ItemRow, ...],
-    here: str,
-    changed: Mapping[str, str],
-    notes: Iterable[NoteRow],
-    copies: Mapping[str, str],
-) -> Iterator[Section]:
-    own = {note.item_id: note for note in notes}
-    token, register = csrf_token(), acting().may(READ_REGISTER)
-    ways = [(item.id, item.label, item.heading) for item in items]
-    for item, before, after in zip(items, [None, *ways], [*ways[1:], None], strict=False):
-        note = own.get(item.id)
-        written = (note.version, note.text) if note else (0, "")
-        kind = KIND_WORDS[item.kind] if item.standing == "none" else ""
-        yield Section(
-            item.id,
-            _part("item", item, kind, changed.get(str(item.id), ""), register),
-            _part("note", item.id, item.label, here, *written, token),
-            _papers(item.annexes, here, item.label, copies),
-            _part("onwards", before, after),
-        )
-
-
 class ListedPaper(NamedTuple):
     """An annex under its item; ``copied`` when it can be had as PDF too."""
 
@@ -196,12 +168,10 @@ class ListedPaper(NamedTuple):
 
 
 def _papers(
-    annexes: tuple[meetings.AnnexRow, ...], here: str, label: str, copies: Mapping[str, str]
-) -> Markup:
-    """Return the annexes of an item, each with its pages as far as they can be drawn."""
-    if not annexes:
-        return Markup()
-    papers = tuple(
+    annexes: Iterable[meetings.AnnexRow], here: str, copies: Mapping[str, str]
+) -> list[ListedPaper]:
+    """Return annexes, each with its pages as far as they can be drawn."""
+    return [
         ListedPaper(
             one,
             f"{one.number}, {one.title}",
@@ -212,8 +182,7 @@ def _papers(
             _pages(one, copies),
         )
         for one in annexes
-    )
-    return _part("paper_list", papers, label, _SHOWN, _IMAGES)
+    ]
 
 
 def _pages(annex: meetings.AnnexRow, copies: Mapping[str, str]) -> drawing.Sizes:
@@ -224,7 +193,7 @@ def _pages(annex: meetings.AnnexRow, copies: Mapping[str, str]) -> drawing.Sizes
         return ()
 
 
-@lru_cache(maxsize=4 * _REMEMBERED)
+@lru_cache(maxsize=_MEASURED)
 def _sizes(pdf: str) -> drawing.Sizes:
     return drawing.sizes(storage().get(pdf))
 
@@ -232,14 +201,6 @@ def _sizes(pdf: str) -> drawing.Sizes:
 @lru_cache(maxsize=_DRAWN)
 def _picture(pdf: str, number: int) -> bytes | None:
     return drawing.picture(storage().get(pdf), number)
-
-
-# The same facts always give the same HTML, so nothing remembered is ever out of date (ADR 13).
-@lru_cache(maxsize=4 * _REMEMBERED)
-def _part(name: str, *facts: Hashable) -> Markup:
-    macros = current_app.jinja_env.get_template("reading/_parts.html").module
-    made: Markup = getattr(macros, name)(*facts)
-    return made
 
 
 def _at_their_items(notes: Iterable[NoteRow], items: Iterable[meetings.ItemRow]) -> list[NoteRow]:

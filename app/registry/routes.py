@@ -1,25 +1,23 @@
 """Pages of the register, for the office and the auditors."""
 
 from collections.abc import Sequence
-from datetime import date
-from functools import cache, lru_cache
+from functools import cache
 from typing import Any
 
 from flask import Blueprint, render_template, request
-from markupsafe import Markup
 from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.documents import services as documents
-from app.kernel import clock, db, finding, history, ui
+from app.kernel import clock, db, finding, history
 from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer, download, download_stored, see_done, see_other
 from app.registry import domain, queries, services
 from app.registry.domain import CaseDeadline, CaseState, RecordDirection
 from app.registry.forms import CaseForm, FilterForm, MarkForm, RecordForm
 from app.registry.models import Case, Record
-from app.registry.queries import CaseFilter, CaseRow
+from app.registry.queries import CaseFilter
 
 pages = Blueprint("registry", __name__, url_prefix="/diarium")
 
@@ -32,9 +30,8 @@ _FILE = f"{_RECORD}/fil/<int:file_version_id>"
 @requires(domain.READ_REGISTER)
 def index() -> Answer:
     """List all cases, or those that are asked for."""
-    years = queries.years(db.session())
-    wanted = FilterForm.from_query(request.args, years).to_filter()
-    return _list_page(wanted, filters=_filters(wanted, years))
+    form = FilterForm.from_query(request.args, queries.years(db.session()))
+    return _list_page(form.to_filter(), form=form)
 
 
 @pages.get("/pagar")
@@ -82,9 +79,9 @@ def _tabs() -> dict[str, ColumnElement[bool]]:
 
 
 def _list_page(
-    wanted: CaseFilter, tab: str = "", waits: dict[int, CaseDeadline] | None = None, **values: str
+    wanted: CaseFilter, tab: str = "", waits: dict[int, CaseDeadline] | None = None, **values: Any
 ) -> Answer:
-    session, tabs, today = db.session(), _tabs(), clock.today()
+    session, tabs = db.session(), _tabs()
     among = [tabs[tab]] if tab else []
     page = max(1, request.args.get("sida", 1, type=int))
     found = queries.cases(session, wanted, *among, page=min(page, 10_000))
@@ -92,29 +89,16 @@ def _list_page(
     return render_template(
         "registry/index.html",
         wanted=wanted,
-        cases=[
-            _case_part(row, (waits or {}).get(row.id), today, state=waits is None)
-            for row in found[: queries.PAGE]
-        ],
+        cases=found[: queries.PAGE],
+        waits=waits,
+        directions=domain.DIRECTION_WORDS,
         place_counts=tuple(zip(_COUNTED, counts, strict=True)),
         more=len(found) > queries.PAGE,
         page=page,
-        this_year=today.year,
+        today=clock.today(),
         may_keep=acting().may(domain.KEEP_REGISTER),
         **values,
     )
-
-
-# The same facts and the same choices always look the same: each is rendered once (ADR 13).
-@lru_cache(maxsize=4096)
-def _case_part(row: CaseRow, waits: CaseDeadline | None, today: date, *, state: bool) -> Markup:
-    facts = {"case": row, "waits": waits, "today": today, "state": state}
-    return ui.part("registry/_case_row.html", directions=domain.DIRECTION_WORDS, **facts)
-
-
-@lru_cache(maxsize=256)
-def _filters(wanted: CaseFilter, years: tuple[int, ...]) -> Markup:
-    return ui.part("registry/_filters.html", form=FilterForm.from_filter(wanted, years))
 
 
 @pages.route("/nytt", methods=BOTH)

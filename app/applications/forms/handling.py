@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import fields
 from datetime import date
 from enum import StrEnum
@@ -205,8 +205,6 @@ class WholeForm(NumbersForm):
 
 
 E = TypeVar("E", bound=StrEnum)
-Choices = tuple[tuple[int, ...], tuple[str, ...]]
-"""What the list can be narrowed by: the years and kommuner that applications have."""
 
 
 def _choice(kinds: type[E], text: str | None) -> E | None:
@@ -230,10 +228,11 @@ class ListForm(Form):
     municipality = SelectField("Kommun", validate_choice=False)
 
     @classmethod
-    def from_query(cls, query: Any, choices: Choices) -> ListForm:
+    def from_query(
+        cls, query: Any, years: Sequence[int], municipalities: Sequence[str]
+    ) -> ListForm:
         """Read the address."""
         form = cls(query, meta={"csrf": False})
-        years, municipalities = choices
         form.year.choices = {"": "Alla"} | {str(year): str(year) for year in years}
         form.municipality.choices = {"": "Alla"} | {name: name for name in municipalities}
         return form

@@ -3,26 +3,23 @@
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from functools import lru_cache
 from typing import Any
 
 from flask import Blueprint, Response, render_template, request, url_for
-from markupsafe import Markup
-from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
 from app.applications import policies, routes
 from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, OFFICE_WORDS, listing
-from app.applications.domain.listing import Bar, Listed, Span, Wanted
+from app.applications.domain.listing import Bar, Listed, Span
 from app.applications.domain.open_data import CSV_HEAD, Funder, as_360giving, csv_row
-from app.applications.forms.handling import Choices, ListForm, ViewForm
+from app.applications.forms.handling import ListForm, ViewForm
 from app.applications.queries import applications
 from app.applications.queries import deciding as queries
 from app.applications.queries import granted as granted_queries
 from app.applications.services import drafting
 from app.applications.services.agreeing import shown_at
 from app.association import queries as association
-from app.kernel import clock, db, ui
+from app.kernel import clock, db
 from app.kernel.actor import Actor, auditor, office, preparatory
 from app.kernel.authz import acting, requires, way
 from app.kernel.money import summed
@@ -44,32 +41,24 @@ def index() -> str:
     return _index_page(request.args, ViewForm())
 
 
-def _choices(session: Session) -> Choices:
-    return applications.years(session), tuple(applications.municipalities(session))
-
-
-def _wanted(query: Query, choices: Choices) -> Wanted:
-    return ListForm.from_query(query, choices).to_wanted()
-
-
-# The same choices give the same form: it is rendered once for them (ADR 13).
-@lru_cache(maxsize=256)
-def _filters(wanted: Wanted, choices: Choices) -> Markup:
-    form = ListForm.from_query(MultiDict(wanted.address), choices)
-    return ui.part("applications/_filters.html", form=form)
+def _list_form(query: Query) -> ListForm:
+    session = db.session()
+    return ListForm.from_query(
+        query, applications.years(session), applications.municipalities(session)
+    )
 
 
 def _index_page(query: Query, view_form: ViewForm) -> str:
     session, actor = db.session(), acting()
-    choices = _choices(session)
-    wanted = _wanted(query, choices)
+    form = _list_form(query)
+    wanted = form.to_wanted()
     page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
     found = applications.applications(session, actor, wanted, page=page)
     others = policies.sees_others(actor, None)
     whole = others and not wanted.narrows and page == 1
     return render_template(
         "applications/index.html",
-        filters=_filters(wanted, choices) if others else "",
+        form=form,
         view_form=view_form,
         wanted=wanted,
         rows=found[: applications.PAGE],
@@ -106,7 +95,7 @@ def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed],
 def export(suffix: str) -> Response:
     """Send the list as it is narrowed, as a workbook or as CSV for Excel."""
     session = db.session()
-    wanted = _wanted(request.args, _choices(session))
+    wanted = _list_form(request.args).to_wanted()
     rows = map(listing.export_row, applications.applications(session, acting(), wanted, page=None))
     today = clock.today()
     name = f"ansokningar-{today.isoformat()}.{suffix}"
@@ -120,7 +109,7 @@ def export(suffix: str) -> Response:
 @requires(policies.SEE_APPLICATIONS)
 def save_view() -> Response | str | tuple[str, int]:
     """Keep the present choice of filters under a name."""
-    form, wanted = ViewForm(), _wanted(request.form, _choices(db.session()))
+    form, wanted = ViewForm(), _list_form(request.form).to_wanted()
     if form.submits(drafting.save_view, wanted=wanted):
         return see_done(
             f"Urvalet ”{form.name.data}” är sparat.", "applications.index", **wanted.address

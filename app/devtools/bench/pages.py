@@ -1,23 +1,21 @@
-"""How long pages take beside their floor, for the first reader, and after twenty years.
+"""How long pages take beside their floor, and after twenty years.
 
 The floor of a page is a bare Flask view that is logged in by the same cookie, runs the same SQL as
 text and sends the same bytes: what remains when nothing is decided, named or laid out.
 """
 
-import gc
 import statistics
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from functools import lru_cache, partial
+from functools import partial
 from itertools import product
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from flask import Flask, Response, session
 from flask.testing import FlaskClient
-from markupsafe import Markup
 from sqlalchemy import Engine, event
 
 from app.devtools import bench
@@ -26,11 +24,11 @@ from app.devtools.demo.people import load_association
 from app.kernel import clock
 from app.search import services as search
 
-Call = tuple[Callable[[], object], Callable[[], object]]  # what makes ready, what is measured
+Call = Callable[[], object]
 
 TURNS, WARM, ROUNDS = 6, 3, 10
-STATEMENT_BUDGET = 12
-PAGE_BUDGET, LIST_BUDGET = 6.0, 8.0  # for whoever opens it first
+STATEMENT_BUDGET = 12  # of a meeting's page
+PAGE_BUDGET, LIST_BUDGET = 6.0, 8.0
 SEARCH_BUDGET = 60  # ms
 GROWTH_BUDGET = 1.3
 YEARS = 20
@@ -67,24 +65,21 @@ class Page:
     what: str
     floor_ms: float
     own_ms: float
-    first_ms: float  # when no part of it is remembered
     statements: int
     size: int  # bytes
 
     @property
     def note(self) -> str:
         """Return what the table says beside the ratio."""
-        return (
-            f"{self.statements} statements (budget {STATEMENT_BUDGET}), {self.size // 1024} kB, "
-            f"the next reader {self.own_ms:.2f} ms"
-        )
+        return f"{self.statements} statements, {self.size // 1024} kB"
 
 
 def measure(folder: Path) -> Iterator[BenchRow]:
     """Measure the pages of a large meeting, and each list after one year and after twenty."""
     large = _association(folder / "workspace")
     for page in (page for one in (WORKSPACE, PAPERS) for page in _measured(*one, large)):
-        yield BenchRow(page.what, page.floor_ms, page.first_ms, PAGE_BUDGET, page.note)
+        note = f"{page.note}; budget {STATEMENT_BUDGET} statements"
+        yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
     both = [_after(folder / str(count), count) for count in (1, YEARS)]
     for what, path in (*LISTS, *SEARCHES):
         yield _list(YEARS, *_measured(what, path, *both))
@@ -105,14 +100,14 @@ def measure_years(folder: Path) -> Iterator[BenchRow]:
 
 
 def _list(count: int, young: Page, old: Page) -> BenchRow:
-    growth = old.first_ms / young.first_ms
+    growth = old.own_ms / young.own_ms
     if old.what in dict(SEARCHES):  # its budget is one of time, since it counts all that it finds
         note = f"{old.note}; {growth:.2f} of its time after one year; budget {SEARCH_BUDGET} ms"
         budget = round(SEARCH_BUDGET / old.floor_ms, 1)
-        return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.first_ms, budget, note)
+        return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.own_ms, budget, note)
     many = "" if young.statements == old.statements else f", {young.statements} statements then"
     note = f"{old.note}; {growth:.2f} of its time after one year (budget {GROWTH_BUDGET}){many}"
-    return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.first_ms, LIST_BUDGET, note)
+    return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.own_ms, LIST_BUDGET, note)
 
 
 def _association(folder: Path) -> tuple[Flask, FlaskClient]:
@@ -139,17 +134,16 @@ def _after(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
 def _measured(what: str, path: str, *installations: tuple[Flask, FlaskClient]) -> list[Page]:
     """Measure one page in each installation, taking turns so that a busy moment meets them all."""
     asked = [_asked(app, client, path) for app, client in installations]
-    calls = [call for one in asked for call in (one.floor, one.own, one.first)]
+    calls = [call for one in asked for call in (one.floor, one.own)]
     times = iter(_medians(calls))
-    return [Page(what, next(times), next(times), next(times), *one[3:]) for one in asked]
+    return [Page(what, next(times), next(times), *one[2:]) for one in asked]
 
 
 class _Asked(NamedTuple):
-    """One page of one installation, ready to be measured in three ways."""
+    """One page of one installation, and its floor, ready to be measured."""
 
     floor: Call
     own: Call
-    first: Call
     statements: int
     size: int
 
@@ -162,19 +156,7 @@ def _asked(app: Flask, client: FlaskClient, path: str) -> _Asked:
     if answer.status_code != 200:
         raise RuntimeError(f"{path} answered {answer.status_code}")
     floor = _bare(app, client, list(seen), answer.data)
-    own = partial(client.get, path)
-    return _Asked(
-        floor=(lambda: None, partial(floor.get, "/")),
-        own=(own, own),
-        first=(partial(_forget, _memories()), own),
-        statements=len(seen),
-        size=len(answer.data),
-    )
-
-
-def _forget(memories: list[Any]) -> None:
-    for memory in memories:
-        memory.cache_clear()
+    return _Asked(partial(floor.get, "/"), partial(client.get, path), len(seen), len(answer.data))
 
 
 @contextmanager
@@ -218,20 +200,9 @@ def _bare(
     return floor
 
 
-def _memories() -> list[Any]:
-    """Return every memory of rendered parts: a remembered function that gives Markup."""
-    kind = type(lru_cache(_medians))
-    remembered = [found for found in gc.get_objects() if isinstance(found, kind)]
-    return [found for found in remembered if _gives(found.__wrapped__) in (Markup, "Markup")]
-
-
-def _gives(function: object) -> object:
-    return getattr(function, "__annotations__", {}).get("return")
-
-
 # Processor time, not the clock on the wall: other programs must not change the ratios.
 def _medians(calls: list[Call]) -> list[float]:
-    """Return the median milliseconds of each call, without what makes it ready.
+    """Return the median milliseconds of each call.
 
     They take turns, a few at a time, each warm from itself rather than cold from the others.
     """
@@ -243,8 +214,6 @@ def _medians(calls: list[Call]) -> list[float]:
 
 
 def _ms(call: Call) -> float:
-    before, measured = call
-    before()
     start = time.process_time()
-    measured()
+    call()
     return (time.process_time() - start) * 1000

@@ -6,7 +6,6 @@ its annexes are registered with it; nothing is copied for the readers.
 
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import lru_cache
 from typing import Any
 
 from sqlalchemy import Select, Text, cast, select
@@ -23,7 +22,6 @@ from app.meetings.queries.meetings import AnnexRow, Convened, Convenee, ItemRow,
 from app.registry.models import Record, RecordFile
 
 _LAST = 2**31 - 1  # a version that no sending reaches
-_REMEMBERED = 64  # sendings, some 50 kB each
 
 
 def time_and_place(meeting: Meeting) -> dict[str, str]:
@@ -72,7 +70,7 @@ def sent_papers(
         return None
     number, file_id, data = newest
     files = session.execute(_files(meeting.case_id, file_id)).all()
-    return _read(number, data or "{}", tuple(files))
+    return _read(number, data or "{}", files)
 
 
 def annex_read(
@@ -132,9 +130,7 @@ def _files(case_id: int, file_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
-# The same frozen data always gives the same rows, so nothing remembered is ever out of date.
-@lru_cache(maxsize=_REMEMBERED)
-def _read(version: int, data: str, files: tuple[tuple[Any, ...], ...]) -> SentPapers:
+def _read(version: int, data: str, files: Sequence[tuple[Any, ...]]) -> SentPapers:
     context = json.loads(data)
     found = tuple(_annexes(context, files))
     return SentPapers(

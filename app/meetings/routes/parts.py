@@ -1,32 +1,23 @@
-"""What the pages of a meeting share: words, marks, what is missing, parts rendered once.
+"""What the pages of a meeting share: words, marks, what is missing, what was sent."""
 
-The same facts always give the same HTML, and most readers of a meeting read what somebody has
-read, so a part is taken from memory when its arguments are those of an earlier one.
-"""
-
-from collections.abc import Callable, Container, Iterable, Mapping, Sequence
-from datetime import date, datetime, time
-from functools import lru_cache
+from collections.abc import Container, Iterable, Sequence
+from datetime import date, time
 from typing import Any, NamedTuple
 
-from flask import current_app, url_for
-from markupsafe import Markup
+from flask import url_for
 
 from app.association import queries as association_queries
-from app.kernel import clock, db, mail_states, ui
+from app.kernel import clock, db, mail_states
 from app.kernel.words import counted
 from app.meetings import domain
 from app.meetings.documents import SinceSent, since_sent
-from app.meetings.domain import MeetingState, PanelLack, ReplyAnswer, agenda, journey, replying
+from app.meetings.domain import MeetingState, PanelLack, agenda, journey
 from app.meetings.models import Meeting
 from app.meetings.queries import ItemRow
 from app.meetings.queries.meetings import (
-    Convened,
-    Convenee,
     MeetingRow,
     MeetingWhole,
     RecipientRow,
-    StoryRow,
     SummonsRow,
 )
 
@@ -162,69 +153,10 @@ def delivered(recipients: Sequence[RecipientRow]) -> str:
     return f"{words}, {paper} på papper" if paper else words
 
 
-REMEMBERED = 128  # parts of each kind, some 10 to 50 kB each
-
-
-def _part(name: str) -> Callable[..., Markup]:
-    template = current_app.jinja_env.get_template("meetings/_workspace_parts.html")
-    macro: Callable[..., Markup] = getattr(template.module, name)
-    return macro
-
-
-@lru_cache(maxsize=REMEMBERED)
-def agenda_part(
-    items: tuple[ItemRow, ...],
-    day: date,
-    starts_at: time,
-    *,
-    editable: bool,
-    register: bool,
-    marks: tuple[str, ...] = (),
-) -> Markup:
-    """Return the agenda with proposals, annexes, planned times and what came after the summons.
-
-    ``marks`` has one for each item; without them those that no summons has are marked.
-    """
-    texts = [item.blocks for item in items]
-    times = times_of(items, starts_at)
-    sent = any(item.sent_as for item in items)
-    marks = marks or tuple(
-        "Tillagt efter kallelsen" if sent and not item.sent_as else "" for item in items
-    )
-    return _part("agenda")(items, texts, day, agenda.KIND_WORDS, editable, times, marks, register)
-
-
 def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:
     """Return when each item is thought to come up; a summons has said it already."""
     planned = agenda.starting_times(starts_at, [item.details.planned_minutes for item in items])
     return [item.at or at for item, at in zip(items, planned, strict=True)]
-
-
-@lru_cache(maxsize=REMEMBERED)
-def people_part(
-    called: Convened, answers: tuple[tuple[int, ReplyAnswer | None], ...] = ()
-) -> Markup:
-    """Return who is called, with what each has answered."""
-    said = dict(answers)
-    columns = zip(("Ledamöter", "Ersättare", "Övriga", "För kännedom"), called, strict=True)
-    groups = [
-        (heading, [_person(p, said) for p in people]) for heading, people in columns if people
-    ]
-    return _part("people")(groups)
-
-
-def _person(called: Convenee, said: Mapping[int, ReplyAnswer | None]) -> dict[str, str]:
-    note = ", ".join(filter(None, (called.role, called.organisation)))
-    person = {"name": called.name, "note": note}
-    if called.person_id in said:
-        person["kind"], person["state"] = replying.answer_words(said[called.person_id])
-    return person
-
-
-@lru_cache(maxsize=REMEMBERED)
-def sendings_part(summonses: tuple[SummonsRow, ...], day: date) -> Markup:
-    """Return what has been sent, and how far each mail has come."""
-    return _part("sendings")([_sending(sent) for sent in summonses], day)
 
 
 def _recipient(one: RecipientRow) -> dict[str, str]:
@@ -232,7 +164,8 @@ def _recipient(one: RecipientRow) -> dict[str, str]:
     return {"name": one.name, "note": one.email, "kind": mark, "state": word}
 
 
-def _sending(sent: SummonsRow) -> dict[str, Any]:
+def sending_shown(sent: SummonsRow) -> dict[str, Any]:
+    """Return a summons that has been sent, and how far each mail has come."""
     return {
         "word": domain.SUMMONS_WORDS[sent.kind],
         "version": sent.version,
@@ -244,47 +177,3 @@ def _sending(sent: SummonsRow) -> dict[str, Any]:
         "delivered": delivered(sent.recipients),
         "recipients": [_recipient(one) for one in sent.recipients],
     }
-
-
-@lru_cache(maxsize=REMEMBERED)
-def events_part(events: tuple[StoryRow, ...], *, everything: bool) -> Markup:
-    """Return what has happened; what was done to a draft only to those who may read it."""
-    shown = [e for e in events if everything or e.action.startswith("meeting.")]
-    rows = [
-        {
-            "when": ui.moment(event.at),
-            "iso": event.at.isoformat(),
-            "who": event.who,
-            "text": event.sentence,
-        }
-        for event in shown
-    ]
-    return _part("events")(rows)
-
-
-@lru_cache(maxsize=REMEMBERED)
-def steps_part(
-    state: MeetingState,
-    planned_on: date,
-    held_on: date,
-    days: int | None,
-    taken: tuple[tuple[domain.MeetingEvent, datetime], ...],
-) -> Markup:
-    """Return the stepper with the days of what has been done and of what comes."""
-    made = journey.steps(
-        state,
-        planned_on=planned_on,
-        held_on=held_on,
-        summons_days=days,
-        taken={event: clock.day_of(at) for event, at in taken},
-    )
-    return _part("steps")(
-        [
-            {
-                "label": step.label,
-                "state": step.state,
-                "date": ("senast " if step.at_latest else "") + ui.day_and_month(step.day),
-            }
-            for step in made
-        ]
-    )

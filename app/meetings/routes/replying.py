@@ -1,6 +1,6 @@
 """Answering the summons, and what pages show of the answers."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Any
 
@@ -26,6 +26,7 @@ from app.meetings.queries.meetings import Convened, Convenee, MeetingWhole
 from app.meetings.queries.replies import called_by_column, is_called, reply_of
 from app.meetings.services import replying
 
+_Answers = Mapping[int, ReplyAnswer | None]  # by person
 _COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not asked
 
 
@@ -81,6 +82,20 @@ def _serving_note(row: ReplyRow, stand_in: ReplyRow | None) -> str:
     return ""
 
 
+def columns_of(called: Convened, said: _Answers) -> list[tuple[str, list[dict[str, str]]]]:
+    """Return who is called, column by column, with what each has answered."""
+    columns = zip(("Ledamöter", "Ersättare", "Övriga", "För kännedom"), called, strict=True)
+    return [(head, [_called(one, said) for one in people]) for head, people in columns if people]
+
+
+def _called(called: Convenee, said: _Answers) -> dict[str, str]:
+    note = ", ".join(filter(None, (called.role, called.organisation)))
+    person = {"name": called.name, "note": note}
+    if called.person_id in said:
+        person["kind"], person["state"] = answer_words(said[called.person_id])
+    return person
+
+
 def replies_part(whole: MeetingWhole, actor: Actor, *, office: bool) -> dict[str, Any] | None:
     """Return what the meeting's page shows of answers between the summons and the opening."""
     meeting = whole.meeting
@@ -102,7 +117,7 @@ def replies_part(whole: MeetingWhole, actor: Actor, *, office: bool) -> dict[str
         "silent": sum(row.answer is None for row in rows),
         "asked": len(rows),
         "lacks": _lacks(meeting, found) if office else [],
-        "by_person": tuple((row.person_id, row.answer) for row in rows) if follows else (),
+        "by_person": {row.person_id: row.answer for row in rows} if follows else {},
     }
 
 

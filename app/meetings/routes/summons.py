@@ -164,7 +164,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         rows=rows,
         read_by=f"{opened} av {len(rows)} har öppnat kallelsen i Klubba.",
         reminder=reminder(meeting),
-        sendings=parts.sendings_part(whole.summonses, meeting.day),
+        sendings=[*map(parts.sending_shown, whole.summonses)],
     )
 
 
@@ -244,7 +244,7 @@ def _read(meeting: Meeting, found: Summons) -> Answer:
         newest=newest_version,
         annexes=sent.annexes if sent else (),
         sending=found.version if apart or found.version != newest_version else None,
-        sendings=parts.sendings_part(sending.summonses(db.session(), meeting.id), meeting.day),
+        sendings=[*map(parts.sending_shown, sending.summonses(db.session(), meeting.id))],
     )
 
 

@@ -10,18 +10,18 @@ from flask import current_app, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association import queries as association_queries
-from app.kernel import clock, db
+from app.kernel import clock, db, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.hooks import PanelLink
 from app.kernel.mail_states import REFUSED
-from app.kernel.ui import short_date
 from app.kernel.web import Answer, see_other
 from app.meetings import domain, policies, queries, services
 from app.meetings.domain import MeetingState, Panel, PanelLack, journey
+from app.meetings.domain.agenda import KIND_WORDS
 from app.meetings.models import Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
-from app.meetings.queries import sending
+from app.meetings.queries import ItemRow, sending
 from app.meetings.queries.meetings import MeetingWhole, StoryRow, meeting_of_case
 from app.meetings.routes import may_open, meeting_for, pages, parts, replying
 from app.meetings.routes.summons import opened
@@ -72,10 +72,9 @@ def workspace(day: date) -> Answer:
         opened(whole.summonses[0].id)  # the letter leads here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
     answers, convener = replying.replies_part(whole, actor, office=office), meeting.convener
-    said = answers["by_person"] if answers else ()
+    said = answers["by_person"] if answers else {}
     # Answers stand beside those whom the forecast counts; a summons holds no more than names.
     called = whole.sent.convened if whole.sent and not said else whole.convened
-    marks = parts.since_sent_of(whole).marks if office else {}
     next_ = _next(meeting, panels, office=office)
     return render_template(
         "meetings/workspace.html",
@@ -86,13 +85,7 @@ def workspace(day: date) -> Answer:
         open=meeting.state in domain.AGENDA_OPEN,
         state_word=domain.STATE_WORDS[meeting.state],
         state_mark=parts.STATE_MARKS[meeting.state],
-        steps=parts.steps_part(
-            meeting.state,
-            meeting.case.opened_on,
-            meeting.day,
-            days,
-            tuple(whole.story.taken.items()),
-        ),
+        steps=_steps(whole, days),
         next=next_,
         missing=_missing(whole, panels, days, office=office)
         + (answers["lacks"] if answers else []),
@@ -104,18 +97,39 @@ def workspace(day: date) -> Answer:
         and not (next_ and next_["endpoint"] == _PAPERS)
         and may_open(_PAPERS, meeting),
         may_wish=meeting.state in domain.AGENDA_OPEN and actor.may(policies.WISH_MATTER, meeting),
-        agenda=parts.agenda_part(
-            whole.items,
-            meeting.day,
-            meeting.starts_at,
-            editable=office and meeting.state in domain.AGENDA_OPEN,
-            register=actor.may(READ_REGISTER),
-            marks=tuple(marks.get(item.id, "") for item in whole.items) if marks else (),
-        ),
-        people=parts.people_part(called, said),
+        kinds=KIND_WORDS,
+        times=parts.times_of(whole.items, meeting.starts_at),
+        marks=(office and parts.since_sent_of(whole).marks) or _added_late(whole.items),
+        register=actor.may(READ_REGISTER),
+        columns=replying.columns_of(called, said),
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
         called=len(called.everybody),
     )
+
+
+def _steps(whole: MeetingWhole, days: int | None) -> list[dict[str, str]]:
+    """Return the steps of a meeting, with the days of what has been done and of what comes."""
+    made = journey.steps(
+        whole.meeting.state,
+        planned_on=whole.meeting.case.opened_on,
+        held_on=whole.meeting.day,
+        summons_days=days,
+        taken={event: clock.day_of(at) for event, at in whole.story.taken.items()},
+    )
+    return [
+        {
+            "label": step.label,
+            "state": step.state,
+            "date": ("senast " if step.at_latest else "") + ui.day_and_month(step.day),
+        }
+        for step in made
+    ]
+
+
+def _added_late(items: Sequence[ItemRow]) -> dict[int, str]:
+    """Return a mark for each item that no summons has, once one has been sent."""
+    sent = any(item.sent_as for item in items)
+    return {item.id: "Tillagt efter kallelsen" for item in items if sent and not item.sent_as}
 
 
 @pages.get("/<day:day>/efter")
@@ -141,8 +155,13 @@ def events(day: date) -> Answer:
     """Show everything that has happened, the newest first."""
     meeting, actor = meeting_for(day, READ_MEETINGS), acting()
     whole = sending.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
-    part = parts.events_part(_story(whole), everything=actor.may(READ_AGENDA, meeting))
-    return render_template("meetings/events.html", meeting=meeting, events=part)
+    everything = actor.may(READ_AGENDA, meeting)  # what was done to a draft is for its readers
+    shown = [
+        {"when": ui.moment(e.at), "iso": e.at.isoformat(), "who": e.who, "text": e.sentence}
+        for e in _story(whole)
+        if everything or e.action.startswith("meeting.")
+    ]
+    return render_template("meetings/events.html", meeting=meeting, events=shown)
 
 
 def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:
@@ -207,7 +226,7 @@ def meeting_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     if meeting is None or not actor.may(READ_MEETINGS, meeting):
         return CasePanel()
     link = PanelLink(
-        f"{meeting.body.name} {short_date(meeting.day)}",
+        f"{meeting.body.name} {ui.short_date(meeting.day)}",
         url_for("meetings.workspace", day=meeting.day),
         state=domain.STATE_WORDS[meeting.state],
         kind=parts.STATE_MARKS[meeting.state],

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date
-from functools import lru_cache, partial
+from functools import partial
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any, cast
 
@@ -128,7 +128,7 @@ def decisions(year: int) -> Answer:
     return render_template(
         "minutes/decisions.html",
         year=year,
-        years=tuple(years),
+        years=list(years),
         number=len(rows) + len(before),
         rows=_listed(rows, before, [*filter(may, missing)], association.charter(session), year),
     )
@@ -156,14 +156,11 @@ def _listed(
     return [part for _, part in sorted(places, key=itemgetter(0))]
 
 
-@lru_cache(maxsize=256)
 def _gap_part(label: str, reason: str) -> Markup:
     """Return a row that tells why numbers are missing (rule NUM)."""
     return ui.part("minutes/_gap_row.html", label=label, reason=reason)
 
 
-# The same § always looks the same: it is rendered once (ADR 13).
-@lru_cache(maxsize=4096)
 def _decision_part(
     row: DecisionRow,
     pattern: str,
@@ -190,7 +187,6 @@ def _decision_part(
     )
 
 
-@lru_cache(maxsize=4096)
 def _earlier_part(row: earlier.EarlierDecisionRow, *, several: bool, register: bool) -> Markup:
     """Return a row of the list for a § from before Klubba."""
     return ui.part(

@@ -94,7 +94,6 @@ def test_the_number_of_a_case_is_a_link_for_those_who_may_open_it(
     db_session.query(AgendaItem).filter_by(meeting_id=seed.id, position=5).one().case = case
     make.send_summons(db_session, world, seed)
 
-    # One after the other, since what is rendered for one reader is remembered for the next.
     for user, opens in ((world.auditor, True), (world.board_users[3], False)):
         reader = browser_for(user)
         for address in (DAY, f"{DAY}/dagordning", f"{DAY}/las-handlingar"):

@@ -23,7 +23,7 @@ def test_it_is_a_date_that_knows_its_address():
     assert copy.copy(second) == second
 
 
-def test_two_meetings_of_a_day_are_told_apart_by_what_is_remembered():
+def test_two_meetings_of_a_day_are_told_apart_as_keys():
     first, second = Occasion.read("2017-02-24"), Occasion.read("2017-02-24-2")
     remembered = lru_cache(address_of)
 
