@@ -10,17 +10,8 @@ from datetime import date
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.books import documents, queries
-from app.books.domain import (
-    BOOK,
-    WAITING,
-    AccountChart,
-    BookEvent,
-    BookState,
-    charts,
-    checks,
-    outcome,
-)
+from app.books import documents, domain, queries
+from app.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
 from app.books.domain.ledger import Ledger, dimension_of
 from app.books.domain.lines import NOTES, StatementSection, as_read, own_key
 from app.books.domain.sie import LOST
@@ -83,14 +74,14 @@ def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
 
 
 def _advance(session: Session, actor: Actor, book: Book, event: BookEvent, did: str) -> None:
-    history.Stepping(BOOK)(session, actor, book, event, did, len(book.unplaced))
+    history.Stepping(domain.BOOK)(session, actor, book, event, did, len(book.unplaced))
 
 
 def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
     """Keep what a file says; one that is sent again while it waits is the same book."""
     _lock(session)
     known = queries.books(session)
-    same = [one for one in known if one.sha256 == brought.sha256 and one.state in WAITING]
+    same = [one for one in known if one.sha256 == brought.sha256 and one.state in domain.WAITING]
     if same:
         return same[0]
     ledger = replace(brought.ledger, names=_mended(brought.ledger.names, known))
@@ -135,7 +126,7 @@ class Period:
 def confirm(session: Session, *, actor: Actor, book: Book, version: int, period: Period) -> None:
     """Note what the books are of, and give them the places that earlier books have."""
     _lock(session, book, version)
-    if book.state not in WAITING or period.year_index not in book.ledger.years:
+    if book.state not in domain.WAITING or period.year_index not in book.ledger.years:
         raise DomainError("transition.not_allowed")
     checks.check_end(book.ledger.years[period.year_index], period.ends_on, clock.today())
     book.ends_on, book.year_index = period.ends_on, period.year_index
@@ -232,7 +223,7 @@ def _move(
 def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Let the tables read this book, instead of any other that ends on the same day."""
     _lock(session, book, version)
-    BOOK.next(book.state, BookEvent.USE, len(book.unplaced))
+    domain.BOOK.next(book.state, BookEvent.USE, len(book.unplaced))
     if former := queries.in_use_to(session, book.ends_on):
         _advance(session, actor, former, BookEvent.REPLACE, f"ersatte filen med {book.filename}")
     _advance(session, actor, book, BookEvent.USE, f"började använda {book.called}")
@@ -249,7 +240,7 @@ def withdraw(session: Session, *, actor: Actor, book: Book, version: int) -> Non
 def remove(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Remove a file that is not used and has not been replaced."""
     _lock(session, book, version)
-    if book.state not in WAITING:
+    if book.state not in domain.WAITING:
         raise DomainError("transition.not_allowed")
     _note(session, actor, book, "remove", f"tog bort filen {book.filename}", gone=True)
     session.delete(book)

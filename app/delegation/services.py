@@ -25,7 +25,6 @@ from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.kernel import clock, counters, history, texts, ui
 from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError
-from app.kernel.history import HasIdentity
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
@@ -44,7 +43,7 @@ _note = history.Noting("delegation")
 _COMMITTEE = "committee:"  # the version of its minutes that waits to be notified
 
 
-class Decided(HasIdentity, Protocol):
+class Decided(history.HasIdentity, Protocol):
     """A decision outside meetings, whichever way it was made."""
 
     body_id: Any

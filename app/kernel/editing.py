@@ -11,12 +11,11 @@ from sqlalchemy.orm import Session
 
 from app.kernel import history
 from app.kernel.errors import EditConflict
-from app.kernel.history import HasIdentity
 
 Both = tuple[str, str, str, str]  # form field name, Swedish label, mine, theirs
 
 
-class HasVersion(HasIdentity, Protocol):
+class HasVersion(history.HasIdentity, Protocol):
     """Any mapped object with optimistic locking."""
 
     version_id: int

@@ -12,7 +12,6 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 from app.kernel import clock, mail_states, storage
 from app.kernel.db import Base
 from app.kernel.hiding import LetterText
-from app.kernel.mail_states import LetterState
 
 LEASE = timedelta(minutes=45)  # longer than the slowest server may take for one letter
 KEPT_UP = timedelta(days=60)  # what did not arrive longer ago concerns nobody any more
@@ -86,7 +85,7 @@ def queue_mail(
     return message
 
 
-def letter_of(message: OutboxMessage) -> LetterState:
+def letter_of(message: OutboxMessage) -> mail_states.LetterState:
     """Return how far a letter has come, as pages show it."""
     return mail_states.letter_state(message.sent_at, message.failed_at, message.last_error)
 

@@ -11,7 +11,6 @@ from app.accounts.services.strong import confirm_strongly
 from app.association import queries as association_queries
 from app.association import services as association
 from app.association.domain.numbers import Numbered, NumberSeries
-from app.association.queries import SeatRow
 from app.delegation import services as outside
 from app.documents import engine, kinds
 from app.documents import services as documents
@@ -22,15 +21,8 @@ from app.kernel.errors import DomainError, sentence
 from app.kernel.words import counted, listed
 from app.minutes.domain.freezing import AttestedMinutes
 from app.per_capsulam import documents as papers
-from app.per_capsulam import domain, notifications, queries
+from app.per_capsulam import domain, models, notifications, queries
 from app.per_capsulam.domain import AskingFacts, FormAnswer, MatterAnswer, PcEvent, PcState, label
-from app.per_capsulam.models import (
-    PerCapsulamAnswer,
-    PerCapsulamDecision,
-    PerCapsulamPaper,
-    PerCapsulamVoter,
-)
-from app.per_capsulam.queries import Places
 from app.registry import queries as register
 from app.registry import services as registry
 from app.sealing import services as sealing
@@ -53,7 +45,7 @@ class QuestionFacts:
     case_id: int | None = None
 
 
-def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> PerCapsulamDecision:
+def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> models.PerCapsulamDecision:
     """Begin a question, as a draft that only the office sees.
 
     Raises:
@@ -62,7 +54,7 @@ def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> PerCapsu
     """
     if not association_queries.charter(session).per_capsulam:
         raise DomainError("per_capsulam.off")
-    made = PerCapsulamDecision(
+    made = models.PerCapsulamDecision(
         body_id=association_queries.board(session).id,
         created_at=clock.now(),
         created_by=actor.name,
@@ -82,7 +74,7 @@ def edit(session: Session, *, actor: Actor, decision_id: int, facts: QuestionFac
     _note(session, actor, found, "edited", "ändrade frågan")
 
 
-def _fill(session: Session, found: PerCapsulamDecision, facts: QuestionFacts) -> None:
+def _fill(session: Session, found: models.PerCapsulamDecision, facts: QuestionFacts) -> None:
     domain.check_question(facts.heading, facts.reason, considered=facts.considered)
     if facts.case_id:
         found.case_id = register.case(session, facts.case_id).id
@@ -95,7 +87,7 @@ def _fill(session: Session, found: PerCapsulamDecision, facts: QuestionFacts) ->
     found.deadline = facts.deadline
 
 
-def _draft(session: Session, decision_id: int) -> PerCapsulamDecision:
+def _draft(session: Session, decision_id: int) -> models.PerCapsulamDecision:
     found = queries.decision(session, decision_id, locked=True)
     if found.state is not PcState.DRAFT:
         raise DomainError("per_capsulam.frozen")
@@ -110,7 +102,7 @@ def add_paper(
     filename: str,
     content: bytes,
     title: str = "",
-) -> PerCapsulamPaper:
+) -> models.PerCapsulamPaper:
     """Add a paper to a draft; raises DomainError when the file is refused or the draft is sent."""
     found = _draft(session, decision_id)
     media_type = documents.check_upload(filename, content)
@@ -124,7 +116,7 @@ def add_paper(
         media_type=media_type,
         content=content,
     )
-    paper = PerCapsulamPaper(decision_id=found.id, file_version_id=stored.id, title=title)
+    paper = models.PerCapsulamPaper(decision_id=found.id, file_version_id=stored.id, title=title)
     session.add(paper)
     session.flush()
     session.refresh(found, ["papers"])
@@ -142,7 +134,7 @@ def remove_paper(session: Session, *, actor: Actor, decision_id: int, paper_id: 
     session.refresh(found, ["papers"])
 
 
-def lacking(session: Session, found: PerCapsulamDecision) -> list[str]:
+def lacking(session: Session, found: models.PerCapsulamDecision) -> list[str]:
     """Return the reasons that stop a draft from being sent, but for recusal."""
     return _reasons(queries.asking_facts(session, found, nobody_recused=True))
 
@@ -183,7 +175,7 @@ def send(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bo
         notifications.ask(session, found, voter)
 
 
-def _freeze(session: Session, found: PerCapsulamDecision) -> None:
+def _freeze(session: Session, found: models.PerCapsulamDecision) -> None:
     found.frozen = domain.frozen_text(
         association=association.name_of(session),
         body=found.body.name,
@@ -246,7 +238,7 @@ def answer(
     sha256 = found.frozen_sha256 or ""
     assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
     session.add(
-        PerCapsulamAnswer(
+        models.PerCapsulamAnswer(
             decision_id=found.id,
             voter_id=voter.id,
             frozen_sha256=sha256,
@@ -267,7 +259,9 @@ def answer(
         _end(session, actor, found, event, _BECAUSE[form].format(name=voter.name))
 
 
-def _voter(session: Session, found: PerCapsulamDecision, actor: Actor) -> PerCapsulamVoter:
+def _voter(
+    session: Session, found: models.PerCapsulamDecision, actor: Actor
+) -> models.PerCapsulamVoter:
     """Return the actor among those who answer for a place today and have not done so yet."""
     if found.state is not PcState.ASKED:
         raise DomainError("per_capsulam.not_asked")
@@ -304,18 +298,18 @@ def _watch(session: Session, decision_id: int) -> None:
             _remind(session, found, [voter for voter in seated if voter.id in asked_before])
 
 
-def _is_time(found: PerCapsulamDecision) -> bool:
+def _is_time(found: models.PerCapsulamDecision) -> bool:
     return clock.today() >= found.deadline - domain.REMIND_BEFORE and clock.local().hour >= _MORNING
 
 
 def _silent(
-    found: PerCapsulamDecision, voters: Iterable[PerCapsulamVoter]
-) -> list[PerCapsulamVoter]:
+    found: models.PerCapsulamDecision, voters: Iterable[models.PerCapsulamVoter]
+) -> list[models.PerCapsulamVoter]:
     answered = {one.voter_id for one in found.answers}
     return [voter for voter in voters if voter.id not in answered]
 
 
-def _lapse(session: Session, found: PerCapsulamDecision) -> None:
+def _lapse(session: Session, found: models.PerCapsulamDecision) -> None:
     places = queries.places(session, found)
     silent = [voter.name for voter in _silent(found, places.seated)]
     silent += [seat.name for seat, _ in places.new]
@@ -327,7 +321,7 @@ def _lapse(session: Session, found: PerCapsulamDecision) -> None:
 
 
 def _remind(
-    session: Session, found: PerCapsulamDecision, voters: Iterable[PerCapsulamVoter]
+    session: Session, found: models.PerCapsulamDecision, voters: Iterable[models.PerCapsulamVoter]
 ) -> None:
     found.reminded_at = clock.now()
     silent = _silent(found, voters)
@@ -358,7 +352,11 @@ _ENDS = {  # what the log says, and what people are told
 
 
 def _end(
-    session: Session, actor: Actor | None, found: PerCapsulamDecision, event: PcEvent, because: str
+    session: Session,
+    actor: Actor | None,
+    found: models.PerCapsulamDecision,
+    event: PcEvent,
+    because: str,
 ) -> None:
     """End a question without a decision, and tell those who are asked today and the office."""
     sentence, told = _ENDS[event]
@@ -370,7 +368,7 @@ def _end(
     _queue_outcome(session, found, told.format(because=because, name=name, urgent=urgent))
 
 
-def _queue_outcome(session: Session, found: PerCapsulamDecision, told: str) -> None:
+def _queue_outcome(session: Session, found: models.PerCapsulamDecision, told: str) -> None:
     if found.sent_at is None:
         return
     places = queries.places(session, found)
@@ -381,7 +379,7 @@ def _queue_outcome(session: Session, found: PerCapsulamDecision, told: str) -> N
         notifications.queue_outcome(session, found, email=email, name=name, told=told)
 
 
-def _decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) -> None:
+def _decide(session: Session, actor: Actor | None, found: models.PerCapsulamDecision) -> None:
     """Number and write the decision that all have answered, and queue it for notification.
 
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
@@ -415,14 +413,14 @@ def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -
 
 
 def _voter_of(
-    found: PerCapsulamDecision,
-    seat: SeatRow,
+    found: models.PerCapsulamDecision,
+    seat: association_queries.SeatRow,
     *,
     led_by: int | None,
-    replaces: PerCapsulamVoter | None = None,
-) -> PerCapsulamVoter:
+    replaces: models.PerCapsulamVoter | None = None,
+) -> models.PerCapsulamVoter:
     """Return the row of somebody who is asked, as the seat is today."""
-    return PerCapsulamVoter(
+    return models.PerCapsulamVoter(
         decision_id=found.id,
         person_id=seat.person_id,
         name=seat.name,
@@ -433,7 +431,7 @@ def _voter_of(
     )
 
 
-def _follow(session: Session, found: PerCapsulamDecision) -> Places:
+def _follow(session: Session, found: models.PerCapsulamDecision) -> queries.Places:
     """Ask those who have taken a place since the question was sent; return how the places stand.
 
     Who cannot log in or be written to yet is asked as soon as that is mended.
@@ -447,7 +445,7 @@ def _follow(session: Session, found: PerCapsulamDecision) -> Places:
     return queries.places(session, found)
 
 
-def _outcome(session: Session, found: PerCapsulamDecision) -> PcEvent | None:
+def _outcome(session: Session, found: models.PerCapsulamDecision) -> PcEvent | None:
     """Return what the answers make happen; nothing is decided while somebody is not asked."""
     event = domain.event_after(queries.answers_of(found), len(found.holders))
     if event is PcEvent.DECIDE and not queries.places(session, found).complete:
@@ -484,9 +482,9 @@ def call_in(
 def _ask(
     session: Session,
     actor: Actor | None,
-    found: PerCapsulamDecision,
-    seat: SeatRow,
-    before: PerCapsulamVoter | None,
+    found: models.PerCapsulamDecision,
+    seat: association_queries.SeatRow,
+    before: models.PerCapsulamVoter | None,
 ) -> None:
     led_by = queries.leader(queries.regulars(session, found.body_id))
     voter = _voter_of(found, seat, led_by=led_by, replaces=before)
@@ -511,7 +509,7 @@ def verify_answers(session: Session) -> Iterable[Verified]:
     yield Verified(f"{len(sent)} frågor per capsulam", findings)
 
 
-def _faults(found: PerCapsulamDecision) -> Iterator[Finding]:
+def _faults(found: models.PerCapsulamDecision) -> Iterator[Finding]:
     place = f"per_capsulam_decision {found.id}"
     if domain.hash_of(found.frozen or "") != found.frozen_sha256:
         yield Finding(place, "Den låsta frågan har ändrats sedan den skickades.")

@@ -16,7 +16,6 @@ from app.followup import services as followup
 from app.followup.domain import InitiativeState
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor, office
-from app.kernel.editing import shown
 from app.kernel.errors import DomainError
 from app.kernel.finding import numbers_shown
 from app.registry import services as registry
@@ -89,7 +88,7 @@ def save(
         EditConflict: when somebody else saved first.
     """
     own, sheet = _open(session, initiative, number)
-    given = {name: answers[name] for name in sheet.questions if shown(answers.get(name))}
+    given = {name: answers[name] for name in sheet.questions if editing.shown(answers.get(name))}
     for name, value in given.items():
         if isinstance(value, str):
             _refuse_numbers(value, name)

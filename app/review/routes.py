@@ -29,7 +29,6 @@ from app.minutes.domain.freezing import attestation_dates
 from app.minutes.domain.terms import SIGNER_WORDS, PanelAct, ParagraphPanel
 from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES, signs
 from app.review import domain, queries, services
-from app.review.domain import Difference, ReadingRow
 from app.review.forms import CommentForm, RefusalForm
 from app.review.models import ReviewComment
 
@@ -187,7 +186,7 @@ class Beside:
     place: int
     label: str
     comments: tuple[ReviewComment, ...]
-    changes: tuple[Difference, ...]
+    changes: tuple[domain.Difference, ...]
     new: bool
     form: CommentForm | None
 
@@ -246,7 +245,7 @@ def _newer(version: MinutesVersion) -> int | None:
 
 
 def _earlier(
-    readings: list[ReadingRow], version: MinutesVersion, person_id: int
+    readings: list[domain.ReadingRow], version: MinutesVersion, person_id: int
 ) -> MinutesVersion | None:
     """Return the version that a signer read last before this one, None for the first."""
     before = [
@@ -291,7 +290,7 @@ def _comment_form(
 
 
 def _signers(
-    version: MinutesVersion, readings: list[ReadingRow], ready_now: set[int]
+    version: MinutesVersion, readings: list[domain.ReadingRow], ready_now: set[int]
 ) -> list[dict[str, Any]]:
     addresses = queries.addresses(db.session(), version.id)
     last = {row.person_id: row for row in readings}  # the newest of each comes last
@@ -310,7 +309,7 @@ def _signers(
     ]
 
 
-def _since(reading: ReadingRow | None, version: MinutesVersion) -> str:
+def _since(reading: domain.ReadingRow | None, version: MinutesVersion) -> str:
     """Return what has changed since a signer read an earlier version."""
     if reading is None or reading.version_id == version.id:
         return ""

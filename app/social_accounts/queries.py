@@ -31,7 +31,6 @@ from app.social_accounts import models
 from app.social_accounts.domain import DOCUMENT_WORDS, GoalDocument, equivalents, gender, goals
 from app.social_accounts.domain import chapters as telling
 from app.social_accounts.domain.examples import CHAIRS, ExampleState
-from app.social_accounts.domain.gender import Compared, Pair
 from app.social_accounts.domain.goals import ASKED, Area, Reading, Yardstick
 from app.social_accounts.domain.participants import Participants, participants
 from app.social_accounts.models import EquivalentsFile, GoalArea, GoalYear, GoodExample
@@ -125,21 +124,21 @@ class Sources:
         return list(self.session.scalars(asked.order_by(GoodExample.id)))
 
     @cached_property
-    def measures(self) -> list[Compared]:
+    def measures(self) -> list[gender.Compared]:
         """Return the gender measures as they come out."""
         return [
             gender.compared(one.name, one.source, self._pair(one), self.least)
             for one in self.plan.measures
         ]
 
-    def _pair(self, measure: models.GenderMeasure) -> Pair | None:
+    def _pair(self, measure: models.GenderMeasure) -> gender.Pair | None:
         if measure.women is not None:
-            return db.part(Pair, measure)
+            return db.part(gender.Pair, measure)
         if found := self.key_figures.get(measure.source):
             women, men = (found.genders.get(one) for one in (Gender.WOMEN, Gender.MEN))
             if women and men:
-                return Pair(women.part, men.part, women.whole, men.whole)
-            return Pair(0, 0, hidden=None in found.genders.values())
+                return gender.Pair(women.part, men.part, women.whole, men.whole)
+            return gender.Pair(0, 0, hidden=None in found.genders.values())
         source = gender.SOURCES.get(measure.source)
         if source and source.origin == goals.REPORTS and self.participants:
             return self.participants.pair(measure.source)
@@ -269,11 +268,11 @@ def _outcome(kept: dict[str, Any]) -> JudgedGoal:
     return JudgedGoal(**kept | {"verdict": GoalVerdict(kept["verdict"])})
 
 
-def measures(session: Session, found: GoalYear) -> list[Compared]:
+def measures(session: Session, found: GoalYear) -> list[gender.Compared]:
     """Return the measures of the gender index; as they were frozen, if they are."""
     if found.final_at is None:
         return Sources(session, found).measures
-    return [Compared(**one) for one in json.loads(found.frozen)["measures"]]
+    return [gender.Compared(**one) for one in json.loads(found.frozen)["measures"]]
 
 
 def goals_table(session: Session, year: int, *, results: bool) -> Table | None:

@@ -1,7 +1,5 @@
 """Calls and the year's frame; and beginning an application by a one-time link."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable
 from dataclasses import asdict, dataclass

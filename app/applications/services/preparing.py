@@ -9,15 +9,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
-from app.applications import notifications, queries
-from app.applications.domain import (
-    Access,
-    ApplicationEvent,
-    ApplicationKind,
-    ApplicationState,
-    Stance,
-    preparing,
-)
+from app.applications import domain, notifications, queries
+from app.applications.domain import preparing
 from app.applications.domain.granting import asked
 from app.applications.domain.preparing import Sitting
 from app.applications.models import Application, Opinion, Preparation
@@ -45,7 +38,7 @@ def ask(
     """
     what, ends = asked(matter_of(application), application.applied_ore), ""
     earlier = application.extends
-    if application.kind is ApplicationKind.EXTENSION and earlier and earlier.ends_on:
+    if application.kind is domain.ApplicationKind.EXTENSION and earlier and earlier.ends_on:
         ends = f" Insatsen är beviljad till och med den {day_words(earlier.ends_on)}."
     due = f" senast den {day_words(by_when)}" if by_when else ""
     return notifications.mail(
@@ -129,8 +122,8 @@ def assign(
 def _begin(session: Session, actor: Actor, application: Application, body: Body) -> None:
     """Take the application into preparation, or lay aside the round that goes on."""
     sentence = f"gav ansökan till {body.name} för beredning"
-    if application.state is not ApplicationState.IN_PREPARATION:
-        advance(session, actor, application, ApplicationEvent.PREPARE, sentence)
+    if application.state is not domain.ApplicationState.IN_PREPARATION:
+        advance(session, actor, application, domain.ApplicationEvent.PREPARE, sentence)
         return
     earlier = rows.open_preparation(session, application.id)
     if earlier is not None:
@@ -175,7 +168,7 @@ def set_position(
     actor: Actor,
     application_id: int,
     version: int,
-    stance: Stance | None,
+    stance: domain.Stance | None,
     ore: int | None = None,
     text: str = "",
     notes: str = "",
@@ -219,7 +212,10 @@ def close(session: Session, *, actor: Actor, application_id: int) -> Application
             position, or while a completion is waited for.
     """
     found = opinions.going_on(rows.open_preparation(session, application_id))
-    event, sentence = ApplicationEvent.MAKE_READY, f"avslutade beredningen i {found.body.name}"
+    event, sentence = (
+        domain.ApplicationEvent.MAKE_READY,
+        f"avslutade beredningen i {found.body.name}",
+    )
     waits = found.position is None
     advance(session, actor, found.application, event, sentence, opinions_open=waits)
     found.closed_at = clock.now()
@@ -237,10 +233,12 @@ def go_without(session: Session, *, actor: Actor, application_id: int, reason: s
         raise DomainError("preparation.reason_missing", field="reason")
     application = queries.application(session, application_id)
     refuse_personal_numbers(session, letter_place(application), IN_OPINION, reason=reason)
-    if application.state is not ApplicationState.REGISTERED:
+    if application.state is not domain.ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
     sentence = f"lämnade ansökan till styrelsen utan beredning: {reason}"
-    advance(session, actor, application, ApplicationEvent.MAKE_READY, sentence, reason=reason)
+    advance(
+        session, actor, application, domain.ApplicationEvent.MAKE_READY, sentence, reason=reason
+    )
     return application
 
 
@@ -252,7 +250,7 @@ def take_back(session: Session, *, actor: Actor, application_id: int) -> Applica
     """
     application = queries.application(session, application_id)
     sentence = "tog tillbaka ansökan till beredningen"
-    advance(session, actor, application, ApplicationEvent.TAKE_BACK, sentence)
+    advance(session, actor, application, domain.ApplicationEvent.TAKE_BACK, sentence)
     last = rows.last_preparation(session, application_id)
     if last is not None:
         last.closed_at = None
@@ -279,7 +277,9 @@ def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
     return tuple(found)
 
 
-def own_hints(session: Session, *, access: Access, person_id: int, member: str) -> tuple[str, ...]:
+def own_hints(
+    session: Session, *, access: domain.Access, person_id: int, member: str
+) -> tuple[str, ...]:
     """Return what points to a recusal of a member organisation or of who writes for it."""
     about = preparing.involved(queries.answers(session, access.application_id))
     person = accounts.person(session, person_id)

@@ -13,7 +13,6 @@ from sqlalchemy.orm import Session
 from app.budget import documents, forms, queries, routes, services
 from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET, pasting, weighing
 from app.budget.domain import plan as rules
-from app.budget.domain.plan import BudgetPlan, BudgetState
 from app.budget.models import Budget
 from app.budget.queries import outlook
 from app.budget.services import adopting
@@ -77,7 +76,7 @@ def _page(year: int, row: Budget | None = None) -> Answer:
     row = row or every[0]
     plan = queries.plan_of(session, row)
     standing = registry.matter_meetings(session, found.case_id or 0) if row.clause else ()
-    holding = next((one for one in every if one.state is BudgetState.ADOPTED), None)
+    holding = next((one for one in every if one.state is rules.BudgetState.ADOPTED), None)
     since = holding.decided_on + timedelta(days=1) if holding and holding.decided_on else date.min
     events = history.events(session, found)
     last = next((one for one in events if one.action in _TO_AND_FROM_THE_BOARD), None)
@@ -103,7 +102,7 @@ def _page(year: int, row: Budget | None = None) -> Answer:
     )
 
 
-def _weighed(session: Session, plan: BudgetPlan) -> dict[str, Any]:
+def _weighed(session: Session, plan: rules.BudgetPlan) -> dict[str, Any]:
     """Return what should be known of the latest version: its equity, and what speaks against it."""
     equity = None if plan.adopted else outlook.equity(session, plan)
     cautions = [
@@ -115,7 +114,7 @@ def _weighed(session: Session, plan: BudgetPlan) -> dict[str, Any]:
     return {"cautions": cautions, "equity": equity}
 
 
-def _cautions(session: Session, plan: BudgetPlan) -> Iterator[tuple[str, str, int]]:
+def _cautions(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, str, int]]:
     """Yield where a version differs from what is decided or booked, with the page that shows it."""
     for year, text in weighing.shortfalls(plan, outlook.granted(session, plan.year)):
         yield text, "outlook.year", year
@@ -149,7 +148,7 @@ def write(year: int, number: int) -> Answer:
     """Type or paste the amounts of a draft."""
     session, row = db.session(), _version(year, number)
     posted, act = request.method == "POST", request.form.get("do", "save")
-    if row.state is not BudgetState.DRAFT and not posted:
+    if row.state is not rules.BudgetState.DRAFT and not posted:
         return see_other(".show", year=year, number=number)
     if act == "save" and request.form.get("pasted", "").strip():  # to be seen before it is saved
         act = "paste"
@@ -197,7 +196,7 @@ def write(year: int, number: int) -> Answer:
 def propose(year: int, number: int) -> Answer:
     """Put a version on the agenda of one of the board's meetings."""
     session, row = db.session(), _version(year, number)
-    if row.state is BudgetState.ADOPTED:
+    if row.state is rules.BudgetState.ADOPTED:
         return see_other(".show", year=year, number=number)
     form = forms.ProposeForm(version=_seen(year))
     form.meeting.choices = {

@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.association.domain import PartyType
 from app.decisions import domain, queries
-from app.decisions.queries import AwardRow
 from app.disclosure import queries as disclosure
 from app.disclosure.domain import anchor, masking, matters
 from app.disclosure.queries import NewestRow
@@ -128,7 +127,7 @@ def show(day: date, place: str) -> Answer:
 
 
 def _published(
-    session: Session, minutes: NewestRow, place: str, rows: Sequence[AwardRow]
+    session: Session, minutes: NewestRow, place: str, rows: Sequence[queries.AwardRow]
 ) -> Answer:
     for paragraph in minutes.data["paragrafer"]:
         if domain.place_of(paragraph["nummer"]) == place and paragraph["beslut"]:
@@ -149,7 +148,7 @@ def _published(
 
 
 def _page(
-    met: NewestRow | AwardRow,
+    met: NewestRow | queries.AwardRow,
     label: str,
     number: int | None,
     awards: Sequence[domain.Award],
@@ -263,7 +262,7 @@ def appeal_of(ends: Ends, meeting_id: int, number: int | None, today: date) -> d
     return domain.appeal(last_day, today, posted=posted, written=ui.day_and_month(last_day))
 
 
-def announced(rows: Iterable[AwardRow], ends: Ends) -> list[AwardRow]:
+def announced(rows: Iterable[queries.AwardRow], ends: Ends) -> list[queries.AwardRow]:
     """Return the grants whose notice has gone up before any minutes were published."""
     return [
         row for row in rows if row.public_immediately and (row.meeting_id, row.immediate) in ends
@@ -271,7 +270,7 @@ def announced(rows: Iterable[AwardRow], ends: Ends) -> list[AwardRow]:
 
 
 def lines(
-    session: Session, today: date, minutes: Sequence[NewestRow], awards: Sequence[AwardRow]
+    session: Session, today: date, minutes: Sequence[NewestRow], awards: Sequence[queries.AwardRow]
 ) -> list[DecisionLine]:
     """Return a line for each decision, the latest meeting first and then in the order of the §§."""
     meetings = {one.meeting_id for one in minutes} | {one.meeting_id for one in awards}
@@ -293,7 +292,7 @@ def lines(
 def _line(
     minutes: NewestRow,
     paragraph: dict[str, Any],
-    awards: Iterable[AwardRow],
+    awards: Iterable[queries.AwardRow],
     ends: Ends,
     today: date,
 ) -> DecisionLine | None:
@@ -312,7 +311,7 @@ def _line(
 
 
 def awards_in(
-    meeting_id: int, paragraph: dict[str, Any], rows: Iterable[AwardRow]
+    meeting_id: int, paragraph: dict[str, Any], rows: Iterable[queries.AwardRow]
 ) -> list[domain.Award]:
     """Return what a published § made of applications, as far as it tells of them itself."""
     here = (meeting_id, paragraph["nummer"])
@@ -321,7 +320,7 @@ def awards_in(
     )
 
 
-def _granted(row: AwardRow, ends: Ends, today: date) -> DecisionLine:
+def _granted(row: queries.AwardRow, ends: Ends, today: date) -> DecisionLine:
     return DecisionLine(
         when=_when(row.meeting_on, row.label, today),
         text=row.award.headline,

@@ -19,8 +19,7 @@ from app.kernel.outbox import queue_mail
 from app.kernel.settings import full_address
 from app.kernel.ui import clock_time, long_date
 from app.meetings import queries
-from app.meetings.domain import ANSWER_WORDS, ReplyAnswer
-from app.meetings.domain.replying import may_answer, shift
+from app.meetings.domain import ANSWER_WORDS, ReplyAnswer, replying
 from app.meetings.models import Meeting, Reply
 from app.meetings.queries.meetings import Convened, moves
 from app.meetings.queries.replies import (
@@ -147,7 +146,7 @@ def give_answer(
     queries.lock_meeting(session, meeting.id)
     session.refresh(meeting, ["state", "held_on"])
     row = reply_of(session, meeting_id=meeting.id, person_id=person_id)
-    if not may_answer(meeting.state, meeting.held_on, clock.today()):
+    if not replying.may_answer(meeting.state, meeting.held_on, clock.today()):
         raise DomainError("reply.closed")
     if row.asked_for != meeting.held_on:
         raise DomainError("reply.moved")
@@ -188,7 +187,7 @@ def _settle(
     rows = reply_rows(session, meeting.id)
     seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
     called = called_by_seats(seats, rows)
-    found = shift(called)
+    found = replying.shift(called)
     regulars = {one.person_id for one in called if one.regular}
     substitutes = {one.person_id for one in called if one.substitute}
     of = {row.person_id: row for row in rows}

@@ -26,9 +26,8 @@ from app.kernel.settings import full_address
 from app.kernel.words import counted
 from app.meetings import documents as papers
 from app.meetings import domain, notifications, queries
-from app.meetings.domain import MeetingEvent, MeetingFacts, SummonsKind
+from app.meetings.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.domain.by_link import PACKET_WAIT
-from app.meetings.domain.changes import only_called_changed
 from app.meetings.domain.journey import annex_files, finds_in_summons
 from app.meetings.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.notifications import ABOUT, Letter
@@ -72,7 +71,7 @@ def whom_it_concerns(
         return Concerned(tuple(called), new=new)
     removed = tuple(who_got(row for row in had.values() if row.person_id not in now))
     added = tuple(person for person in called if person.person_id in new)
-    alike = only_called_changed(newest.data, context)
+    alike = changes.only_called_changed(newest.data, context)
     if not alike or not (added or removed):
         return Concerned(tuple(called), (), removed, new)
     return Concerned(added, tuple(had[one] for one in had if one in now), removed, new)

@@ -17,7 +17,6 @@ from app.association.domain.numbers import Numbered, NumberSeries
 from app.documents import services as documents
 from app.documents.engine import Rendered
 from app.documents.kinds import OMEDELBAR_JUSTERING, PROTOKOLL, DocumentKind
-from app.documents.services import RenderedFile
 from app.kernel import clock, counters, history, occasion
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -26,8 +25,7 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.minutes import queries
-from app.minutes.domain import freezing
-from app.minutes.domain.attending import unseated
+from app.minutes.domain import attending, freezing
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes, SignerFacts, signers
 from app.minutes.domain.immediate import (
@@ -66,7 +64,7 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
 def without_seat(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return those present whose seat has been ended since the meeting was opened (rule F11)."""
     seats = association.seats_at(session, body_id=facts.body_id, day=facts.held_on)
-    return list(unseated(facts, {seat.person_id for seat in seats}))
+    return list(attending.unseated(facts, {seat.person_id for seat in seats}))
 
 
 def fingerprint(session: Session, facts: MinutesFacts) -> str:
@@ -263,17 +261,17 @@ def unlock(
     return frozen
 
 
-def render_minutes(session: Session, day: date, _paragraph: int | None) -> RenderedFile:
+def render_minutes(session: Session, day: date, _paragraph: int | None) -> documents.RenderedFile:
     """Return the minutes of a day for the command line: as frozen, or as they would be now."""
     meeting = meetings.meeting_on(session, day)
     frozen = queries.current_version(session, meeting.id)
     filename = f"protokoll-{day.isoformat()}.docx"
     if frozen is not None:
         content = documents.content(frozen.file_version)
-        return RenderedFile(filename, Rendered(content, frozen.sha256, ()))
+        return documents.RenderedFile(filename, Rendered(content, frozen.sha256, ()))
     facts = queries.minutes_whole(session, meeting.id)
     rendered = documents.fill(session, PROTOKOLL, access.whole_context(session, facts))
-    return RenderedFile(f"utkast-{filename}", rendered)
+    return documents.RenderedFile(f"utkast-{filename}", rendered)
 
 
 def paragraph_series(session: Session, year: int) -> list[NumberSeries]:

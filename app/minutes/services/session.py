@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association import queries as association_queries
-from app.association.queries import SeatRow
 from app.kernel import clock
 from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError, NotFound
@@ -88,7 +87,7 @@ def _roster(session: Session, meeting: Meeting) -> list[Attendance]:
     return people
 
 
-def _seated(seat: SeatRow) -> Attendance:
+def _seated(seat: association_queries.SeatRow) -> Attendance:
     capacity = _CAPACITIES[seat.role]
     return Attendance(
         person_id=seat.person_id,
@@ -98,7 +97,7 @@ def _seated(seat: SeatRow) -> Attendance:
     )
 
 
-def _official(seat: SeatRow) -> Attendance:
+def _official(seat: association_queries.SeatRow) -> Attendance:
     return Attendance(
         person_id=seat.person_id,
         capacity=Capacity.OFFICIAL,

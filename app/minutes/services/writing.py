@@ -14,7 +14,6 @@ from app.documents.engine import is_marked_up, prose_lines
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.history import AuditEntry
 from app.kernel.texts import att_clauses
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
@@ -270,7 +269,7 @@ def remove_paragraph(
         meetings.case_left(session, actor=actor, case_id=case_id, but_for=meeting.id)
 
 
-def put_back(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:
+def put_back(session: Session, actor: Actor, meeting: Meeting, entry: history.AuditEntry) -> None:
     """Make a § anew from what the log says of the one that was removed.
 
     Raises:

@@ -32,7 +32,6 @@ from app.kernel.authz import PUBLIC, requires
 from app.kernel.hooks import PanelLink
 from app.kernel.web import Answer
 from app.publication import domain, queries, services
-from app.publication.queries import MeetingNotice, NoticeRow
 from app.publication.services import proving
 from app.publication.services.proving import Window
 
@@ -41,7 +40,7 @@ site = Blueprint("site", __name__)
 notices = Blueprint("notices", __name__, url_prefix="/anslagstavla")
 
 
-def lead_of(posting: NoticeRow) -> str:
+def lead_of(posting: queries.NoticeRow) -> str:
     """Return what has been announced, a sentence."""
     if posting.immediate:
         return (
@@ -51,7 +50,7 @@ def lead_of(posting: NoticeRow) -> str:
     return "Justeringen av protokollet har tillkännagetts på förbundets anslagstavla."
 
 
-def facts_of(posting: NoticeRow) -> list[tuple[str, str]]:
+def facts_of(posting: queries.NoticeRow) -> list[tuple[str, str]]:
     """Return everything that a notice has to tell (rule K19)."""
     days = [ui.swedish_date(date.fromisoformat(day)) for day in posting.dates.split("–")]
     return [
@@ -88,7 +87,7 @@ class FeedEntry:
     lines: tuple[str, ...]
 
 
-def _notice(one: NoticeRow, number: str) -> FeedEntry:
+def _notice(one: queries.NoticeRow, number: str) -> FeedEntry:
     broken = (_BROKEN,) if one.broken_at else ()
     facts = tuple(f"{term}: {value}" for term, value in facts_of(one))
     return FeedEntry(
@@ -101,7 +100,7 @@ def _notice(one: NoticeRow, number: str) -> FeedEntry:
     )
 
 
-def _meeting(one: MeetingNotice, number: str, page: str) -> FeedEntry:
+def _meeting(one: queries.MeetingNotice, number: str, page: str) -> FeedEntry:
     at = _moment(one.summoned_at or domain.midnight(clock.today()))
     told = f"Kl. {ui.clock_time(one.starts_at)}, {one.place}"
     off = "Inställt: " if one.cancelled else ""
@@ -195,9 +194,9 @@ def index() -> Answer:
 # The same notices always look the same: they are rendered once for everybody (ADR 13).
 @lru_cache(maxsize=16)
 def _board(
-    notices: tuple[NoticeRow, ...],
+    notices: tuple[queries.NoticeRow, ...],
     readable: tuple[tuple[int, PanelLink], ...],
-    meetings: tuple[MeetingNotice, ...],
+    meetings: tuple[queries.MeetingNotice, ...],
     appeal: str,
 ) -> Markup:
     links = dict(readable)
@@ -264,7 +263,7 @@ def accessibility() -> Answer:
     return render_template("publication/accessibility.html")
 
 
-def _shown(posting: NoticeRow) -> dict[str, Any]:
+def _shown(posting: queries.NoticeRow) -> dict[str, Any]:
     return {
         "id": posting.id,  # what the watch looks for (rule K20)
         "title": posting.title,

@@ -11,25 +11,9 @@ from typing import Any
 
 from app.applications.domain.agreeing import GrantedLine
 from app.figures import domain
-from app.figures.domain import (
-    GENDERS,
-    BreakdownChoice,
-    FigureCount,
-    Gender,
-    Listing,
-    Measure,
-    ongoing,
-    total,
-)
+from app.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
 from app.figures.domain import goals as judging
-from app.figures.domain.goals import (
-    COMPUTED,
-    VERDICT_WORDS,
-    GoalResult,
-    GoalVerdict,
-    JudgedGoal,
-    reaches,
-)
+from app.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.figures.domain.showing import number
 from app.kernel.errors import DomainError, sentence
 from app.kernel.money import kronor
@@ -199,10 +183,10 @@ class Sheet:
         yield "own_ongoing", Question("Pågående vid periodens slut enligt er egen lista")
 
     def _about_goals(self) -> Iterator[tuple[str, Question]]:
-        verdicts = {one.value: word for one, word in VERDICT_WORDS.items()}
+        verdicts = {one.value: word for one, word in judging.VERDICT_WORDS.items()}
         if self.period.final:
             del verdicts[GoalVerdict.OPEN]  # rule GOAL
-        measures = {"": "Vi skriver resultatet själva", **COMPUTED}
+        measures = {"": "Vi skriver resultatet själva", **judging.COMPUTED}
         for key in self.goals:
             if self.individual:
                 yield f"{key}-measure", Question("Hur mäts det?", Sort.MEASURE, choices=measures)
@@ -340,9 +324,9 @@ def _nobody(sheet: Sheet) -> Iterator[DomainError]:
 def _flow(sheet: Sheet) -> Iterator[DomainError]:
     """Let nobody end who was not there, now or in a later report (rule FLOW)."""
     rows = sheet.rows
-    for at, (gender, who) in enumerate(GENDERS.items()):
+    for at, (gender, who) in enumerate(domain.GENDERS.items()):
         left, ended, field = rows["ongoing"][at], rows["ended"][at], f"ended-{gender}"
-        lowest = min(accumulate((ongoing(one, gender) for one in sheet.later), initial=left))
+        lowest = min(accumulate((domain.ongoing(one, gender) for one in sheet.later), initial=left))
         if left < 0:
             yield DomainError("report.flow", field=field, who=who, ended=ended, there=left + ended)
         elif lowest < 0:
@@ -366,7 +350,7 @@ def _apart(whole: int, parts: int) -> dict[str, str]:
 
 def _reasons(sheet: Sheet) -> Iterator[DomainError]:
     """Let the reasons add up to those who ended, gender by gender (rule ENDS)."""
-    for at, (gender, who) in enumerate(GENDERS.items()):
+    for at, (gender, who) in enumerate(domain.GENDERS.items()):
         whole, parts = sheet.rows["ended"][at], sheet.rows["reasons"][at]
         if whole != parts:
             field = f"why-{sheet.reasons[0].key}-{gender}"
@@ -375,7 +359,7 @@ def _reasons(sheet: Sheet) -> Iterator[DomainError]:
 
 def _referrers(sheet: Sheet) -> Iterator[DomainError]:
     """Let the referrals add up to the new (rule ENDS)."""
-    whole, parts = sum(sheet.rows["new"]), total(sheet.counts, Measure.REFERRED)
+    whole, parts = sum(sheet.rows["new"]), domain.total(sheet.counts, Measure.REFERRED)
     if whole != parts:
         field = f"from-{sheet.referrers[0].key}"
         yield DomainError("report.referrers", field=field, **_apart(whole, parts))
@@ -400,7 +384,7 @@ def _goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
     elif (
         goal.verdict is GoalVerdict.REACHED
         and not goal.comment
-        and reaches(goal.target, result) is False
+        and judging.reaches(goal.target, result) is False
     ):
         yield DomainError("goal.disagrees", field=f"{key}-verdict", **about)
 
@@ -451,10 +435,12 @@ def live_texts(sheet: Sheet, unread: Mapping[str, str]) -> dict[str, str]:
     """
     found: dict[str, str] = {}
     for name, row in sheet.rows.items():
-        found |= {f"{name}-{gender}": number(n) for gender, n in zip(GENDERS, row, strict=True)}
+        found |= {
+            f"{name}-{gender}": number(n) for gender, n in zip(domain.GENDERS, row, strict=True)
+        }
         found[name] = number(sum(row))
-    found["referred"] = number(total(sheet.counts, Measure.REFERRED))
-    found["used"] = kronor(total(sheet.counts, Measure.USED))
+    found["referred"] = number(domain.total(sheet.counts, Measure.REFERRED))
+    found["used"] = kronor(domain.total(sheet.counts, Measure.USED))
     checks = {"flow": _flow(sheet), "reasons": _reasons(sheet), "referrers": _referrers(sheet)}
     checks["forecast"] = _forecast(sheet)
     for key in sheet.goals:

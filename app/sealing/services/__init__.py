@@ -25,7 +25,6 @@ from app.kernel.settings import settings
 from app.sealing import queries
 from app.sealing.domain import SealCheck
 from app.sealing.models import PdfExport
-from app.sealing.queries import FinishedPdf
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -197,7 +196,7 @@ def verify_pdfs(session: Session) -> list[Verified]:
     return [Verified(f"{len(found)} PDF-filer för arkivet, varav {sealed} med sigill", findings)]
 
 
-def _faults(pdf: FinishedPdf) -> Iterator[str]:
+def _faults(pdf: queries.FinishedPdf) -> Iterator[str]:
     name = pdf.stored.filename
     try:
         content = documents.content(pdf.stored)

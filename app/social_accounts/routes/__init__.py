@@ -9,23 +9,20 @@ from app.figures.domain.prose import ProseField
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.forms import Form, chosen_id
-from app.kernel.history import HasIdentity
 from app.kernel.web import BOTH, Answer, see_done, see_other, year_tabs
 from app.kernel.words import counted, listed
 from app.social_accounts import forms, queries, services
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, USUAL_AREAS, chapters, goals
-from app.social_accounts.domain.goals import Area, Scale
 from app.social_accounts.models import GoalYear
-from app.social_accounts.queries import Sources, questions
 
 pages = Blueprint("social_accounts", __name__)
 NUMBER = "<int(fixed_digits=4, min=2000, max=2100):year>"
 YEAR = f"/mal/{NUMBER}"
-R = TypeVar("R", bound=HasIdentity)
+R = TypeVar("R", bound=history.HasIdentity)
 _SHOW_AS = {
-    Scale.SHARE: "Del och helhet, till exempel 28 av 92 svarande. Procenten räknas fram.",
-    Scale.NUMBER: "Ett antal, till exempel 5.",
-    Scale.YES: "",
+    goals.Scale.SHARE: "Del och helhet, till exempel 28 av 92 svarande. Procenten räknas fram.",
+    goals.Scale.NUMBER: "Ett antal, till exempel 5.",
+    goals.Scale.YES: "",
 }
 _COMES_FROM = {
     goals.REPORTS: "Resultatet räknas fram när insatserna har rapporterat deltagare för året.",
@@ -76,13 +73,13 @@ def _starts(year: int) -> dict[str, tuple[str, str]]:
     return {services.LAST_YEAR: (f"Målen för {before.year}", copied), **found}
 
 
-def _lacks(plan: GoalYear, areas: list[Area]) -> Iterator[dict[str, str]]:
+def _lacks(plan: GoalYear, areas: list[goals.Area]) -> Iterator[dict[str, str]]:
     for row, goal in zip(plan.goals, goals.goals_in(areas), strict=True):
         if text := goals.lack(goal):
             yield {"text": text, "href": url_for(".result", year=plan.year, goal_id=row.id)}
 
 
-def remarks_on(sources: Sources, areas: list[Area]) -> list[dict[str, str]]:
+def remarks_on(sources: queries.Sources, areas: list[goals.Area]) -> list[dict[str, str]]:
     """Return fields that cannot be filled and figures typed by hand, each with the way there."""
     return [
         {
@@ -97,11 +94,11 @@ def remarks_on(sources: Sources, areas: list[Area]) -> list[dict[str, str]]:
 
 
 def _fields(plan: GoalYear) -> list[ProseField]:
-    sources = Sources(db.session(), plan)
+    sources = queries.Sources(db.session(), plan)
     return list(queries.fields_of(sources, queries.live_areas(sources)).values())
 
 
-def _warnings(sources: Sources) -> Iterator[str]:
+def _warnings(sources: queries.Sources) -> Iterator[str]:
     if sources.runs:
         yield f"År {sources.year} är inte slut."
     if sources.awaited:
@@ -186,7 +183,7 @@ def goal(year: int, goal_id: int | None = None) -> Answer:
     )
     form.area_id.choices = {str(one.id): one.name for one in plan.areas}
     own = {row.measure: row.aim.yardstick} if row else {}
-    offered = goals.YARDSTICKS | questions(db.session(), year)
+    offered = goals.YARDSTICKS | queries.questions(db.session(), year)
     form.offer(offered if own.keys() <= offered.keys() else offered | own)
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
@@ -222,7 +219,7 @@ def result(year: int, goal_id: int) -> Answer:
     plan = begun(year)
     row = one_of(plan.goals, goal_id)
     by = row.aim.yardstick
-    kind = forms.YesForm if by.scale is Scale.YES else forms.ResultForm
+    kind = forms.YesForm if by.scale is goals.Scale.YES else forms.ResultForm
     form = kind(obj=row)
     if by.origin != goals.TYPED:
         del form.result
@@ -264,7 +261,7 @@ def make_final(year: int) -> Answer:
         return see_other(".year", year=year)
     if form.submits(services.make_final, plan=plan):
         return see_done("Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year)
-    sources = Sources(db.session(), plan)
+    sources = queries.Sources(db.session(), plan)
     areas = queries.live_areas(sources)
     remarks = remarks_on(sources, areas)
     return form.rendered(

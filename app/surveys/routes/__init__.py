@@ -14,8 +14,7 @@ from app.kernel.hooks import Task
 from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.kernel.words import listed
 from app.surveys import domain, forms, queries, services
-from app.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState
-from app.surveys.domain.counting import sheets_in
+from app.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState, counting
 from app.surveys.domain.wording import LANGUAGES, page_texts, question_texts
 from app.surveys.models import Survey
 from app.surveys.services import designing
@@ -117,7 +116,7 @@ def survey(year: int, survey_id: int) -> Answer:
         overdue=facts.overdue,
         unreached=[group for key, group in one.groups.items() if key in facts.asked - facts.linked],
         unlinked=[initiative for initiative in running if initiative.id not in linked],
-        sheets_in=sheets_in,
+        sheets_in=counting.sheets_in,
         languages=LANGUAGES,
         texts={*page_texts(one.intro), *question_texts(one.questions)},
         links=sorted(one.invitations, key=lambda link: list(one.groups).index(link.group)),
