@@ -1,12 +1,10 @@
 """Forms of the association: its facts, members, bodies, seats, notice boards, settings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
-from typing import Any
+from typing import Any, Self
 
 from flask_wtf.file import FileField
 from wtforms import BooleanField, RadioField, SelectField
@@ -23,16 +21,7 @@ from app.association.services import SeatValues
 from app.kernel import clock, forms, reading
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.kernel.forms import (
-    Day,
-    EmailAddress,
-    Form,
-    LongText,
-    Password,
-    StoredForm,
-    Text,
-    Whole,
-)
+from app.kernel.forms import Day, EmailAddress, Form, LongText, Password, StoredForm, Text, Whole
 from app.kernel.texts import unmarked
 
 _ADDRESS = 300
@@ -279,7 +268,7 @@ class NextNumbersForm(Form):
     series: Sequence[NumberSeries] = ()
 
     @classmethod
-    def of(cls, now: Sequence[tuple[NumberSeries, int]], year: int) -> NextNumbersForm:
+    def of(cls, now: Sequence[tuple[NumberSeries, int]], year: int) -> Self:
         """Return the form with a field for each series, and beside it what was shown there."""
         fields: dict[str, Any] = {"series": [series for series, _ in now]}
         for series, number in now:
@@ -354,7 +343,7 @@ class ParagraphPatternForm(Form):
     )
 
     @classmethod
-    def of(cls, bodies: Sequence[tuple[int, str]], year: int) -> ParagraphPatternForm:
+    def of(cls, bodies: Sequence[tuple[int, str]], year: int) -> Self:
         """Return the form with the bodies there are, from next year on."""
         form = cls(data={"from_year": year + 1, "pattern": "§ {nummer}/{år}"})
         form.body.choices = {str(body_id): name for body_id, name in bodies}

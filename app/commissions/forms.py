@@ -1,9 +1,7 @@
 """Forms of commissions: to give one at a §, to tell what was done."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, Self
 
 from wtforms import BooleanField, SelectField
 from wtforms.validators import Optional
@@ -27,7 +25,7 @@ class CommissionForm(Form):
     due_on = Day("Redovisas senast")
 
     @classmethod
-    def of(cls, people: Iterable[PersonRow]) -> CommissionForm:
+    def of(cls, people: Iterable[PersonRow]) -> Self:
         """Return the form with everybody in the register to choose among."""
         form = cls()
         form.person.choices = {str(NOBODY): "Ingen vald"} | {

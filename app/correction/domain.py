@@ -1,11 +1,9 @@
 """What may be corrected in attested minutes, and how it is said (rule UNL, FL 36 §). Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
-from typing import Any
+from typing import Any, Self
 
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words
@@ -44,7 +42,7 @@ class WantedCorrection:
     reason: str
 
     @classmethod
-    def of(cls, was: str, should_be: str, reason: str) -> WantedCorrection:
+    def of(cls, was: str, should_be: str, reason: str) -> Self:
         """Return it with white space as the comparison takes it."""
         return cls(_plain(was), _plain(should_be), _plain(reason))
 

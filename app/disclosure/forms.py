@@ -1,9 +1,7 @@
 """Forms of masking and publishing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Self
 
 from wtforms import HiddenField, RadioField, SelectField
 
@@ -25,7 +23,7 @@ class VerdictForm(Form):
     reason = LongText("Skäl för att låta uppgiften stå kvar", limit=_LIMIT)
 
     @classmethod
-    def about(cls, finding: SecrecyFinding, mark: str, *, sent: bool) -> VerdictForm:
+    def about(cls, finding: SecrecyFinding, mark: str, *, sent: bool) -> Self:
         """Return the form of a finding, as it was sent or with what the register says."""
         form = cls(prefix=f"f{mark}-") if sent else cls(formdata=None, prefix=f"f{mark}-")
         # Each button needs its own field, and none both: neither is called optional.

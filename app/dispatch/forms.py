@@ -1,9 +1,7 @@
 """Forms that send extracts and note what was posted."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, Self
 
 from wtforms import FieldList, FormField, RadioField
 from wtforms import Form as PlainForm
@@ -51,7 +49,7 @@ class SendForm(Form):
     release_reason = ReleaseReason()
 
     @classmethod
-    def of(cls, lines: Sequence[tuple[str, list[int], Suggestion]]) -> SendForm:
+    def of(cls, lines: Sequence[tuple[str, list[int], Suggestion]]) -> Self:
         """Return the form filled with what the register suggests for each line."""
         rows = [
             {

@@ -1,9 +1,7 @@
 """Forms of the register."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, Self
 
 from wtforms import MultipleFileField, RadioField, SearchField, SelectField
 
@@ -39,7 +37,7 @@ class FilterForm(Form):
     )
 
     @classmethod
-    def from_query(cls, query: Any, years: Sequence[int]) -> FilterForm:
+    def from_query(cls, query: Any, years: Sequence[int]) -> Self:
         """Read the address; the years to choose from are those that have cases."""
         form = cls(query, meta={"csrf": False})
         form.year.choices = {"": "Alla år"} | {str(year): str(year) for year in years}
@@ -65,7 +63,7 @@ class CaseForm(EditForm):
     responsible_id = SelectField("Ansvarig", coerce=_number)
 
     @classmethod
-    def for_case(cls, found: Case | None, people: Mapping[int, str]) -> CaseForm:
+    def for_case(cls, found: Case | None, people: Mapping[int, str]) -> Self:
         """Return the form, filled from the case when there is one; ``people`` are {id: name}."""
         form = cls(obj=found)
         if found is not None and found.responsible is not None:
@@ -101,7 +99,7 @@ class RecordForm(Form):
     )
 
     @classmethod
-    def for_today(cls) -> RecordForm:
+    def for_today(cls) -> Self:
         """Return the form with today as the day."""
         form = cls()
         # Who the other party is may be left out only for what is made inside.
@@ -133,7 +131,7 @@ class MarkForm(Form):
     marked_on = Day("Dag", "Fyll i den dag då anteckningen görs.")
 
     @classmethod
-    def for_marked(cls, marked: Case | Record, authority: str) -> MarkForm:
+    def for_marked(cls, marked: Case | Record, authority: str) -> Self:
         """Return the form, filled from an earlier mark or with what is usual."""
         form = cls()
         if not form.is_submitted():

@@ -5,15 +5,7 @@ from typing import Any
 from wtforms import RadioField, SelectField
 from wtforms.validators import Optional
 
-from app.kernel.forms import (
-    EditForm,
-    LongText,
-    Money,
-    Text,
-    ValidationError,
-    VersionForm,
-    Whole,
-)
+from app.kernel.forms import EditForm, LongText, Money, Text, ValidationError, VersionForm, Whole
 from app.reports.domain.sheet import Question, Sheet, Sort
 
 _MOST = 100_000

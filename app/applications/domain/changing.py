@@ -4,14 +4,12 @@ The owner writes what shall hold afterwards. Only the difference is applied for 
 all decisions about an initiative add up to what holds (rule CHANGE).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
 from itertools import product
-from typing import Any
+from typing import Any, Self
 
 from app.applications.domain import ApplicationKind
 from app.applications.domain.form import Answers, Column, Content, Field, Section, ShownTable, Sort
@@ -152,7 +150,7 @@ class Grant:
         """Return the owner with its organisationsnummer."""
         return f"{self.owner} ({self.owner_number})" if self.owner_number else self.owner
 
-    def plus(self, difference: Mapping[Line, int]) -> Grant:
+    def plus(self, difference: Mapping[Line, int]) -> Self:
         """Return it with amounts added; those below zero are taken away."""
         sums = summed([*self.lines, *difference.items()])
         return replace(self, lines=tuple((line, ore) for line, ore in sums.items() if ore))

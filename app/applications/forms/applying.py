@@ -1,10 +1,8 @@
 """Forms of the applicant's side: beginning, colleagues, remarks, attachments, sending."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import PurePath
-from typing import Any
+from typing import Any, Self
 
 from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, MultipleFileField, RadioField, SelectField
@@ -29,7 +27,7 @@ class StartForm(Form):
     @classmethod
     def offering(
         cls, calls: Iterable[Call], *, inherits: bool, without_call: bool, chosen: int = 0
-    ) -> StartForm:
+    ) -> Self:
         """Return the form with what can be chosen; an extension or a change needs no call."""
         form = cls(data={"call_id": chosen})
         form.kind.choices = {
@@ -69,7 +67,7 @@ class SubmitForm(Form):
     unchanged = BooleanField("Skicka in ansökan fast ingenting är ändrat")
 
     @classmethod
-    def asking(cls, *, about_nothing: bool) -> SubmitForm:
+    def asking(cls, *, about_nothing: bool) -> Self:
         """Return the form; it asks first when an application would change nothing."""
         form = cls()
         if not about_nothing:
@@ -145,7 +143,7 @@ class AttachmentForm(NumbersForm):
     )
 
     @classmethod
-    def wanting(cls, attachments: Iterable[tailoring.OwnQuestion]) -> AttachmentForm:
+    def wanting(cls, attachments: Iterable[tailoring.OwnQuestion]) -> Self:
         """Return the form; it asks which of the wanted attachments a file is, if there are any."""
         form = cls()
         names = [one.label for one in attachments]

@@ -1,12 +1,10 @@
 """Forms of the handling: calls, the list, completion, questions, dismissal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import fields
 from datetime import date
 from enum import StrEnum
-from typing import Any, TypeVar
+from typing import Any, Self, TypeVar
 
 from wtforms import BooleanField, Field, RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired
@@ -115,7 +113,7 @@ class ContactForm(NamedForm):
     leaving = SelectField("Ersätter", coerce=int)
 
     @classmethod
-    def choosing(cls, people: Iterable[Collaborator]) -> ContactForm:
+    def choosing(cls, people: Iterable[Collaborator]) -> Self:
         """Return the form with those who can be replaced."""
         form = cls()
         those = {one.person_id: one.person.name for one in people}
@@ -143,7 +141,7 @@ class CompletionForm(NumbersForm):
     @classmethod
     def for_parts(
         cls, titles: Mapping[str, str], *, due_on: date, suggested: Mapping[str, str]
-    ) -> CompletionForm:
+    ) -> Self:
         """Return the form with a field for each part; ``suggested`` are texts to begin with."""
         parts = {
             f"{_PREFIX}{key}": LongText(
@@ -192,7 +190,7 @@ class WholeForm(NumbersForm):
     )
 
     @classmethod
-    def choosing(cls, calls: Iterable[Call], due_on: date) -> WholeForm:
+    def choosing(cls, calls: Iterable[Call], due_on: date) -> Self:
         """Return the form with the ready forms, and those of the calls that ask otherwise."""
         form = cls(due_on=due_on)
         ready = {str(start): asking.START_WORDS[start] for start in (Start.WHOLE, Start.SHORT)}
@@ -228,9 +226,7 @@ class ListForm(Form):
     municipality = SelectField("Kommun", validate_choice=False)
 
     @classmethod
-    def from_query(
-        cls, query: Any, years: Sequence[int], municipalities: Sequence[str]
-    ) -> ListForm:
+    def from_query(cls, query: Any, years: Sequence[int], municipalities: Sequence[str]) -> Self:
         """Read the address."""
         form = cls(query, meta={"csrf": False})
         form.year.choices = {"": "Alla"} | {str(year): str(year) for year in years}

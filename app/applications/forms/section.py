@@ -10,14 +10,7 @@ from datetime import date
 from functools import lru_cache
 from typing import Any
 
-from wtforms import (
-    FieldList,
-    FormField,
-    RadioField,
-    SelectField,
-    StringField,
-    TextAreaField,
-)
+from wtforms import FieldList, FormField, RadioField, SelectField, StringField, TextAreaField
 from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 

@@ -3,14 +3,12 @@
 People write ``{år}/{nummer:4}``; kept is ``{year}/{serial:04d}``, which is formatted as it stands.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from datetime import date, timedelta
 from enum import StrEnum
-from typing import Any, Protocol
+from typing import Any, Protocol, Self
 
 from app.kernel.actor import Role, auditor, office, permission
 from app.kernel.errors import DomainError
@@ -249,7 +247,7 @@ class Charter:
         """Return the headings that every new agenda begins with, one a line."""
         return f"{self.opening_items}\n{self.closing_items}"
 
-    def spoken_by(self, body_name: str) -> Charter:
+    def spoken_by(self, body_name: str) -> Self:
         """Return the charter as another body than the board words its papers."""
         name = spoken(body_name)
         return replace(

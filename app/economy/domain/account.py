@@ -1,14 +1,12 @@
 """An initiative's money line by line: what is left, may be moved, and goes back. Pure, in öre."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, timedelta
 from itertools import product
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor, summed
@@ -159,7 +157,7 @@ class Account:
         """Say whether the office has yet to tell what was paid before the upgrade."""
         return any(one.unknown for one in self.lines)
 
-    def paying(self, parts: Sequence[GrantedPart]) -> Account:
+    def paying(self, parts: Sequence[GrantedPart]) -> Self:
         """Return the account as it would be with some parts paid."""
         lines = [
             replace(one, paid=one.paid + sum(ore for key, _, ore in parts if key == one.key))
@@ -167,14 +165,14 @@ class Account:
         ]
         return replace(self, lines=lines, parts=[*self.parts, *parts])
 
-    def if_used(self, used: Mapping[Key, int]) -> Account:
+    def if_used(self, used: Mapping[Key, int]) -> Self:
         """Return the lines as they would be if what a report says was used were final."""
         lines = [
             replace(one, used=used.get(one.key)) if one.used is None else one for one in self.lines
         ]
         return replace(self, lines=lines)
 
-    def before(self, approved: Mapping[Key, int]) -> Account:
+    def before(self, approved: Mapping[Key, int]) -> Self:
         """Return the lines as they would be had these amounts not been approved."""
         lines = [
             replace(one, approved=one.approved - approved.get(one.key, 0)) for one in self.lines

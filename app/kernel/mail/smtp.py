@@ -1,7 +1,5 @@
 """One conversation with an SMTP server: reached over TLS, logged in to, each letter answered."""
 
-from __future__ import annotations
-
 import hmac
 import json
 import re
@@ -16,7 +14,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from email.message import EmailMessage
 from http.client import HTTPException
-from typing import NoReturn
+from typing import NoReturn, Self
 from urllib.error import HTTPError
 from urllib.parse import urlencode
 from urllib.request import HTTPSHandler, Request, build_opener
@@ -370,7 +368,7 @@ class Patience:
     end: float = 600
 
     @classmethod
-    def brief(cls, seconds: float) -> Patience:
+    def brief(cls, seconds: float) -> Self:
         """Return the same short time for everything, for somebody who looks on."""
         return cls(*[seconds] * 6)
 

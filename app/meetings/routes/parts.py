@@ -14,12 +14,7 @@ from app.meetings.documents import SinceSent, since_sent
 from app.meetings.domain import MeetingState, PanelLack, agenda, journey
 from app.meetings.models import Meeting
 from app.meetings.queries import ItemRow
-from app.meetings.queries.meetings import (
-    MeetingRow,
-    MeetingWhole,
-    RecipientRow,
-    SummonsRow,
-)
+from app.meetings.queries.meetings import MeetingRow, MeetingWhole, RecipientRow, SummonsRow
 
 # What in the log means that the summons no longer says what the agenda does.
 AGENDA_ACTS = (

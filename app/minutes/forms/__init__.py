@@ -1,9 +1,7 @@
 """Forms of the minutes' text, of freezing them and of extracts, and fields that all have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
-from typing import Any
+from typing import Any, Self
 
 from wtforms import BooleanField, HiddenField, RadioField, SelectField, SelectMultipleField
 from wtforms.validators import InputRequired, Optional
@@ -42,7 +40,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     paragraph = forms.Whole("Paragraf", widget=HiddenInput())
 
     @classmethod
-    def of(cls, paragraph: ParagraphFacts, **how: Any) -> ParagraphForm:
+    def of(cls, paragraph: ParagraphFacts, **how: Any) -> Self:
         """Return the form filled from a §."""
         return cls(obj=paragraph, paragraph=paragraph.id, **how)
 
@@ -72,7 +70,7 @@ class NewParagraphForm(forms.Form):
     after = SelectField("Placering", [Optional()], coerce=int)
 
     @classmethod
-    def of(cls, facts: MinutesFacts, after: int) -> NewParagraphForm:
+    def of(cls, facts: MinutesFacts, after: int) -> Self:
         """Return the form with the §§ that the new one may follow; ``after`` is a place."""
         form = cls()
         form.after.choices = {str(p.id): f"Efter {p.label} {p.heading}" for p in facts.paragraphs}
