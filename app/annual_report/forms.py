@@ -44,6 +44,8 @@ class SectionForm(forms.EditForm):
 class NewSectionForm(Form):
     """A section of the association's own, and where it stands."""
 
+    makes_new = True
+
     heading = Text("Rubrik", "Skriv en rubrik.", limit=200)
     after_id = SelectField("Efter avsnittet", coerce=chosen_id)
     level = RadioField(
@@ -54,13 +56,13 @@ class NewSectionForm(Form):
     )
 
 
-class AnnexForm(Form):
+class AnnexForm(forms.StoredForm):
     """The annexes that follow the document."""
 
     annexes = _several("Bilagor")
 
 
-class ExplainForm(Form):
+class ExplainForm(forms.StoredForm):
     """The note on one failed check."""
 
     key = HiddenField()

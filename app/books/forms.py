@@ -16,7 +16,7 @@ from app.books.domain.outcome import Belonging
 from app.books.models import Book
 from app.books.queries import PlaceNames
 from app.books.services import NEW_LINE, TYPED_WORDS, Period
-from app.kernel.forms import Day, Form, Money, Text, VersionForm, Whole, chosen_id
+from app.kernel.forms import Day, Form, Money, StoredForm, Text, VersionForm, Whole, chosen_id
 
 _PLANNED = "budget:"
 _ANY = [Optional()]
@@ -208,7 +208,7 @@ def _line_choices(book: Book, key: str, names: PlaceNames) -> list[SelectChoice]
     return choices
 
 
-class NameForm(Form):
+class NameForm(StoredForm):
     """The name of an own line."""
 
     name = Text("Radens namn", "Skriv vad raden ska heta.", limit=120)

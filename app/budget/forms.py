@@ -20,6 +20,7 @@ from app.kernel.forms import (
     Form,
     LongText,
     Money,
+    StoredForm,
     Text,
     ValidationError,
     VersionForm,
@@ -167,13 +168,13 @@ def budget_form(
     return form
 
 
-class TieForm(Form):
+class TieForm(StoredForm):
     """What a row of the budget is called by a § or in the books."""
 
     same_as = SelectField("Är samma insats som", default="")
 
 
-class ForecastForm(Form):
+class ForecastForm(StoredForm):
     """What the office expects of a row."""
 
     ore = Money(

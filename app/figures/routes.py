@@ -9,7 +9,7 @@ from wtforms.validators import NumberRange, Optional
 from app.figures import domain, queries, services
 from app.kernel import db
 from app.kernel.authz import acting, requires
-from app.kernel.forms import Form, Text, Whole
+from app.kernel.forms import StoredForm, Text, Whole
 from app.kernel.web import BOTH, Answer, see_done
 
 pages = Blueprint("figures", __name__, url_prefix="/indelningar")
@@ -17,7 +17,7 @@ _NEW = {"ny-orsak": domain.Listing.REASON, "ny-remittent": domain.Listing.REFERR
 _YEAR = [Optional(), NumberRange(2000, 2100, "Skriv året med fyra siffror, till exempel 2026.")]
 
 
-class BreakdownForm(Form):
+class BreakdownForm(StoredForm):
     """A reason to end, or somebody who refers."""
 
     name = Text("Namn", "Skriv vad alternativet ska heta.", limit=80)

@@ -7,7 +7,7 @@ from wtforms import FieldList, FormField, RadioField
 
 from app.applications.domain import DIRECTION_WORDS, InitiativeDirection
 from app.kernel.finding import personal_numbers
-from app.kernel.forms import Form, Text
+from app.kernel.forms import StoredForm, Text
 
 _ROWS = 6
 
@@ -30,7 +30,7 @@ class GoalForm(wtforms.Form):
         return not self.errors
 
 
-class DescriptionForm(Form):
+class DescriptionForm(StoredForm):
     """The direction, and the goals that reports are written against."""
 
     direction = RadioField("Inriktning", choices={str(k): w for k, w in DIRECTION_WORDS.items()})

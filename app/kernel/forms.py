@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from typing import Any, Concatenate, ParamSpec, Self, TypeVar
 
 from flask import flash, render_template, request
+from flask import session as cookie
 from flask_wtf import FlaskForm
 from sqlalchemy.orm import Session
 from wtforms import (
@@ -47,6 +48,10 @@ _OWN_WORDS = {
 _ON_A_ROW = ("remove:", "up:", "down:")  # how the buttons of a row begin
 _LONG_CODE = 60  # characters
 LONG_PASSWORD = 200  # characters; hashing more would only cost time
+_MADE_ALREADY = (
+    "Du har nyss sparat samma uppgifter, och de finns kvar. Spara igen bara om de ska finnas två "
+    "gånger."
+)
 _NOT_EMAIL = "Mejl kan inte skickas till den adressen. Kontrollera den."
 
 
@@ -70,6 +75,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     # Whether what is right may be stored without what is wrong; such a form is filled from what is
     # stored also when it has been sent.
     autosaved = False
+    makes_new = False  # whether sending it twice would make two things
     merged = False  # whether its service puts two people's saves together, field by field
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]  # Flask-WTF is not typed
@@ -114,8 +120,12 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
 
     def validate_on_submit(self, extra_validators: Any = None) -> bool:
         """Say whether what was sent can be stored; autosave stores what is right of it."""
-        right = bool(super().validate_on_submit(extra_validators))
-        return right or (bool(self.is_submitted()) and self.goes_on_without())
+        if not super().validate_on_submit(extra_validators):
+            return bool(self.is_submitted()) and self.goes_on_without()
+        if self.makes_new and cookie.pop("made", None) == _sent_mark():
+            self.refusal_sentences.append(_MADE_ALREADY)
+            return False
+        return True
 
     def tries(self) -> Iterator[None]:
         """Let a service be asked once; by autosave again without the fields that it refused."""
@@ -156,6 +166,9 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             raise
         except DomainError as error:
             self.refuse(error)
+        else:
+            if self.makes_new:
+                cookie["made"] = _sent_mark()
 
     def _complete(self, conflict: EditConflict) -> None:
         if not self.merged:
@@ -213,6 +226,12 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             self.refusal_sentences += sentences(error)
         else:
             field.errors = [*field.errors, *sentences(error)]
+
+
+def _sent_mark() -> int:
+    """Return a mark of what was sent and where to; the token is another on every page."""
+    sent = [one for one in request.form.items(multi=True) if one[0] != "csrf_token"]
+    return editing.mark([request.path, sent])
 
 
 def _within(name: str, field: Field) -> bool:
@@ -527,10 +546,10 @@ class EditForm(VersionForm):
             self._sides = merging.Sides(began, merging.marks(self), stored)
             self.version.carried = carried
             on_a_row = str(sent.get("do", "")).startswith(_ON_A_ROW)  # of the rows on the page
-            if self._may_be_older() and not on_a_row:
+            if self._may_be_older(filled=bool(obj or data)) and not on_a_row:
                 self._merge(self._sides)
 
-    def _may_be_older(self) -> bool:
+    def _may_be_older(self, *, filled: bool) -> bool:  # noqa: ARG002 -- a StoredForm asks
         return self.version.object_data not in {None, self.seen}  # none: it knows nothing stored
 
     def _merge(self, sides: merging.Sides) -> None:
@@ -578,13 +597,13 @@ class EditForm(VersionForm):
 class StoredForm(EditForm):
     """The same for what has no version: a field that both have changed is pointed out, once."""
 
-    def _may_be_older(self) -> bool:
-        return True
+    def _may_be_older(self, *, filled: bool) -> bool:
+        return filled  # or it holds suggestions only, which may be others by now
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Say what has been saved since in each such field."""
         super().validate(extra_validators)
-        if sides := self._sides:
+        if self._older and (sides := self._sides):
             for field in (one for one in self if one.short_name in sides.disputed):
                 stored = in_words(field, field.object_data) or "(tomt)"
                 told = (

@@ -222,7 +222,7 @@ class CopyAgendaForm(forms.Form):
     with_texts = BooleanField("Kopiera även bakgrund och förslag")
 
 
-class AuthorsForm(forms.Form):
+class AuthorsForm(forms.StoredForm):
     """Who may write an item with the office."""
 
     people = SelectMultipleField("Medförfattare", [Optional()], coerce=forms.chosen_id, choices={})

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from app.per_capsulam.models import PerCapsulamDecision
 
 
-class QuestionForm(ClauseForm):
+class QuestionForm(ClauseForm, forms.StoredForm):
     """A question to every regular, with the proposal."""
 
     considered = BooleanField(

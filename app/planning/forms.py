@@ -5,7 +5,7 @@ from datetime import date
 from flask import request
 
 from app.kernel import reading
-from app.kernel.forms import Clock, Day, Form, Text
+from app.kernel.forms import Clock, Day, StoredForm, Text
 from app.planning.models import PlannedMeeting
 
 
@@ -17,7 +17,7 @@ class DayOfYear(Day):
         return reading.day(text, year=(request.view_args or {}).get("year"))
 
 
-class DayForm(Form):
+class DayForm(StoredForm):
     """When and where one meeting of a plan is to be."""
 
     held_on = DayOfYear("Dag", "Fyll i vilken dag sammanträdet hålls.")
@@ -35,7 +35,7 @@ class DayForm(Form):
             self.place.data = latest.place
 
 
-class DutyForm(Form):
+class DutyForm(StoredForm):
     """When something the year asks for was done, and where it is written."""
 
     done_on = Day("Dag", "Fyll i vilken dag det gjordes.")

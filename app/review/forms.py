@@ -10,6 +10,7 @@ from app.kernel.forms import Form, LongText
 class CommentForm(Form):
     """What somebody wants to say about one § or the front page."""
 
+    makes_new = True
     place = HiddenField()
     text = LongText("Din kommentar", "Skriv en kommentar.", limit=5000)
 

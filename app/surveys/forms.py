@@ -10,7 +10,17 @@ from wtforms.validators import InputRequired, NumberRange, Optional, ValidationE
 
 from app.figures.domain import GENDERS, Gender
 from app.kernel.errors import DomainError, sentence
-from app.kernel.forms import Day, EditForm, Form, LongText, Text, VersionForm, Whole, chosen_id
+from app.kernel.forms import (
+    Day,
+    EditForm,
+    Form,
+    LongText,
+    StoredForm,
+    Text,
+    VersionForm,
+    Whole,
+    chosen_id,
+)
 from app.kernel.texts import BULLET
 from app.surveys.domain import AskedQuestion, Group, catalogue, counting, pasting, seems_best_first
 from app.surveys.domain.counting import SHEETS, Counts
@@ -43,7 +53,7 @@ class DetailsForm(_Named, EditForm):
     last_day = Day("Sista svarsdag", description="Därefter tar länkarna inte emot fler svar.")
 
 
-class GroupForm(Form):
+class GroupForm(StoredForm):
     """Those who get the same questions."""
 
     name = Text("Gruppens namn", "Skriv vad gruppen ska heta.", limit=80)
@@ -145,7 +155,7 @@ def _usually_positive(answers: Sequence[str]) -> int:
     return 1 if len(answers) < 4 else 2  # noqa: PLR2004 -- as the field's description says
 
 
-class AskedForm(Form):
+class AskedForm(StoredForm):
     """How many have been asked by one link."""
 
     asked = Whole(

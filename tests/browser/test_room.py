@@ -70,6 +70,10 @@ def test_two_secretaries_in_the_same_paragraph_see_both_texts(
     helena, jonas = enter(house), enter(house, "jonas")
     jonas.fill(NOTES, "Frågan tas upp igen i maj.")
     expect(state(jonas)).to_have_text(acts.SAVED)
+    helena.fill("Bakgrund", "Helenas bakgrund.")  # another field is no conflict
+    expect(state(helena)).to_have_text(acts.SAVED)
+    found = stored(app).at(5)
+    assert (found.background, found.notes) == ("Helenas bakgrund.", "Frågan tas upp igen i maj.")
 
     with helena.turning("Ni har skrivit i samma text"):
         helena.fill(NOTES, "Styrelsen tackar.")

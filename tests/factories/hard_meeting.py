@@ -14,7 +14,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.models import Setting
-from app.kernel import clock
+from app.kernel import clock, editing
 from app.kernel.actor import Actor
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind
@@ -371,7 +371,7 @@ def motivate(play: Play) -> None:
     play.do(
         deliberating.save_dissent,
         paragraph_id=here,
-        version=deliberating.seen_version(dissent),
+        version=editing.mark(dissent),
         dissent=DissentFacts(
             dissent.id,
             dissent.attendee_id,

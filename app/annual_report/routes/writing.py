@@ -144,7 +144,7 @@ def order(year: int, name: str) -> Answer:
 def annexes(year: int, name: str) -> Answer:
     """Choose the annexes."""
     found = _draft(year, name)
-    form = forms.AnnexForm(data=None if request.method == "POST" else {"annexes": found.annexes})
+    form = forms.AnnexForm(data={"annexes": found.annexes})
     form.annexes.choices = {
         one.value: outline.ANNEX_WORDS[one] for one in outline.ANNEXES[found.kind]
     }
@@ -167,7 +167,7 @@ def period(year: int, name: str) -> Answer:
 def checks(year: int, name: str) -> Answer:
     """Show the failed checks, each with where it is mended and a note to explain it in."""
     found = _draft(year, name)
-    form = forms.ExplainForm()
+    form = forms.ExplainForm(data={"text": found.explanations.get(request.form.get("key", ""), "")})
     if form.submits(writing.explain, document_id=found.id):
         told = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
         return done(told, found, "checks")

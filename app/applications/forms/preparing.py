@@ -11,7 +11,7 @@ from wtforms.validators import InputRequired, Optional
 from app.applications.domain import STANCE_WORDS, Stance, preparing
 from app.applications.domain.preparing import Ground
 from app.applications.forms import NumbersForm
-from app.kernel.forms import Day, Form, LongText, Money, Text, Ticks, Version
+from app.kernel.forms import Day, Form, LongText, Money, StoredForm, Text, Ticks, Version
 
 if TYPE_CHECKING:
     from app.applications.models import GroupMeeting, Opinion, Preparation
@@ -40,7 +40,7 @@ class AssignForm(Form):
         return form
 
 
-class TimesForm(Form):
+class TimesForm(StoredForm):
     """When the group meets, and by when the members answer."""
 
     meets_on = Day("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")

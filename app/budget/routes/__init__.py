@@ -89,8 +89,8 @@ def tie(year: int, key: str) -> Answer:
 @requires(HANDLE_BUDGET)
 def expect(year: int, key: str) -> Answer:
     """Give a row the office's own forecast, or take it away."""
-    shown, form = _Row(year, key), ForecastForm()
-    entry = db.required(shown.row.entry)
+    shown = _Row(year, key)
+    entry, form = db.required(shown.row.entry), shown.forecast_form(request.form)
     if form.submits(services.expect, year=year, entry=entry):
         return see_done(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
     return shown.page(forecast=form)
@@ -108,15 +108,21 @@ class _Row:
 
     def tie_form(self, sent: Sent = None) -> TieForm:
         tied = self.row.planned.same_as if self.row.planned else ""
-        form, names = TieForm(sent, same_as=tied), filter(None, (tied, *self.whole.unbudgeted))
+        form, names = (
+            TieForm(sent, data={"same_as": tied}),
+            filter(None, (tied, *self.whole.unbudgeted)),
+        )
         form.same_as.choices = {"": "Ingen annan"} | {one: one for one in names}
         return form
 
+    def forecast_form(self, sent: Sent = None) -> ForecastForm:
+        judged = self.row.entry.of(OutlookColumn.JUDGED) if self.row.entry else ()
+        ore, why = (judged[-1].ore, judged[-1].text) if judged else (None, "")
+        return ForecastForm(sent, data={"ore": ore, "why": why})
+
     def page(self, tie: TieForm | None = None, forecast: ForecastForm | None = None) -> Answer:
         entry, handles = self.row.entry, acting().may(HANDLE_BUDGET)
-        judged = entry.of(OutlookColumn.JUDGED) if entry else ()
-        own = {"ore": judged[-1].ore, "why": judged[-1].text} if judged else {}
-        ties, expects = tie or self.tie_form(), forecast or ForecastForm(None, **own)
+        ties, expects = tie or self.tie_form(), forecast or self.forecast_form()
         expects.why.flags.optional = False  # but for when the forecast is taken away
         return (tie or expects).rendered(
             "budget/row.html",

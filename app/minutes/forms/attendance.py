@@ -11,7 +11,7 @@ from wtforms.validators import InputRequired, Optional, ValidationError
 from wtforms.widgets import HiddenInput
 
 from app.accounts.queries import PersonRow
-from app.kernel.forms import ChoicesForm, Clock, Day, Form, OneOf, Text, Ticks, Whole
+from app.kernel.forms import ChoicesForm, Clock, Day, Form, OneOf, StoredForm, Text, Ticks, Whole
 from app.minutes.domain import roster, terms
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee
@@ -217,7 +217,7 @@ class ExceptionForm(SpanForm):
         return self.with_span("replaces") | seat
 
 
-class DetailsForm(Form):
+class DetailsForm(StoredForm):
     """How somebody takes part, and what is printed after the name."""
 
     capacity = RadioField("Deltar som", coerce=Capacity)

@@ -13,7 +13,7 @@ from wtforms import Form as PlainForm
 from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import HiddenInput
 
-from app.kernel import clock, forms, ui
+from app.kernel import clock, editing, forms, ui
 from app.kernel.forms import Clock, Day, Form, LongText, OneOf, Text, Ticks, Version, Whole
 from app.meetings.domain import MeetingState
 from app.minutes.domain import acts, ballots, outcomes, terms
@@ -30,7 +30,6 @@ from app.minutes.domain.facts import (
 )
 from app.minutes.domain.motions import MOTION_WORDS, may_move, motion_sentence, offered
 from app.minutes.forms import NOBODY, named
-from app.minutes.services.deliberating import seen_version
 
 _OWN = "egen"
 
@@ -55,7 +54,9 @@ class ActForm(AtParagraphForm):
     def filled(cls, one: ParagraphFacts, stored: Thing | None, **values: Any) -> Self:
         """Return the form as it was posted, or filled with what is stored and these values."""
         data = {**(asdict(stored) if stored else {}), **values}
-        return cls(data=data, paragraph=one.id, version=seen_version(stored))
+        form = cls(data=data, paragraph=one.id, version=editing.mark(stored))
+        form.makes_new = stored is None
+        return form
 
 
 class MotionForm(ActForm):
@@ -200,7 +201,7 @@ class StatementForm(ActForm):
         return StatementFacts(statement_id, self.kind.data, self.text.data or "", person)
 
 
-class NotTakingPartForm(ActForm):
+class NotTakingPartForm(AtParagraphForm, forms.StoredForm):
     """Who takes no part in the decision of a §."""
 
     people = Ticks("Deltar inte i beslutet", coerce=forms.chosen_id)
@@ -209,7 +210,7 @@ class NotTakingPartForm(ActForm):
     def of(cls, facts: MinutesFacts, one: ParagraphFacts) -> Self:
         """Return the form with those who serve, and those who are marked already."""
         marked = one.deliberation.not_taking_part
-        form = cls(paragraph=one.id, people=marked)
+        form = cls(data={"paragraph": one.id, "people": list(marked)})
         serving = [service.person for service in facts.table.serving(one.place)]
         form.people.choices = named([*serving, *(p for p in facts.attendees if p.id in marked)])
         return form

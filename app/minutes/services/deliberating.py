@@ -10,11 +10,11 @@ import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, TypeVar
-from zlib import crc32
 
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
+from app.kernel import editing
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict
 from app.kernel.words import clock_words, listed
@@ -65,11 +65,6 @@ _TEXTS = {  # that two people compare, by their fields
 }
 
 
-def seen_version(fact: object) -> int:
-    """Return a number that is another when somebody has changed what was shown."""
-    return crc32(repr(fact).encode())
-
-
 @dataclass(frozen=True, slots=True)
 class LockedParagraph:
     """A § that nobody else changes these things at until the commit, as it stands now."""
@@ -107,8 +102,8 @@ class LockedParagraph:
             row = session.get_one(_ROWS[part], mine.id)
             if mine == theirs:
                 return row
-            if version != seen_version(theirs):
-                raise EditConflict(self._both(mine, theirs), version=seen_version(theirs))
+            if version != editing.mark(theirs):
+                raise EditConflict(self._both(mine, theirs), version=editing.mark(theirs))
         write(row)
         session.add(row)
         session.flush()

@@ -83,6 +83,7 @@ def test_own_sections_are_added_moved_and_removed(office, db_session, world, ref
     open_elsewhere = office.get(address(found, "foreword")).form()
     new = {"heading": "Goda exempel", "after_id": first, "level": "1"}
     own = office.post(f"{REPORT}/avsnitt/nytt", data=new).location
+    assert "nyss sparat samma" in office.post(f"{REPORT}/avsnitt/nytt", data=new).words
     office.post(own, data=office.get(own).form() | {"text": "Ett exempel.", "do": "save"})
     office.post(f"{REPORT}/ordning", data={"do": f"down:{first}"})
     saved = office.post(address(found, "foreword"), data=open_elsewhere | {"text": "Förord."})
@@ -115,7 +116,7 @@ def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_ses
     onward = office.post(here, data=office.get(here).form() | {"do": "next"})
     assert onward.location == address(found, "governance")
     assert office.get(REPORT).words.count("Från 2015") == 8
-    office.post(f"{REPORT}/bilagor")
+    office.post(f"{REPORT}/bilagor", data=office.get(f"{REPORT}/bilagor").form() | {"annexes": []})
     assert "Inga bilagor är valda" in office.get(REPORT).words
 
 
@@ -135,7 +136,10 @@ def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
     page = office.get(f"{found.path}/avvikelser")
     assert "950 000" in page.words
     for text in ("Fel.", "", "En faktura för {{ar}} kom sent."):
-        office.post(f"{found.path}/avvikelser", data=page.form() | {"text": text})
+        form = office.get(f"{found.path}/avvikelser").form()
+        office.post(f"{found.path}/avvikelser", data=form | {"text": text})
+    older = office.post(f"{found.path}/avvikelser", data=page.form() | {"text": "Annat."})
+    assert "”Förklaring” har ändrats till ”En faktura" in older.words
     assert "En faktura för 2017 kom sent." in printed(office.get(f"{found.path}/dokument.docx"))
     assert refusal(writing.explain, found, key="annan", text="Nej") == "check_gone"
 

@@ -207,6 +207,16 @@ def test_a_draft_tells_what_becomes_of_the_equity(desk, ends_on, opening):
 
 
 @pytest.mark.both_databases
+def test_a_forecast_from_an_older_page_is_told_of_the_one_that_was_saved(desk, found):
+    book(desk, date(2017, 6, 30))
+    address = "/ekonomi/2017/rader/rent/prognos"
+    older = desk.client.get("/ekonomi/2017/rader/rent").form(address)
+    desk.send(address, older | {"ore": "80 000", "why": "Ny lokal"})
+    page = desk.send(address, older | {"ore": "90 000", "why": "Höjd hyra"})
+    assert "”Prognos för hela året” har ändrats till ”80 000”" in page.words
+    assert cells(desk.send(address, page.form(address)), "Lokalhyra")[4] == "90 000"
+
+
 def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, found):
     book(desk, date(2017, 6, 30))
     address, why = "/ekonomi/2017/rader/rent/prognos", "Två halvår"

@@ -7,6 +7,7 @@ from typing import Any
 
 from app.association import services as association
 from app.association.domain import Charter
+from app.kernel import editing
 from app.minutes.domain.facts import ActKind, BallotFacts, Deliberation, DissentFacts, MotionFacts
 from app.minutes.domain.terms import BallotKind, Choice, Majority, MotionKind
 from app.minutes.services import deliberating
@@ -70,7 +71,7 @@ def allow_qualified(made: SeedMeeting) -> None:
 
 def seen(made: SeedMeeting, part: ActKind, at: int = 0) -> int:
     """Return the version of what is stored, as a form would have it."""
-    return deliberating.seen_version(getattr(happened(made), part)[at])
+    return editing.mark(getattr(happened(made), part)[at])
 
 
 def ballot_values(made: SeedMeeting, **values: Any) -> dict[str, Any]:

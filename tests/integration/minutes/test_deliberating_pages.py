@@ -236,6 +236,30 @@ def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: Se
     assert page.status_code == 422
 
 
+def test_an_older_page_of_who_takes_no_part_is_told_who_is_marked(
+    office: HtmlClient, opened: SeedMeeting
+) -> None:
+    older = office.get(f"{ONE}/deltar-inte").form()
+    send(office, "deltar-inte", people=[opened.attendee("karin")])
+    page = office.post(f"{ONE}/deltar-inte", data=older | {"people": opened.attendee("ingrid")})
+    assert "har ändrats till ”Karin Wallmark”" in page.words
+    assert office.post(f"{ONE}/deltar-inte", data=older).status_code == 303
+    assert "Karin Wallmark deltar inte i beslutet." in office.get(ONE).words
+
+
+def test_the_same_new_thing_sent_again_is_asked_about_first(
+    office: HtmlClient, opened: SeedMeeting
+) -> None:
+    said = {"person": 0, "text": "Frågan återkommer.", "kind": "note"}
+    assert send(office, "yttrande", **said | {"text": ""}).status_code == 422
+    send(office, "yttrande", **said)
+    assert "nyss sparat samma uppgifter" in send(office, "yttrande", **said).words
+    assert len(happened(opened).statements) == 1
+    send(office, "yttrande", **said)
+    send(office, "yttrande", **said | {"text": "En annan."})
+    assert len(happened(opened).statements) == 3
+
+
 def test_statements_and_who_takes_no_part(office: HtmlClient, opened: SeedMeeting) -> None:
     helena, karin = opened.attendee("helena"), opened.attendee("karin")
     send(office, "yttrande", person=helena, text="Bilaga 7", kind="particular")
