@@ -576,6 +576,8 @@ class EditForm(VersionForm):
             conflict.fields += tuple(self._differing(conflict, names))
             if self._sides.mine:
                 conflict.giving_way = self._carrying(self._sides.giving_way())
+        if self.autosaved and conflict.other_person == acting().name:
+            conflict.other_person, conflict.other_time = "", None  # one may have saved other fields
         conflict.version = self._carrying(self._sides.having_seen(disputed))
         return None
 

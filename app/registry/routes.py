@@ -106,9 +106,9 @@ def _list_page(
 def new_case() -> Answer:
     """Open a case."""
     form = CaseForm.for_case(None, _responsible())
-    given = {name: one for name, one in form.given.items() if name != "version"}
+    form.makes_new = True
     if form.validate_on_submit() and (
-        made := form.makes(services.open_case, actor=acting(), **given)
+        made := form.makes(services.open_case, actor=acting(), **form.given_but("version"))
     ):
         return see_done(f"Ärendet har fått nummer {made.number}.", "registry.case", case_id=made.id)
     return form.rendered("registry/case_form.html", case=None)

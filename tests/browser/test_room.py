@@ -70,10 +70,6 @@ def test_two_secretaries_in_the_same_paragraph_see_both_texts(
     helena, jonas = enter(house), enter(house, "jonas")
     jonas.fill(NOTES, "Frågan tas upp igen i maj.")
     expect(state(jonas)).to_have_text(acts.SAVED)
-    helena.fill("Bakgrund", "Helenas bakgrund.")  # another field is no conflict
-    expect(state(helena)).to_have_text(acts.SAVED)
-    found = stored(app).at(5)
-    assert (found.background, found.notes) == ("Helenas bakgrund.", "Frågan tas upp igen i maj.")
 
     with helena.turning("Ni har skrivit i samma text"):
         helena.fill(NOTES, "Styrelsen tackar.")
@@ -85,6 +81,11 @@ def test_two_secretaries_in_the_same_paragraph_see_both_texts(
     expect(helena.field(NOTES)).to_have_value("Styrelsen tackar. I maj igen.")
     assert stored(app).at(5).notes == "Styrelsen tackar. I maj igen."
     assert copies(helena) == []
+
+    with jonas.page.expect_response(lambda answer: answer.request.method == "POST"):
+        jonas.fill("Bakgrund", "Jonas bakgrund.")  # on his older page, but in another field
+    found = stored(app).at(5)
+    assert (found.background, found.notes) == ("Jonas bakgrund.", "Styrelsen tackar. I maj igen.")
 
 
 def test_the_secretary_holds_the_meeting_with_the_keyboard_alone(

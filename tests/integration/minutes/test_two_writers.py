@@ -30,7 +30,8 @@ def test_autosave_keeps_their_text_until_the_page_writes_in_that_field_too(offic
         found = opened.facts.at(6)
         assert (found.background, found.clauses[0], found.notes) == ("Deras", "avslå", notes)
     assert number_in(older) < found.version
-    assert office.post(PAGE, data=older | {"background": "Min"}, headers=JSON).status_code == 409
+    page = office.post(PAGE, data=older | {"background": "Min"})
+    assert (page.status_code, "Den andra skrev Deras" in page.words) == (409, True)
 
 
 def test_taking_their_text_saves_the_rest_of_mine(office, opened, older):

@@ -177,6 +177,8 @@ def test_a_case_is_opened_from_the_page(office, db_session):
     assert answer.heading == "2017/0001 Val av revisor"
     assert "Ärendet har fått nummer 2017/0001." in answer.words
     assert "öppnade ärendet 2017/0001" in answer.words
+    again = office.post("/diarium/nytt", data=form)
+    assert (again.status_code, "nyss sparat samma uppgifter" in again.words) == (422, True)
 
 
 def test_a_case_without_a_heading_keeps_what_was_typed(office):
