@@ -259,6 +259,9 @@ def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
     assert opened.facts.at(4).background == (
         "Karin står på tur. Justeringen äger rum den 29 november 2016, kansliet."
     )
+    duties(opened, attestation_on=None)
+    duties(opened, attestation_on=date(2016, 11, 30))
+    assert opened.facts.at(4).background.strip() == "Karin står på tur."
     write(clauses=["välja Karin"])
     duties(opened, attester_ids=[opened.attendee("goran")])
     assert opened.facts.at(4).clauses == ("välja Karin",)

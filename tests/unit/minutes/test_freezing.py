@@ -17,8 +17,10 @@ from app.minutes.domain.freezing import (
     signers,
     stops,
 )
+from app.minutes.domain.immediate import differences
 from app.minutes.domain.terms import ChangeKind, MendedAt, SignerRole, Weight
 from app.minutes.domain.wall import decides
+from tests.unit.disclosure import data
 from tests.unit.minutes.people import (
     ANNELI,
     CHAIR,
@@ -308,3 +310,15 @@ def test_rule_k7_an_attestation_planned_too_late_is_pointed_out():
 
     assert (late.code, late.weight) == ("freeze.late_attestation", Weight.WARNING)
     assert "justerat senast den 2016-12-02" in late.sentence
+
+
+def test_rule_imm_another_name_of_somebody_who_took_part_is_a_difference():
+    def frozen(name):
+        there = {"beslutande": [0], "ej_tjanstgorande": [], "ovriga": [], "beslutsforhet": ""}
+        took_part = {"personer": [{"namn": name, "text": name}], "paragrafer": [there]}
+        return data.frozen(deltagande=took_part)
+
+    assert differences(frozen("Bo Ek"), frozen("Bo Ek"), 1) == []
+    assert differences(frozen("Bo Ek"), frozen("Bo Alm"), 1) == [
+        "vilka som deltog eller vad de heter i personregistret"
+    ]
