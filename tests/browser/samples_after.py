@@ -9,7 +9,6 @@ from sqlalchemy.orm import Session
 
 from tests.browser import (
     samples_agenda,
-    samples_alone,
     samples_board,
     samples_books,
     samples_budget,
@@ -17,6 +16,7 @@ from tests.browser import (
     samples_disclosure,
     samples_economy,
     samples_goals,
+    samples_immediate,
     samples_indicators,
     samples_outside,
     samples_reports,
@@ -30,7 +30,7 @@ from tests.browser import (
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **samples_agenda.BY_ENDPOINT,
-    **samples_alone.BY_ENDPOINT,
+    **samples_immediate.BY_ENDPOINT,
     **samples_board.BY_ENDPOINT,
     **samples_books.BY_ENDPOINT,
     **samples_budget.BY_ENDPOINT,

@@ -23,7 +23,7 @@ from app.per_capsulam.domain import FormAnswer, MatterAnswer
 from app.per_capsulam.services import QuestionFacts
 from app.signing import services as signing
 from app.signing.queries import attested_document
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD, actor_for
 from tests.integration.archive.conftest import make_pdfs
 from tests.support import tampering
@@ -38,7 +38,7 @@ PNG = b"\x89PNG\r\n\x1a\n" + b"\0" * 20
 
 def correct(session, world, meeting):
     chair = world.actor(world.chair, Role.CHAIR)
-    number = at_once.the_paragraph(session, meeting).number
+    number = immediately.the_paragraph(session, meeting).number
     prepared = correction.prepare(
         session, actor=chair, meeting=meeting, number=number, wanted=WANTED
     )
@@ -99,7 +99,7 @@ def decide_per_capsulam(session, world):
 
 @pytest.fixture
 def year(db_session, world):
-    meeting, _ = at_once.attested(db_session, world)
+    meeting, _ = immediately.attested(db_session, world)
     version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     on_paper(db_session, world, meeting, version)
     correct(db_session, world, meeting)
@@ -195,7 +195,7 @@ def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
 
 
 def test_a_correction_is_dated_by_the_swedish_day(db_session, world, clock):
-    meeting, _ = at_once.attested(db_session, world)
+    meeting, _ = immediately.attested(db_session, world)
     clock.stop(datetime(2016, 11, 21, 23, 30, tzinfo=UTC))
     correct(db_session, world, meeting)
 

@@ -17,7 +17,7 @@ from app.kernel import audit
 from app.kernel.history import AuditEntry
 from app.minutes.models import Attestation, MinutesVersion
 from app.publication.models import Posting
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 from tests.support import tampering
 
 
@@ -236,7 +236,7 @@ def test_every_row_that_stands_is_sealed_whatever_the_table(app, held, table):
 
 
 def test_other_bytes_under_an_immediately_attested_paragraph_are_named(app, db_session, world):
-    at_once.attested(db_session, world)
+    immediately.attested(db_session, world)
     db_session.commit()
     assert verify(app).exit_code == 0
 

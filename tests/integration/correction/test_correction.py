@@ -23,7 +23,7 @@ from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
 from app.registry.models import Record
 from app.sealing.models import PdfExport
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import strong
 
@@ -37,7 +37,7 @@ def chair(world):
 
 
 def number_of(session, meeting):
-    return at_once.the_paragraph(session, meeting).number
+    return immediately.the_paragraph(session, meeting).number
 
 
 def prepared(session, world, meeting, wanted=WANTED):
@@ -93,7 +93,7 @@ def test_rule_unl_a_rattelse_is_a_signed_note_and_the_attested_bytes_stay(db_ses
     assert (kept.id, kept.sha256) == (version.id, hashlib.sha256(before).hexdigest())
     assert documents.content(kept.file_version) == before
     assert made.minutes_version_id == version.id
-    label = at_once.the_paragraph(db_session, meeting).label
+    label = immediately.the_paragraph(db_session, meeting).label
     told = [entry.sentence for entry in history.events(db_session, meeting)]
     assert f"rättade {label}: ”{WANTED.was}” ska vara ”{WANTED.should_be}”" in told
 
@@ -105,7 +105,7 @@ def test_rule_unl_a_rattelse_is_registered_on_both_cases_and_its_seal_is_asked_f
 
     made = correct(db_session, world, meeting)
 
-    one = at_once.the_paragraph(db_session, meeting)
+    one = immediately.the_paragraph(db_session, meeting)
     content = f"Rättelse 1 av {one.label} den 2016-11-18"
     cases = list(db_session.scalars(select(Record.case_id).where(Record.content == content)))
     assert sorted(cases) == sorted([meeting.case_id, one.case_id])
@@ -161,7 +161,7 @@ def test_rule_unl_nothing_is_corrected_before_everybody_has_signed(db_session, w
 def test_rule_unl_a_paragraph_attested_at_once_is_corrected_before_the_whole_minutes(
     db_session, world
 ):
-    meeting, version = at_once.attested(db_session, world)
+    meeting, version = immediately.attested(db_session, world)
 
     made = correct(db_session, world, meeting)
 
@@ -238,7 +238,7 @@ def test_rule_unl_the_database_takes_no_rattelse_of_minutes_that_are_not_atteste
     meeting, _ = cycle.attested(db_session, world)
     made = correct(db_session, world, meeting)
     other, version = cycle.frozen(db_session, world, cycle.HELD + timedelta(days=1))
-    elsewhere = at_once.the_paragraph(db_session, other)
+    elsewhere = immediately.the_paragraph(db_session, other)
     half = {
         "meeting_id": other.id,
         "paragraph_id": elsewhere.id,
@@ -249,7 +249,7 @@ def test_rule_unl_the_database_takes_no_rattelse_of_minutes_that_are_not_atteste
     assert refused(db_session, row_of(made, paragraph_id=elsewhere.id))
     assert refused(db_session, row_of(made, meeting_id=other.id))
     for user in cycle.signers(world):
-        at_once.sign(db_session, version, user)
+        immediately.sign(db_session, version, user)
     assert not refused(db_session, row_of(made, **half))
 
 

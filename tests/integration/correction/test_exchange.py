@@ -11,7 +11,7 @@ from app.correction.models import Correction
 from app.kernel.exchange.moving import write
 from app.minutes import exchange
 from app.minutes.exchange import MEETING
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 from tests.integration.correction.test_correction import correct
 from tests.integration.minutes.exchange_help import emptied
 
@@ -26,7 +26,7 @@ def moved(app, session, database) -> tuple[bytes, bytes]:
 
 
 def test_a_paragraph_attested_at_once_survives_the_move(app, db_session, shared_database, world):
-    at_once.attested(db_session, world)
+    immediately.attested(db_session, world)
 
     first, second = moved(app, db_session, shared_database)
 
@@ -34,7 +34,7 @@ def test_a_paragraph_attested_at_once_survives_the_move(app, db_session, shared_
     document = json.loads(first)
     assert document["version"] == 2
     [alone] = document["versions"]
-    assert document["paragraphs"][alone["paragraph"] - 1]["heading"] == at_once.HEADING
+    assert document["paragraphs"][alone["paragraph"] - 1]["heading"] == immediately.HEADING
     assert len(alone["attestations"]) == len(alone["signers"]) > 0
 
 

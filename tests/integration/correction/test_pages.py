@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.minutes.models import Paragraph
 from app.minutes.services import access
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import strong
 
@@ -35,7 +35,7 @@ def sign_page(session, world, browser, number):
 def attested(db_session, world):
     """The number of a § of attested minutes."""
     meeting, _ = cycle.attested(db_session, world)
-    number = at_once.the_paragraph(db_session, meeting).number
+    number = immediately.the_paragraph(db_session, meeting).number
     db_session.commit()
     return number
 
@@ -131,7 +131,7 @@ def test_rule_o5_before_the_minutes_are_attested_there_are_no_such_pages(
     as_user, db_session, world
 ):
     meeting, _ = cycle.frozen(db_session, world)
-    number = at_once.the_paragraph(db_session, meeting).number
+    number = immediately.the_paragraph(db_session, meeting).number
     chair = as_user(world.chair)
 
     assert chair.get(f"{DAY}/rattelser").status_code == 404
@@ -142,8 +142,8 @@ def test_rule_o5_before_the_minutes_are_attested_there_are_no_such_pages(
 def test_rule_unl_of_a_paragraph_attested_at_once_the_rattelse_leads_to_its_own_page(
     as_user, db_session, world
 ):
-    meeting, _ = at_once.attested(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    meeting, _ = immediately.attested(db_session, world)
+    one = immediately.the_paragraph(db_session, meeting)
     chair = as_user(world.chair)
 
     sign_page(db_session, world, chair, one.number)

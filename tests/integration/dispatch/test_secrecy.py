@@ -15,7 +15,7 @@ from app.minutes.domain.terms import StatementKind
 from app.minutes.models import Paragraph
 from app.minutes.services.deliberating import save_statement
 from app.release.models import Release
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 from tests.integration.correction.test_correction import WANTED, correct
 from tests.integration.dispatch.test_sending import TO_ASA, choices, lines, send
 
@@ -85,7 +85,7 @@ def test_rule_gdpr_what_was_said_at_a_paragraph_is_looked_through_too(db_session
 
 def test_rule_gdpr_a_rattelse_is_looked_through_too(db_session, world):
     meeting, _ = cycle.attested(db_session, world)
-    paragraph = db_session.get_one(Paragraph, at_once.the_paragraph(db_session, meeting).id)
+    paragraph = db_session.get_one(Paragraph, immediately.the_paragraph(db_session, meeting).id)
     assert queries.finds(db_session, [paragraph]) == []
 
     correct(db_session, world, meeting, WantedCorrection.of(WANTED.was, "850101-1236", "Fel."))

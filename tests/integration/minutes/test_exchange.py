@@ -18,7 +18,7 @@ from app.minutes import exchange, queries, services
 from app.minutes.services import attestation, freezing
 from app.registry import queries as registry
 from app.signing import services as signing
-from tests.factories import at_once, cycle, people
+from tests.factories import cycle, immediately, people
 from tests.factories.minutes import seed_minutes_closed
 from tests.integration.minutes.exchange_help import changed, emptied
 from tests.unit.documents.files import PDF
@@ -234,7 +234,7 @@ def test_the_pages_of_a_meeting_that_arrived_can_be_read(
 def test_a_paragraph_attested_at_once_verifies_where_it_arrives(
     app, db_session, shared_database, world
 ):
-    at_once.attested(db_session, world)
+    immediately.attested(db_session, world)
 
     round_trip(app, db_session, shared_database)
 

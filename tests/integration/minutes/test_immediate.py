@@ -22,7 +22,7 @@ from app.minutes.queries import frozen
 from app.minutes.services import changes, freezing, outcomes, writing
 from app.minutes.services.session import open_meeting, set_duties
 from app.registry.models import Record
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 
 
 def rows_by_person(session, meeting):
@@ -62,9 +62,9 @@ def save(session, meeting, one):
 
 
 def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_session, world):
-    meeting, version = at_once.frozen(db_session, world)
+    meeting, version = immediately.frozen(db_session, world)
 
-    one = at_once.the_paragraph(db_session, meeting)
+    one = immediately.the_paragraph(db_session, meeting)
     assert (version.paragraph_id, version.number) == (one.id, 1)
     assert [(s.person_id, s.role) for s in version.signers] == [
         (world.chair.person_id, SignerRole.CHAIR),
@@ -84,7 +84,7 @@ def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_sess
 
 
 def test_rule_imm_freezing_the_same_paragraph_twice_changes_nothing(db_session, world):
-    meeting, version = at_once.frozen(db_session, world)
+    meeting, version = immediately.frozen(db_session, world)
 
     again = freezing.freeze_immediate(
         db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id
@@ -107,7 +107,7 @@ def test_rule_imm_it_can_be_frozen_while_the_meeting_goes_on(db_session, world):
         secretary_id=rows[world.director.person_id],
         attester_ids=[rows[world.board_users[2].person_id]],
     )
-    one = at_once.the_paragraph(db_session, meeting)
+    one = immediately.the_paragraph(db_session, meeting)
     freezing.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
 
     version = freezing.freeze_immediate(
@@ -119,7 +119,7 @@ def test_rule_imm_it_can_be_frozen_while_the_meeting_goes_on(db_session, world):
 
 
 def test_rule_imm_without_an_elected_attester_it_says_where_to_elect_one(db_session, world):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     rows = rows_by_person(db_session, meeting)
     set_duties(
         db_session,
@@ -140,7 +140,7 @@ def test_rule_imm_without_an_elected_attester_it_says_where_to_elect_one(db_sess
 
 def test_rule_imm_a_paragraph_that_was_not_declared_is_not_frozen_by_itself(db_session, world):
     meeting = cycle.drafted(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    one = immediately.the_paragraph(db_session, meeting)
 
     with pytest.raises(DomainError) as refusal:
         freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
@@ -149,7 +149,7 @@ def test_rule_imm_a_paragraph_that_was_not_declared_is_not_frozen_by_itself(db_s
 
 
 def test_rule_imm_nobody_freezes_a_text_that_was_changed_since_it_was_read(db_session, world):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     facts = cycle.facts(db_session, meeting)
     read = freezing.immediate_context(db_session, facts, facts.at(one.place))
     mark = freezing.fingerprint_of(read)
@@ -166,8 +166,8 @@ def test_rule_imm_nobody_freezes_a_text_that_was_changed_since_it_was_read(db_se
 
 
 def test_rule_imm_the_decision_comes_back_to_its_case_once(db_session, world):
-    meeting, _version = at_once.attested(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    meeting, _version = immediately.attested(db_session, world)
+    one = immediately.the_paragraph(db_session, meeting)
 
     decision = f"Beslut {one.label}, {world.board.name} {meeting.held_on}"
     assert records(db_session, "Beslut") == [decision]
@@ -177,7 +177,7 @@ def test_rule_imm_the_decision_comes_back_to_its_case_once(db_session, world):
 
     whole = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
-        at_once.sign(db_session, whole, user)
+        immediately.sign(db_session, whole, user)
 
     assert meeting.state is not MeetingState.FROZEN
     assert records(db_session, decision) == [decision]
@@ -185,8 +185,8 @@ def test_rule_imm_the_decision_comes_back_to_its_case_once(db_session, world):
 
 
 def test_rule_imm_the_whole_minutes_say_when_and_hold_the_same_text(db_session, world):
-    meeting, version = at_once.attested(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    meeting, version = immediately.attested(db_session, world)
+    one = immediately.the_paragraph(db_session, meeting)
 
     whole = freezing.freeze(db_session, actor=None, meeting=meeting)
 
@@ -200,7 +200,7 @@ def test_rule_imm_the_whole_minutes_say_when_and_hold_the_same_text(db_session, 
 
 
 def test_rule_imm_the_whole_minutes_wait_until_the_paragraph_is_attested(db_session, world):
-    meeting, _version = at_once.frozen(db_session, world)
+    meeting, _version = immediately.frozen(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
         freezing.freeze(db_session, actor=None, meeting=meeting)
@@ -210,7 +210,7 @@ def test_rule_imm_the_whole_minutes_wait_until_the_paragraph_is_attested(db_sess
 
 
 def test_rule_imm_the_whole_minutes_are_refused_when_the_paragraph_differs(db_session, world):
-    meeting, version = at_once.attested(db_session, world)
+    meeting, version = immediately.attested(db_session, world)
     db_session.execute(
         update(Paragraph)
         .where(Paragraph.id == version.paragraph_id)
@@ -225,7 +225,7 @@ def test_rule_imm_the_whole_minutes_are_refused_when_the_paragraph_differs(db_se
 
 
 def test_rule_imm_a_declared_paragraph_that_is_not_frozen_is_pointed_out(db_session, world):
-    meeting, _one = at_once.declared(db_session, world)
+    meeting, _one = immediately.declared(db_session, world)
 
     codes = [p.code for p in freezing.missing(db_session, cycle.facts(db_session, meeting))]
 
@@ -235,7 +235,7 @@ def test_rule_imm_a_declared_paragraph_that_is_not_frozen_is_pointed_out(db_sess
 def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_session, world):
     meeting = cycle.drafted(db_session, world)
     actor = cycle.office(world)
-    one = at_once.the_paragraph(db_session, meeting)
+    one = immediately.the_paragraph(db_session, meeting)
     outcomes.set_outcome(
         db_session,
         actor=actor,
@@ -249,18 +249,18 @@ def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_sessio
         db_session, actor=actor, meeting=meeting, paragraph_id=one.id
     )
     for user in cycle.signers(world):
-        at_once.sign(db_session, version, user)
+        immediately.sign(db_session, version, user)
 
     waiting = select(WaitingMatter.source)
     assert list(db_session.scalars(waiting)) == [f"paragraph:{one.id}"]
     whole = freezing.freeze(db_session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
-        at_once.sign(db_session, whole, user)
+        immediately.sign(db_session, whole, user)
     assert list(db_session.scalars(waiting)) == [f"paragraph:{one.id}"]
 
 
 def test_rule_att_an_attester_who_is_recused_does_not_sign_the_paragraph(db_session, world):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     facts = cycle.facts(db_session, meeting)
     attester = facts.attesters[0]
     changes.recuse(
@@ -285,7 +285,7 @@ def test_rule_att_an_attester_who_is_recused_does_not_sign_the_paragraph(db_sess
 
 
 def test_rule_att_whoever_both_leads_and_writes_signs_the_paragraph_once(db_session, world):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     facts = cycle.facts(db_session, meeting)
     people = tuple(replace(p, takes_minutes=p.chairs) for p in facts.attendees)
     alone = replace(facts, attendees=people)
@@ -311,14 +311,14 @@ def test_rule_imm_a_paragraph_without_a_case_is_attested_at_once_too(db_session,
     )
 
     for user in cycle.signers(world):
-        at_once.sign(db_session, version, user)
+        immediately.sign(db_session, version, user)
 
     assert records(db_session, "Beslut") == []
     assert records(db_session, "Omedelbart")[-1].endswith(", justerad")
 
 
 def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, world):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     values = {"actor": None, "meeting": meeting}
     with pytest.raises(DomainError) as refusal:
         services.extract_data(db_session, **values, numbers=[one.number])
@@ -327,7 +327,7 @@ def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, worl
         db_session, actor=None, meeting=meeting, paragraph_id=one.id
     )
     for user in cycle.signers(world):
-        at_once.sign(db_session, version, user)
+        immediately.sign(db_session, version, user)
 
     for numbers, code in (
         ([one.number, one.number + 1], "extract.one_immediate"),
@@ -340,7 +340,7 @@ def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, worl
 
 
 def test_rule_att_without_anybody_who_led_it_nobody_signs_as_chair(db_session, world):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     facts = cycle.facts(db_session, meeting)
     people = tuple(p for p in facts.attendees if p.takes_minutes)
 

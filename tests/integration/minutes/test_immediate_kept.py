@@ -20,7 +20,7 @@ from app.minutes.models import MinutesVersion, Paragraph
 from app.minutes.services import changes, deliberating, freezing, outcomes, writing
 from app.minutes.services.session import adjourn
 from app.registry.models import Record
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 
 
 def rows_by_person(session, meeting):
@@ -109,8 +109,8 @@ WRITES = {
 
 @pytest.mark.parametrize("write", WRITES.values(), ids=WRITES)
 def test_rule_imm_nothing_is_written_in_a_paragraph_frozen_by_itself(db_session, world, write):
-    meeting, _version = at_once.frozen(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    meeting, _version = immediately.frozen(db_session, world)
+    one = immediately.the_paragraph(db_session, meeting)
 
     with pytest.raises(DomainError) as refusal:
         write(db_session, meeting, one)
@@ -120,7 +120,7 @@ def test_rule_imm_nothing_is_written_in_a_paragraph_frozen_by_itself(db_session,
 
 
 def test_rule_imm_the_rest_of_the_minutes_is_written_as_before(db_session, world):
-    meeting, _ = at_once.frozen(db_session, world)
+    meeting, _ = immediately.frozen(db_session, world)
     other = cycle.facts(db_session, meeting).paragraphs[-1]
 
     save(db_session, meeting, other)
@@ -131,8 +131,8 @@ def test_rule_imm_the_rest_of_the_minutes_is_written_as_before(db_session, world
 def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refused(
     db_session, world
 ):
-    meeting, _version = at_once.frozen(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    meeting, _version = immediately.frozen(db_session, world)
+    one = immediately.the_paragraph(db_session, meeting)
     rows = rows_by_person(db_session, meeting)
     leaver = rows[world.board_users[3].person_id]
     later = cycle.facts(db_session, meeting).at(one.place + 1)
@@ -166,8 +166,8 @@ def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refus
 
 
 def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_session, world):
-    meeting, version = at_once.frozen(db_session, world)
-    at_once.sign(db_session, version, world.chair)
+    meeting, version = immediately.frozen(db_session, world)
+    immediately.sign(db_session, version, world.chair)
 
     services.unlock_immediate(
         db_session,
@@ -178,7 +178,7 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
     )
 
     assert (version.void_reason, version.voided_at is not None) == ("Fel belopp", True)
-    one = at_once.the_paragraph(db_session, meeting)
+    one = immediately.the_paragraph(db_session, meeting)
     assert one.immediate_version is None
     services.add_clause(
         db_session, actor=None, meeting=meeting, paragraph_id=one.id, clause="be om en rapport"
@@ -191,7 +191,7 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
 
 
 def test_rule_unl_unlocking_needs_a_reason_and_something_frozen(db_session, world):
-    meeting, version = at_once.frozen(db_session, world)
+    meeting, version = immediately.frozen(db_session, world)
     values = {"actor": None, "meeting": meeting, "paragraph_id": version.paragraph_id}
 
     with pytest.raises(DomainError) as refusal:
@@ -205,7 +205,7 @@ def test_rule_unl_unlocking_needs_a_reason_and_something_frozen(db_session, worl
 
 
 def test_rule_unl_what_everybody_has_signed_is_not_unlocked(db_session, world):
-    meeting, version = at_once.attested(db_session, world)
+    meeting, version = immediately.attested(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
         services.unlock_immediate(
@@ -218,13 +218,13 @@ def test_rule_unl_what_everybody_has_signed_is_not_unlocked(db_session, world):
     assert refusal.value.code == "immediate.attested"
 
     with pytest.raises(DomainError) as refusal:
-        save(db_session, meeting, at_once.the_paragraph(db_session, meeting))
+        save(db_session, meeting, immediately.the_paragraph(db_session, meeting))
     assert refusal.value.code == "immediate.attested"
 
 
 @pytest.mark.both_databases
 def test_rule_unl_the_database_voids_nothing_that_everybody_has_signed(db_session, world):
-    _, version = at_once.frozen(db_session, world)
+    _, version = immediately.frozen(db_session, world)
     void = (
         update(MinutesVersion)
         .where(MinutesVersion.id == version.id)
@@ -233,14 +233,14 @@ def test_rule_unl_the_database_voids_nothing_that_everybody_has_signed(db_sessio
     assert not refused(db_session, void)
 
     for user in cycle.signers(world):
-        at_once.sign(db_session, version, user)
+        immediately.sign(db_session, version, user)
 
     assert refused(db_session, void)
 
 
 @pytest.mark.both_databases
 def test_rule_unl_the_database_lets_nothing_that_was_voided_hold_again(db_session, world):
-    meeting, version = at_once.frozen(db_session, world)
+    meeting, version = immediately.frozen(db_session, world)
     services.unlock_immediate(
         db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id, reason="Fel"
     )
@@ -252,7 +252,7 @@ def test_rule_unl_the_database_lets_nothing_that_was_voided_hold_again(db_sessio
 
 @pytest.mark.both_databases
 def test_rule_imm_the_database_keeps_one_holding_version_of_a_paragraph(db_session, world):
-    _meeting, version = at_once.frozen(db_session, world)
+    _meeting, version = immediately.frozen(db_session, world)
     values = {
         c.name: getattr(version, c.name) for c in MinutesVersion.__table__.columns if c.name != "id"
     }
@@ -288,9 +288,9 @@ def _race(app, *acts):
 def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_second(
     app, db_session, world, whole
 ):
-    meeting, version = (cycle.frozen if whole else at_once.frozen)(db_session, world)
+    meeting, version = (cycle.frozen if whole else immediately.frozen)(db_session, world)
     for user in cycle.signers(world)[:-1]:
-        at_once.sign(db_session, version, user)
+        immediately.sign(db_session, version, user)
     last = cycle.signers(world)[-1]
     version_id, meeting_id, paragraph_id = version.id, meeting.id, version.paragraph_id
     last.person.name  # noqa: B018 -- read before the session lets go of it
@@ -305,7 +305,7 @@ def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_secon
             services.unlock_immediate(session, **values, paragraph_id=paragraph_id)
 
     def sign(session):
-        at_once.sign(session, queries.version(session, version_id), session.merge(last))
+        immediately.sign(session, queries.version(session, version_id), session.merge(last))
 
     faults = _race(app, unlock, sign)
 
@@ -317,14 +317,14 @@ def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_secon
 
 
 def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed(db_session, world):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     person, given = world.board_users[3].person, {"actor": cycle.office(world), "meeting": meeting}
     former, row = person.name, rows_by_person(db_session, meeting)[person.id]
     spans = {"from_paragraph_id": one.id, "to_paragraph_id": one.id}
     changes.recuse(db_session, **given, attendance_id=row, **spans)
     version = freezing.freeze_immediate(db_session, **given, paragraph_id=one.id)
     for user in cycle.signers(world):
-        at_once.sign(db_session, version, user)
+        immediately.sign(db_session, version, user)
     for name in ("Åbreg", "Åberg"):
         facts = accounts.PersonFacts(person.given_name, name, email=person.email)
         accounts.edit_person(

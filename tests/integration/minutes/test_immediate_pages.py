@@ -9,19 +9,19 @@ import pytest
 from app.minutes import services
 from app.minutes.services import access, freezing
 from app.minutes.services.session import set_duties
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 
 DAY = "/sammantraden/2016-11-18"
 
 
 def page_of(session, meeting):
-    return f"{DAY}/paragraf/{at_once.the_paragraph(session, meeting).number}/omedelbar"
+    return f"{DAY}/paragraf/{immediately.the_paragraph(session, meeting).number}/omedelbar"
 
 
 def test_rule_imm_the_office_reads_the_paragraph_and_freezes_it(
     as_user, db_session, world, counting
 ):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     page = page_of(db_session, meeting)
     office = as_user(world.director)
     editor = office.get(f"{DAY}/protokoll/skriv/{one.place}")
@@ -46,7 +46,7 @@ def test_rule_imm_the_office_reads_the_paragraph_and_freezes_it(
 
 
 def test_rule_imm_what_is_missing_is_told_with_a_link(as_user, db_session, world):
-    meeting, _one = at_once.declared(db_session, world)
+    meeting, _one = immediately.declared(db_session, world)
     rows = {p.person_id: p.id for p in cycle.facts(db_session, meeting).attendees}
     set_duties(
         db_session,
@@ -68,7 +68,7 @@ def test_rule_imm_what_is_missing_is_told_with_a_link(as_user, db_session, world
 def test_rule_unl_the_office_unlocks_it_and_the_old_version_says_that_it_does_not_hold(
     as_user, db_session, world
 ):
-    meeting, version = at_once.frozen(db_session, world)
+    meeting, version = immediately.frozen(db_session, world)
     version_id = version.id
     page = page_of(db_session, meeting)
     office = as_user(world.director)
@@ -109,13 +109,13 @@ def test_rule_unl_voided_minutes_are_read_with_their_reason(as_user, db_session,
 def test_rule_imm_who_reads_the_paragraph_before_and_after_it_is_attested(
     as_user, db_session, world, who
 ):
-    meeting, version = at_once.frozen(db_session, world)
+    meeting, version = immediately.frozen(db_session, world)
     page = page_of(db_session, meeting)
     browser = as_user(getattr(world, who))
     assert browser.get(page).status_code == (200 if who == "chair" else 404)
 
     for user in cycle.signers(world):
-        at_once.sign(db_session, version, user)
+        immediately.sign(db_session, version, user)
     db_session.commit()
 
     shown = browser.get(page)
@@ -123,7 +123,7 @@ def test_rule_imm_who_reads_the_paragraph_before_and_after_it_is_attested(
 
 
 def test_rule_imm_a_paragraph_that_nobody_declared_has_no_such_page(as_user, db_session, world):
-    meeting, one = at_once.declared(db_session, world)
+    meeting, one = immediately.declared(db_session, world)
     office = as_user(world.director)
 
     assert office.get(f"{DAY}/paragraf/{one.number + 100}/omedelbar").status_code == 404
@@ -132,8 +132,8 @@ def test_rule_imm_a_paragraph_that_nobody_declared_has_no_such_page(as_user, db_
 
 
 def test_rule_imm_meeting_mode_shows_the_frozen_paragraph_and_goes_on(as_user, db_session, world):
-    meeting, _version = at_once.frozen(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    meeting, _version = immediately.frozen(db_session, world)
+    one = immediately.the_paragraph(db_session, meeting)
     access.go_to(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
     following = cycle.facts(db_session, meeting).at(one.place + 1)
     office = as_user(world.director)
@@ -149,8 +149,8 @@ def test_rule_imm_meeting_mode_shows_the_frozen_paragraph_and_goes_on(as_user, d
 def test_rule_imm_an_extract_is_taken_of_it_before_the_minutes_are_attested(
     as_user, db_session, world
 ):
-    meeting, _ = at_once.attested(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    meeting, _ = immediately.attested(db_session, world)
+    one = immediately.the_paragraph(db_session, meeting)
     office = as_user(world.director)
 
     shown = office.get(f"{DAY}/utdrag/{one.number}")
@@ -165,9 +165,9 @@ def test_rule_imm_an_extract_is_taken_of_it_before_the_minutes_are_attested(
 
 
 def test_rule_imm_those_who_sign_it_find_it_in_what_they_have_to_do(as_user, db_session, world):
-    meeting, version = at_once.frozen(db_session, world)
-    label = at_once.the_paragraph(db_session, meeting).label
-    at_once.sign(db_session, version, world.chair)
+    meeting, version = immediately.frozen(db_session, world)
+    label = immediately.the_paragraph(db_session, meeting).label
+    immediately.sign(db_session, version, world.chair)
     db_session.commit()
 
     attester = as_user(world.board_users[2])
@@ -182,8 +182,8 @@ def test_rule_imm_those_who_sign_it_find_it_in_what_they_have_to_do(as_user, db_
 
 
 def test_rule_imm_the_minutes_lead_to_the_paragraph_as_it_was_attested(as_user, db_session, world):
-    meeting, _ = at_once.attested(db_session, world)
-    number = at_once.the_paragraph(db_session, meeting).number
+    meeting, _ = immediately.attested(db_session, world)
+    number = immediately.the_paragraph(db_session, meeting).number
     freezing.freeze(db_session, actor=None, meeting=meeting)
     db_session.commit()
 

@@ -16,7 +16,7 @@ from app.minutes.services import changes, freezing
 from app.signing.domain import SigningState
 from app.signing.models import AttestedDocument, SigningRequest
 from app.signing.queries import attested_document
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 
 
 def refused(session, statement):
@@ -69,7 +69,7 @@ def test_rule_att_nobody_joins_the_signers_when_somebody_has_signed(db_session, 
 
 def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from(db_session, world):
     meeting = cycle.drafted(db_session, world)
-    one = at_once.the_paragraph(db_session, meeting)
+    one = immediately.the_paragraph(db_session, meeting)
     recused = world.vice_chair
     row = next(
         p for p in cycle.facts(db_session, meeting).attendees if p.person_id == recused.person_id

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.signing.queries import attested_document
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import strong
 
@@ -18,7 +18,7 @@ def page_of(version):
 
 
 def test_rule_imm_a_signer_signs_the_paragraph_on_its_own_page(db_session, world, as_user):
-    _, version = at_once.frozen(db_session, world)
+    _, version = immediately.frozen(db_session, world)
     address = page_of(version)
     shown = strong(db_session, world.chair, PASSWORD)
     signer = as_user(world.chair)
@@ -36,7 +36,7 @@ def test_rule_imm_a_signer_signs_the_paragraph_on_its_own_page(db_session, world
 
 
 def test_rule_imm_the_signed_paragraph_has_a_document_of_its_own(db_session, world, as_user):
-    _, version = at_once.attested(db_session, world)
+    _, version = immediately.attested(db_session, world)
     office = as_user(world.director)
 
     page = office.get(page_of(version))
@@ -55,7 +55,7 @@ def test_rule_imm_the_signed_paragraph_has_a_document_of_its_own(db_session, wor
 def test_rule_o5_before_all_have_signed_it_is_the_boards_and_the_signers(
     db_session, world, as_user, who, status
 ):
-    _, version = at_once.frozen(db_session, world)
+    _, version = immediately.frozen(db_session, world)
     users = {
         "director": world.director,
         "chair": world.chair,
@@ -73,5 +73,5 @@ def test_a_paragraph_that_is_not_frozen_by_itself_has_no_such_page(db_session, w
 
 
 def test_rule_o5_the_auditor_reads_it_when_all_have_signed(db_session, world, as_user):
-    _, version = at_once.attested(db_session, world)
+    _, version = immediately.attested(db_session, world)
     assert as_user(world.auditor).get(page_of(version)).status_code == 200

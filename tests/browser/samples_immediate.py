@@ -16,7 +16,7 @@ from app.minutes.models import MinutesVersion, Paragraph
 Values = dict[str, Any]
 
 
-def _at_once(session: Session) -> Iterator[Values]:
+def _immediate(session: Session) -> Iterator[Values]:
     """The first § of the demonstration that has a frozen version of its own, and one without."""
     own = select(MinutesVersion.paragraph_id).where(MinutesVersion.paragraph_id.is_not(None))
     rows = (
@@ -70,8 +70,8 @@ def _corrections(session: Session) -> Iterator[Values]:
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "minutes.immediate": _at_once,
-    "minutes.immediate_word": _at_once,
+    "minutes.immediate": _immediate,
+    "minutes.immediate_word": _immediate,
     "minutes.voided": _voided,
     "minutes.voided_word": _voided,
     "correction.new": _attested,

@@ -12,7 +12,7 @@ from app.kernel.hooks import tasks
 from app.meetings.domain import MeetingState
 from app.minutes.services import freezing
 from app.publication import queries, services
-from tests.factories import at_once, cycle
+from tests.factories import cycle, immediately
 
 DAY = "/sammantraden/2016-11-18"
 
@@ -20,7 +20,7 @@ DAY = "/sammantraden/2016-11-18"
 @pytest.fixture
 def alone(db_session, world):
     """The meeting, while its minutes are a draft, with § 5 attested at once by its signers."""
-    meeting, version = at_once.attested(db_session, world)
+    meeting, version = immediately.attested(db_session, world)
     db_session.flush()
     return meeting, version.paragraph_id
 
