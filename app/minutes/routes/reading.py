@@ -6,17 +6,16 @@ from collections.abc import Sequence
 from datetime import date
 from functools import partial
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from flask import render_template, url_for
-from markupsafe import Markup
 
 from app.association import queries as association
 from app.association.domain import Charter
 from app.documents import domain
 from app.documents import services as documents
 from app.earlier import queries as earlier
-from app.kernel import clock, db, ui
+from app.kernel import clock, db
 from app.kernel.authz import acting, requires, way
 from app.kernel.errors import NotFound
 from app.kernel.web import Answer, download, download_stored, see_done, see_other
@@ -130,8 +129,21 @@ def decisions(year: int) -> Answer:
         year=year,
         years=list(years),
         number=len(rows) + len(before),
+        several=len({row.body_id for row in rows} | {row.body_id for row in before}) > 1,
+        register=whole,
         rows=_listed(rows, before, [*filter(may, missing)], association.charter(session), year),
     )
+
+
+class _Listed(NamedTuple):
+    """A row of the list of decisions: a §, or numbers that are missing and why (rule NUM)."""
+
+    label: str
+    row: DecisionRow | earlier.EarlierDecisionRow | None = None
+    href: str = ""
+    clauses: Sequence[str] = ()
+    notes: Sequence[ParagraphNote] = ()
+    reason: str = ""
 
 
 def _listed(
@@ -140,65 +152,27 @@ def _listed(
     missing: Sequence[UnlistedNumber],
     charter: Charter,
     year: int,
-) -> list[Markup]:
+) -> list[_Listed]:
     """Return the rows of the list with the gaps among them, each where its number would stand."""
     notes = access.notes_of(db.session(), [row.paragraph_id for row in rows])
-    several = len({row.body_id for row in rows} | {row.body_id for row in before}) > 1
-    how = {"several": several, "register": bool(way("registry.index"))}
+    minutes = {day: url_for("minutes.read", day=day) for day in {row.held_on for row in rows}}
     places = []
     for row in rows:
-        pattern, noted = charter.pattern_of(row.body_id, year), notes.get(row.paragraph_id, ())
-        places.append(((row.body_id, row.number), _decision_part(row, pattern, noted, **how)))
-    places += [((one.body_id, one.number), _earlier_part(one, **how)) for one in before]
+        name = label(charter.pattern_of(row.body_id, year), row.number, row.held_on.year)
+        href = f"{minutes[row.held_on]}#{terms.anchor(name)}"
+        if row.immediate:
+            href = url_for("minutes.immediate", day=row.held_on, number=row.number)
+        clauses = [f"att {shorten(clause)}" for clause in row.clauses]
+        listed = _Listed(name, row, href, clauses, notes.get(row.paragraph_id, ()))
+        places.append(((row.body_id, row.number), listed))
+    for one in before:  # their clauses have their own att
+        href = url_for("earlier.read", minutes_id=one.minutes_id, _anchor=f"p{one.number}")
+        listed = _Listed(f"§ {one.number}", one, href, [*map(shorten, one.clauses)])
+        places.append(((one.body_id, one.number), listed))
     for gap in gaps([place for place, _ in places], missing):
         name = terms.span_label(charter.pattern_of(gap.body_id, year), gap.first, gap.last, year)
-        places.append(((gap.body_id, gap.first), _gap_part(name, gap.reason)))
-    return [part for _, part in sorted(places, key=itemgetter(0))]
-
-
-def _gap_part(label: str, reason: str) -> Markup:
-    """Return a row that tells why numbers are missing (rule NUM)."""
-    return ui.part("minutes/_gap_row.html", label=label, reason=reason)
-
-
-def _decision_part(
-    row: DecisionRow,
-    pattern: str,
-    notes: tuple[ParagraphNote, ...],
-    *,
-    several: bool,
-    register: bool,
-) -> Markup:
-    """Return a row of the list; it names the body only when several have met."""
-    name = label(pattern, row.number, row.held_on.year)
-    return ui.part(
-        "minutes/_decision_row.html",
-        row=row,
-        label=name,
-        place=terms.anchor(name),
-        earlier="",
-        register=register,
-        clauses=[shorten(clause) for clause in row.clauses],
-        body=row.body_name if several else "",
-        notes=[
-            (note, url_for("correction.correction", day=row.held_on, number=note.number))
-            for note in notes
-        ],
-    )
-
-
-def _earlier_part(row: earlier.EarlierDecisionRow, *, several: bool, register: bool) -> Markup:
-    """Return a row of the list for a § from before Klubba."""
-    return ui.part(
-        "minutes/_decision_row.html",
-        row=row,
-        label=f"§ {row.number}",
-        earlier=url_for("earlier.read", minutes_id=row.minutes_id, _anchor=f"p{row.number}"),
-        register=register,
-        clauses=[shorten(clause) for clause in row.clauses],
-        body=row.body_name if several else "",
-        notes=(),
-    )
+        places.append(((gap.body_id, gap.first), _Listed(name, reason=gap.reason)))
+    return [listed for _, listed in sorted(places, key=itemgetter(0))]
 
 
 def _attested_only() -> bool:

@@ -8,7 +8,6 @@ import time
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
-from functools import lru_cache
 from typing import Any, cast
 from uuid import NAMESPACE_URL, uuid5
 
@@ -22,7 +21,6 @@ from flask import (
     request,
     url_for,
 )
-from markupsafe import Markup
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
@@ -178,36 +176,23 @@ def _go_on(app: Flask, listening: socket.socket | None) -> None:
 def index() -> Answer:
     """Show the notices that are up, and the meetings that the board is summoned to (rule K18)."""
     session, today = db.session(), clock.today()
-    notices = tuple(queries.notices(session, today))
-    board = _board(
-        notices,
-        _readable(session, [one.id for one in notices]),
-        tuple(queries.coming_meetings(session, today)),
-        association.charter(session).how_to_appeal,
+    notices = queries.notices(session, today)
+    links = _readable(session, [one.id for one in notices])
+    page = render_template(
+        "publication/notice_board.html",
+        notices=[{**_shown(one), "reading": links.get(one.id)} for one in notices],
+        meetings=queries.coming_meetings(session, today),
+        appeal=association.charter(session).how_to_appeal,
     )
-    page = render_template("publication/notice_board.html", board=board)
     if notices and request.user_agent.string != proving.OURSELVES:
         shown_to_somebody()
     return page
 
 
-# The same notices always look the same: they are rendered once for everybody (ADR 13).
-@lru_cache(maxsize=16)
-def _board(
-    notices: tuple[queries.NoticeRow, ...],
-    readable: tuple[tuple[int, PanelLink], ...],
-    meetings: tuple[queries.MeetingNotice, ...],
-    appeal: str,
-) -> Markup:
-    links = dict(readable)
-    shown = [{**_shown(one), "reading": links.get(one.id)} for one in notices]
-    return ui.part("publication/_board.html", notices=shown, meetings=meetings, appeal=appeal)
-
-
-def _readable(session: Session, postings: Collection[int]) -> tuple[tuple[int, PanelLink], ...]:
-    """Return (id of a notice, where everybody reads what it is about), of what is published."""
+def _readable(session: Session, postings: Collection[int]) -> dict[int, PanelLink]:
+    """Return by the id of a notice where everybody reads what it is about, if that is published."""
     answers = services.read_at(session, postings) if postings else []
-    return tuple(pair for found in answers for pair in found.items())
+    return {number: link for found in answers for number, link in found.items()}
 
 
 @notices.get("/flode.xml")
@@ -241,7 +226,7 @@ def feed() -> Answer:
 def show(posting_id: int) -> Answer:
     """Show one notice as long as it is up, and then what it was about when that is published."""
     session = db.session()
-    reading = dict(_readable(session, [posting_id])).get(posting_id)
+    reading = _readable(session, [posting_id]).get(posting_id)
     found = queries.notice(session, posting_id, clock.today())
     if found is None:
         if reading is None:
