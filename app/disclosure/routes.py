@@ -253,8 +253,13 @@ def show(day: date) -> Answer:
 def decide(day: date, mark: str) -> Answer:
     """Mask one finding, or let it stand with a reason."""
     meeting = _meeting(day)
-    found = services.gather(db.session(), meeting.id).found
-    finding = db.required(next((one for one in found if domain.mark_of(one.key) == mark), None))
+    treatment = services.gather(db.session(), meeting.id)
+    finding = db.required({domain.mark_of(one.key): one for one in treatment.found}.get(mark))
+    if finding not in treatment.left:
+        flash(
+            f"Fyndet i {finding.where} är redan avgjort. Ångra beslutet för att ändra det.", "info"
+        )
+        return see_other("disclosure.show", day=day)
     form = VerdictForm.about(finding, mark, sent=True)
     verdict = Verdict.STAND if request.form.get("verdict") == Verdict.STAND else Verdict.MASK
     if form.submits(services.decide, meeting_id=meeting.id, key=finding.key, verdict=verdict):

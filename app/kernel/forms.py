@@ -4,6 +4,7 @@ import datetime as dt
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from textwrap import shorten
 from typing import Any, Concatenate, ParamSpec, Self, TypeVar
 
 from flask import flash, render_template, request
@@ -46,6 +47,7 @@ _OWN_WORDS = {
     "Invalid Choice: could not coerce.": "Välj ett av alternativen i listan.",
 }
 _ON_A_ROW = ("remove:", "up:", "down:")  # how the buttons of a row begin
+_LONG_LIST = 200  # characters of labels in one sentence
 _LONG_CODE = 60  # characters
 LONG_PASSWORD = 200  # characters; hashing more would only cost time
 _MADE_ALREADY = (
@@ -76,7 +78,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     # stored also when it has been sent.
     autosaved = False
     makes_new = False  # whether sending it twice would make two things
-    merged = False  # whether its service puts two people's saves together, field by field
+    compared = False  # whether its service tells all that differs in a conflict
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]  # Flask-WTF is not typed
         """Swedish messages from WTForms where we have not written our own."""
@@ -167,11 +169,14 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         except DomainError as error:
             self.refuse(error)
         else:
-            if self.makes_new:
-                cookie["made"] = _sent_mark()
+            self._done()
+
+    def _done(self) -> None:
+        if self.makes_new:
+            cookie["made"] = _sent_mark()
 
     def _complete(self, conflict: EditConflict) -> None:
-        if not self.merged:
+        if not self.compared:
             conflict.fields += tuple(self._differing(conflict, self._filled))
 
     def _differing(
@@ -580,6 +585,15 @@ class EditForm(VersionForm):
             conflict.other_person, conflict.other_time = "", None  # one may have saved other fields
         conflict.version = self._carrying(self._sides.having_seen(disputed))
         return None
+
+    def _done(self) -> None:
+        """Say which fields hold something else than the page showed."""
+        super()._done()
+        theirs = self._sides.theirs if self._older and self._sides else ()
+        kept = [one.label.text for one in self if one.short_name in theirs]
+        if kept and not wants_json():
+            names = shorten(", ".join(kept), _LONG_LIST, placeholder=" …")
+            flash(f"Det som hade sparats sedan du öppnade sidan står kvar: {names}.", "info")
 
     @property
     def lacks_theirs(self) -> bool:

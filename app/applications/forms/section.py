@@ -117,7 +117,7 @@ class RowForm(PlainForm):
 class SectionForm(Form):
     """The answers of one page; ``seen`` holds the fingerprints of what the writer began from."""
 
-    autosaved = merged = True
+    autosaved = compared = True
     page: Section
     version = Version()
     seen = StringField(widget=HiddenInput())

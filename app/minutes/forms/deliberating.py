@@ -275,6 +275,7 @@ class CandidateRow(PlainForm):
 class BallotForm(ActForm):
     """A whole ballot."""
 
+    compared = True  # its rows know people by their ids only
     yes_means = Text("Ja-röst innebär", limit=500)
     no_means = Text("Nej-röst innebär", limit=500)
     majority = SelectField(

@@ -112,13 +112,15 @@ class LockedParagraph:
         return row
 
     def _both(self, mine: Thing, theirs: Thing) -> list[tuple[str, str, str, str]]:
-        """Return the texts that differ, or what each says as a whole when no text does."""
+        """Return the texts that differ, and the whole of each where those do not say it all."""
         differing = [
             (name, label, getattr(mine, name), getattr(theirs, name))
             for name, label in _TEXTS[mine.part].items()
             if getattr(mine, name) != getattr(theirs, name)
         ]
-        return differing or [("shown", *self._worded(mine), self._worded(theirs)[1])]
+        if not differing or mine.part is ActKind.BALLOT:
+            differing.append(("", *self._worded(mine), self._worded(theirs)[1]))
+        return differing
 
     def removed(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
         """Take the row away and tell what it said in the log (rule O4)."""

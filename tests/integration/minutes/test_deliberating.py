@@ -72,7 +72,7 @@ def test_two_who_change_the_same_motion_both_see_both_texts(opened: SeedMeeting)
     )
     with pytest.raises(EditConflict) as conflict:
         motion(opened, "goran", id=row.id, text="ärendet vilar ett år", version=version)
-    assert conflict.value.fields[0][0] == "shown"
+    assert conflict.value.fields[0][0] == ""  # read, not written in
     assert conflict.value.fields[0][2:] == (
         "Göran Lidgren yrkar att ärendet vilar ett år.",
         "Karin Wallmark yrkar att ärendet vilar ett år.",

@@ -153,6 +153,19 @@ def test_a_ballot_is_called_with_everybody_and_all_yes_works_without_script(
     assert page.form()[next(iter(votes(opened, goran="nej")))] == "nej"
 
 
+def test_two_who_change_a_ballot_read_the_votes_by_name(
+    office: HtmlClient, opened: SeedMeeting
+) -> None:
+    send(office, "omrostning", **votes(opened, ingrid="ja"), do="save")
+    path = f"{ONE}/omrostning/{happened(opened).ballots[0].id}"
+    older = office.get(path).form() | {"do": "save"}
+    office.post(path, data=older | votes(opened, ingrid="ja", karin="ja"))
+    page = office.post(path, data=older | {"no_means": "återremiss"})
+    headings = [one.text for one in page.tree.findall(".//section/h2")]
+    assert headings == ["Nej-röst innebär", "Omröstning"]
+    assert "Karin Wallmark ja" in page.words
+
+
 def test_rule_f14_a_tie_asks_for_the_casting_vote(office: HtmlClient, opened: SeedMeeting) -> None:
     form = office.get(f"{ONE}/omrostning").form()
     marked = votes(opened, ingrid="ja", karin="ja", goran="nej", anneli="nej", osten="avstår")
