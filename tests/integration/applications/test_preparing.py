@@ -139,6 +139,18 @@ def position(db_session, world, application, **values):
     db_session.flush()
 
 
+def test_a_position_keeps_its_time_and_the_same_words_again_are_no_conflict(
+    db_session, world, application, clock
+):
+    position(db_session, world, application)
+    taken = standing(db_session, application).position_at
+    clock.move(days=1)
+    position(db_session, world, application, notes="Enig.")
+    position(db_session, world, application, notes="Enig.", version=0)
+    found = standing(db_session, application)
+    assert (found.position_at, found.notes) == (taken, "Enig.")
+
+
 def test_the_application_goes_to_the_board_with_the_groups_position(db_session, world, application):
     refused(
         "transition.blocked",

@@ -213,7 +213,7 @@ def test_a_script_takes_up_a_paragraph_and_gets_it_back_as_it_stands(
     assert list(answer.json["sheets"]) == [str(wanted)]
     sheet = answer.json["sheets"][str(wanted)]
     assert opened.facts.at(7).heading in sheet
-    assert f'name="version" value="{opened.facts.at(7).version}"' in sheet.replace("\n", "")
+    assert f'name="version" value="{opened.facts.at(7).version} ' in sheet.replace("\n", "")
     assert 'data-elapsed="0"' in sheet
     assert answer.json["rows"].count("data-room-go") == 14
     assert where(opened) == 63
