@@ -8,10 +8,10 @@ import pytest
 from sqlalchemy import select
 
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.history import AuditEntry
+from app.kernel.history import AuditEntry, Noting
 from app.meetings import queries, services
 from app.meetings.domain import ItemKind, WaitingReason
-from app.meetings.queries.agenda import removed
+from app.meetings.queries.agenda import items, removed
 from app.meetings.services import agenda, summoning
 from app.meetings.services.waiting import put_back, take_up
 
@@ -179,3 +179,15 @@ def test_an_item_that_is_put_back_leaves_a_struck_matter_struck(
 
     assert put_back(db_session, entry_id=entry.id, **at) == "Budget"
     assert (matter.agenda_item_id, matter.dropped_because) == (None, "Klart")
+
+
+def test_an_item_whose_place_the_log_did_not_keep_is_put_back_as_a_new_one(
+    db_session, director, meeting
+):
+    told = "tog bort ärendet ”Budget”"
+    Noting("agenda")(db_session, director, meeting, "item_removed", told, heading="Budget")
+    [entry] = removed(db_session, meeting.id)
+
+    put_back(db_session, actor=director, meeting=meeting, entry_id=entry.id)
+
+    assert [one.heading for one in items(db_session, meeting.id)].count("Budget") == 1
