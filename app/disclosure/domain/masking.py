@@ -6,6 +6,7 @@ import json
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from app.disclosure import domain
@@ -223,16 +224,29 @@ def occurrences(
     wanted = text.strip()
     if len(wanted) < _SHORTEST:
         raise DomainError("disclosure.too_short", field="text")
-    pattern = r"\s+".join(map(re.escape, wanted.split()))  # nobody sees which space is hard
-    found = [
+    found = _passages(data, place, part, wanted)
+    if not found:
+        raise DomainError("disclosure.not_there", field="text")
+    return found
+
+
+def _passages(data: Mapping[str, Any], place: int | None, part: str, text: str) -> list[Passage]:
+    pattern = r"\s+".join(map(re.escape, text.split()))  # nobody sees which space is hard
+    return [
         Passage(path, *hit.span())
         for path, whole in domain.texts(data)
         if Passage(path).place == place and part in {"", domain.part_of(path)}
         for hit in re.finditer(pattern, whole)
     ]
-    if not found:
-        raise DomainError("disclosure.not_there", field="text")
-    return found
+
+
+def _quoted(data: Mapping[str, Any], masks: Iterable[Decision]) -> Iterator[Decision]:
+    """Yield the same masks in the rättelser of their §§, which quote them and come later."""
+    texts = dict(domain.texts(data))
+    for one in masks:
+        if words := texts.get(one.passage.path, "")[one.passage.start : one.passage.end].strip():
+            for passage in _passages(data, one.passage.place, "rattelser", words):
+                yield replace(one, passage=passage)
 
 
 def masked(data: Mapping[str, Any], held: Mapping[str, Decision]) -> Data:
@@ -240,7 +254,7 @@ def masked(data: Mapping[str, Any], held: Mapping[str, Decision]) -> Data:
     made: Data = copy.deepcopy(dict(data))
     wanted = [one for one in held.values() if one.verdict is Verdict.MASK]
     by_path: dict[str, list[Decision]] = {}
-    for one in wanted:
+    for one in (*wanted, *_quoted(data, wanted)):
         if not one.passage.whole:
             by_path.setdefault(one.passage.path, []).append(one)
     for path, decisions in by_path.items():

@@ -170,6 +170,18 @@ def test_masks_that_overlap_become_one_and_others_stand_apart(decisions, text):
     assert made["paragrafer"][0]["bakgrund"][0]["stycke"] == text
 
 
+def test_rule_gdpr_what_is_masked_in_a_paragraph_is_masked_where_its_correction_quotes_it():
+    data = public(background("Bo Ek yrkar avslag."), paragraph(58))
+    for one in data["paragrafer"]:
+        one["rattelser"] = ["”Bo\u00a0Ek yrkar avslag” ska vara ”Bo Ek yrkar bifall”."]
+
+    own, other = masked(data, held(mask(0, 5, Kind.PERSONAL_DATA)))["paragrafer"]
+
+    word = "[maskat: personuppgift]"
+    assert own["rattelser"] == [f"”{word} yrkar avslag” ska vara ”{word} yrkar bifall”."]
+    assert other["rattelser"] == data["paragrafer"][1]["rattelser"]
+
+
 def test_rule_o3_a_whole_paragraph_leaves_number_and_case():
     data = public(
         paragraph(57, narvaro=["Stängda dörrar."], beslut=["bevilja"], beslut_inledning="Beslut"),
