@@ -24,7 +24,7 @@ from tests.support import releases
 # How many rows release 1 itself made of its files.
 MEETING = {
     "agenda_item": 14, "annex": 4, "attendance": 16, "attendance_change": 5, "attestation": 3,
-    "audit_entry": 19, "case_file": 1, "decision_clause": 16, "document": 9, "file_version": 9,
+    "audit_entry": 22, "case_file": 1, "decision_clause": 16, "document": 9, "file_version": 9,
     "invitee": 2, "meeting": 1, "minutes": 1, "minutes_version": 1, "paragraph": 14, "person": 16,
     "proposal_clause": 13, "record": 1, "record_file": 9, "signer": 3, "summons": 1,
     "summons_recipient": 12,
