@@ -332,6 +332,11 @@ def _ballot_problems(
             f"förslaget föll i {which}, men beslutet är fortfarande förslaget. Skriv vad som "
             "beslutades.",
         )
+    elif lost and not one.proposal and one.clauses and "avslå" not in " ".join(one.clauses):
+        yield one.warning(  # added at the meeting: its att-satser were the proposal
+            "ballot_against",
+            f"förslaget föll i {which}. Se efter att beslutet inte är det förslag som föll.",
+        )
     elected = found.winner if ballot.kind is BallotKind.ELECTION else ""
     decided = " ".join(one.clauses).casefold()
     # Two words are the name; what follows may be a party or a title.

@@ -215,14 +215,14 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
 
 
 def test_rule_k6_a_decision_that_still_is_the_proposal_that_fell_is_pointed_out():
-    def warned(clauses, vote, yes_means="bifall till förslaget"):
+    def warned(clauses, vote, yes_means="bifall till förslaget", proposal=("bevilja 50 000 kr",)):
         ballot = BallotFacts(
             1, votes=tuple((who, vote) for who in FIVE), yes_means=yes_means, no_means="avslag"
         )
         one = paragraph(
             1,
             clauses=clauses,
-            proposal=("bevilja 50 000 kr",),
+            proposal=proposal,
             deliberation=Deliberation(ballots=(ballot,)),
         )
         facts = minutes(board(), paragraphs=[one])
@@ -231,6 +231,8 @@ def test_rule_k6_a_decision_that_still_is_the_proposal_that_fell_is_pointed_out(
 
     assert warned(("bevilja 50 000 kr",), NO) == ["freeze.ballot_against"]
     assert warned(("avslå ansökan",), NO) == []
+    assert warned(("bevilja 50 000 kr",), NO, proposal=()) == ["freeze.ballot_against"]
+    assert warned(("avslå förslaget",), NO, proposal=()) == []
     assert warned(("bevilja 50 000 kr",), YES) == []
     assert warned(("bevilja 50 000 kr",), NO, yes_means="bifall till yrkandet från Malm") == []
 
