@@ -55,6 +55,10 @@ SENTENCES = {
     ),
     "attendance.only_substitutes": "Bara en ersättare kan tjänstgöra för någon annan.",
     "attendance.replaces_whom": "Välj vilken ledamot som {name} tjänstgör för.",
+    "attendance.still_serves": (
+        "{name} leder, justerar, tjänstgör för någon eller har en ersättare vid sammanträdet. "
+        "Ändra det först, och rätta sedan listan."
+    ),
     "attendance.seat_taken": (
         "{other} tjänstgör redan för {regular}. Två ersättare kan inte ha samma plats."
     ),

@@ -5,16 +5,18 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import render_template, request, url_for
+from flask import flash, render_template, request, url_for
 
 from app.accounts import queries as accounts_queries
+from app.association.queries import seats_at
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
+from app.kernel.forms import Form
 from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.kernel.words import listed
 from app.meetings.domain import MeetingState
 from app.minutes import queries, routes
-from app.minutes.domain.attending import roster_problems
+from app.minutes.domain.attending import roster_problems, unseated
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, offered, returned
 from app.minutes.domain.roster import quorum_runs
@@ -26,7 +28,7 @@ from app.minutes.policies import WRITE_MINUTES
 from app.minutes.queries import writing
 from app.minutes.routes.outcomes import substitute_words
 from app.minutes.services import attendance as attendance_services
-from app.minutes.services import changes, freezing
+from app.minutes.services import changes
 from app.minutes.services import session as session_services
 
 if TYPE_CHECKING:
@@ -66,6 +68,7 @@ def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) 
         ("Ersättare", [p for p in facts.attendees if p.substitute]),
         ("Övriga", [p for p in facts.attendees if not p.seated and not p.substitute]),
     )
+    seats = seats_at(db.session(), body_id=facts.body_id, day=facts.held_on)
     duties = (("Ordförande", facts.chair), ("Sekreterare", facts.secretary))
     return form.rendered(
         "minutes/attendance.html",
@@ -73,7 +76,8 @@ def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) 
         facts=facts,
         groups=[(name, [_row(facts, form, p) for p in people]) for name, people in groups],
         quorum=quorum_runs(facts),
-        warnings=_warnings(facts),
+        warnings=_warnings(facts, {seat.person_id for seat in seats}),
+        other_seats=session_services.seats_differ(seats, facts),
         vacant=vacant_words(table.vacant).capitalize() if table.vacant else "",
         remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in at_distance(table)],
         duties=[(word, one.name if one else "") for word, one in duties],
@@ -92,14 +96,14 @@ def _row(facts: MinutesFacts, form: forms.RosterForm, person: Attendee) -> dict[
     }
 
 
-def _warnings(facts: MinutesFacts) -> list[str]:
+def _warnings(facts: MinutesFacts, seated: set[int]) -> list[str]:
     """Return what is odd but allowed: somebody back again, a seat nobody fills (rule SUB)."""
     found = [
         f"{person.name} har lämnat sammanträdet och tjänstgör igen. Den som har avbrutit sin "
         "tjänstgöring av annat skäl än jäv ska normalt inte börja tjänstgöra på nytt."
         for person in returned(facts.table)
     ]
-    problems = (*freezing.without_seat(db.session(), facts), *roster_problems(facts))
+    problems = (*unseated(facts, seated), *roster_problems(facts))
     found += [problem.sentence for problem in problems]
     return found + [text for person in facts.table.attendees if (text := _offer(facts, person))]
 
@@ -122,6 +126,18 @@ def _is_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
     if not person.seated or table.of(person, place) is Presence.WHOLE:
         return False
     return all(s.replaces is None or s.replaces.id != person.id for s in table.serving(place))
+
+
+@routes.pages.post(f"{_PAGE}/ledamoter")
+@requires(WRITE_MINUTES)
+def follow_seats(day: date) -> Answer:
+    """Take the body's people anew from the seats of the day."""
+    meeting, _ = routes.being_written(day)
+    form = Form()
+    if form.submits(session_services.follow_seats, meeting=meeting):
+        flash("Listan följer nu uppdragen. Pricka av dem som har kommit till.")
+    form.flash_refusals()
+    return see_other("minutes.attendance", day=day)
 
 
 @routes.pages.post(f"{_PAGE}/oppna")

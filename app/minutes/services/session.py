@@ -19,12 +19,12 @@ from app.meetings import services as meetings
 from app.meetings.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
 from app.minutes import queries
 from app.minutes.domain import outcomes, sentences
-from app.minutes.domain.facts import Break
+from app.minutes.domain.facts import Break, MinutesFacts
 from app.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
 from app.minutes.queries import frozen, writing
 from app.minutes.services.access import note, note_roster, open_paragraph, writable
-from app.minutes.services.attendance import begin_from_replies
+from app.minutes.services.attendance import OUTSIDE, begin_from_replies
 from app.minutes.services.writing import write_clauses
 
 if TYPE_CHECKING:
@@ -95,6 +95,42 @@ def _seated(seat: association_queries.SeatRow) -> Attendance:
         member_organisation_id=seat.member_organisation_id,
         present=capacity is not Capacity.SUBSTITUTE,
     )
+
+
+def seats_differ(seats: Sequence[association_queries.SeatRow], facts: MinutesFacts) -> bool:
+    """Say whether the roster has others in the body than the seats of its day give now."""
+    given = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
+    return given != {p.person_id: p.capacity for p in facts.attendees if p.capacity not in OUTSIDE}
+
+
+def follow_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+    """Let the roster follow seats that have been changed since the opening (rule F11).
+
+    Whoever has got a seat begins as absent; whoever has lost it stays as a guest.
+
+    Raises:
+        DomainError: ``attendance.still_serves``; ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    wanted = {seat.person_id: _seated(seat) for seat in reversed(seats)}
+    rows = writing.attendances_of(session, meeting.id)
+    served = [(row.id, row.replaces_id) for row in rows]
+    served += [(c.attendance_id, c.replaces_id) for c in writing.changes_of(session, meeting.id)]
+    tied = {key for substitute, regular in served if regular for key in (substitute, regular)}
+    for row in rows:
+        outside = row.capacity if row.capacity in OUTSIDE else Capacity.GUEST
+        now = wanted.pop(row.person_id, None) or Attendance(capacity=outside)
+        if now.capacity is row.capacity:
+            continue
+        if row.id in tied or (now.capacity in OUTSIDE and (row.chairs or row.attests)):
+            raise DomainError("attendance.still_serves", name=row.person.name)
+        row.capacity, row.member_organisation_id = now.capacity, now.member_organisation_id
+    after = max(row.position for row in rows) + 1
+    for position, row in enumerate(reversed(wanted.values()), start=after):
+        row.meeting_id, row.position, row.present = meeting.id, position, False
+        session.add(row)
+    note_roster(session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen")
 
 
 def _official(seat: association_queries.SeatRow) -> Attendance:

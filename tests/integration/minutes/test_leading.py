@@ -10,6 +10,7 @@ from sqlalchemy import update
 from app.association.models import Seat
 from app.minutes.domain.facts import BallotFacts, MotionFacts
 from app.minutes.domain.terms import Choice, MotionKind, Outcome
+from app.minutes.models import Attendance
 from app.minutes.services import deliberating, outcomes
 from app.reading import services as reading
 from tests.factories import people as factory
@@ -254,6 +255,31 @@ def test_rule_f11_who_has_lost_the_seat_since_the_opening_is_pointed_out(client,
     for page in ("narvaro", "las"):
         words = client.get(f"/sammantraden/2016-11-18/{page}").words
         assert words.count("står som närvarande, men har inget uppdrag") == 1
+
+
+def test_rule_f11_the_roster_follows_seats_that_are_changed_after_the_opening(
+    client, sign_in, opened
+):
+    page, session = "/sammantraden/2016-11-18/narvaro", opened.session
+    sign_in(client, opened.user("helena"))
+    assert "Uppdragen har ändrats" not in client.get(page).words
+    successor = factory.create_person(session, "Nils Öst")
+    karins = update(Seat).filter_by(person_id=opened.user("karin").person_id)
+    session.execute(karins.values(person_id=successor.id))
+    rolf, karin = (session.get(Attendance, opened.attendee(one)) for one in ("rolf", "karin"))
+    rolf.replaces_id = karin.id
+
+    refused = client.post(f"{page}/ledamoter", follow_redirects=True)
+    assert "Karin Wallmark leder, justerar, tjänstgör" in refused.words
+    assert "Uppdragen har ändrats" in refused.words
+
+    rolf.replaces_id = None
+    followed = client.post(f"{page}/ledamoter", follow_redirects=True)
+
+    assert "Uppdragen har ändrats" not in followed.words
+    roster = {one.name: (one.capacity, one.present) for one in opened.facts.attendees}
+    assert roster["Nils Öst"] == ("regular", False)
+    assert roster["Karin Wallmark"] == ("guest", True)
 
 
 def test_the_attestation_is_not_planned_before_the_meeting(chair):
