@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from enum import StrEnum
 
+from app.kernel import reading
 from app.kernel.actor import Actor, auditor, board, office, permission, signed_in
 from app.kernel.words import capfirst, day_words
 
@@ -29,6 +30,11 @@ SENTENCES = {
 # So long before the last day a commission is put in the queue for the meeting that comes then.
 AHEAD = timedelta(days=21)
 
+_WORDED = re.compile(
+    r"uppdra (?:till|åt) .+? att (?P<what>.+?)"
+    r"(?:,? (?:och återrapportera )?senast (?:den )?(?P<due>.+))?\.?",
+    re.IGNORECASE | re.DOTALL,
+)
 _TAKEN = re.compile(r"(?:anteckna|godkänna|lägga)\b", re.IGNORECASE)
 
 
@@ -117,22 +123,32 @@ def commission_clause(to_words: str, what: str, due_on: date | None) -> str:
     return f"{clause} och återrapportera senast den {day_words(due_on)}" if due_on else clause
 
 
-def not_given(rows: Sequence[CommissionRow], clauses: Sequence[str]) -> list[CommissionRow]:
-    """Return what was written in as a commission but is no part of the decision in the end.
+def decided_as(rows: Sequence[CommissionRow], clauses: Sequence[str]) -> list[str | None]:
+    """Return the att-sats that gives each commission in the end; None where there is none.
 
     An att-sats may have been rewritten: one that still asks for something counts for one of those
     whose own words are gone.
     """
-    left = [clause.casefold() for clause in clauses]
-    gone = []
+    left, found = list(clauses), []
     for row in rows:
-        own = next((clause for clause in left if row.what.casefold() in clause), None)
-        if own is None:
-            gone.append(row)
-        else:
+        own = next((one for one in left if row.what.casefold() in one.casefold()), None)
+        found.append(own)
+        if own is not None:
             left.remove(own)
-    rewritten = sum("uppdra" in clause for clause in left)
-    return gone[rewritten:]
+    rewritten = (one for one in left if "uppdra" in one.casefold())
+    return [own or next(rewritten, None) for own in found]
+
+
+def as_worded(row: CommissionRow, clause: str) -> tuple[str, date | None]:
+    """Return what is to be done and by when, as far as the attested att-sats tells it."""
+    if clause == commission_clause(row.to_words, row.what, row.due_on):
+        return row.what, row.due_on
+    if not (worded := _WORDED.fullmatch(clause)):
+        return row.what, row.due_on
+    try:
+        return worded["what"], reading.day(worded["due"]) if worded["due"] else None
+    except reading.UnreadableError:  # "senast före sommaren"
+        return worded["what"], None
 
 
 def took_report(clauses: Sequence[str]) -> bool:

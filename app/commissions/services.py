@@ -113,17 +113,23 @@ def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:
     session.flush()
 
 
-def forget_not_given(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
-    """Remove what the attested decisions do not give after all, as when a matter was tabled."""
+def follow_decisions(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
+    """Let commissions read as the attested decisions do; remove what these do not give."""
     facts = minutes_queries.minutes_whole(session, attested.meeting_id)
     for one in facts.paragraphs:
         if attested.paragraph_id not in (None, one.id):
             continue
-        for row in domain.not_given(queries.given_at(session, one.id), one.clauses):
-            sentence = f"tog bort uppdraget att {row.what}, som inte står i beslutet"
-            paragraph = minutes_queries.paragraph(session, one.id)
-            _note(session, None, paragraph, "not_given", sentence)
-            session.delete(queries.entity(session, row.id))
+        rows = queries.given_at(session, one.id)
+        for row, clause in zip(rows, domain.decided_as(rows, one.clauses), strict=True):
+            made = queries.entity(session, row.id)
+            if clause is None:
+                sentence = f"tog bort uppdraget att {row.what}, som inte står i beslutet"
+                paragraph = minutes_queries.paragraph(session, one.id)
+                _note(session, None, paragraph, "not_given", sentence)
+                session.delete(made)
+            elif (worded := domain.as_worded(row, clause)) != (row.what, row.due_on):
+                made.what, made.due_on = worded
+                _note(session, None, made, "reworded", f"ändrade uppdraget till att {clause}")
     session.flush()
 
 

@@ -21,6 +21,7 @@ from app.meetings.domain import ItemKind, WaitingReason
 from app.meetings.models import WaitingMatter
 from app.meetings.services import waiting
 from app.minutes.domain.terms import Outcome
+from app.minutes.models import Paragraph
 from app.minutes.services import outcomes, writing
 from app.registry.models import Record
 from tests.factories import cycle
@@ -127,6 +128,16 @@ def test_a_matter_that_is_tabled_gives_no_commission(given):
     )
     given.attest()
     assert queries.commissions(given.session) == []
+
+
+def test_the_day_follows_an_att_sats_that_was_corrected_before_the_attestation(given):
+    made = given.give()
+    paragraph = given.session.get(Paragraph, made.paragraph_id)
+    paragraph.clauses[-1].text = CLAUSE.replace("31 januari", "1 maj")
+
+    given.attest()
+
+    assert (given.row(made).what, given.row(made).due_on) == ("ta fram en plan", date(2017, 5, 1))
 
 
 def test_it_is_taken_back_with_its_clause_while_the_minutes_are_written(given):

@@ -15,8 +15,9 @@ from app.commissions.domain import (
     SEE_COMMISSIONS,
     CommissionRow,
     CommissionState,
+    as_worded,
     commission_clause,
-    not_given,
+    decided_as,
     task_words,
 )
 from app.documents.kinds import UPPDRAGSLISTA
@@ -176,4 +177,19 @@ def test_the_list_holds_what_is_left_and_what_was_reported_but_not_what_waits():
 )
 def test_a_decision_gives_the_commissions_that_it_speaks_of(clauses, gone):
     rows = [row(what="ta fram en plan"), row(id=2, what="boka lokal")]
-    assert [one.what for one in not_given(rows, clauses)] == gone
+    found = zip(rows, decided_as(rows, clauses), strict=True)
+    assert [one.what for one, clause in found if clause is None] == gone
+
+
+@pytest.mark.parametrize(
+    ("clause", "what", "due"),
+    [
+        ("uppdra åt LSG att boka lokal senast den 1 maj 2017.", "boka lokal", date(2017, 5, 1)),
+        ("uppdra till LSG att boka och återrapportera senast 1/5 2017", "boka", date(2017, 5, 1)),
+        ("uppdra till LSG att boka, senast före sommaren", "boka", None),
+        ("uppdra till LSG att boka", "boka", None),
+        ("LSG får i uppdrag att boka", "planera", date(2017, 3, 1)),
+    ],
+)
+def test_a_commission_reads_as_its_attested_clause(clause, what, due):
+    assert as_worded(row(what="planera", due_on=date(2017, 3, 1)), clause) == (what, due)
