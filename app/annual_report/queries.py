@@ -140,7 +140,7 @@ def discharges(session: Session, year: int) -> list[DischargeRow]:
     sent_on = select(func.max(YearSending.sent_on)).where(
         YearSending.document_id == report,
         YearSending.member_id == member.id,
-        YearSending.audit_id.is_not(None),
+        YearSending.audit_id.in_(current.with_only_columns(YearDocument.audit_id)),
     )
     statement = (
         select(

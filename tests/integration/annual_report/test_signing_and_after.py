@@ -302,6 +302,22 @@ def test_verifying_passes_a_report_that_waits_for_its_signatures(db_session, wor
     assert signing.verify(db_session)[0].findings == ()
 
 
+def test_members_who_got_an_audit_that_is_exchanged_have_not_got_the_new_one(
+    db_session, world, director
+):
+    found = make.signed(db_session, world)
+    at = {"actor": director, "document_id": found.id}
+    sending.take_audit(db_session, day=TODAY, file=make.AUDIT, **at)
+    to = sending.Recipient("Kommunen", "kommun@klubba.example", world.members[0].id)
+    sending.send(db_session, recipients=[to], **at)
+    assert [one.sent_on for one in queries.discharges(db_session, found.year) if one.sent_on]
+
+    other = services.Upload("Ny.pdf", make.one_page_pdf("Avstyrker"))
+    sending.take_audit(db_session, day=TODAY, file=other, version=found.audit_id, **at)
+
+    assert {one.sent_on for one in queries.discharges(db_session, found.year)} == {None}
+
+
 def test_the_audit_gets_another_day_and_an_early_answer_is_taken_back(
     db_session, world, director, clock
 ):
