@@ -12,7 +12,7 @@ from datetime import date, datetime, time, timedelta
 from typing import Any
 
 from app.kernel.reading import UnreadableError
-from app.kernel.texts import clean
+from app.kernel.texts import clean, one_line
 
 MOST_ROWS = 20_000
 PACKED = b"PK\x03\x04"
@@ -207,6 +207,12 @@ def separated(text: str) -> tuple[str, list[list[str]]]:
     if not _evenness(text, separator)[0]:
         return text, []
     return text, [list(map(_constant, row)) for row in _rows(text, separator)]
+
+
+def pasted(text: str) -> list[list[str]]:
+    """Return cells that were copied from a spreadsheet, which quotes those that have a break."""
+    lines = "\n".join(text.splitlines())
+    return [list(map(one_line, row)) for row in _rows(lines, "\t")]
 
 
 def _rows(text: str, separator: str, most: int | None = None) -> list[list[str]]:

@@ -23,6 +23,7 @@ from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 
 _YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-–’']?(\d\d)")
+_PAST = re.compile("(?i)utfall|prognos|bokslut")  # a heading over what is no budget
 _UNITS = {"tkr": r"\b(?:tkr|ksek|tsek|tusental?)\b", "mkr": r"\b(?:mn?kr|msek|miljoner)\b"}
 _SMALL = 50_000_00  # a table whose largest amount is less is hardly in kronor
 _SUM = re.compile(
@@ -118,6 +119,8 @@ def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
         elif _HEADING.search(label):
             blocks.append([])
             under = label
+    if not columns and any(_PAST.search(" ".join(row[1:])) for row in rows if not _has_amount(row)):
+        raise DomainError("budget.paste_years", field="pasted", year=year)
     return _checked(blocks, result, unit)
 
 

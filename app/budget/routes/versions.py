@@ -18,7 +18,7 @@ from app.budget.queries import outlook
 from app.budget.services import adopting
 from app.documents.domain import DOCX
 from app.figures.services import as_word, as_workbook
-from app.kernel import clock, db, history, texts
+from app.kernel import clock, db, history, tables
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import PanelLink, Task
@@ -165,8 +165,7 @@ def write(year: int, number: int) -> Answer:
     if posted and act == "paste":
         form.pasted.errors = []
         with form.refusals():
-            text = request.form.get("pasted", "").splitlines()
-            pasted = pasting.read([list(map(texts.clean, one.split("\t"))) for one in text], year)
+            pasted = pasting.read(tables.pasted(request.form.get("pasted", "")), year)
             form, remarks = filled(form.with_pasted(request.form, pasted), 0), pasted.remarks
             told = f"{counted(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
     elif posted and act == "save" and form.validate_on_submit():

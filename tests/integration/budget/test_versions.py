@@ -133,7 +133,9 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     table = (
         "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t75-\t\nVäxtplats\t-300\t1\nResultat\t9"
     )
-    assert "nämner inte 2018" in desk.fill(WRITE, do="paste", pasted="\t2016\nHyra\t1").words
+    for heading in ("\t2016", 'Post\t"Budget\r\n2016"', "Post\tUtfall\tBudget"):
+        refused = desk.fill(WRITE, do="paste", pasted=f"{heading}\r\nHyra\t1")
+        assert "nämner inte 2018" in refused.words
 
     page = desk.fill(WRITE, do="save", pasted=table)  # whichever button: it is shown first
     assert "Inget är sparat ännu" in page.words
