@@ -326,7 +326,20 @@ def former_payees(session: Session, row: PaymentRequest) -> list[Person]:
 def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
     """Return what the machine's guards look at."""
     side = followup.access(session, row.initiative).owner_side
-    return Hands(person_id, side, row.written_by_id, row.checked_by_id)
+    return Hands(person_id, side, _writers(session, row), row.checked_by_id)
+
+
+def _writers(session: Session, row: PaymentRequest) -> frozenset[int]:
+    """Return who has saved or sent a request that waits to be approved; the row has the last."""
+    if row.state is not RequestState.CHECKED:
+        return frozenset()
+    logged = (
+        select(User.person_id)
+        .join(AuditEntry, AuditEntry.user_id == User.id)
+        .where(AuditEntry.subject_type == row.__tablename__, AuditEntry.subject_id == row.id)
+        .where(AuditEntry.action.in_(["payment_request.saved", "payment_request.send"]))
+    )
+    return frozenset({row.written_by_id, *session.scalars(logged)})
 
 
 def presidium(session: Session) -> list[SeatRow]:
@@ -338,9 +351,10 @@ def presidium(session: Session) -> list[SeatRow]:
 def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
     """Return who is asked to take the next step: the office, or the chairs when it has nobody."""
     side, step = followup.access(session, row.initiative).owner_side, domain.NEXT_STEP[row.state]
+    writers = _writers(session, row)
 
     def able(person_id: int) -> bool:
-        facts = Hands(person_id, side, row.written_by_id, row.checked_by_id)
+        facts = Hands(person_id, side, writers, row.checked_by_id)
         return not domain.REQUEST_MACHINE.reasons(row.state, step, facts)
 
     return _asked(session, able)

@@ -63,7 +63,7 @@ class Hands:
 
     person_id: int
     owner_side: frozenset[int] = frozenset()
-    written_by: int | None = None
+    writers: frozenset[int] = frozenset()  # who have saved or sent it
     checked_by: int | None = None
 
 
@@ -72,8 +72,8 @@ def _impartial(hands: Hands) -> str | None:
 
 
 def _second_person(hands: Hands) -> str | None:
-    """Keep whoever wrote the account number, or checked it, from approving too (rule PAY)."""
-    same = hands.person_id in {hands.written_by, hands.checked_by}
+    """Keep whoever wrote, sent or checked it from approving too (rule PAY)."""
+    same = hands.person_id in {*hands.writers, hands.checked_by}
     return "payment.same_person" if same else None
 
 

@@ -137,6 +137,16 @@ def test_rule_pay_an_office_of_one_has_the_chair(desk, outbox):
     assert "är attesterad" in desk.step(desk.chair, "approve").words
 
 
+def test_rule_pay_who_wrote_it_does_not_approve_it_though_another_saved_last(desk):
+    desk.write(desk.director, file=invoice())
+    desk.write(desk.clerk, purpose="Löner och lokal")
+    desk.step(desk.clerk, "send")
+    desk.step(desk.clerk, "check")
+
+    assert desk.step(desk.director, "approve").status_code == 422
+    assert "är attesterad" in desk.step(desk.chair, "approve").words
+
+
 def test_an_office_that_runs_the_initiative_itself_leaves_it_to_the_chairs(desk, outbox):
     office = Seat.role.in_([Role.DIRECTOR, Role.ADMINISTRATOR])
     desk.session.execute(update(Seat).where(office).values(valid_to=date(2017, 3, 31)))

@@ -50,7 +50,7 @@ def test_rule_pay_never_more_than_is_left(money, amounts, codes):
     [(1, ["payment.own"]), (2, ["payment.same_person"]), (3, ["payment.same_person"]), (4, [])],
 )
 def test_rule_pay_the_approver_has_had_nothing_to_do_with_it(person, codes):
-    hands = Hands(person, frozenset({1}), written_by=2, checked_by=3)
+    hands = Hands(person, frozenset({1}), writers=frozenset({2}), checked_by=3)
     assert REQUEST_MACHINE.reasons(RequestState.CHECKED, RequestEvent.APPROVE, hands) == codes
 
 
