@@ -36,6 +36,7 @@ const wanted = [
   ["[data-search]", "./search.js"],
   ["[data-bring]", "./bring.js"],
   ["[data-drop]", "./drop.js"],
+  ["main:has(form[method=post]:not([data-autosave]) :is(textarea, input[type=text]))", "./beside.js"],
   ["[data-bookmark]", "./bookmark.js"],
 ];
 
