@@ -9,7 +9,9 @@ from wtforms import BooleanField, MultipleFileField, SelectField, StringField, T
 from wtforms.form import BaseForm
 from wtforms.validators import Optional
 
+from app.kernel import editing
 from app.kernel.forms import Form
+from app.kernel.texts import clean
 from app.moving_in import documents
 from app.moving_in.domain.moves import RowCorrection
 from app.moving_in.domain.rows import Field, Group, ImportRow, Type, texts
@@ -96,4 +98,20 @@ def corrections(sent: Mapping[str, str]) -> dict[str, RowCorrection]:
         place, dot, field = name.removeprefix(_PREFIX).partition(".")
         if dot:
             rows.setdefault(place, {})[field] = text
-    return {place: RowCorrection(values, LEFT_OUT in values) for place, values in rows.items()}
+    return {place: _correction(values) for place, values in rows.items()}
+
+
+def marks(group: Group, row: ImportRow) -> str:
+    """Return what tells later which of a row's fields were left as the page showed them."""
+    shown = texts(group, row) | {LEFT_OUT: "y" * row.left_out}
+    return " ".join(_mark(name, text) for name, text in shown.items())
+
+
+def _mark(name: str, text: str) -> str:
+    return f"{name}:{editing.mark(clean(text)):x}"
+
+
+def _correction(values: Mapping[str, str]) -> RowCorrection:
+    shown = {mark.partition(":")[0]: mark for mark in values.get("shown", "").split()}
+    same = frozenset(k for k, mark in shown.items() if _mark(k, values.get(k, "")) == mark)
+    return RowCorrection(values, None if LEFT_OUT in same else LEFT_OUT in values, same)

@@ -216,6 +216,7 @@ def _view(kind: Kind, row: ImportRow, place: str, known: str) -> dict[str, Any]:
             if (text := shown[one.name])
         ],
         "form": forms.row_form(group, row, place),
+        "marks": forms.marks(group, row),
         "children": [_view(kind, one, f"{place}-{n}", known) for n, one in enumerate(row.children)],
     }
 

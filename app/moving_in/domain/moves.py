@@ -60,7 +60,8 @@ class RowCorrection:
     """What stood in a row's fields when the page was sent."""
 
     values: Mapping[str, str]
-    left_out: bool
+    left_out: bool | None  # None: as the page showed it
+    untouched: frozenset[str] = frozenset()  # which keep what a colleague has corrected since
 
 
 def corrected(
@@ -76,12 +77,11 @@ def corrected(
             return row
         unticked = {f.name: "" for f in groups[row.group].fields if f.type is Type.YES}
         typed = {name: clean(text) for name, text in given[at].values.items() if name in row.values}
-        sent = unticked | typed
+        sent = {k: text for k, text in (unticked | typed).items() if k not in given[at].untouched}
         changed = {name for name, text in sent.items() if text != row.values[name]}
         doubts = {name: text for name, text in row.doubts.items() if name not in changed}
-        return replace(
-            row, values={**row.values, **sent}, doubts=doubts, left_out=given[at].left_out
-        )
+        left_out = row.left_out if (ticked := given[at].left_out) is None else ticked
+        return replace(row, values={**row.values, **sent}, doubts=doubts, left_out=left_out)
 
     if place not in given:
         return dict(data)

@@ -120,8 +120,10 @@ def test_what_cannot_be_read_is_named_and_the_rest_goes_on(db_session, office):
     more = press(office, review, "more")
     review = office.post(more.request.path, data={"text": HEAD + BO}, follow_redirects=True)
     review = press(office, review, f"without:{db_session.scalar(select(Move)).parts[1].id}")
-    assert "ingenting att spara" in press(office, review, **{"0.left_out": "y"}).words
-    press(office, review)
+    nothing = press(office, review, **{"0.left_out": "y"})
+    assert "ingenting att spara" in nothing.words
+    unticked = {name: value for name, value in nothing.form().items() if "left_out" not in name}
+    office.post(nothing.request.path, data=unticked | {"do": "save"})
     assert names(db_session) == ["Bo Alm"]
 
 
@@ -288,6 +290,16 @@ def test_a_page_keeps_its_corrections_and_leaves_the_other_pages_alone(office, s
 
     assert "Åsa Ek10" in second.words
     assert "Ylva Ek0" in press(office, second, "page:1").words
+
+
+def test_an_older_page_undoes_no_correction_in_fields_that_it_left_alone(office):
+    first = bring(office, text="Förnamn;Efternamn;E-post\nÅsa;Ek;a@b.example\nBo;Al;b@b.example\n")
+    press(office, first, "page:1", **{"0.given_name": "Ylva", "1.left_out": "y"})
+
+    both = press(office, first, "page:1", **{"0.family_name": "Lind"})
+
+    assert "Ylva Lind" in both.words
+    assert [name[-10:] for name in both.form() if name.endswith("left_out")] == ["1.left_out"]
 
 
 def test_the_command_takes_a_folder_and_names_the_file_that_stops_it(
