@@ -7,7 +7,7 @@
 import { NEVER_KEPT, restore } from "./restoring.js";
 import { say } from "./saying.js";
 
-/** @typedef {{saved: string, version?: string, to?: string, fields: [string, string][]}} Copy */
+/** @typedef {{saved: string, version?: string, seen?: string, to?: string, fields: [string, string][]}} Copy */
 
 /**
  * The beginning of the names of the copies of a page or thing; of every copy when none is named.
@@ -63,10 +63,10 @@ const trimmed = (fields) => JSON.stringify(
  */
 export function keep(form) {
   if ("forgotten" in document.documentElement.dataset) return;
-  const version = form.elements.version?.value;
+  const [version, seen] = [form.elements.version?.value, form.elements.seen?.value];
   const to = "anywhere" in form.dataset ? form.action : undefined; // unsent.js may send it from another page
   try {
-    localStorage.setItem(keyOf(form), JSON.stringify({ saved: new Date().toISOString(), version, to, fields: texts(form) }));
+    localStorage.setItem(keyOf(form), JSON.stringify({ saved: new Date().toISOString(), version, seen, to, fields: texts(form) }));
   } catch { /* private mode or full: the server copy is all there is */ }
 }
 
@@ -118,7 +118,7 @@ function ask(form, copy) {
   notice.querySelector("p").textContent = `Det finns text från ${when} som inte hann sparas.`;
   const [back, remove] = notice.querySelectorAll("button");
   back.addEventListener("click", () => {
-    if (form.elements.version && copy.version) form.elements.version.value = copy.version;
+    for (const name of ["version", "seen"]) if (form.elements[name] && copy[name]) form.elements[name].value = copy[name];
     restore(form, copy.fields);
     localStorage.removeItem(key);
     notice.remove();
