@@ -55,6 +55,10 @@ _GROUPS = re.compile(
 )  # of thousands, before such decimals
 _DAY = re.compile(r"\b(?:20\d\d-\d\d-\d\d|20\d{6}|\d\d?[/.]\d\d?[/. ]20\d\d)\b")
 _MONTH = re.compile(r"\b(20\d\d)-?(0[1-9]|1[0-2])\b")
+_NAMED_MONTH = re.compile(
+    rf"(?i)\b(?:(?P<day>\d\d?) )?(?P<name>{'|'.join(reading.MONTHS)})"
+    r"(?:uari|ruari|s|il|i|usti|tember|ober|ember)?\.? (?P<year>20\d\d)\b"
+)
 _YEAR = re.compile(r"\b20\d\d\b")
 _SHORT_DAYS = re.compile(r"\b(?!20)(\d{6}) ?- ?(\d{6})\b")
 _SHORT_MONTHS = re.compile(r"(?i)period\W*(\d\d(?:0[1-9]|1[0-2])) ?- ?(\d\d(?:0[1-9]|1[0-2]))\b")
@@ -246,6 +250,7 @@ def _read_title(ledger: Ledger, above: list[str]) -> None:
     ledger.made_on = next(_days(" ".join(_PRINTED.findall(text))), None)
     text = _PRINTED.sub("", _NUMBER.sub("", text))
     text = _SHORT_MONTHS.sub(_as_days, _SHORT_DAYS.sub(r"20\1 - 20\2", text))
+    text = _NAMED_MONTH.sub(_as_number, text)
     days = list(_days(text)) or [
         date(int(year), int(month), 1) + relativedelta(day=31)
         for year, month in _MONTH.findall(text)
@@ -256,6 +261,12 @@ def _read_title(ledger: Ledger, above: list[str]) -> None:
         year = max(ends).year
         ledger.covers_to_on = min(day for day in ends if day.year == year)
         ledger.years[0] = Balances(date(year, 1, 1), date(year, 12, 31))
+
+
+def _as_number(named: re.Match[str]) -> str:
+    """Write "31 augusti 2026" and "augusti 2026" with figures."""
+    month = f"{named['year']}-{reading.MONTHS.index(named['name'].lower()) + 1:02}"
+    return f"{month}-{named['day']:0>2}" if named["day"] else month
 
 
 def _as_days(months: re.Match[str]) -> str:

@@ -121,6 +121,9 @@ def test_what_a_month_opened_with_is_no_opening_balance():
         ("Saldolista per 31/8 2016, inte 2016-02-31", date(2016, 8, 31)),
         ("222000-2016 Bokslut 2015", date(2015, 12, 31)),
         ("Räkenskapsår: 160101-161231\nPeriod: 1601-1608", date(2016, 8, 31)),
+        ("Saldolista januari–augusti 2016", date(2016, 8, 31)),
+        ("Saldolista per 5 Mars 2016", date(2016, 3, 5)),
+        ("Marknad 2016", date(2016, 12, 31)),
         ("Saldolista", None),
     ],
 )
