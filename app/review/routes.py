@@ -25,7 +25,7 @@ from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries as minutes
 from app.minutes.documents import signed_context
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.minutes.domain.freezing import attestation_dates
+from app.minutes.domain.freezing import AttestationDates, attestation_dates
 from app.minutes.domain.terms import SIGNER_WORDS, PanelAct, ParagraphPanel
 from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES, signs
 from app.review import domain, queries, services
@@ -410,15 +410,15 @@ def review_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         return []
     waiting = queries.waiting(session)
     charter = association.charter(session) if waiting else Charter()
-    last_days = {
-        one.meeting_on: attestation_dates(one.over_on, charter).last_day
+    due = {
+        one.meeting_on: attestation_dates(one.over_on, charter)
         for one in waiting
         if not one.paragraph_id
     }
     return [
         *(_sent_back(one) for one in queries.sent_back(session)),
         *(_commented(one) for one in queries.unresolved(session)),
-        *(_late(day, last) for day, last in last_days.items() if today > last),
+        *(_late(day, dates) for day, dates in due.items() if dates.late(today)),
     ]
 
 
@@ -439,10 +439,10 @@ def _commented(one: queries.Commented) -> Task:
     )
 
 
-def _late(held_on: date, last_day: date) -> Task:
+def _late(held_on: date, dates: AttestationDates) -> Task:
     return Task(
         f"Justeringen av protokollet från den {ui.long_date(held_on)} är försenad",
         url_for("review.newest", day=held_on),
-        last_day,
-        "14 dagar efter sammanträdet",
+        dates.last_day,
+        dates.rule,
     )

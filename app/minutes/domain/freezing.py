@@ -294,6 +294,7 @@ class AttestationDates:
 
     remind_on: date
     last_day: date
+    rule: str  # "14 dagar efter sammanträdet"
 
     def late(self, today: date) -> bool:
         """Say whether the last day has passed."""
@@ -310,6 +311,7 @@ def attestation_dates(over_on: date, charter: Charter | None = None) -> Attestat
     return AttestationDates(
         over_on + timedelta(days=rules.attestation_reminder_days),
         over_on + timedelta(days=rules.attestation_days),
+        f"{rules.attestation_days} dagar efter sammanträdet",
     )
 
 

@@ -36,7 +36,6 @@ if TYPE_CHECKING:
     from app.registry.models import Case
 
 _WRITTEN = frozenset({MeetingState.MINUTES_DRAFTING, MeetingState.FROZEN, *ATTESTED})
-_RULE = "14 dagar efter sammanträdet"
 _ACT = "Läs och justera"
 
 
@@ -135,7 +134,7 @@ def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     for row in rows:
         dates = attestation_dates(row.over_on, charter)
         what = f"protokollet från den {ui.long_date(row.held_on)}"
-        due = url_for("signing.attestation", day=row.held_on), dates.last_day, _RULE
+        due = url_for("signing.attestation", day=row.held_on), dates.last_day, dates.rule
         if row.number is not None:
             found += immediate_tasks(row, actor, charter)
         elif row.person_id == actor.person_id:
@@ -150,7 +149,7 @@ def _write(held_on: date, dates: AttestationDates) -> Task:
         f"Skriv klart protokollet från den {ui.long_date(held_on)}",
         url_for("minutes.edit", day=held_on),
         dates.last_day,
-        f"ska vara justerat {_RULE}",
+        f"ska vara justerat {dates.rule}",
     )
 
 
