@@ -128,9 +128,11 @@ def declare_immediate(day: date, place: int) -> Answer:
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     if request.method == "POST":
-        act = freezing.declare_immediate if not one.at_once else freezing.revoke_immediate
-        routes.do(act, meeting, paragraph_id=one.id)
-        word = "med de andra" if one.at_once else "omedelbart"
+        wanted = request.form.get("immediate", "" if one.at_once else "y") == "y"
+        if wanted != one.at_once:  # or somebody else pressed first
+            act = freezing.declare_immediate if wanted else freezing.revoke_immediate
+            routes.do(act, meeting, paragraph_id=one.id)
+        word = "omedelbart" if wanted else "med de andra"
         return routes.back_to_paragraph(f"{one.label} justeras {word}.", day, one.place)
     numbered = [p for p in facts.paragraphs if p.place <= one.place and not p.numbered]
     span = facts.span_of(numbered[0].place, one.place) if numbered else ""

@@ -196,7 +196,8 @@ def test_rule_imm_the_page_says_which_numbers_are_given_before_it_does(db_sessio
     here = f"{WRITE}/{place}/omedelbart"
     page = office.get(here)
     assert "Numren på §§ 1–5 ligger fast från nu." in page.words
-    assert office.post(here, data=page.form()).status_code == 303
+    for _ in range(2):  # the second press does not undo the first
+        assert office.post(here, data=page.form()).status_code == 303
     page = office.get(f"{WRITE}/{place}")
     assert "Paragrafen justeras omedelbart." in page.words
     assert "§ 5 (preliminärt)" not in page.words
