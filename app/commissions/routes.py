@@ -173,6 +173,9 @@ def give(day: date, place: int) -> Answer:
     return form.rendered("commissions/give.html", meeting=meeting, paragraph=one)
 
 
+_NOT_GIVEN = "har ingen egen att-sats med ”uppdra” och följs därför inte upp efter justeringen"
+
+
 def given_panel(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, _actor: Actor
 ) -> ParagraphPanel:
@@ -185,9 +188,9 @@ def given_panel(
             PanelLink(
                 f"{row.whom}: {row.what}",
                 url_for("commissions.commission", commission_id=row.id),
-                note=f"senast {row.due_on.isoformat()}" if row.due_on else "",
+                note=_NOT_GIVEN if clause is None else f"senast {row.due_on}" if row.due_on else "",
             )
-            for row in rows
+            for row, clause in zip(rows, domain.decided_as(rows, paragraph.clauses), strict=True)
         ),
         links=(PanelLink("Ge ett uppdrag", give_here),),
     )

@@ -114,11 +114,12 @@ def set_outcome(
     ending = _ending(session, meeting, outcome, reason, until)
     _check(facts, here, ending)
     clauses = outcomes.clauses_after(ending, paragraph.texts, here.proposal, part)
+    gone = [("Att-sats", text) for text in paragraph.texts if text not in clauses]
     decide(session, actor, paragraph, clauses)
     write_ending(paragraph, ending)
     session.flush()
     word = outcomes.ending_words(ending) or outcomes.OUTCOME_WORDS[outcome]
-    note(session, actor, paragraph, "outcome", f"angav utfallet: {word.rstrip('.')}")
+    note(session, actor, paragraph, "outcome", f"angav utfallet: {word.rstrip('.')}", replaced=gone)
     return paragraph
 
 
