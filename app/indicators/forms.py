@@ -9,7 +9,7 @@ from app.figures.domain import Gender
 from app.indicators.domain import entries, values
 from app.indicators.domain.entries import ASKS, LABELS, FigureEntry, Source
 from app.kernel import forms
-from app.kernel.forms import ChoicesForm, Form, RunningText, Text, VersionForm
+from app.kernel.forms import Form, RunningText, StoredForm, Text, VersionForm
 from app.kernel.reading import UnreadableError
 
 COLUMNS = {Gender.ALL: "Alla", Gender.WOMEN: "Kvinnor", Gender.MEN: "Män"}
@@ -78,7 +78,7 @@ class CommentForm(VersionForm):
     )
 
 
-class PublicForm(ChoicesForm):
+class PublicForm(StoredForm):
     """What the public page shows of a year."""
 
     keys = SelectMultipleField("Det här visas för alla")

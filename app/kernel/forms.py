@@ -1,8 +1,7 @@
 """Forms in Swedish: what was typed is kept, refusals stand beside the field and in the summary."""
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import contextmanager
-from textwrap import shorten
 from typing import Any, Concatenate, ParamSpec, Self, TypeVar
 
 from flask import flash, render_template, request
@@ -10,10 +9,11 @@ from flask import session as cookie
 from flask_wtf import FlaskForm
 from sqlalchemy.orm import Session
 from wtforms import (
+    BooleanField,
     Field,
     FieldList,
     FormField,
-    HiddenField,
+    SelectFieldBase,
     StringField,
 )
 from wtforms.i18n import get_builtin_gnu_translations
@@ -26,8 +26,9 @@ from app.kernel.authz import acting
 from app.kernel.errors import DomainError, EditConflict, sentences
 from app.kernel.fields import *  # noqa: F403 -- a form and its fields are had from one place
 from app.kernel.fields import LongText, Password, Version, clean, in_words, no_control_characters
-from app.kernel.partly import Wrong, put_back, wrong_in
+from app.kernel.partly import Wrong, every, put_back, wrong_in
 from app.kernel.web import Answer, wants_json
+from app.kernel.words import listed
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -37,9 +38,13 @@ _OWN_WORDS = {
     "Invalid Choice: could not coerce.": "Välj ett av alternativen i listan.",
 }
 _ON_A_ROW = ("remove:", "up:", "down:")  # how the buttons of a row begin
-_LONG_LIST = 200  # characters of labels in one sentence
+_NAMED = 4  # labels in one sentence
 _LONGEST = 4000  # characters of one att-sats
 _LONG_CODE = 60  # characters
+_OVERTAKEN = (
+    "Inget är gjort, eftersom uppgifterna har ändrats sedan du öppnade sidan. Här står det som "
+    "gäller nu. Läs det och försök igen."
+)
 _MADE_ALREADY = (
     "Du har nyss sparat samma uppgifter, och de finns kvar. Spara igen bara om de ska finnas två "
     "gånger."
@@ -154,6 +159,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             yield
         except EditConflict as conflict:
             self._complete(conflict)
+            if not self.compared:
+                conflict.fields = tuple(self._as_offered(conflict.fields))
             raise
         except DomainError as error:
             self.refuse(error)
@@ -165,18 +172,26 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             cookie["made"] = _sent_mark()
 
     def _complete(self, conflict: EditConflict) -> None:
-        if not self.compared:
-            conflict.fields += tuple(self._differing(conflict, self._filled))
+        self._add_differing(conflict, (self[name] for name in self._filled if name in self))
 
-    def _differing(
-        self, conflict: EditConflict, names: Iterable[str]
-    ) -> Iterator[tuple[str, str, str, str]]:
-        for field in (self[name] for name in names if name in self):
+    def _add_differing(self, conflict: EditConflict, fields: Iterable[Field]) -> None:
+        for field in () if self.compared else fields:
             told = any(_within(name, field) for name, *_ in conflict.fields)
             if not told and not isinstance(field.widget, HiddenInput):
                 mine, theirs = in_words(field, field.data), in_words(field, field.object_data)
                 if mine != theirs:
-                    yield "", field.label.text, mine, theirs
+                    conflict.fields += (("", self._called(field), mine, theirs),)
+
+    def _as_offered(self, texts: Iterable[editing.Both]) -> Iterator[editing.Both]:
+        """Leave out what the form has no field for; a choice is read there, not written."""
+        choices = {one.name for one in self if isinstance(one, SelectFieldBase | BooleanField)}
+        for name, label, mine, theirs in texts:
+            if not name or any(_within(name, one) for one in self):
+                yield "" if name in choices else name, label, mine, theirs
+
+    def _called(self, field: Field) -> str:
+        """Return the label of a field, and where a cell stands."""
+        return next(f"{place}{one.label.text}" for place, one in every(self) if one is field)
 
     def does(
         self, act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.kwargs
@@ -295,6 +310,14 @@ class VersionForm(Form):
         """Return the version that the page showed."""
         return self.version.data or 0
 
+    def overtaken(self) -> bool:
+        """Say, also on the next page, whether its page showed another version than it was given."""
+        sent = request.form.get(self.version.name, "").partition(" ")[0]
+        if sent in {"", str(self.version.object_data)}:
+            return False
+        flash(_OVERTAKEN, "warning")
+        return True
+
 
 class EditForm(VersionForm):
     """Changes what is stored, and keeps what somebody else has saved in fields left untouched.
@@ -313,14 +336,14 @@ class EditForm(VersionForm):
         if hasattr(obj, "version_id"):
             more.setdefault("version", obj.version_id)
         super().process(None, obj, data, **more)
-        stored, self._began_on = merging.marks(self), self.seen
+        stored, self._began_on = merging.Held(self), self.seen
         if (sent := self.meta.wrap_formdata(self, formdata)) is None:
-            self.version.carried = self._carrying(stored)
+            self.version.carried = self._carrying(stored.marks)
             return
         super().process(sent, obj, data, **more)
         self._began_on, carried = self.seen, str(sent.get(self.version.name, ""))
-        if began := merging.unpacked(carried.partition(" ")[2], stored):
-            self._sides = merging.Sides(began, merging.marks(self), stored)
+        if began := merging.unpacked(carried.partition(" ")[2], stored.marks):
+            self._sides = merging.Sides(began, merging.Held(self), stored)
             self.version.carried = carried
             on_a_row = str(sent.get("do", "")).startswith(_ON_A_ROW)  # of the rows on the page
             if self._may_be_older(filled=bool(obj or data)) and not on_a_row:
@@ -331,11 +354,14 @@ class EditForm(VersionForm):
 
     def _merge(self, sides: merging.Sides) -> None:
         self._older = True
-        for name in sides.theirs:
-            merging.take_stored(self[name])
+        sides.take_theirs()
         self.version.carried = self._carrying(sides.having_seen(sides.theirs))
         if not sides.disputed:
             self.version.data = self.version.object_data
+
+    def _parts(self, names: Collection[str]) -> list[Field]:
+        """Return fields and cells in the order of the page."""
+        return [one for _, one in every(self) if one.name in names]
 
     def _carrying(self, marks: merging.Marks, version: int | None = None) -> str:
         return f"{version or self._began_on} {merging.packed(marks)}"
@@ -345,12 +371,11 @@ class EditForm(VersionForm):
         if not (self._sides and self._older):
             return super()._complete(conflict)
         if disputed := self._sides.disputed:
-            agreed = [one for one in self if one.short_name not in disputed]
+            agreed = [one for name, one in self._sides.parts.items() if name not in disputed]
             conflict.fields = tuple(
                 both for both in conflict.fields if not any(_within(both[0], one) for one in agreed)
             )
-            names = [name for name in self._fields if name in disputed]
-            conflict.fields += tuple(self._differing(conflict, names))
+            self._add_differing(conflict, self._parts(disputed))
             if self._sides.mine:
                 conflict.giving_way = self._carrying(self._sides.giving_way())
         if self.autosaved and conflict.other_person == acting().name:
@@ -362,10 +387,16 @@ class EditForm(VersionForm):
         """Say which fields hold something else than the page showed."""
         super()._done()
         theirs = self._sides.theirs if self._older and self._sides else ()
-        kept = [one.label.text for one in self if one.short_name in theirs]
+        kept = [one.label.text for one in self if any(_within(name, one) for name in theirs)]
         if kept and not wants_json():
-            names = shorten(", ".join(kept), _LONG_LIST, placeholder=" …")
+            names = (
+                listed(f"”{one}”" for one in kept) if len(kept) <= _NAMED else f"{len(kept)} fält"
+            )
             flash(f"Det som hade sparats sedan du öppnade sidan står kvar: {names}.", "info")
+
+    def builds_on(self, stored: int) -> None:
+        """Let the page that is shown again after a save begin from what it holds now."""
+        self.version.carried = self._carrying(merging.Held(self).marks, stored)
 
     @property
     def lacks_theirs(self) -> bool:
@@ -376,53 +407,50 @@ class EditForm(VersionForm):
         """Return the version and marks of the page, which stays older while it lacks something."""
         if self._sides is None:
             return stored
-        left = [one for one in self if any(_within(wrong["name"], one) for wrong in self.left)]
-        names = {one.short_name for one in left} & self._sides.began.keys()
-        marks = self._sides.sent | {name: self._sides.began[name] for name in names}
+        sides, left = self._sides, [wrong["name"] for wrong in self.left]
+        names = [name for name, one in sides.parts.items() if any(_within(at, one) for at in left)]
+        marks = sides.whole(sides.sent | {name: sides.began[name] for name in names})
         return self._carrying(marks, None if self.lacks_theirs else stored)
 
 
 class StoredForm(EditForm):
-    """The same for what has no version: a field that both have changed is pointed out, once."""
+    """The same without the page with both texts: what both have changed is pointed out, once.
+
+    What it changes need not have a version. Where it has, the service is given ``seen``.
+    """
 
     def _may_be_older(self, *, filled: bool) -> bool:
-        return filled  # or it holds suggestions only, which may be others by now
+        # Otherwise it holds suggestions only, which may be others by now.
+        return filled or super()._may_be_older(filled=filled)
+
+    def _merge(self, sides: merging.Sides) -> None:
+        super()._merge(sides)
+        sides.take_other_rows()
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Say what has been saved since in each such field."""
-        super().validate(extra_validators)
-        if self._older and (sides := self._sides):
-            for field in (one for one in self if one.short_name in sides.disputed):
-                stored = in_words(field, field.object_data) or "(tomt)"
-                told = (
-                    f"”{field.label.text}” har ändrats till ”{stored}” sedan du "
-                    "öppnade sidan. Ange det som ska gälla och spara igen."
-                )
+        right = bool(super().validate(extra_validators))
+        if not (self._older and (sides := self._sides)):
+            return right
+        for field in self._parts(sides.disputed):
+            rows = isinstance(field, FieldList)
+            stored = f" till ”{in_words(field, field.object_data) or '(tomt)'}”"
+            if rows and merging.has_ids(field):
+                stored = ""
+            told = (
+                f"”{self._called(field)}” har ändrats{stored} sedan du öppnade sidan. "
+                "Ange det som ska gälla och spara igen."
+            )
+            if rows or field not in self._fields.values():
+                self.refusal_sentences.append(told)
+            else:
                 field.errors = [*field.errors, told]
-            self.version.carried = self._carrying(sides.having_seen(sides.theirs | sides.disputed))
-        return not self.errors
+        self.version.carried = self._carrying(sides.having_seen(sides.theirs | sides.disputed))
+        return right and not sides.disputed
 
     def given_but(self, *names: str) -> dict[str, Any]:
         """Return what is filled in; its service has no version to compare."""
         return super().given_but("version", *names)
-
-
-class ChoicesForm(Form):
-    """Ticks and choices about what has no version: an older page never undoes a newer save."""
-
-    version = HiddenField()
-
-    def overtaken(self, stored: object) -> bool:
-        """Say, also on the next page, whether something else was ``stored`` when it was shown."""
-        self.version.data = now = f"{editing.mark(stored):x}"
-        if (request.form.get("version") or now) == now:
-            return False
-        flash(
-            "Din ändring är inte sparad, eftersom uppgifterna har ändrats sedan du öppnade sidan. "
-            "Här står det som gäller nu. Gör ändringen igen om den behövs.",
-            "warning",
-        )
-        return True
 
 
 def clause_rows() -> Any:

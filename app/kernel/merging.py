@@ -1,40 +1,70 @@
-"""Who changed which field: a page carries a mark of each value that it began from (ADR 50)."""
+"""Who changed which field: a page carries a mark of each value that it began from (ADR 50).
 
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+What is compared is a part: a field, or a cell of a list in which nobody has added, removed or moved
+a row. The mark of a list is those of its cells, and the mark of ticks those of what is ticked.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from wtforms import BooleanField, FieldList, FormField, SelectFieldBase
+from wtforms import BooleanField, FieldList, FormField, SelectFieldBase, SelectMultipleField
 from wtforms.widgets import HiddenInput
 
 from app.kernel.editing import mark
 from app.kernel.partly import every
 
-Marks = dict[str, int]  # by the names of the fields
+Marks = dict[str, str]  # by the names of the fields, or of the parts; empty for nothing
 
 
-@dataclass(frozen=True, slots=True)
+class Held:
+    """What the fields that people see hold just now."""
+
+    def __init__(self, form: Iterable[Any]) -> None:
+        self.fields = {one.name: one for one in form if not _hidden(one)}
+        self.marks: Marks = {name: _mark(one) for name, one in self.fields.items()}
+        self.rows = {name: _rows(one) for name, one in self.fields.items()}
+
+
 class Sides:
-    """The marks of a form's fields: as its page began, as sent, and as stored."""
+    """The marks of a form's parts: as its page began, as sent, and as stored."""
 
-    began: Marks
-    sent: Marks
-    stored: Marks
+    def __init__(self, began: Marks, sent: Held, stored: Held) -> None:
+        self.parts: dict[str, Any] = dict(sent.fields)
+        self.began: Marks = dict(began)
+        self.sent: Marks = dict(sent.marks)
+        self.stored: Marks = dict(stored.marks)
+        self._cells: dict[str, list[list[str]]] = {}  # of the lists that are parted
+        for name, rows in sent.rows.items():
+            if rows and name in self.disputed and self._has_same_rows(name, rows):
+                self._part(name, rows, stored.rows[name])
+
+    def _has_same_rows(self, name: str, rows: list[list[Any]]) -> bool:
+        began, *since = (_table(side[name]) for side in (self.began, self.sent, self.stored))
+        shapes = {tuple(map(len, table)) for table in (began, *since)}
+        return len(shapes) == 1 and not any(_moved(rows, began, table) for table in since)
+
+    def _part(self, name: str, rows: list[list[Any]], stored: list[list[Any]]) -> None:
+        del self.parts[name]
+        self._cells[name] = [[one.name for one in row] for row in rows]
+        for one, theirs in zip(_flat(rows), _flat(stored), strict=True):
+            self.parts[one.name], one.object_data = one, theirs.object_data
+        for side in (self.began, self.sent, self.stored):
+            side.update(zip(_flat(self._cells[name]), _flat(_table(side.pop(name))), strict=True))
 
     @property
     def theirs(self) -> set[str]:
-        """The fields that only somebody else has changed."""
-        return {name for name in self._saved_since if self.sent[name] == self.began[name]}
+        """The parts where what somebody else has saved is to be taken."""
+        return {name for name in self._saved_since if self._goes_with_theirs(name)}
 
     @property
     def mine(self) -> set[str]:
-        """The fields that only the sender has changed."""
-        changed = {name for name, one in self.sent.items() if one != self.began[name]}
-        return {name for name in changed if self.stored[name] == self.began[name]}
+        """The parts where the sender has changed something that nobody disputes."""
+        same = {name for name, one in self.sent.items() if one in self._known(name)}
+        return self.sent.keys() - same - self.disputed
 
     @property
     def disputed(self) -> set[str]:
-        """The fields that both have changed, and not to the same."""
+        """The parts that both have changed, and not to the same."""
         return self._saved_since - self.theirs
 
     @property
@@ -42,41 +72,120 @@ class Sides:
         stored = self.stored.items()
         return {name for name, one in stored if one not in {self.began[name], self.sent[name]}}
 
+    def _known(self, name: str) -> set[str]:
+        return {self.began[name], self.stored[name]}
+
+    def _goes_with_theirs(self, name: str) -> bool:
+        """Say whether the sender left a part untouched, or changed other ticks in it."""
+        if isinstance(self.parts[name], SelectMultipleField):
+            return self._toggled(name, self.sent).isdisjoint(self._toggled(name, self.stored))
+        return self.sent[name] == self.began[name]
+
+    def _toggled(self, name: str, side: Marks) -> set[str]:
+        return (set(self.began[name].split("+")) ^ set(side[name].split("+"))) - {""}
+
+    def take_other_rows(self) -> None:
+        """Give the disputed lists of people or things their stored rows, which are others now."""
+        for field in (self.parts[name] for name in self.disputed):
+            if has_ids(field):
+                _take(field, field.object_data)
+
+    def take_theirs(self) -> None:
+        """Give the fields what somebody else has saved, as if that had been sent."""
+        for name in self.theirs:
+            field = self.parts[name]
+            value = stored = field.object_data
+            if self.sent[name] != self.began[name]:
+                mine = self._toggled(name, self.sent)
+                value = [one for one in stored or () if _short(str(one)) not in mine]
+                value += [one for one in field.data or () if _short(str(one)) in mine]
+            _take(field, value)
+            field.object_data = stored
+
     def having_seen(self, names: Iterable[str]) -> Marks:
-        """Return what a page begins from that shows what is stored in these fields."""
-        return self.began | {name: self.stored[name] for name in names}
+        """Return what a page begins from that shows what is stored in these parts."""
+        return self.whole(self.began | {name: self.stored[name] for name in names})
 
     def giving_way(self) -> Marks:
-        """Return what a page begins from that counts the disputed fields as untouched."""
-        return self.began | {name: self.sent[name] for name in self.disputed}
+        """Return what a page begins from that counts the disputed parts as untouched."""
+        return self.whole(self.began | {name: self.sent[name] for name in self.disputed})
+
+    def whole(self, parts: Marks) -> Marks:
+        """Return the marks of parts as those of their fields."""
+        found = dict(parts)
+        for name, rows in self._cells.items():
+            found[name] = _joined([found.pop(cell) for cell in row] for row in rows)
+        return found
 
 
-def marks(form: Iterable[Any]) -> Marks:
-    """Return a mark of what each field that people see holds."""
-    seen = (field for field in form if not isinstance(field.widget, HiddenInput))
-    return {field.short_name: mark(_held(field)) for field in seen}
+def _hidden(field: Any) -> bool:
+    return isinstance(field.widget, HiddenInput)
 
 
-def _held(field: Any) -> object:
-    """Return a value that is the same whether it was stored or sent back; None for nothing."""
-    if isinstance(field, FieldList):
-        return [row for entry in field if (row := _held(entry)) is not None] or None
-    if isinstance(field, FormField):
-        typed = [_held(one) for one in field if not isinstance(one, SelectFieldBase)]
-        empty = typed and all(one is None for one in typed)  # its lists show their first choices
-        return None if empty else [_held(one) for one in field]
+def has_ids(field: Any) -> bool:
+    """Say whether the rows of a list are of people or things that the page knows by their ids."""
+    return any(map(_hidden, _flat(_rows(field))))
+
+
+def _short(value: object) -> str:
+    return f"{mark(value):x}"
+
+
+def _mark(field: Any) -> str:
+    """Return a mark that is the same whether the value was stored or sent back."""
+    if isinstance(field, FieldList | FormField):
+        return _joined(map(_mark, row) for row in _rows(field))
     if field.process_errors and field.raw_data:
-        return field.raw_data
+        return _short(field.raw_data)
     if isinstance(field.data, list | tuple | set):
-        return sorted(map(str, field.data)) or None
+        return "+".join(sorted(_short(str(one)) for one in field.data))
     nothing = ("", "0") if isinstance(field, SelectFieldBase) else ("",)
     unticked = isinstance(field, BooleanField) and not field.data
-    return None if unticked or field.data is None or str(field.data) in nothing else str(field.data)
+    empty = unticked or field.data is None or str(field.data) in nothing
+    return "" if empty else _short(str(field.data))
 
 
-def take_stored(field: Any) -> None:
-    """Give a field its stored value, as if that had been sent."""
-    field.process(None, field.object_data)
+def _rows(field: Any) -> list[list[Any]]:
+    """Return the cells of each row that holds something; its lists show a choice anyhow."""
+    if not isinstance(field, FieldList | FormField):
+        return []
+    rows = []
+    for entry in field if isinstance(field, FieldList) else [field]:
+        cells = [one for _, one in every([entry]) if not isinstance(one, FieldList | FormField)]
+        typed = [one for one in cells if not isinstance(one, SelectFieldBase)]
+        if any(map(_mark, typed or cells)):
+            rows.append(cells)
+    return rows
+
+
+def _joined(rows: Iterable[Iterable[str]]) -> str:
+    return "/".join(",".join(row) for row in rows)
+
+
+def _table(marks: str) -> list[list[str]]:
+    return [row.split(",") for row in marks.split("/") if marks]
+
+
+def _flat(rows: Iterable[Iterable[Any]]) -> Iterator[Any]:
+    return (one for row in rows for one in row)
+
+
+def _moved(rows: list[list[Any]], began: list[list[str]], now: list[list[str]]) -> bool:
+    """Say whether a row may be another one now: it has another's id, or what another one held."""
+    changed = [
+        (column, cell, old, new)
+        for row in zip(rows, began, now, strict=True)
+        for column, (cell, old, new) in enumerate(zip(*row, strict=True))
+        if old != new
+    ]
+    if any(map(_hidden, _flat(rows))):
+        return any(_hidden(cell) for _, cell, _, _ in changed)
+    left = {(column, old) for column, _, old, _ in changed if old}
+    return any((column, new) in left for column, _, _, new in changed)
+
+
+def _take(field: Any, value: object) -> None:
+    field.process(None, value)
     for _, one in every([field]):
         if isinstance(one, SelectFieldBase):
             chosen = one.data if isinstance(one.data, list) else [one.data]
@@ -86,16 +195,16 @@ def take_stored(field: Any) -> None:
             one.raw_data = [one._value()]  # noqa: SLF001 -- what WTForms calls it
 
 
-def packed(found: Mapping[str, int]) -> str:
-    """Return marks as a page carries them; the first one says which fields they are of."""
-    return ".".join(f"{one:x}" for one in (mark(list(found)), *found.values()))
+def packed(found: Mapping[str, str]) -> str:
+    """Return marks as a page carries them, each after a mark of its field's name."""
+    return ".".join(f"{_short(name)}:{one}" for name, one in found.items())
 
 
 def unpacked(text: str, names: Iterable[str]) -> Marks | None:
-    """Return the marks that a page carried; None when they are not of these fields."""
-    fields = list(names)
-    try:
-        of, *found = (int(one, 16) for one in text.split("."))
-        return dict(zip(fields, found, strict=True)) if of == mark(fields) else None
-    except ValueError:
-        return None
+    """Return the marks that a page carried; None when it had a field that is gone.
+
+    A field that has come since was empty on that page.
+    """
+    carried = dict(one.partition(":")[::2] for one in text.split("."))
+    found = {name: carried.pop(_short(name), "") for name in names}
+    return None if carried else found

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Self
 
 from flask_wtf.file import MultipleFileField
 from wtforms import BooleanField, RadioField, SelectField, SelectMultipleField
@@ -252,16 +252,33 @@ class AnnexForm(forms.Form):
     )
 
 
-class RenameForm(forms.ChoicesForm):
+class RenameForm(forms.StoredForm):
     """A new title for an annex, and whether it may be secret."""
 
     title = forms.Text("Titel", "Fyll i bilagans titel.", limit=200)
     secrecy = _secrecy("bilagan")
 
+
+class InviteesForm(forms.StoredForm):
+    """Who outside the body gets the summons, and in which column."""
+
+    @classmethod
+    def of(cls, people: Sequence[PersonRow], chosen: Mapping[int, InviteePart]) -> Self:
+        """Return the form with a choice for each person."""
+        parts = {"": "Nej"} | {str(part): words for part, words in PART_WORDS.items()}
+        fields = {
+            f"person-{one.id}": SelectField(one.name, choices=parts, validate_choice=False)
+            for one in people
+        }
+        stored = {f"person-{one.id}": chosen.get(one.id, "") for one in people}
+        return cls.with_fields(fields, data=stored)
+
     @property
     def given(self) -> dict[str, Any]:
-        """Return what was typed."""
-        return self.given_but("version")
+        """Return who is called, as the service wants it; unknown parts are left out."""
+        chosen = [(name.partition("-")[2], part) for name, part in super().given.items()]
+        invited = [(int(at), InviteePart(part)) for at, part in chosen if part in PART_WORDS]
+        return {"invited": invited}
 
 
 class SendForm(forms.Form):

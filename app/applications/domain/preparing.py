@@ -68,6 +68,7 @@ SENTENCES = {
         "Du har ingen plats för den medlemmen i gruppen, så du kan inte lämna dess yttrande."
     ),
     "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
+    "opinion.changed": "Yttrandet har ändrats sedan du läste det. Öppna det och läs det igen.",
     "opinion.stance_missing": "Välj vad er organisation säger om ansökan.",
     "opinion.amount_missing": "Fyll i det belopp som ni tillstyrker.",
     "opinion.amount_not_part": (

@@ -11,7 +11,7 @@ from wtforms.validators import InputRequired, Optional
 from app.applications.domain import STANCE_WORDS, Stance, preparing
 from app.applications.domain.preparing import Ground
 from app.applications.forms import NumbersForm
-from app.kernel.forms import Day, Form, LongText, Money, StoredForm, Text, Ticks, Version
+from app.kernel.forms import Day, EditForm, Form, LongText, Money, StoredForm, Text, Ticks
 
 if TYPE_CHECKING:
     from app.applications.models import GroupMeeting, Opinion, Preparation
@@ -19,8 +19,11 @@ if TYPE_CHECKING:
     from app.association.queries import SeatRow
 
 _BY_WORD = {word: stance for stance, word in STANCE_WORDS.items()}
-# The words are the values, so that the page for two texts at once reads in Swedish.
 _WORDS = {word: word for word in _BY_WORD}
+
+
+def _word(stance: Stance | None) -> str | None:
+    return STANCE_WORDS[stance] if stance else None
 
 
 class AssignForm(Form):
@@ -57,7 +60,7 @@ class ReasonForm(NumbersForm):
     )
 
 
-class OpinionForm(NumbersForm):
+class OpinionForm(NumbersForm, EditForm):
     """What one member organisation says."""
 
     where = "yttrandet"
@@ -79,18 +82,20 @@ class OpinionForm(NumbersForm):
         limit=preparing.MEMBERS_OPINION_LIMIT,
         description="Skriv kort vad som väger för och emot. Nämn aldrig enskilda deltagare.",
     )
-    version = Version()
 
     @classmethod
     def for_opinion(cls, opinion: Opinion) -> OpinionForm:
         """Return the form filled from what has been written so far."""
-        form = cls(obj=opinion, version=opinion.version_id)
+        stance = preparing.RECUSED_WORD if opinion.ground else _word(opinion.stance)
+        stored = {
+            "stance": stance,
+            "ore": opinion.ore,
+            "ground": opinion.ground,
+            "text": opinion.text,
+        }
+        form = cls(data=stored, version=opinion.version_id)
         for later in (form.stance, form.text, form.ground):
             later.flags.optional = False  # a draft may lack it, what is sent may not
-        if not form.is_submitted():
-            form.stance.data = STANCE_WORDS[opinion.stance] if opinion.stance else None
-            if opinion.ground:
-                form.stance.data = preparing.RECUSED_WORD
         return form
 
     @property
@@ -122,7 +127,7 @@ class OpinionForm(NumbersForm):
         }
 
 
-class PositionForm(NumbersForm):
+class PositionForm(NumbersForm, EditForm):
     """Where the group stands, and what was said."""
 
     where = "ställningstagandet"
@@ -135,21 +140,16 @@ class PositionForm(NumbersForm):
         limit=20_000,
         description="Står i gruppens rapport. En rad som börjar med bindestreck blir en punkt.",
     )
-    version = Version()
 
     @classmethod
     def for_round(cls, found: Preparation) -> PositionForm:
         """Return the form filled from the round, or from what the opinions point to."""
-        form = cls()
+        stored = {"stance": _word(found.position), "ore": found.position_ore, "notes": found.notes}
+        form = cls(data=stored | {"text": found.position_text}, version=found.version_id)
+        if found.position is None and not form.is_submitted():
+            stance, form.ore.data = found.proposed
+            form.stance.data = _word(stance)
         form.stance.flags.optional = False
-        if form.is_submitted():
-            return form
-        stance, ore = (found.position, found.position_ore)
-        if stance is None:
-            stance, ore = found.proposed
-        form.stance.data = STANCE_WORDS[stance] if stance else None
-        form.ore.data, form.version.data = ore, found.version_id
-        form.text.data, form.notes.data = found.position_text, found.notes
         return form
 
     @property
@@ -173,7 +173,7 @@ class NewMeetingForm(Form):
         return form
 
 
-class GroupMeetingForm(NumbersForm):
+class GroupMeetingForm(NumbersForm, EditForm):
     """When and where a group met, who was there, what else came up."""
 
     where = "anteckningarna"
@@ -193,15 +193,10 @@ class GroupMeetingForm(NumbersForm):
         limit=20_000,
         description="En rad som börjar med bindestreck blir en punkt.",
     )
-    # Only the page that shows two people's texts sends these, as lines.
-    present = LongText("Närvarande")
-    absent = LongText("Frånvarande")
-    version = Version()
 
     @classmethod
     def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow]) -> GroupMeetingForm:
         """Return the form filled from a meeting; nobody noted yet means that all were there."""
-        form = cls(obj=meeting, version=meeting.version_id)
         names = list(dict.fromkeys(_line(seat) for seat in seats))
         noted = f"{meeting.present}\n{meeting.absent}".splitlines()
         new = [name for name in names if name not in noted]
@@ -210,11 +205,11 @@ class GroupMeetingForm(NumbersForm):
             for line in meeting.present.splitlines()
             if line.strip()
         ]
+        untouched = not present and not meeting.absent
+        seated = names if untouched else [name for name in names if name in present]
+        others = "\n".join(line for line in present if line not in names)
+        form = cls(obj=meeting, data={"seated": seated, "others": others})
         form.seated.choices = {name: name for name in names}
-        if not form.is_submitted():
-            untouched = not present and not meeting.absent
-            form.seated.data = names if untouched else [n for n in names if n in present]
-            form.others.data = "\n".join(line for line in present if line not in names)
         return form
 
     @property
@@ -227,14 +222,10 @@ class GroupMeetingForm(NumbersForm):
             "version": self.version.data or 0,
             "held_on": self.held_on.data,
             "place": self.place.data or "",
-            "present": self._or_lines(self.present, [*chosen, *others]),
-            "absent": self._or_lines(self.absent, [n for n in choices if n not in chosen]),
+            "present": "\n".join([*chosen, *others]),
+            "absent": "\n".join(name for name in choices if name not in chosen),
             "other_points": self.other_points.data or "",
         }
-
-    @staticmethod
-    def _or_lines(written: LongText, names: Iterable[str]) -> str:
-        return str(written.data or "") if written.raw_data else "\n".join(names)
 
 
 def _line(seat: SeatRow) -> str:

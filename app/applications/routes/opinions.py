@@ -114,7 +114,7 @@ def opinion(application_id: int) -> Answer:
 
 def _check_before_reading(application: Application, row: Opinion, form: OpinionForm) -> None:
     """Say what is missing where it is written; the draft is saved as it stands."""
-    form.version.data = row.version_id
+    form.builds_on(row.version_id)
     if not row.ground:
         with form.refusals():
             check_whole(row, application)
@@ -159,6 +159,8 @@ def opinion_send(application_id: int, opinion_id: int) -> Answer:
     desk = _desk(application_id)
     row = db.required({one.id: one for one in desk.own}.get(opinion_id))
     form = VersionForm(version=row.version_id)
+    if form.overtaken():
+        return see_page("applications.opinion_send", application_id, opinion_id=row.id)
     give = partial(recuse, ground=Ground(row.ground), text=row.text) if row.ground else send_opinion
     if form.submits(give, opinion_id=row.id):
         told = _SENT if row.state is domain.OpinionState.SENT else _RECUSED

@@ -96,12 +96,11 @@ def send_opinion(session: Session, *, actor: Actor, opinion_id: int, version: in
     """Send what has been saved: it is locked, and the others' opinions show (rule PREP).
 
     Raises:
-        EditConflict: when a colleague has changed it since it was read.
-        DomainError: as :func:`save_opinion`, and on ``stance``, ``ore`` or ``text`` when
-            something is missing.
+        DomainError: ``opinion.changed``; as :func:`save_opinion`, and on ``stance``, ``ore`` or
+            ``text`` when something is missing.
     """
     found, application = _writable(session, actor, opinion_id)
-    _ensure_as_read(session, found, version)
+    _ensure_as_read(found, version)
     found.ore = check_whole(found, application)
     found.ground = ""
     _give(session, actor, found, application, OpinionEvent.SEND)
@@ -129,11 +128,11 @@ def recuse(
     """Declare that the organisation is recused: no opinion, with its ground (rule K12, rule K13).
 
     Raises:
-        EditConflict: when a colleague has changed it since it was read.
-        DomainError: ``opinion.ground_missing`` on ``ground``; else as :func:`save_opinion`.
+        DomainError: ``opinion.changed``, ``opinion.ground_missing`` on ``ground``; else as
+            :func:`save_opinion`.
     """
     found, application = _writable(session, actor, opinion_id)
-    _ensure_as_read(session, found, version)
+    _ensure_as_read(found, version)
     if ground is None:
         raise DomainError("opinion.ground_missing", field="ground")
     refuse_personal_numbers(session, notifications.letter_place(application), IN_OPINION, text=text)
@@ -185,10 +184,10 @@ def shown(value: Stance | int | str | None) -> str:
     return kronor(value, unit=False) if isinstance(value, int) else value or ""
 
 
-def _ensure_as_read(session: Session, found: Opinion, version: int) -> None:
-    """Refuse to lock a text that is not the one that the sender has seen."""
-    fields = [("text", "Skäl", found.text, found.text)]
-    editing.ensure_current(session, found, version=version, fields=fields)
+def _ensure_as_read(found: Opinion, version: int) -> None:
+    """Refuse to lock an opinion that is not the one that the sender has seen."""
+    if found.version_id != version:
+        raise DomainError("opinion.changed")
 
 
 def _give(

@@ -11,7 +11,7 @@ from app.kernel import db
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other
+from app.kernel.web import BOTH, Answer, download_xlsx, see_done
 from app.surveys import queries as surveys
 from app.surveys.domain import SurveyState
 
@@ -86,9 +86,7 @@ def publish(year: int) -> Answer:
     """Let the office read each offer as everybody would, and choose."""
     session = db.session()
     offers, chosen = services.offers(session, year), queries.chosen(session).get(year, [])
-    form = PublicForm(keys=chosen)
-    if form.overtaken(sorted(chosen)):
-        return see_other("indicators.publish", year=year)
+    form = PublicForm(data={"keys": chosen})
     form.keys.choices = {key: one.title for key, one in offers.items()}
     if form.validate_on_submit() and form.does(
         services.choose_public, actor=acting(), year=year, keys=form.keys.data or ()

@@ -12,7 +12,7 @@ from app.kernel import db, ui, web
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
-from app.kernel.forms import ChoicesForm
+from app.kernel.forms import VersionForm
 from app.kernel.hooks import Task
 from app.kernel.web import BOTH, Answer
 from app.kernel.words import counted
@@ -278,8 +278,8 @@ def edit_annex(day: date, number: int) -> Answer:
     """Give an annex another title, or mark it as one that may be secret."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _numbered(meeting, number)
-    form = forms.RenameForm(obj=found)
-    if form.overtaken([found.sha256, found.title, found.secrecy]):  # numbers move
+    form = forms.RenameForm(obj=found, version=found.id)
+    if form.overtaken():  # numbers move
         return web.see_other("meetings.agenda", day=day)
     back: dict[str, Any] = {"day": day, "item_id": found.item_id}
     if form.submits(annexes.edit_annex, meeting=meeting, number=number):
@@ -293,8 +293,9 @@ def edit_annex(day: date, number: int) -> Answer:
 def remove_annex(day: date, number: int) -> Answer:
     """Ask, then take an annex away."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found, form = _numbered(meeting, number), ChoicesForm()
-    if form.overtaken([found.sha256, found.title]):
+    found = _numbered(meeting, number)
+    form = VersionForm(version=found.id)
+    if form.overtaken():
         return web.see_other("meetings.agenda", day=day)
     if request.method == "POST":
         with db.transaction() as session:

@@ -14,11 +14,11 @@ from app.association.domain import MEETS, BodyKind
 from app.kernel import clock, db, history, settings, ui
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentences
-from app.kernel.forms import ChoicesForm, Form
+from app.kernel.forms import Form
 from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.meetings import domain, queries, routes, services
-from app.meetings.domain import InviteePart, ItemKind, MeetingState, WaitingReason, agenda
-from app.meetings.forms import PART_WORDS, CancelForm, DropForm, MeetingForm, WishForm
+from app.meetings.domain import ItemKind, MeetingState, WaitingReason, agenda
+from app.meetings.forms import CancelForm, DropForm, InviteesForm, MeetingForm, WishForm
 from app.meetings.models import Meeting, WaitingMatter
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
 from app.meetings.queries import agenda as agenda_queries
@@ -137,38 +137,19 @@ def invitees(day: date) -> Answer:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     chosen = {row.person_id: row.part for row in sending.invitees(session, meeting)}
-    form = ChoicesForm()
-    if form.overtaken(sorted(chosen.items())):
-        return see_other("meetings.invitees", day=day)
-    if request.method == "POST":
-        with db.transaction() as session:
-            planning.set_invitees(
-                session, actor=acting(), meeting=meeting, invited=_chosen(session)
-            )
-        return see_done("Vilka som kallas är sparat.", "meetings.workspace", day=day)
     convened = sending.convened(session, meeting)
     seated = {p.person_id for p in (*convened.regulars, *convened.substitutes)}
     people = [p for p in accounts_queries.people(session) if p.id not in seated]
+    form = InviteesForm.of(people, chosen)
+    if form.submits(planning.set_invitees, meeting=meeting):
+        return see_done("Vilka som kallas är sparat.", "meetings.workspace", day=day)
     return form.rendered(
         "meetings/invitees.html",
         meeting=meeting,
         convened=convened,
         people=sorted(people, key=lambda p: p.id not in chosen),
-        chosen=chosen,
         assignments=association_queries.assignments(session, meeting.day),
-        parts=PART_WORDS,
     )
-
-
-def _chosen(session: Session) -> list[tuple[int, InviteePart]]:
-    """Return what the page's rows of choices say, unknown people and parts left out."""
-    known = [person.id for person in accounts_queries.people(session)]
-    parts = {part.value: part for part in InviteePart}
-    return [
-        (number, parts[choice])
-        for number in known
-        if (choice := request.form.get(f"person-{number}", "")) in parts
-    ]
 
 
 _WAITING = "/<day:day>/dagordning/vantar"

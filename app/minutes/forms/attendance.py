@@ -11,7 +11,7 @@ from wtforms.validators import InputRequired, Optional, ValidationError
 from wtforms.widgets import HiddenInput
 
 from app.accounts.queries import PersonRow
-from app.kernel.forms import ChoicesForm, Clock, Day, Form, OneOf, StoredForm, Text, Ticks, Whole
+from app.kernel.forms import Clock, Day, Form, OneOf, StoredForm, Text, Ticks, Whole
 from app.minutes.domain import roster, terms
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee
@@ -47,7 +47,7 @@ class CloseForm(Form):
     closed_on = Day("Dag")
 
 
-class _RowsForm(Form):
+class _RowsForm(StoredForm):
     """A row for each person of the roster, in the field ``people``."""
 
     def row_of(self, attendance_id: int) -> Any:
@@ -64,10 +64,10 @@ class RosterRow(PlainForm):
     replaces = SelectField("Tjänstgör för", [Optional()], coerce=as_id)
 
 
-class RosterForm(_RowsForm, ChoicesForm):
+class RosterForm(_RowsForm):
     """The whole roster in one form."""
 
-    people = FieldList(FormField(RosterRow))
+    people = FieldList(FormField(RosterRow), "Närvaro")
 
     @classmethod
     def of(cls, facts: MinutesFacts) -> RosterForm:
@@ -76,7 +76,7 @@ class RosterForm(_RowsForm, ChoicesForm):
             {"attendance_id": p.id, "present": p.present, "replaces": p.replaces_id or NOBODY}
             for p in facts.attendees
         ]
-        form = cls(people=rows)
+        form = cls(data={"people": rows})
         for entry in form.people:
             entry.form.replaces.choices = named(
                 (p for p in facts.attendees if p.seated), "Tjänstgör inte"
@@ -237,7 +237,7 @@ class DetailsForm(StoredForm):
         return form
 
 
-class DutiesForm(ChoicesForm):
+class DutiesForm(StoredForm):
     """Who leads, who takes the minutes, who attests and when; and the meeting's real times."""
 
     chair = SelectField("Ordförande", [Optional()], coerce=as_id)
@@ -257,24 +257,19 @@ class DutiesForm(ChoicesForm):
     def of(cls, facts: MinutesFacts) -> DutiesForm:
         """Return the form filled from the minutes."""
         chair, secretary = facts.chair, facts.secretary
-        form = cls(obj=facts)
-        if not form.is_submitted():
-            # The facts hold persons under these names, and the form holds their rows' ids.
-            form.chair.data = chair.id if chair else NOBODY
-            form.secretary.data = secretary.id if secretary else NOBODY
-            form.attesters.data = [person.id for person in facts.attesters]
-            form.closed_on.data = facts.hours.other_day
+        typed = ("attestation_place", "attestation_on", "attestation_time", "opened_at", "place")
+        form = cls(
+            data={name: getattr(facts, name) for name in (*typed, "closed_at")},
+            chair=chair.id if chair else NOBODY,
+            secretary=secretary.id if secretary else NOBODY,
+            attesters=[person.id for person in facts.attesters],
+            closed_on=facts.hours.other_day,
+        )
         board = [p for p in facts.attendees if p.seated or p.substitute]
         form.chair.choices = named(board, "Ingen vald")
         form.secretary.choices = named(facts.attendees, "Ingen vald")
         form.attesters.choices = named(p for p in board if p.present or p.attests or p.changes)
         return form
-
-    def stored(self, facts: MinutesFacts) -> list[object]:
-        """Return what the form would be filled with now."""
-        people = [one and one.id for one in (facts.chair, facts.secretary, *facts.attesters)]
-        typed = (one for one in self if isinstance(one, Text | Day | Clock))
-        return [*people, *(one.object_data for one in typed)]
 
     def duties(self) -> dict[str, Any]:
         """Return who does what, as the services want it."""
@@ -307,7 +302,7 @@ class ModeRow(PlainForm):
     reason = Text("Varför bara ljud", limit=200)
 
 
-class DistanceForm(_RowsForm, ChoicesForm):
+class DistanceForm(_RowsForm):
     """Everybody on the roster, and the decision."""
 
     basis = Text(
@@ -316,7 +311,7 @@ class DistanceForm(_RowsForm, ChoicesForm):
         description="Läses efter orden ”sker med stöd av”, till exempel: styrelsens beslut den "
         "12 februari 2026, § 8. Krävs för att låsa protokollet om någon deltar på distans.",
     )
-    people = FieldList(FormField(ModeRow))
+    people = FieldList(FormField(ModeRow), "Deltagare")
 
     @classmethod
     def of(cls, facts: MinutesFacts, suggestion: str) -> DistanceForm:

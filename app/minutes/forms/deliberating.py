@@ -14,7 +14,7 @@ from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import HiddenInput
 
 from app.kernel import clock, editing, forms, ui
-from app.kernel.forms import Clock, Day, Form, LongText, OneOf, Text, Ticks, Version, Whole
+from app.kernel.forms import Clock, Day, Form, LongText, OneOf, Text, Ticks, Whole
 from app.meetings.domain import MeetingState
 from app.minutes.domain import acts, ballots, outcomes, terms
 from app.minutes.domain.facts import (
@@ -45,16 +45,14 @@ class AtParagraphForm(Form):
         return self.given_but("paragraph")
 
 
-class ActForm(AtParagraphForm):
+class ActForm(AtParagraphForm, forms.EditForm):
     """A form about something that happened at a §, with a mark of how it was shown."""
-
-    version = Version()
 
     @classmethod
     def filled(cls, one: ParagraphFacts, stored: Thing | None, **values: Any) -> Self:
         """Return the form as it was posted, or filled with what is stored and these values."""
         data = {**(asdict(stored) if stored else {}), **values}
-        form = cls(data=data, paragraph=one.id, version=editing.mark(stored))
+        form = cls(data=data, paragraph=one.id, version=stored and editing.mark(stored))
         form.makes_new = stored is None
         return form
 
@@ -284,11 +282,11 @@ class BallotForm(ActForm):
         coerce=terms.Majority,
         default=terms.Majority.SIMPLE,
     )
-    votes = FieldList(FormField(VoteForm))
+    votes = FieldList(FormField(VoteForm), "Röster")
     yes_count = Count("Ja-röster")
     no_count = Count("Nej-röster")
     abstain_count = Count("Avstår eller blank")
-    candidates = FieldList(FormField(CandidateRow), max_entries=_MOST)
+    candidates = FieldList(FormField(CandidateRow), "Kandidater", max_entries=_MOST)
     casting = RadioField(
         "Ordförandens utslagsröst",
         choices={sent: ballots.CHOICE_WORDS[_CHOICES[sent]] for sent in ("ja", "nej")},
@@ -384,7 +382,7 @@ def _on_one_line(text: Any) -> str:
     return " ".join(str(text).split())
 
 
-class OutcomeForm(AtParagraphForm):
+class OutcomeForm(AtParagraphForm, forms.StoredForm):
     """What became of the matter."""
 
     outcome = RadioField("Vad händer med ärendet?", [InputRequired("Välj ett utfall.")])
@@ -412,7 +410,7 @@ class OutcomeForm(AtParagraphForm):
         about = outcomes.matters(paragraph.clauses)
         form = cls(
             data={
-                "outcome": chosen or str(paragraph.outcome),
+                "outcome": str(paragraph.outcome),
                 "part": outcomes.put_off_already(about),
                 "meeting": until if until in planned else None,
                 "until": None if until in planned else until,
@@ -420,6 +418,8 @@ class OutcomeForm(AtParagraphForm):
                 "paragraph": paragraph.id,
             }
         )
+        if chosen and not form.is_submitted():
+            form.outcome.data = chosen
         offered = {*outcomes.outcomes_offered(quorum=quorum), paragraph.outcome}
         form.outcome.choices = {
             str(one): word for one, word in outcomes.OUTCOME_WORDS.items() if one in offered

@@ -49,8 +49,6 @@ def attendance(day: date) -> Answer:
         return _opening(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
     _, facts = routes.being_written(day)
     form = forms.RosterForm.of(facts)
-    if form.overtaken(form.people.object_data):
-        return see_other("minutes.attendance", day=day)
     if form.submits(attendance_services.set_attendance, meeting=meeting):
         return see_done("Närvaron är sparad.", "minutes.attendance", day=day)
     return _roster_page(meeting, facts, form)
@@ -199,8 +197,6 @@ def duties(day: date) -> Answer:
     """Say who leads, takes the minutes and attests, and when the meeting really was."""
     meeting, facts = routes.opened(day)
     form = forms.DutiesForm.of(facts)
-    if form.overtaken(form.stored(facts)):
-        return see_other("minutes.duties", day=day)
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
             session_services.set_duties(session, actor=acting(), meeting=meeting, **form.duties())
@@ -299,8 +295,6 @@ def distance(day: date) -> Answer:
     meeting, facts = routes.being_written(day)
     suggestion = "" if facts.distance_basis else writing.earlier_distance_basis(db.session(), facts)
     form = forms.DistanceForm.of(facts, suggestion)
-    if form.overtaken([facts.distance_basis, form.people.object_data]):
-        return see_other("minutes.distance", day=day)
     if form.submits(attendance_services.set_distance, meeting=meeting):
         return see_done("Deltagandet på distans är sparat.", "minutes.attendance", day=day)
     return form.rendered(

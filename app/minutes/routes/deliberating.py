@@ -92,7 +92,7 @@ class Here:
     def written(self, form: forms.ActForm, save: Callable[..., Any], **thing: Thing) -> Any:
         """Write something in; None when it was refused, and the form tells why."""
         where = {"meeting": self.meeting, "paragraph_id": self.one.id}
-        return form.makes(save, actor=acting(), version=form.version.data, **where, **thing)
+        return form.makes(save, actor=acting(), version=form.seen, **where, **thing)
 
 
 def here(day: date, place: int) -> Here:

@@ -199,7 +199,7 @@ def test_a_draft_is_saved_by_itself_and_a_colleague_goes_on(
     sign_in(client, world.group_users[0])
     values = client.get(address).form() | {"text": "Början"}
     saved = client.post(address, data=values, headers={"Accept": "application/json"})
-    assert saved.json["version"] == 2
+    assert saved.json["version"].startswith("2 ")
 
     other = new_client()
     sign_in(other, world.board_users[5])
@@ -237,7 +237,12 @@ def test_two_colleagues_at_once_meet_both_texts(
     solved = other.post(address, data=conflict.form())
     assert solved.status_code == 303
     send = other.post(address, data=other.get(address).form() | {"do": "send"}).location
-    other.post(send, data=other.get(send).form())
+    read = other.get(send).form()
+    client.post(address, data=client.get(address).form() | {"text": "Oläst"})
+    anew = other.post(send, data=read, follow_redirects=True)
+    assert "Inget är gjort" in anew.words
+    assert "Oläst" in anew.words
+    other.post(send, data=anew.form())
     late = client.post(address, data=mine | {"text": "För sent"})
     assert late.tree.find(".//textarea[@id='written']").text.strip() == "För sent"
     assert opinion_of(db_session, application, 0).stance is Stance.REJECT

@@ -187,7 +187,7 @@ def test_nobody_sends_another_text_than_the_one_that_was_read(db_session, world,
     )
     db_session.flush()
 
-    with pytest.raises(EditConflict):
+    with pytest.raises(DomainError, match=r"opinion\.changed"):
         opinions.send_opinion(
             db_session, actor=member(world, 0), opinion_id=asked.id, version=asked.version_id
         )

@@ -271,9 +271,10 @@ class TestAnnexes:
         form = office.get(f"{DAY}/bilaga/1/andra").form()
         office.post(f"{DAY}/bilaga/1/andra", data=form | {"title": "Budgetförslag"})
         asked = office.get(f"{DAY}/bilaga/2/ta-bort").form()
-        for page, sent in (("andra", form), ("ta-bort", asked)):  # about what is not there now
-            answer = office.post(f"{DAY}/bilaga/1/{page}", data=sent, follow_redirects=True)
-            assert "Din ändring är inte sparad" in answer.words
+        for page, sent in (("2/andra", form), ("1/ta-bort", asked)):  # about what is not there now
+            answer = office.post(f"{DAY}/bilaga/{page}", data=sent, follow_redirects=True)
+            assert "Inget är gjort" in answer.words
+        office.post(f"{DAY}/bilaga/1/andra", data=form)
         office.post(f"{DAY}/bilaga/2/ta-bort", data=asked)
         words = office.get(path).words
         assert "Budgetförslag" in words

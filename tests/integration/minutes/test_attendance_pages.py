@@ -60,8 +60,26 @@ def test_an_older_roster_page_does_not_undo_a_newer_save(
     last = [name for name in form if name.endswith("-present")][-1]
     client.post(PAGE, data={name: value for name, value in form.items() if name != last})
     saved = opened.facts
-    assert "Din ändring är inte sparad" in client.post(PAGE, data=form, follow_redirects=True).words
+    assert "står kvar: ”Närvaro”." in client.post(PAGE, data=form, follow_redirects=True).words
     assert opened.facts == saved
+    first = next(name for name in form if name.endswith("-present") and name != "people-0-present")
+    client.post(PAGE, data={name: value for name, value in form.items() if name != first})
+    away = [sum(not one.present for one in facts.attendees) for facts in (saved, opened.facts)]
+    assert away[1] == away[0] + 1
+
+
+def test_a_roster_page_that_lacks_a_guest_comes_back_with_the_guest(
+    client: HtmlClient, sign_in: Any, opened: SeedMeeting
+) -> None:
+    sign_in(client, opened.user("helena"))
+    form = client.get(PAGE).form("")
+    guest = client.get(f"{PAGE}/ny").form() | {"given_name": "Max", "family_name": "Boberg"}
+    client.post(f"{PAGE}/ny", data=guest)
+    del form[[name for name in form if name.endswith("-present")][-1]]
+    page = client.post(PAGE, data=form)
+    assert "”Närvaro” har ändrats sedan du öppnade sidan." in page.words
+    assert "Max Boberg" in page.words
+    assert client.post(PAGE, data=page.form("")).status_code == 303
 
 
 def test_the_roster_page_saves_what_its_own_form_says(
@@ -202,9 +220,9 @@ def test_duties_and_times_are_given_on_a_page(
     form["attestation_on"] = "2016-11-28"
     page = client.post(f"{PAGE}/uppdrag", data=form, follow_redirects=True)
     assert "Karin Wallmark" in page.words
-    form["attesters"] = [opened.attendee("ingrid")]
+    form |= {"attesters": [opened.attendee("ingrid")], "attestation_on": "2016-11-29"}
     page = client.post(f"{PAGE}/uppdrag", data=form, follow_redirects=True)
-    assert "Din ändring är inte sparad" in page.words
+    assert "”Justeringens dag” har ändrats till ”2016-11-28”" in page.words
     page = client.post(f"{PAGE}/uppdrag", data=form | {"version": page.value("version")})
     assert "Välj en annan justerare" in page.words
 

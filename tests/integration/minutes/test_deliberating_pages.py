@@ -160,9 +160,12 @@ def test_two_who_change_a_ballot_read_the_votes_by_name(
     path = f"{ONE}/omrostning/{happened(opened).ballots[0].id}"
     older = office.get(path).form() | {"do": "save"}
     office.post(path, data=older | votes(opened, ingrid="ja", karin="ja"))
-    page = office.post(path, data=older | {"no_means": "återremiss"})
+    assert office.post(path, data=older | {"no_means": "återremiss"}).status_code == 303
+    ballot = happened(opened).ballots[0]
+    assert (ballot.no_means, len(ballot.votes)) == ("återremiss", 2)
+    page = office.post(path, data=older | votes(opened, ingrid="ja", karin="nej"))
     headings = [one.text for one in page.tree.findall(".//section/h2")]
-    assert headings == ["Nej-röst innebär", "Omröstning"]
+    assert headings == ["Omröstning"]
     assert "Karin Wallmark ja" in page.words
 
 
@@ -249,15 +252,14 @@ def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: Se
     assert page.status_code == 422
 
 
-def test_an_older_page_of_who_takes_no_part_is_told_who_is_marked(
+def test_an_older_page_of_who_takes_no_part_keeps_who_is_marked(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
     older = office.get(f"{ONE}/deltar-inte").form()
     send(office, "deltar-inte", people=[opened.attendee("karin")])
-    page = office.post(f"{ONE}/deltar-inte", data=older | {"people": opened.attendee("ingrid")})
-    assert "har ändrats till ”Karin Wallmark”" in page.words
-    assert office.post(f"{ONE}/deltar-inte", data=older).status_code == 303
-    assert "Karin Wallmark deltar inte i beslutet." in office.get(ONE).words
+    office.post(f"{ONE}/deltar-inte", data=older | {"people": opened.attendee("ingrid")})
+    marked = {opened.attendee("karin"), opened.attendee("ingrid")}
+    assert set(happened(opened).not_taking_part) == marked
 
 
 def test_the_same_new_thing_sent_again_is_asked_about_first(

@@ -75,7 +75,7 @@ def test_one_page_says_who_is_elsewhere_why_and_by_what_decision_rule_f16(
         f"{goran}reason": "skrivs inte ut",
     }
     page = client.post(PAGE, data=form, follow_redirects=True)
-    assert "Din ändring är inte sparad" in client.post(PAGE, data=form, follow_redirects=True).words
+    assert "har ändrats till" in client.post(PAGE, data=form | {f"{karin}mode": "video"}).words
     assert "Med stöd av styrelsens beslut den 12 februari 2016, § 8." in page.words
     facts = opened.facts
     karin_is_heard = (
