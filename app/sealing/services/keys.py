@@ -117,10 +117,14 @@ def _named(organisation: str, common: str) -> x509.Name:
     return x509.Name(
         [
             x509.NameAttribute(NameOID.COUNTRY_NAME, "SE"),
-            x509.NameAttribute(NameOID.ORGANIZATION_NAME, organisation[:_MOST_NAME]),
-            x509.NameAttribute(NameOID.COMMON_NAME, common[:_MOST_NAME]),
+            x509.NameAttribute(NameOID.ORGANIZATION_NAME, _cut(organisation)),
+            x509.NameAttribute(NameOID.COMMON_NAME, _cut(common)),
         ]
     )
+
+
+def _cut(name: str) -> str:
+    return name.encode()[:_MOST_NAME].decode(errors="ignore")  # the limit counts bytes
 
 
 def _new_authority(name: str) -> _Pair:

@@ -30,6 +30,14 @@ def test_the_own_authority_is_made_once_and_only_the_owner_reads_it(tmp_path):
     assert names == {"authority.pem", "seal.pem"}
 
 
+def test_a_long_name_with_swedish_letters_gets_a_seal(tmp_path):
+    name = "Samordningsförbundet Östra Södertörn och Värmdö samt Tyresö och Nynäshamn"
+
+    made = own_seal(tmp_path / "own", name)
+
+    assert name[:50] in made.certificate.subject.rfc4514_string()
+
+
 def test_an_old_seal_of_ones_own_is_renewed_by_the_same_authority(tmp_path):
     before = own_seal(tmp_path / "own")
     later = before.certificate.not_valid_after_utc - timedelta(days=59)
