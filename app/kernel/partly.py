@@ -44,16 +44,23 @@ def wrong_in(form: Iterable[Any]) -> list[Wrong]:
     ]
 
 
+def _moved(rows: Any) -> bool:
+    """Say whether a row has words that are stored in another one."""
+    cells = [cell for _, cell in every(rows.entries) if isinstance(cell.data, str) and cell.data]
+    stored = {cell.object_data for cell in cells if isinstance(cell.object_data, str)}
+    return any(cell.data != cell.object_data and cell.data in stored for cell in cells)
+
+
 def put_back(fields: Iterable[Any], *, same_rows: bool = True, whole_rows: bool = False) -> None:
     """Give the wrong fields their stored values, so that the others can be stored beside them.
 
-    Where rows have been taken away, nobody knows which stored value belongs to a row: it gets none.
+    Where rows are moved or taken away, nobody knows which stored value is a row's: it gets none.
     ``whole_rows`` for columns that say nothing without each other.
     """
     for field in fields:
         if isinstance(field, FieldList):
             kept = same_rows and len(field.entries) >= len(list(field.object_data or ()))
-            put_back(field.entries, same_rows=kept, whole_rows=whole_rows)
+            put_back(field.entries, same_rows=kept and not _moved(field), whole_rows=whole_rows)
             field.errors = []
         elif isinstance(field, FormField) and not whole_rows:
             put_back(field.form, same_rows=same_rows)

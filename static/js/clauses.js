@@ -16,6 +16,7 @@ const CHOICES = ["radio", "checkbox"];
  */
 function renumber(list, name) {
   const rows = [...list.children];
+  const chosen = list.querySelectorAll("input:checked"); // for a moment two rows share a name, and one choice
   rows.forEach((row, index) => {
     for (const element of row.querySelectorAll("[name], [id], [for], [aria-describedby], [aria-labelledby]")) {
       for (const attribute of ["name", "id", "for", "aria-describedby", "aria-labelledby"]) {
@@ -33,6 +34,7 @@ function renumber(list, name) {
     }
     for (const number of row.querySelectorAll("[data-number]")) number.textContent = String(index + 1);
   });
+  for (const input of chosen) input.checked = true;
 }
 
 /**
