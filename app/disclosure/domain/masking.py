@@ -302,6 +302,10 @@ def _look_beside(masks: Sequence[tuple[int, int, str]], look: Data) -> Data:
                 return start + by + (len(word) if edge == look["till"] else 0)
         return edge + by
 
+    if "lank" in look and any(
+        look["fran"] < end and start < look["till"] for start, end, _ in masks
+    ):
+        look = {**look, "lank": ""}  # its address may tell what its words did
     return {**look, "fran": moved(look["fran"]), "till": moved(look["till"])}
 
 

@@ -143,6 +143,12 @@ def test_what_the_address_of_a_link_tells_is_found_and_the_search_has_only_words
     assert "x.se" not in plain(data["paragrafer"][0])
 
 
+def test_rule_gdpr_a_link_goes_with_its_masked_words():
+    data = public(paragraph(bakgrund=prose("[Brevet](https://x.se/stina-ek) kom", marked=True)))
+
+    assert "stina-ek" not in str(masked(data, held(mask(0, 6, Kind.PERSONAL_DATA))))
+
+
 def test_a_passage_becomes_why_it_was_masked():
     data = public(background("Ring 070-123 45 67 i dag."))
 
