@@ -422,7 +422,8 @@ def agreement_context(
     heading = f"Överenskommelse om insatsen {application.name}"
     top = head(session, "Överenskommelse", heading, application.case_number)
     table = changing.comparison(session, application)
-    nothing_new = {"belopp": "Inga medel" if table else "Inga nya medel"}
+    nothing = dict.fromkeys(("ar", "kostnad", "dag"), "–")
+    nothing_new = nothing | {"belopp": "Inga medel" if table else "Inga nya medel"}
     cancels = application.topic is Topic.CANCEL
     return {
         **top,
@@ -447,7 +448,12 @@ def agreement_context(
             {"dag": one.due_on.isoformat(), "slag": "Slutrapport" if one.final else "Lägesrapport"}
             for one in terms.reports
         ]
-        or [{"slag": "Inga rapporter" if table else "Som i den tidigare överenskommelsen"}],
+        or [
+            {
+                "dag": "–",
+                "slag": "Inga rapporter" if table else "Som i den tidigare överenskommelsen",
+            }
+        ],
         "utbetalningar": [
             {"dag": one.due_on.isoformat(), "belopp": money.kronor(one.ore)}
             for one in terms.payments
