@@ -20,6 +20,8 @@ LONGEST = 500
 SENTENCES = {
     "correction.not_attested": "En rättelse kan bara göras i en paragraf som är justerad av alla. "
     "Lås upp protokollet om något är fel.",
+    "correction.recused": "Du var jävig i paragrafen och kan inte rätta den. Rättelser görs av "
+    "ordföranden eller förbundschefen.",
     "correction.no_was": "Skriv av det som är fel, så som det står i paragrafen.",
     "correction.not_said": "Det står inte så i {label}. Skriv av texten ordagrant ur paragrafen "
     "här ovanför.",

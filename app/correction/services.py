@@ -23,6 +23,7 @@ from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
+from app.minutes.domain.presence import recused_in_part
 from app.minutes.domain.terms import ATTESTED, ParagraphNote, label
 from app.registry import services as registry
 from app.sealing import services as sealing
@@ -70,9 +71,14 @@ def prepare(
     """Return a rättelse as it would be signed now; nothing is kept.
 
     Raises:
-        DomainError: what :func:`attested_paragraph` and :func:`domain.check` raise.
+        DomainError: what :func:`attested_paragraph` and :func:`domain.check` raise;
+            ``correction.recused``.
     """
     paragraph, version, row = attested_paragraph(session, meeting, number)
+    facts = minutes.minutes_whole(session, meeting.id)
+    own = (one for one in facts.attendees if one.person_id == actor.person_id)
+    if any(recused_in_part(one, facts.by_id(paragraph.id).place) for one in own):
+        raise DomainError("correction.recused")
     check(wanted, row)
     today, following = clock.today(), queries.last_number(session, meeting.id) + 1
     # The chair makes it where the person leads the body, else the director.

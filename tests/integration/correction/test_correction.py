@@ -21,6 +21,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.meetings.models import Meeting
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
+from app.minutes.services import changes
 from app.registry.models import Record
 from app.sealing.models import PdfExport
 from tests.factories import cycle, immediately
@@ -145,6 +146,26 @@ def test_rule_unl_the_director_makes_it_as_director(db_session, world):
     assert made.context["underskrift"]["roll"] == "förbundschef"
     again = services.prepare(db_session, actor=actor, meeting=meeting, number=number, wanted=WANTED)
     assert again.sha256 == made.sha256  # what is shown is what is signed
+
+
+def test_rule_k12_who_was_recused_in_a_paragraph_does_not_correct_it(db_session, world):
+    meeting = cycle.drafted(db_session, world)
+    facts, one = cycle.facts(db_session, meeting), immediately.the_paragraph(db_session, meeting)
+    changes.recuse(
+        db_session,
+        actor=cycle.office(world),
+        meeting=meeting,
+        attendance_id=facts.chair.id,
+        from_paragraph_id=one.id,
+        to_paragraph_id=one.id,
+    )
+    version = cycle.freeze_and_sign(db_session, world, meeting)
+    (vice,) = version.waiting
+    leads = next(user for user in world.board_users if user.person_id == vice.person_id)
+    cycle.sign(db_session, meeting, version, leads)
+
+    with pytest.raises(DomainError, match=r"correction\.recused"):
+        prepared(db_session, world, meeting)
 
 
 def test_rule_unl_nothing_is_corrected_before_everybody_has_signed(db_session, world):
