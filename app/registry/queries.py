@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association import queries as association
+from app.association.domain import Charter
 from app.documents.domain import size_words
 from app.documents.models import FileVersion
 from app.kernel import clock, db, history, searching
@@ -211,7 +212,12 @@ def sought(session: Session, text: str) -> str:
     """Return what is looked for, a case number as the association writes it."""
     if not any(sign.isdigit() for sign in text):
         return text
-    return domain.sought(association.charter(session).case_pattern, text)
+    pattern = association.charter(session).case_pattern
+    written, typed = (domain.sought(one, text) for one in (pattern, Charter().case_pattern))
+    if written == typed:
+        return written
+    # A case keeps the number that it got, also when the pattern is changed.
+    return typed if session.scalar(select(Case.id).where(Case.number == typed)) else written
 
 
 def _late_in(session: Session, case_ids: Sequence[int] | None = None) -> dict[int, int]:

@@ -126,6 +126,19 @@ def test_a_number_by_an_earlier_pattern_is_never_given_again(db_session, actor):
     assert services.open_case(db_session, actor=actor, heading="Ny").number == "2017/0002"
 
 
+def test_a_case_is_found_by_the_number_that_it_got_before_the_pattern_was_changed(
+    db_session, actor
+):
+    older = services.open_case(db_session, actor=actor, heading="Äldre")
+    pattern = "SF-{year}-{serial}"
+    db_session.add(Setting(name="case_pattern", value=pattern, changed_at=kernel_clock.now()))
+    newer = services.open_case(db_session, actor=actor, heading="Ny")
+
+    found = [queries.sought(db_session, typed) for typed in ("Dnr 2017/1", "2017/2", newer.number)]
+
+    assert found == [older.number, newer.number, newer.number]
+
+
 def test_a_case_needs_a_heading_and_a_real_person(db_session, actor, case):
     with pytest.raises(DomainError) as refusal:
         services.open_case(db_session, actor=actor, heading=" ")
