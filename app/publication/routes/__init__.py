@@ -294,7 +294,7 @@ def _missing(
     return {
         "board": board,
         "id": name,
-        "form": _form(forms, PostingForm, name) if office and not board.digital else None,
+        "form": _form(forms, PostingForm, name) if office else None,
     }
 
 
