@@ -103,7 +103,7 @@ matter_regained: Hook[[Session, Actor | None, int, date], bool] = Hook("registry
 Answers whether the case still comes up there; it does not when it has gone another way since.
 """
 
-decision_worded: Hook[[Session, Actor, int, tuple[str, ...]], int] = Hook(
+decision_worded: Hook[[Session, Actor, int, Sequence[str], Sequence[str]], int] = Hook(
     "registry.decision_worded"
 )
 """Writes a decision's att-satser into the open minutes' §§ about a case; answers with how many."""

@@ -61,12 +61,18 @@ def state_decision(
         place = notifications.letter_place(application)
         services.refuse_personal_numbers(session, place, services.IN_DECISION, ground=ground)
         sentence += f", med andra ord än {attested.paragraph_label}: {ground}"
+    before = deciding.decision(session, application.id) or deciding.proposal(
+        session, application.id
+    )
+    earlier = composed(session, application, deciding.ruling_of(before)) if before else ()
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     services.note(session, actor, application, "decision_stated", sentence, clauses=list(texts))
     if attested is not None:
         _apply(session, actor, application, row, attested)
         return Stated(row, 0, applied=True)
-    worded = sum(registry.decision_worded(session, actor, deciding.case_id_of(application), texts))
+    worded = sum(
+        registry.decision_worded(session, actor, deciding.case_id_of(application), texts, earlier)
+    )
     return Stated(row, worded, applied=False)
 
 

@@ -234,11 +234,14 @@ def _wait(
     )
 
 
-def word_decision(session: Session, actor: Actor, case_id: int, clauses: Sequence[str]) -> int:
+def word_decision(
+    session: Session, actor: Actor, case_id: int, clauses: Sequence[str], earlier: Sequence[str]
+) -> int:
     """Write a decision's att-satser into the open minutes' § about a case; return how many §§.
 
     Of several §§ about it in the same meeting the first one that decides gets them. Minutes that
-    are frozen are left alone. The outcome of the § follows the words.
+    are frozen are left alone. The outcome of the § follows the words. A § that has them all
+    loses only those that they replace, the ``earlier``; what another loses stands in the log.
 
     Raises:
         DomainError: ``minutes.proposal_fell``.
@@ -249,7 +252,13 @@ def word_decision(session: Session, actor: Actor, case_id: int, clauses: Sequenc
         one = facts.by_id(row.id)
         if leading.restores_what_fell(facts, one.place, clauses):
             raise DomainError("minutes.proposal_fell", paragraph=one.label)
-        decide(session, actor, row, clauses)
+        others = [text for text in row.texts if text not in (*clauses, *earlier)]
+        whole = set(clauses) <= set(row.texts)
+        kept = [text for text in row.texts if text in (*clauses, *others)]
+        decide(session, actor, row, kept if whole else clauses)
+        if others and not whole:
+            gone = [("Att-sats", text) for text in others]
+            note(session, actor, row, "worded", "skrev in beslutet från ansökan", replaced=gone)
         follow_words(session, actor, row)
     return len(rows)
 

@@ -468,14 +468,17 @@ def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: 
     """Write ``now`` where the § reads as proposed or as ``told`` before, read through or not."""
     for row in queries.paragraphs_of(session, meeting.id):
         clauses = [one.text for one in row.clauses]
-        own = row.from_proposal or clauses in ([_PROPOSED], [told.clause])
+        words = {_PROPOSED, told.clause}
+        wanted = [now.clause if text in words else text for text in clauses]
+        own = row.from_proposal or words.intersection(clauses)
         if (
             row.standing is StandingPart.ATTESTERS
             and own
             and not frozen.has_immediate_version(session, row.id)
         ):
-            if clauses != [now.clause]:
-                write_clauses(row, [now.clause])
+            wanted = wanted if now.clause in wanted else [now.clause]
+            if clauses != wanted:
+                write_clauses(row, wanted)
                 flag_modified(row, "heading")  # a new version for whoever has the § open
             proposed = row.agenda_item.background if row.agenda_item and row.from_proposal else ""
             if row.background in {"", proposed}:

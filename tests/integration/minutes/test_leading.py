@@ -181,6 +181,19 @@ def test_the_chair_comes_back_from_choosing_attesters(chair):
     assert chair.post(duties, data=chair.get(duties).form()).location == PAGE
 
 
+def test_another_attester_is_written_into_the_paragraph_beside_its_other_clauses(chair, opened):
+    duties = "/sammantraden/2016-11-18/narvaro/uppdrag"
+    chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("karin")]})
+    (one,) = (one for one in opened.facts.paragraphs if one.standing == "attesters")
+    at = {"actor": opened.actor, "meeting": opened.meeting, "paragraph_id": one.id}
+    outcomes.add_clause(opened.session, clause="justera digitalt", **at)
+
+    chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("goran")]})
+
+    elected, other = opened.facts.by_id(one.id).clauses
+    assert ("Göran Lidgren" in elected, other) == (True, "justera digitalt")
+
+
 def test_the_chair_reaches_every_paragraph_and_comes_back_from_a_recusal(chair, opened):
     page = press(chair, f"go:{opened.paragraph(62)}").text
     recusal = f"/sammantraden/2016-11-18/narvaro/jav?paragraf={opened.paragraph(62)}&fran=led"
