@@ -87,7 +87,7 @@ class PlaceForm(Form):
     )
 
 
-class DecisionForm(Form):
+class DecisionForm(forms.VersionForm):
     """What an attested § means."""
 
     adopts = RadioField(
@@ -182,7 +182,7 @@ class AuditForm(_FileForm, forms.VersionForm):
     )
 
 
-class DischargeForm(_FileForm, forms.VersionForm):
+class DischargeForm(_FileForm, forms.StoredForm):
     """One member's decision on ansvarsfrihet."""
 
     granted = RadioField(

@@ -262,25 +262,24 @@ class _Serial(Whole):
             raise StopValidation
 
 
-class NextNumbersForm(Form):
+class NextNumbersForm(StoredForm):
     """The next number of each series in a year (rule NUM)."""
 
     series: Sequence[NumberSeries] = ()
 
     @classmethod
     def of(cls, now: Sequence[tuple[NumberSeries, int]], year: int) -> Self:
-        """Return the form with a field for each series, and beside it what was shown there."""
+        """Return the form with a field for each series."""
         fields: dict[str, Any] = {"series": [series for series, _ in now]}
-        for series, number in now:
+        for series, _ in now:
             needed = InputRequired("Skriv ett nummer. En ny serie börjar på 1.")
-            fields[series.key] = _Serial(series.asked, needed, year, default=number)
-            fields[f"shown_{series.key}"] = forms.Version(default=number)
-        return cls.with_fields(fields)
+            fields[series.key] = _Serial(series.asked, needed, year)
+        return cls.with_fields(fields, data={series.key: number for series, number in now})
 
     def changed(self) -> list[tuple[NumberSeries, int]]:
         """Return what was typed anew; the other series may have gone on since the page came."""
         typed = [(series, self[series.key].data) for series in self.series]
-        return [(one, number) for one, number in typed if number != self[f"shown_{one.key}"].data]
+        return [(one, number) for one, number in typed if number != self[one.key].object_data]
 
 
 class SetUpBoardForm(Form):

@@ -16,7 +16,17 @@ from app.books.domain.outcome import Belonging
 from app.books.models import Book
 from app.books.queries import PlaceNames
 from app.books.services import NEW_LINE, TYPED_WORDS, Period
-from app.kernel.forms import Day, Form, Money, StoredForm, Text, VersionForm, Whole, chosen_id
+from app.kernel.forms import (
+    Day,
+    EditForm,
+    Form,
+    Money,
+    StoredForm,
+    Text,
+    VersionForm,
+    Whole,
+    chosen_id,
+)
 
 _PLANNED = "budget:"
 _ANY = [Optional()]
@@ -114,7 +124,7 @@ class PlaceRow:
         return bool(dimension_of(self.key))
 
 
-class PlacingForm(VersionForm):
+class PlacingForm(StoredForm):
     """A line, and for costs an initiative, for every account and object; see ``placing_form``."""
 
     everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
@@ -225,7 +235,7 @@ class LineForm(NameForm):
     )
 
 
-class TypedYearForm(VersionForm):
+class TypedYearForm(EditForm):
     """Key figures of one year."""
 
     income = Money(TYPED_WORDS["income"], _NOT_NEGATIVE)

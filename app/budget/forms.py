@@ -198,7 +198,7 @@ class DecisionForm(VersionForm):
     reference = Text("Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME)
 
 
-class KeyForm(VersionForm):
+class KeyForm(StoredForm):
     """A year's total, and the key of those who share a part."""
 
     total = Money(
@@ -273,7 +273,7 @@ class ReceiveForm(VersionForm):
     day = Day("Betalningsdag", "Ange dagen då pengarna kom in.")
 
 
-class DecidedForm(VersionForm):
+class DecidedForm(StoredForm):
     """What a member has decided itself."""
 
     decided = Money("Beslutat belopp", [InputRequired("Skriv vad medlemmen bidrar med.")])
@@ -312,7 +312,7 @@ class AddressForm(VersionForm):
     email = EmailAddress("E-post", "Skriv adressen som mejlet ska gå till.")
 
 
-class AnswerForm(VersionForm):
+class AnswerForm(StoredForm):
     """A member's view, by its link."""
 
     stance = RadioField(

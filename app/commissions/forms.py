@@ -15,6 +15,7 @@ NOBODY = 0
 class CommissionForm(Form):
     """Who is asked to do what, by when."""
 
+    makes_new = True
     to_words = Text(
         "Uppdraget ges till",
         limit=200,

@@ -10,7 +10,16 @@ from app.economy.documents import ASSURANCE
 from app.economy.domain import GIROS, Asked, account_number
 from app.economy.domain.account import Key, LineAccount
 from app.kernel.errors import DomainError, sentence
-from app.kernel.forms import Day, Form, LongText, Money, Text, ValidationError, VersionForm
+from app.kernel.forms import (
+    Day,
+    Form,
+    LongText,
+    Money,
+    StoredForm,
+    Text,
+    ValidationError,
+    VersionForm,
+)
 
 _NOTE = 1000  # characters
 _MAILED = "Huvudmannen får läsa det du skriver."
@@ -116,10 +125,10 @@ def with_lines(
     """Return a form of a kind with a field for each line."""
     fields = {one.key.field: Money(str(one.key)) for one in lines}
     data |= {key.field: ore or None for key, ore in amounts.items()}
-    return kind.with_fields({**fields, "lines": lines}, data=data)
+    return kind.with_fields({**fields, "lines": lines}, **data)
 
 
-class RequestForm(LinesForm, _GiroForm):
+class RequestForm(LinesForm, _GiroForm, StoredForm):
     """A rekvisition."""
 
     purpose = LongText(

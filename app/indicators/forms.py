@@ -8,7 +8,7 @@ from wtforms.validators import DataRequired, Length
 from app.figures.domain import Gender
 from app.indicators.domain import entries, values
 from app.indicators.domain.entries import ASKS, LABELS, FigureEntry, Source
-from app.kernel import forms
+from app.kernel import editing, forms
 from app.kernel.forms import Form, RunningText, StoredForm, Text, VersionForm
 from app.kernel.reading import UnreadableError
 
@@ -31,16 +31,16 @@ class PasteForm(Form):
     seen = HiddenField()
 
 
-class TypedForm(Form):
+class TypedForm(StoredForm):
     """One group's figures, a row for each key; :func:`typed_form` gives it its fields."""
 
-    seen = HiddenField()
+    fingerprint: str  # of the figures that it is filled with
     cells: Mapping[str, Mapping[Gender, str]]  # the names of the fields
 
     def entries(self, source: Source) -> dict[str, FigureEntry | None]:
         """Return what was typed; what cannot be read is told beside its row."""
         found = {}
-        fractions = values.are_fractions(one.data or "" for one in self)
+        fractions = values.are_fractions(one.data or "" for one in self if isinstance(one, Text))
         for key, names in self.cells.items():
             parts = {gender: self[name].data or "" for gender, name in names.items()}
             written = values.Written(key, parts, fractions=fractions)
@@ -65,7 +65,10 @@ def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, FigureE
         for gender, name in cells[key].items():
             now = stored[key].words(source, gender) if key in stored else ""
             fields[name] = Text(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=now)
-    return TypedForm.with_fields({**fields, "cells": cells}, seen=entries.fingerprint(stored, keys))
+    now = entries.fingerprint(stored, keys)
+    return TypedForm.with_fields(
+        {**fields, "cells": cells, "fingerprint": now}, version=editing.mark(now)
+    )
 
 
 class CommentForm(VersionForm):

@@ -240,7 +240,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
 def _sent_mark() -> int:
     """Return a mark of what was sent and where to; the token is another on every page."""
     sent = [one for one in request.form.items(multi=True) if one[0] != "csrf_token"]
-    return editing.mark([request.path, sent])
+    files = [one.filename for _, one in request.files.items(multi=True)]
+    return editing.mark([request.path, sent, files])
 
 
 def _within(name: str, field: Field) -> bool:

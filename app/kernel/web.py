@@ -384,7 +384,7 @@ def _refusal(error: DomainError) -> Answer:
     if wants_json():
         return jsonify(error=422, sentences=sentences(error)), 422
     values = {"sentences": sentences(error), "back_href": request.referrer or "/"}
-    return render_template("errors/422.html", **values), 422
+    return render_template("errors/422.html", written=_written(), **values), 422
 
 
 def _crash(error: Exception) -> Answer:

@@ -308,7 +308,7 @@ PART_WORDS = {
 }
 
 
-class ReplyForm(forms.Form):
+class ReplyForm(forms.StoredForm):
     """Whether somebody comes."""
 
     answer = RadioField(

@@ -65,7 +65,7 @@ class PapersForm(Form):
     title = Text("Titel", limit=200, description="Lämnas den tom används filens namn.")
 
 
-class SendForm(Form):
+class SendForm(forms.VersionForm):
     """What the office confirms before the question is sent."""
 
     nobody_recused = BooleanField("Ingen av de ordinarie ledamöterna är jävig i frågan")

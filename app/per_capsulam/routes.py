@@ -12,7 +12,7 @@ from app.accounts import domain
 from app.accounts import queries as accounts
 from app.association import queries as association_queries
 from app.delegation.services import case_choices
-from app.kernel import db, history, ui
+from app.kernel import db, editing, history, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import DomainError, sentences
@@ -186,6 +186,7 @@ def new() -> Answer:
     if not association_queries.charter(db.session()).per_capsulam:
         return see_other("per_capsulam.index")
     form = forms.QuestionForm()
+    form.makes_new = True
     if _sent(form) and (
         made := form.makes(services.prepare, actor=acting(), facts=form.to_facts())
     ):
@@ -257,9 +258,15 @@ def remove_paper(decision_id: int, paper_id: int) -> Answer:
 def send(decision_id: int) -> Answer:
     """Show who will be asked, and send the question."""
     found = _draft(decision_id)
-    form = forms.SendForm()
+    form = forms.SendForm(
+        version=editing.mark([found.version_id, [one.id for one in found.papers]])
+    )
+    if form.overtaken():
+        return see_other("per_capsulam.decision", decision_id=decision_id)
     voters = queries.regulars(db.session(), found.body_id)
-    if form.submits(services.send, decision_id=decision_id):
+    if form.validate_on_submit() and form.does(
+        services.send, actor=acting(), decision_id=decision_id, **form.given_but("version")
+    ):
         told = f"Frågan skickas nu till {len(voters)} ledamöter."
         return see_done(told, "per_capsulam.decision", decision_id=decision_id)
     vacant = association_queries.charter(db.session()).board_seats - len(voters)

@@ -6,7 +6,7 @@ from typing import Any, Self
 from wtforms import MultipleFileField, RadioField, SearchField, SelectField
 
 from app.kernel import clock, texts
-from app.kernel.forms import Day, EditForm, Form, Text
+from app.kernel.forms import Day, EditForm, Form, StoredForm, Text
 from app.registry import domain
 from app.registry.domain import CaseState, RecordDirection
 from app.registry.models import Case, Record
@@ -77,6 +77,7 @@ class CaseForm(EditForm):
 class RecordForm(Form):
     """A record with its statutory facts and files."""
 
+    makes_new = True
     direction = RadioField(
         "Vilken sorts handling är det?",
         choices={str(value): word for value, word in domain.DIRECTION_WORDS.items()},
@@ -115,7 +116,7 @@ class RecordForm(Form):
         return [(file.filename, file.read()) for file in chosen]
 
 
-class MarkForm(Form):
+class MarkForm(StoredForm):
     """A confidentiality mark: provision, day, authority (rule O3)."""
 
     provision = Text(
@@ -133,9 +134,9 @@ class MarkForm(Form):
     @classmethod
     def for_marked(cls, marked: Case | Record, authority: str) -> Self:
         """Return the form, filled from an earlier mark or with what is usual."""
-        form = cls()
+        names = ("provision", "authority", "marked_on")
+        form = cls(data={name: getattr(marked, f"confidentiality_{name}") for name in names})
         if not form.is_submitted():
-            form.provision.data = marked.confidentiality_provision
-            form.authority.data = marked.confidentiality_authority or authority
-            form.marked_on.data = marked.confidentiality_marked_on or clock.today()
+            form.authority.data = form.authority.data or authority
+            form.marked_on.data = form.marked_on.data or clock.today()
         return form

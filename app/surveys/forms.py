@@ -17,7 +17,6 @@ from app.kernel.forms import (
     LongText,
     StoredForm,
     Text,
-    VersionForm,
     Whole,
     chosen_id,
 )
@@ -60,7 +59,7 @@ class GroupForm(StoredForm):
     asks_gender = BooleanField("Fråga om kön, så att kvinnor och män kan redovisas för sig")
 
 
-class KeyFigureForm(VersionForm):
+class KeyFigureForm(EditForm):
     """How a question is counted, which those who answer never see."""
 
     positive = Whole(
@@ -193,7 +192,7 @@ def translation_form(texts: Iterable[str], before: Mapping[str, str], version: i
     return EditForm.with_fields(fields, version=version)
 
 
-class BundleForm(VersionForm):
+class BundleForm(StoredForm):
     """The counts of some paper forms: for each gender a row for each question."""
 
     ticket = HiddenField(default=secrets.token_hex)

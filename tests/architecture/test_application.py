@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import ast
 import inspect
+import re
+import sys
 import textwrap
 from importlib import import_module
+from operator import attrgetter
 from pathlib import Path
 
 import pytest
@@ -20,6 +23,16 @@ def endpoints_without_permission(app: Flask) -> list[str]:
     """List the endpoints that do not say whom they are for."""
     rules = {rule.endpoint for rule in app.url_map.iter_rules()} - {"static"}
     return sorted(e for e in rules if not hasattr(app.view_functions[e], "permission"))
+
+
+def test_a_form_that_is_filled_from_what_is_stored_carries_a_version(app: Flask) -> None:
+    """Or an older page would put its values over what somebody else has saved (ADR 50)."""
+    unguarded = []
+    for name, module in list(sys.modules.items()):
+        source = inspect.getsource(module) if name.startswith("app.") else ""
+        filled = re.findall(r"([\w.]+Form)\(\s*obj=", source)
+        unguarded += [one for one in filled if not hasattr(attrgetter(one)(module), "version")]
+    assert unguarded == []
 
 
 def machines() -> list[Machine]:

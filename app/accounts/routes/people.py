@@ -54,6 +54,7 @@ def person(person_id: int) -> Answer:
 def new_person() -> Answer:
     """Add a person to the register."""
     form = PersonForm()
+    form.makes_new = True
     if form.validate_on_submit() and (
         made := form.makes(services.create_person, actor=acting(), facts=form.to(PersonFacts))
     ):

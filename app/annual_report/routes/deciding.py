@@ -72,12 +72,17 @@ def place(year: int, name: str) -> Answer:
 @requires(WRITE_DOCUMENT)
 def decision(year: int, name: str) -> Answer:
     """Show the attested § that waits, and ask what it means."""
-    found, form = _in(year, name, DocumentState.PROPOSED), forms.DecisionForm()
+    found = _in(year, name, DocumentState.PROPOSED)
+    form = forms.DecisionForm(version=found.frozen_id)
     came = queries.paragraph(db.session(), found)
     if came is None:
         return web.see_other("annual_report.document", year=year, name=name)
+    if form.overtaken():
+        return web.see_other("annual_report.decision", year=year, name=name)
     adopts = form.adopts.data == "yes"
-    if form.submits(adopting.state_decision, document_id=found.id, adopts=adopts):
+    if form.validate_on_submit() and form.does(
+        adopting.state_decision, actor=acting(), document_id=found.id, adopts=adopts
+    ):
         return done("Dokumentet är fastställt." if adopts else "Dokumentet är upplåst.", found)
     return form.rendered("annual_report/decision.html", found=found, came=came)
 
@@ -233,9 +238,12 @@ def discharge(year: int, name: str, member_id: int) -> Answer:
     rows = queries.discharges(db.session(), year)
     row = db.required(next((one for one in rows if one.member_id == member_id), None))
     granted = {True: "yes", False: "no", None: None}[row.granted]
-    form = forms.DischargeForm(granted=granted, day=row.decided_on, remark=row.remark)
+    stored = {"granted": granted, "day": row.decided_on, "remark": row.remark}
+    form = forms.DischargeForm(data=stored, version=sending.version_of(row))
     at = {"document_id": found.id, "member_id": member_id}
     if request.form.get("do") == "remove":
+        if row.decided_on and form.overtaken():
+            return web.see_other(".discharge", year=year, name=name, member_id=member_id)
         with db.transaction() as session:
             sending.remove_discharge(session, actor=acting(), **at)
         return done(f"Beslutet från {row.name} är borttaget.", found, "discharges")

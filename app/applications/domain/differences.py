@@ -193,8 +193,25 @@ class Merge:
 
 
 def fingerprints(answers: Answers) -> dict[str, str]:
-    """Return a short fingerprint of every answer."""
-    return {name: _fingerprint(value) for name, value in answers.items()}
+    """Return a short fingerprint of every answer, and of every cell of the tables."""
+    found: dict[str, str] = {}
+    for name, value in answers.items():
+        found |= {name: _fingerprint(value), **_cell_prints(name, value)}
+    return found
+
+
+def _inside(value: Any) -> Mapping[str, Any]:
+    """Return the rows of a table or the cells of a row, each by its name; else nothing."""
+    if isinstance(value, list) and all(isinstance(row, dict) for row in value):
+        return {str(at): row for at, row in enumerate(value)}
+    return value if isinstance(value, dict) else {}
+
+
+def _cell_prints(place: str, value: Any) -> dict[str, str]:
+    found: dict[str, str] = {}
+    for key, one in _inside(value).items():
+        found |= _cell_prints(f"{place}/{key}", one) or {f"{place}/{key}": _fingerprint(one)}
+    return found
 
 
 def _fingerprint(value: Any) -> str:
@@ -211,20 +228,59 @@ def merge(
     """Put my answers together with those that somebody else has saved meanwhile.
 
     ``seen`` holds the fingerprints of what I began from; without it everything that differs is
-    disputed. The budget is one thing: its tables hang together.
+    disputed. Tables are put together cell by cell while their rows stay where they were. A budget
+    whose periods have changed is one thing: its tables hang on them.
     """
-    if section.key == BUDGET:
+    periods = {_fingerprint(one.get("periods")) for one in (mine, theirs)}
+    if section.key == BUDGET and periods != {(seen or {}).get("periods")}:
         return _merging_whole(mine, theirs, seen)
     answers, disputed, taken = dict(mine), [], []
     for name in dict.fromkeys([*mine, *theirs]):
-        before = None if seen is None else seen.get(name, _NOTHING)
-        choice = _merging_choice(before, mine.get(name), theirs.get(name))
+        ours, others = mine.get(name), theirs.get(name)
+        choice = _merging_choice(None if seen is None else seen.get(name, _NOTHING), ours, others)
+        if choice is None and seen and _same_rows(name, seen, ours, others):
+            others, agreed = _merging_cells(name, seen, ours, others)
+            choice = "theirs"
+            disputed += [name] * (not agreed)
         if choice is None:
             disputed.append(name)
         elif choice == "theirs":
             taken.append(name)
-            answers = _with(answers, name, theirs.get(name))
+            answers = _with(answers, name, others)
     return Merge(answers, tuple(disputed), tuple(taken))
+
+
+def _same_rows(name: str, seen: Mapping[str, str], *tables: Any) -> bool:
+    """Say whether no row has been removed or moved, and only one has added rows, at the end."""
+    before = {key: one for key, one in seen.items() if key.startswith(f"{name}/")}
+    rows = {key.split("/")[1] for key in before}
+    now = [_inside(table).keys() for table in tables]
+    if not rows or rows not in now or not all(rows <= one for one in now):
+        return False
+    for after in (_cell_prints(name, table) for table in tables):
+        changed = [key for key in before | after if before.get(key) != after.get(key)]
+        left, came = (
+            {(*key.split("/")[2:], side[key]) for key in changed if key in side}
+            for side in (before, after)
+        )
+        if left & came:  # what one row held stands in another
+            return False
+    return True
+
+
+def _merging_cells(place: str, seen: Mapping[str, str], mine: Any, theirs: Any) -> tuple[Any, bool]:
+    """Return two tables, rows or cells put together, and whether no cell was changed by both."""
+    ours, others = _inside(mine), _inside(theirs)
+    if not (ours or others):
+        choice = _merging_choice(seen.get(place, _NOTHING), mine, theirs)
+        return theirs if choice == "theirs" else mine, choice is not None
+    found = {
+        key: _merging_cells(f"{place}/{key}", seen, ours.get(key), others.get(key))
+        for key in {**ours, **others}
+    }
+    kept = {key: one for key, (one, _) in found.items() if one is not None}
+    agreed = all(agreed for _, agreed in found.values())
+    return list(kept.values()) if isinstance(mine, list) else kept, agreed
 
 
 def _merging_choice(before: str | None, mine: Any, theirs: Any) -> str | None:
@@ -257,14 +313,24 @@ def both_texts(
     ``given`` are my answers as they were typed, so that a row keeps the number that it had there.
     """
     if section.key == BUDGET:
-        return tuple(_budget_texts(given, theirs))
+        typed = _budget_texts(given, theirs)
+        return _instead(typed, _budget_texts(merged.answers, theirs)) if merged.taken else (*typed,)
     found: list[Both] = []
     for field in section.fields:
-        if field.name in merged.disputed or field.name in merged.taken:
-            texts = _field_texts(field, given.get(field.name), theirs.get(field.name))
-            taken = field.name in merged.taken
-            found += [(n, label, other if taken else own, other) for n, label, own, other in texts]
+        own, other = merged.answers.get(field.name), theirs.get(field.name)
+        typed = _field_texts(field, given.get(field.name), other)
+        if field.name in merged.taken:
+            stored = other if field.name in merged.disputed else own
+            found += _instead(typed, _field_texts(field, own, stored))
+        elif field.name in merged.disputed:
+            found += typed
     return tuple(found)
+
+
+def _instead(typed: list[Both], merged: list[Both]) -> tuple[Both, ...]:
+    """Return what was put together, and emptied the cells that only the typed rows had."""
+    emptied = {name: (name, label, "", "") for name, label, *_ in typed}
+    return tuple((emptied | {one[0]: one for one in merged}).values())
 
 
 def _field_texts(field: Field, mine: Any, theirs: Any) -> list[Both]:

@@ -12,7 +12,8 @@ from app.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, WriterPa
 from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call
 from app.documents.domain import ACCEPT, ALLOWED_WORDS
-from app.kernel.forms import Day, Form, LongText, Text, ValidationError, chosen_id
+from app.kernel import editing
+from app.kernel.forms import Day, Form, LongText, Text, ValidationError, VersionForm, chosen_id
 
 _NO_CALL = "0"
 
@@ -60,16 +61,16 @@ class PartForm(Form):
     part = SelectField("Uppgift", choices={str(part): words for part, words in PART_WORDS.items()})
 
 
-class SubmitForm(Form):
+class SubmitForm(VersionForm):
     """The last look before an application is sent."""
 
     confirmed = BooleanField("Jag har läst igenom ansökan och får skicka in den för organisationen")
     unchanged = BooleanField("Skicka in ansökan fast ingenting är ändrat")
 
     @classmethod
-    def asking(cls, *, about_nothing: bool) -> Self:
-        """Return the form; it asks first when an application would change nothing."""
-        form = cls()
+    def asking(cls, read: object, *, about_nothing: bool) -> Self:
+        """Return the form for what is ``read``; it asks first when that would change nothing."""
+        form = cls(version=editing.mark(read))
         if not about_nothing:
             del form.unchanged
         return form

@@ -25,7 +25,7 @@ from app.registry.domain import MeetingAhead
 _TEXT = 4000
 
 
-class RulingForm(NumbersForm):
+class RulingForm(NumbersForm, forms.EditForm):
     """A proposal or a decision; the amounts are fields of their own, see :func:`ruling_form`."""
 
     where = "beslutet"
@@ -63,7 +63,6 @@ class RulingForm(NumbersForm):
         description="Till exempel: paragrafen säger medfinansiera, med samma belopp. Det står i "
         "loggen.",
     )
-    version = forms.Version()
 
     lines: Sequence[AppliedLine] = ()
     new_end: date | None = None  # that a change asks for

@@ -20,6 +20,7 @@ from app.kernel.actor import Actor
 from app.kernel.authz import acting
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.finding import Find, in_data
+from app.kernel.forms import VersionForm
 from app.kernel.web import BOTH, Answer
 from app.release import queries as release_queries
 from app.release import services as release
@@ -109,6 +110,8 @@ def agreement(found: Application, _: Access) -> Answer:
     if row is None:
         return _begin(found)
     if row.state is not AgreementState.DRAFT:
+        if "version" in request.form:
+            raise DomainError("agreement.not_draft")
         return _reading(found, row)
     form = agreement_form(
         agreeing.terms_of(row),
@@ -183,6 +186,8 @@ def agreement_step(found: Application, _: Access) -> Answer:
         return routes.see_page("applications.agreement", found.id)
     if act not in _STEPS:
         raise NotFound
+    if act == "offer" and VersionForm(version=_agreement(found).version_id).overtaken():
+        return routes.see_page("applications.agreement", found.id)
     step, told = _STEPS[act]
     with db.transaction() as session:
         step(session, actor=acting(), application_id=found.id)

@@ -99,7 +99,11 @@ def submit(application: Application, _: Access) -> Answer:
     if application.state is not ApplicationState.DRAFT:
         return routes.see_page("applications.receipt", application.id)
     kind = PaperForm if application.on_paper else SubmitForm
-    form = kind.asking(about_nothing=deciding.changes_nothing(session, application))
+    files = [one.id for one in queries.attached_files(session, application.id)]
+    read = sorted(queries.answers(session, application.id).items()), files
+    form = kind.asking(read, about_nothing=deciding.changes_nothing(session, application))
+    if form.overtaken():
+        return routes.see_page("applications.submit", application.id)
     if form.validate_on_submit() and form.does(
         services.submit,
         actor=acting(),

@@ -124,7 +124,9 @@ def _answers(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> b
 def type_answer(year: int, member_id: int) -> Answer:
     """Enter an answer that came by letter, or at a meeting."""
     view = queries.view(_found(year), member_id)
-    form = forms.TypedAnswerForm(obj=view.answer, answered_on=clock.today())
+    form = forms.TypedAnswerForm(
+        obj=view.answer, version=view.version_id, answered_on=clock.today()
+    )
     if _answers(form, view, acting()):
         return see_done(f"Svaret från {view.member.name} är infört.", ".year", year=year)
     return form.rendered("budget/type_answer.html", year=year, view=view)
@@ -147,7 +149,7 @@ def send_again(year: int, member_id: int) -> Answer:
 def by_link(token: str) -> Answer:
     """Let a member read the proposal and answer, without a login."""
     view = queries.view_by_link(db.session(), token)
-    form = forms.AnswerForm(obj=view.answer)
+    form = forms.AnswerForm(obj=view.answer, version=view.version_id)
     if _answers(form, view, None):
         return see_done("Tack, svaret har kommit fram till förbundet.", ".by_link", token=token)
     plan = queries.consulted_plan(db.session(), view.consultation)

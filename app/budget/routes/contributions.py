@@ -165,9 +165,10 @@ def receive(year: int, member_id: int) -> Answer:
 @requires(HANDLE_BUDGET)
 def decide(year: int, member_id: int) -> Answer:
     """Note a member's own decision, and its amount."""
-    row = queries.contribution(_found(year), member_id)
-    form = forms.DecidedForm(decided=row.ore, reference=row.reference)
-    if form.submits(contributing.decide, year=year, member_id=member_id):
+    found = _found(year)
+    row = queries.contribution(found, member_id)
+    form = forms.DecidedForm(decided=row.ore, reference=row.reference, version=found.version_id)
+    if form.submits(contributing.decide, year=year, member_id=member_id, version=form.seen):
         return see_done("Beslutet är antecknat.", ".member", year=year, member_id=member_id)
     return _again(form, year, "budget/decide.html", row=row)
 

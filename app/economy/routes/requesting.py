@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import timedelta
+from hashlib import sha256
 from typing import Any
 
 from flask import Blueprint, abort, flash, request, url_for
@@ -124,7 +125,7 @@ def write(initiative_id: int) -> Answer:
             actor=actor,
             found=found,
             asked=form.asked,
-            uploads=[(one.filename, one.read()) for one in form.uploads],
+            uploads=_new_files(form, row),
             removed=form.removed.data or (),
             **form.given,
         )
@@ -139,6 +140,14 @@ def write(initiative_id: int) -> Answer:
         money=money,
         waits=_listed(found.id, queries.awaited_reports(session, found)),
     )
+
+
+def _new_files(form: forms.RequestForm, row: PaymentRequest | None) -> list[tuple[str, bytes]]:
+    """Return the files that are not attached already, as they are when a form is sent twice."""
+    staying = [one for one in (row.files if row else ()) if one.id not in (form.removed.data or ())]
+    known = {one.file_version.sha256 for one in staying}
+    files = [(one.filename, one.read()) for one in form.uploads]
+    return [one for one in files if sha256(one[1]).hexdigest() not in known]
 
 
 def _request_form(

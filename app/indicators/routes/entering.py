@@ -42,9 +42,10 @@ def _frame(year: int, whose: str, group: str = "") -> dict[str, Any]:
     }
 
 
-def _save(form: Form, year: int, source: Source, given: Mapping[str, FigureEntry | None]) -> str:
+def _save(
+    form: Form, year: int, source: Source, given: Mapping[str, FigureEntry | None], seen: str
+) -> str:
     """Save figures, and return what was done; nothing when it was refused."""
-    seen = form["seen"].data
     rows = form.makes(
         services.enter, actor=acting(), year=year, source=source, given=given, seen=seen
     )
@@ -66,7 +67,7 @@ def paste(year: int, whose: str) -> Answer:
     if found and found.entries:
         read = hashlib.sha256(repr(found).encode()).hexdigest()
         saves = request.form.get("do") == "save" and form.read.data == read
-        if saves and (done := _save(form, year, source, found.entries)):
+        if saves and (done := _save(form, year, source, found.entries, form.seen.data or "")):
             return see_done(done, "indicators.year", year=year)
         form.read.data = read
     stored = queries.entries(session, year, source)
@@ -92,7 +93,11 @@ def type_in(year: int, whose: str, group: str) -> Answer:
     keys += [key for key, ask in ASKS.items() if ask.group == group]
     form = typed_form(keys, source, queries.entries(session, year, source))
     given = form.entries(source) if form.validate_on_submit() else {}
-    if given and not form.summary_errors and (done := _save(form, year, source, given)):
+    if (
+        given
+        and not form.summary_errors
+        and (done := _save(form, year, source, given, form.fingerprint))
+    ):
         return see_done(done, "indicator_figures.type_in", year=year, whose=whose, group=group)
     return form.rendered(
         "indicators/type.html",

@@ -60,6 +60,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
 class NewParagraphForm(forms.Form):
     """A § for something that came up at the meeting."""
 
+    makes_new = True
     heading = forms.Text("Rubrik", "Skriv en rubrik för paragrafen.")
     kind = forms.OneOf(
         "Vad paragrafen gäller",

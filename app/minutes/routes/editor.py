@@ -365,7 +365,7 @@ def name_additions(day: date) -> Answer:
 def move_paragraph(day: date, place: int) -> Answer:
     """Move a § one place up or down."""
     meeting, facts = routes.opened(day)
-    paragraph = routes.paragraph_at(facts, place)
+    paragraph = routes.paragraph_sent(facts) or routes.paragraph_at(facts, place)
     step = -1 if request.form.get("do") == "up" else 1
     routes.do(writing.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
     now = queries.minutes_whole(db.session(), meeting.id).paragraph(paragraph.id)

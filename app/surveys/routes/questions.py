@@ -86,7 +86,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
     own = {one.key: one for one in domain.questions_to(key, survey.questions)}
     new = AskedQuestion("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
     before = db.required((quoted | own | {_NEW: new}).get(name))
-    whole = survey.state is SurveyState.DRAFT or name not in own
+    whole = survey.state is SurveyState.DRAFT or name not in own or "text" in request.form
     form = (forms.QuestionForm if whole else forms.KeyFigureForm).of(before, survey.version_id)
     actor, do = acting(), request.form.get("do")
     if do == "remove":

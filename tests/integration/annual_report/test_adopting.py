@@ -108,7 +108,13 @@ def test_rule_dec_a_paragraph_in_other_words_is_read_by_the_office(
     make.decide(db_session, proposal, ["fastställa årsredovisningen med ändring av not 2"])
     assert "Ange vad styrelsen beslutade" in office.get(REPORT).words
     assert "med ändring av not 2" in office.get(f"{REPORT}/beslut").words
-    office.post(f"{REPORT}/beslut", data={"adopts": said})
+    form = office.get(f"{REPORT}/beslut").form() | {"adopts": said}
+    earlier = form | {"version": proposal.frozen_id + 1}
+    assert (
+        "Inget är gjort"
+        in office.post(f"{REPORT}/beslut", data=earlier, follow_redirects=True).words
+    )
+    office.post(f"{REPORT}/beslut", data=form)
     assert f"Årsredovisning 2016 {state}" in office.get(REPORT).words
 
 

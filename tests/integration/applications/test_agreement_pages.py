@@ -79,7 +79,15 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     office.post(address, data=_values(row))
     assert "Skicka för underskrift" in office.get(address).text
     before = len(outbox())
-    office.post(f"{address}/steg", data={"do": "offer"})
+    offer = office.get(address).form(f"{address}/steg")
+    unread = office.post(f"{address}/steg", data=offer | {"version": "1"}, follow_redirects=True)
+    assert "Inget är gjort" in unread.words
+    office.post(f"{address}/steg", data=offer)
+    late = office.post(address, data={"version": "1", "terms": "Ett sent villkor"})
+    assert (late.status_code, late.tree.find(".//textarea").text.strip()) == (
+        422,
+        "Ett sent villkor",
+    )
     db_session.expire_all()
     assert row.state is AgreementState.OFFERED
     assert len(outbox()) == before + 1
@@ -185,8 +193,9 @@ def test_the_later_of_two_who_save_keeps_the_others_rows_and_sees_those_that_bot
     assert (terms.terms, terms.payments[0].ore) == ("Andra villkor", 4_000_00)
     page = office.post(address, data=form | {"terms": "Tredje", "payments-0-ore": "5 000"})
     assert page.status_code == 409
-    assert [one.text for one in page.tree.findall(".//section/h2")] == ["Villkor", "Utbetalningar"]
-    assert ", 4 000" in page.words.replace("\xa0", " ")
+    headings = [one.text for one in page.tree.findall(".//section/h2")]
+    assert headings == ["Villkor", "Utbetalningar, rad 1: Belopp"]
+    assert "skrev 4 000" in page.words.replace("\xa0", " ")
 
 
 def test_a_rejected_application_gets_no_agreement(office, db_session, world, application):

@@ -280,19 +280,19 @@ def test_two_in_different_fields_are_put_together_also_by_autosave(
     assert (found["need"], found["analysis"]) == ("Deras text", "Min längre analys")
 
 
-def test_rows_and_choices_of_two_can_be_chosen_between(client, colleague, db_session, full):
+def test_the_cells_of_two_are_kept_while_a_text_is_chosen(client, colleague, db_session, full):
     mine = client.get(page(full, "parties")).form(page(full, "parties"))
     post(colleague, full, "parties", **{"parties-2-party_type": "region", "owner": "Regionen"})
 
     typed = {**mine, "parties-2-name": "Norsjö kommun", "owner": "Kommunen"}
     answer = client.post(page(full, "parties"), data=typed)
     assert answer.status_code == 409
-    assert answer.value("parties-2-party_type") == "Kommun"
+    assert answer.value("owner") == "Kommunen"
 
     again = client.post(page(full, "parties"), data=answer.form())
     assert again.status_code == 303
     rows = kept(db_session, full, "parties")["parties"]
-    assert rows[2]["party_type"] == "municipality"
+    assert rows[2]["party_type"] == "region"
     assert rows[2]["name"] == "Norsjö kommun"
 
 

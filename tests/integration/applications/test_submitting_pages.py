@@ -52,6 +52,17 @@ class TestCheckAndPreview:
         assert forced.status_code == 422
         assert sentence in forced.words
 
+    def test_what_has_changed_since_it_was_read_is_not_sent(self, client, db_session, fatima):
+        application = create_application(db_session, applicant=fatima, answers=full_answers())
+        home = f"/ansokningar/{application.id}"
+        read = client.get(f"{home}/skicka-in").form() | {"confirmed": "y"}
+        need = client.get(f"{home}/del/need").form(f"{home}/del/need")
+        client.post(f"{home}/del/need", data=need | {"need": "Något annat"})
+        anew = client.post(f"{home}/skicka-in", data=read, follow_redirects=True)
+        assert "Inget är gjort" in anew.words
+        sent = client.post(f"{home}/skicka-in", data=anew.form() | {"confirmed": "y"})
+        assert "skicka-in" not in sent.location
+
     def test_the_kind_that_a_draft_was_begun_as_is_not_asked_for(self, client, db_session, fatima):
         application = create_application(db_session, applicant=fatima, answers={})
         words = client.get(f"/ansokningar/{application.id}/kontroll").words

@@ -164,7 +164,9 @@ def test_rule_place_a_book_is_used_only_when_every_account_has_a_line(office):
     assert office.send(again, rad_9010="cash").status_code == 422
 
     assert "Använd bokföringen" in office.send(again, rad_9010="staff").words
-    assert "Bokföringen har ändrats under tiden" in office.send(again, rad_9010="rent").words
+    assert "har ändrats till" in office.send(again, rad_9010="rent").words
+    unmarked = office.send(again, rad_9010="rent", version="0")
+    assert "Bokföringen har ändrats under tiden" in unmarked.words
     assert "2067 måste ha en rad" in office.fill(again.request.path, rad_2067="").words
 
 
@@ -327,11 +329,12 @@ def test_earlier_years_are_typed_until_their_books_come(office):
     assert "500 kr större" in office.fill(address, **typed | {"equity": "1 500"}).words
     assert "skiljer 411 290 kr" in office.fill(address, **typed, result="-205 645").words
     assert "utan minus" in office.fill(address, staff="-1").words
+    assert "till exempel 3 800 tkr" in office.fill(address, income="3800").words
     stale = office.client.get(address)
     typed["result"] = "205 645"
     assert "2016 1 600 000 1 394 355 205 645 500 50 %" in office.fill(address, **typed).words
-    assert "till exempel 3 800 tkr" in office.send(stale, income="3800").words
-    assert office.send(stale, income="500 000").status_code == 409
+    assert "1 600 000 1 394 355 205 645 500 50 % 3" in office.send(stale, staff="3").words
+    assert office.send(stale, staff="4").status_code == 409
     office.fill(address)
 
     office.use(sie())

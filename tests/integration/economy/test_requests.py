@@ -163,8 +163,16 @@ def test_what_is_wrong_is_named_returned_refused_or_withdrawn(desk, outbox):
     assert all(one in both for one in ("mer än de 80 000 kr", "utan minustecken", "Välj dem igen"))
     assert "Bankgironumret stämmer inte" in desk.write(giro="670-6601").words
     assert "som ett personnummer" in desk.write(purpose="Lön 19121212-1212").words
-    desk.write()
-    assert "har ändrats" in desk.owner.post(f"{desk.home}/rekvirera", data=desk.sent).words
+    desk.write(file=invoice())
+    address, first = f"{desk.home}/rekvirera", desk.sent
+    desk.owner.post(address, data=first | {"file": invoice()})
+    older = desk.owner.get(address).form()
+    desk.write(staff="1 000")
+    desk.owner.post(address, data=older | {"reference": "Bo"})
+    now = desk.owner.get(address)
+    assert (now.value("reference"), now.value(STAFF.field)) == ("Bo", "1\xa0000")
+    assert len(desk.row.files) == 1
+    assert "har ändrats" in desk.owner.post(address, data=older | {"version": "0"}).words
     desk.step(desk.owner, "withdraw")
 
     desk.checked(uploads=[("Faktura.pdf", PDF)])

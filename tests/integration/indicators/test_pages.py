@@ -92,7 +92,13 @@ def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
     )
     send(client, f"{YEAR}/egna/register", **{"all-0": "28 av 92"})
 
-    assert "Någon annan har ändrat" in client.post(path, data=stale | {"all-1": "1 av 25"}).words
+    refused = client.post(path, data=stale | {"all-1": "1 av 25"})
+    assert "har ändrats till ”20 av 25”" in refused.words
+    assert refused.value("all-0") == "24 av 48"
+    with pytest.raises(DomainError, match=r"indicators\.changed"):
+        services.enter(
+            db_session, actor=None, year=2016, source=Source.OWN, given={"11": None}, seen="older"
+        )
     assert "Frågan har 25 svar, men gruppen har bara 24" in client.get(YEAR).words
     assert "30 % 28 av 92" in client.get(f"{YEAR}/del/11").words
     send(client, path, **{"all-1": ""})

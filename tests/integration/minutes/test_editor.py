@@ -212,7 +212,8 @@ def test_the_form_follows_its_paragraph_when_the_order_has_changed(
     assert page.location.endswith("/5")
     office.post(f"{WRITE}/6", data=form)
     assert opened.facts.at(5).notes == "om förlängningen"
-    assert office.post(f"{WRITE}/5/flytta", data={"do": "down"}).location.endswith("/6")
+    down = {"do": "down", "paragraph": form["paragraph"]}
+    assert office.post(f"{WRITE}/6/flytta", data=down).location.endswith("/6")
 
 
 def test_a_paragraph_that_somebody_has_removed_gives_back_what_was_written(

@@ -195,7 +195,10 @@ def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(
     address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
     assert address in client.get(f"{survey_page(link)}/grupp/ongoing").text
 
-    client.post(address, data=client.get(address).form() | {"positive": "3", "text": "Annat?"})
+    form = client.get(address).form() | {"positive": "3"}
+    reworded = client.post(address, data=form | {"text": "Annat?", "scale": "often"})
+    assert "går inte längre" in reworded.words
+    client.post(address, data=form)
 
     assert link.survey.questions[0] == replace(FIRST, positive=3)
     with pytest.raises(DomainError, match="not_draft"):

@@ -142,3 +142,49 @@ def test_rows_move_with_all_that_was_typed_in_them(act, rows):
 @pytest.mark.parametrize("act", ["", "save", "risks:add", "goals:up:2", "goals:fly:0", "goals:up:"])
 def test_other_acts_are_not_about_rows(act):
     assert act_on_rows(POSTED, act, ["goals"]) is None
+
+
+GOALS = section(TailoredForm(1), "goals")
+
+
+def table(rows: str) -> dict:
+    """Return rows of two columns, written "ab cd"; a hyphen is an empty cell."""
+    cells = (zip(("goal", "target"), row, strict=True) for row in rows.split())
+    return {"goals": [{name: one for name, one in row if one != "-"} for row in cells]}
+
+
+@pytest.mark.parametrize(
+    ("mine", "theirs", "saved"),
+    [
+        ("xb cd", "ay cd", "xy cd"),
+        ("xb cd", "ab c-", "xb c-"),
+        ("xb cd", "ab cd ef", "xb cd ef"),
+        ("xb cd", "yb cd", None),
+        ("xb cd", "cd ab", None),
+        ("xb cd", "cd", None),
+        ("xb cd", "ef ab cd", None),
+        ("ab cd ef", "ab cd gh", None),
+    ],
+)
+def test_tables_are_put_together_by_cells_while_the_rows_stay(mine, theirs, saved):
+    merged = merge(GOALS, table(mine), table(theirs), fingerprints(table("ab cd")))
+    assert (None if merged.disputed else merged.answers) == (saved and table(saved))
+
+
+def test_beside_a_cell_that_both_changed_the_other_s_cells_are_kept():
+    mine, theirs = table("xb cd"), table("yb zd")
+    merged = merge(GOALS, mine, theirs, fingerprints(table("ab cd")))
+    texts = {name: pair for name, _, *pair in both_texts(GOALS, merged, mine, theirs)}
+    assert (texts["goals-0-goal"], texts["goals-1-goal"]) == (["x", "y"], ["z", "z"])
+
+
+def test_a_budget_with_the_same_periods_is_put_together_by_amounts():
+    def costs(first, second):
+        amounts = {"2027": first, "2028": second}
+        return {"periods": ["2027", "2028"], "costs": [{"text": "Lön", "amounts": amounts}]}
+
+    seen = fingerprints(costs(100, 200))
+    assert merge(BUDGET, costs(300, 200), costs(100, 400), seen).answers == costs(300, 400)
+    merged = merge(BUDGET, costs(300, 200), costs(500, 400), seen)
+    texts = both_texts(BUDGET, merged, costs(300, 200), costs(500, 400))
+    assert [name for name, _, own, other in texts if own != other] == ["costs-0-amounts-0"]
