@@ -328,6 +328,7 @@ class EditForm(VersionForm):
     """
 
     version = _MarkedVersion()
+    beyond_version = False  # whether what it is filled with may change while its version does not
     _sides: merging.Sides | None = None  # when it was sent with marks
     _began_on = 0  # the version that it was sent with
     _older = False  # whether another one is stored
@@ -350,8 +351,9 @@ class EditForm(VersionForm):
             if self._may_be_older(filled=bool(obj or data)) and not on_a_row:
                 self._merge(self._sides)
 
-    def _may_be_older(self, *, filled: bool) -> bool:  # noqa: ARG002 -- a StoredForm asks
-        return self.version.object_data not in {None, self.seen}  # none: it knows nothing stored
+    def _may_be_older(self, *, filled: bool) -> bool:
+        # A form that is not filled, and knows no version, holds suggestions only.
+        return (filled and self.beyond_version) or self.version.object_data not in {None, self.seen}
 
     def _merge(self, sides: merging.Sides) -> None:
         self._older = True
@@ -420,9 +422,7 @@ class StoredForm(EditForm):
     What it changes need not have a version. Where it has, the service is given ``seen``.
     """
 
-    def _may_be_older(self, *, filled: bool) -> bool:
-        # Otherwise it holds suggestions only, which may be others by now.
-        return filled or super()._may_be_older(filled=filled)
+    beyond_version = True
 
     def _merge(self, sides: merging.Sides) -> None:
         super()._merge(sides)

@@ -1,7 +1,7 @@
 """Who changed which field: a page carries a mark of each value that it began from (ADR 50).
 
-What is compared is a part: a field, or a cell of a list in which nobody has added, removed or moved
-a row. The mark of a list is those of its cells, and the mark of ticks those of what is ticked.
+What is compared is a part: a field, or a cell of a list whose rows have stayed where they
+were. The mark of a list is those of its cells, and the mark of ticks those of what is ticked.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -14,6 +14,7 @@ from app.kernel.editing import mark
 from app.kernel.partly import every
 
 Marks = dict[str, str]  # by the names of the fields, or of the parts; empty for nothing
+Table = list[list[str]]  # the marks of a list's cells, row by row
 
 
 class Held:
@@ -38,18 +39,31 @@ class Sides:
             if rows and name in self.disputed and self._has_same_rows(name, rows):
                 self._part(name, rows, stored.rows[name])
 
+    def _tables(self, name: str) -> list[Table]:
+        return [_table(side[name]) for side in (self.began, self.sent, self.stored)]
+
     def _has_same_rows(self, name: str, rows: list[list[Any]]) -> bool:
-        began, *since = (_table(side[name]) for side in (self.began, self.sent, self.stored))
-        shapes = {tuple(map(len, table)) for table in (began, *since)}
-        return len(shapes) == 1 and not any(_moved(rows, began, table) for table in since)
+        """Say whether no row has been removed or moved, and only one has added rows, at the end."""
+        field, tables = self.parts[name], self._tables(name)
+        began, *since = map(len, tables)
+        grows = isinstance(field, FieldList) and not (field.max_entries or has_ids(field))
+        if began != min(since) or (began != max(since) and not grows):
+            return False
+        if {len(row) for row in _flat(tables)} != {len(rows[0])}:
+            return False
+        first, *later = _padded(tables)
+        return not any(_moved(rows[0], first, table) for table in later)
 
     def _part(self, name: str, rows: list[list[Any]], stored: list[list[Any]]) -> None:
-        del self.parts[name]
+        field, tables = self.parts.pop(name), _padded(self._tables(name))
+        rows = [*rows, *(_cells(field.append_entry()) for _ in stored[len(rows) :])]
         self._cells[name] = [[one.name for one in row] for row in rows]
-        for one, theirs in zip(_flat(rows), _flat(stored), strict=True):
-            self.parts[one.name], one.object_data = one, theirs.object_data
-        for side in (self.began, self.sent, self.stored):
-            side.update(zip(_flat(self._cells[name]), _flat(_table(side.pop(name))), strict=True))
+        self.parts |= {one.name: one for one in _flat(rows)}
+        for one, theirs in zip(_flat(rows), _flat(stored), strict=False):
+            one.object_data = theirs.object_data
+        for side, table in zip((self.began, self.sent, self.stored), tables, strict=True):
+            del side[name]
+            side.update(zip(_flat(self._cells[name]), _flat(table), strict=True))
 
     @property
     def theirs(self) -> set[str]:
@@ -114,7 +128,7 @@ class Sides:
         """Return the marks of parts as those of their fields."""
         found = dict(parts)
         for name, rows in self._cells.items():
-            found[name] = _joined([found.pop(cell) for cell in row] for row in rows)
+            found[name] = _joined(filter(any, ([found.pop(one) for one in row] for row in rows)))
         return found
 
 
@@ -151,18 +165,28 @@ def _rows(field: Any) -> list[list[Any]]:
         return []
     rows = []
     for entry in field if isinstance(field, FieldList) else [field]:
-        cells = [one for _, one in every([entry]) if not isinstance(one, FieldList | FormField)]
+        cells = _cells(entry)
         typed = [one for one in cells if not isinstance(one, SelectFieldBase)]
         if any(map(_mark, typed or cells)):
             rows.append(cells)
     return rows
 
 
+def _cells(row: Any) -> list[Any]:
+    return [one for _, one in every([row]) if not isinstance(one, FieldList | FormField)]
+
+
+def _padded(tables: list[Table]) -> list[Table]:
+    """Return the tables with empty rows at their ends, so that all are as long."""
+    longest = max(tables, key=len)
+    return [table + [[""] * len(row) for row in longest[len(table) :]] for table in tables]
+
+
 def _joined(rows: Iterable[Iterable[str]]) -> str:
     return "/".join(",".join(row) for row in rows)
 
 
-def _table(marks: str) -> list[list[str]]:
+def _table(marks: str) -> Table:
     return [row.split(",") for row in marks.split("/") if marks]
 
 
@@ -170,15 +194,15 @@ def _flat(rows: Iterable[Iterable[Any]]) -> Iterator[Any]:
     return (one for row in rows for one in row)
 
 
-def _moved(rows: list[list[Any]], began: list[list[str]], now: list[list[str]]) -> bool:
+def _moved(columns: list[Any], began: Table, now: Table) -> bool:
     """Say whether a row may be another one now: it has another's id, or what another one held."""
     changed = [
         (column, cell, old, new)
-        for row in zip(rows, began, now, strict=True)
-        for column, (cell, old, new) in enumerate(zip(*row, strict=True))
+        for row in zip(began, now, strict=True)
+        for column, (cell, old, new) in enumerate(zip(columns, *row, strict=True))
         if old != new
     ]
-    if any(map(_hidden, _flat(rows))):
+    if any(map(_hidden, columns)):
         return any(_hidden(cell) for _, cell, _, _ in changed)
     left = {(column, old) for column, _, old, _ in changed if old}
     return any((column, new) in left for column, _, _, new in changed)

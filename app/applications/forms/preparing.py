@@ -177,6 +177,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
     """When and where a group met, who was there, what else came up."""
 
     where = "anteckningarna"
+    beyond_version = True  # the ticks are of the seats as they are now
 
     held_on = Day("Dag", "Fyll i vilken dag gruppen möts.")
     place = Text("Plats")

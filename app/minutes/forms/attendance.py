@@ -136,6 +136,7 @@ def question_field() -> Text:
 class GuestForm(SpanForm):
     """Somebody from outside the board who is there for all or a part of the meeting."""
 
+    makes_new = True
     person = SelectField("Person", [Optional()], coerce=as_id)
     given_name = Text("Förnamn", limit=100)
     family_name = Text("Efternamn", limit=100)
@@ -187,6 +188,7 @@ _FOR_SOME = {
 class ExceptionForm(SpanForm):
     """An exception from somebody's presence."""
 
+    makes_new = True
     kind = RadioField("Vad hände?", [InputRequired("Välj vad som hände.")], coerce=ChangeKind)
     at = Clock("Klockslag", description="När personen kom eller gick.")
     partly = BooleanField(

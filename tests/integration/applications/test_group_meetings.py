@@ -316,6 +316,17 @@ def test_two_who_write_at_once_meet_both_texts_and_go_on(
     assert meeting.present == "Gun Gruppmana, Arbetsförmedlingen"
 
 
+def test_an_older_page_keeps_as_present_one_who_has_got_another_name(
+    client, sign_in, db_session, world, meeting
+):
+    sign_in(client, world.director)
+    older = client.get(address_of(meeting)).form(action="")
+    world.group_users[0].person.family_name = "Nygift"
+    assert client.post(address_of(meeting), data=older | {"place": "Lycksele"}).status_code == 303
+    db_session.expire_all()
+    assert ("Gun Nygift" in meeting.present, meeting.absent) == (True, "")
+
+
 def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session, world, meeting):
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
     elsewhere = services.create_meeting(
