@@ -1,6 +1,6 @@
 /**
  * Things in order: "Flytta upp" and "Flytta ned" without reloading, and dragging with the mouse.
- * The server gets order=<id>,<id>,… and answers 204, or 200 with what follows from the new order:
+ * The server gets order=<id>,<id>,… and moved=<id>, and answers 204, or 200 with what follows from it:
  * {"rows": {"<id>": {"number": "6", "note": "bilaga 2"}}}; anything else loads the page again.
  * @module reorder
  */
@@ -33,6 +33,7 @@ export function start(form) {
     announcer.textContent = `${nameOf(moved)} är nu nummer ${rows().indexOf(moved) + 1} av ${rows().length}.`;
     const body = new FormData(form);
     body.set("order", rows().map((row) => row.dataset.id).join(","));
+    body.set("moved", moved.dataset.id);
     try {
       const headers = { Accept: "application/json" };
       const answer = await fetch(form.action, { method: "POST", body, headers });

@@ -90,9 +90,10 @@ def order(day: date) -> Answer:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     dragged = request.form.get("order", "")
     act, _, number = request.form.get("do", "").partition(":")
+    shown = [int(part) for part in dragged.split(",") if part.isdigit()]
     with db.transaction() as session:
         if dragged:
-            wanted = [int(part) for part in dragged.split(",") if part.isdigit()]
+            wanted = _with_one_moved(meeting, shown, request.form.get("moved", 0, type=int))
             agenda_services.order_items(session, actor=acting(), meeting=meeting, order=wanted)
         elif act in {"up", "down"} and number.isdigit():
             step = -1 if act == "up" else 1
@@ -101,9 +102,22 @@ def order(day: date) -> Answer:
             )
     if web.wants_json():
         rows = agenda_queries.agenda(db.session(), meeting.id)
+        if dragged and [row.id for row in rows] != shown:
+            return jsonify(error=409), 409  # the page is loaded anew
         notes = _notes(meeting, rows)
         return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
     return web.see_other("meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None)
+
+
+def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]:
+    """Return the stored order with one item after the one that it follows on a page."""
+    stored = [item.id for item in agenda_queries.items(db.session(), meeting.id)]
+    if moved not in shown or sorted(shown) != sorted(stored):
+        return shown
+    stored.remove(moved)
+    at = shown.index(moved)
+    stored.insert(stored.index(shown[at - 1]) + 1 if at else 0, moved)
+    return stored
 
 
 @routes.pages.route(f"{_AGENDA}/nytt", methods=BOTH)

@@ -209,6 +209,16 @@ class TestAgenda:
         assert answer.json["rows"][str(order[1])] == {"number": "5", "note": "1 att-sats"}
         assert [item.id for item in agenda.items(db_session, meeting.id)] == order[::-1]
 
+    def test_a_move_on_an_older_page_moves_only_that_item(self, office, db_session, meeting):
+        path = f"{DAY}/dagordning"
+        a, b, *rest, y, z = (item.id for item in agenda.items(db_session, meeting.id))
+        office.post(path, data={"do": f"down:{a}"})
+        older = {"order": ",".join(map(str, [a, b, *rest, z, y])), "moved": y}
+        answer = office.post(path, data=older, headers={"Accept": "application/json"})
+
+        assert answer.status_code == 409
+        assert [item.id for item in agenda.items(db_session, meeting.id)] == [b, a, *rest, z, y]
+
     @pytest.mark.parametrize("do", ["", "up", "up:x", "sideways:1"])
     def test_a_strange_move_changes_nothing(self, office, db_session, meeting, do):
         before = [item.id for item in agenda.items(db_session, meeting.id)]
