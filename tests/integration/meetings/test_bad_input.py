@@ -116,8 +116,9 @@ def test_cancelling_twice_is_told(office, meeting):
 
 def test_unknown_people_and_columns_call_nobody(office, db_session, world, meeting):
     data = {"person-99999": "other", f"person-{world.auditor.person_id}": "dinner"}
+    nobody = {name: "" for name in office.get(f"{DAY}/kallade").form() if "person-" in name}
 
-    office.post(f"{DAY}/kallade", data=data)
+    office.post(f"{DAY}/kallade", data=nobody | data)
 
     assert sending.convened(db_session, meeting).others == ()
 

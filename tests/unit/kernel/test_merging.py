@@ -81,3 +81,8 @@ def test_a_field_that_has_come_since_keeps_what_is_stored():
 
     form = sent(began(rows="a"), {"rows": "a", "more": "d"}, "b", kind=Longer)
     assert (form.rows.data, form.more.data) == (["b"], ["d"])
+
+
+def test_a_suggestion_that_was_left_alone_is_saved_although_the_next_one_is_another():
+    posted = MultiDict({"version": Plan(None, people=["a"]).version.carried, "people": "a"})
+    assert Plan(posted, people=["b"]).people.data == ["a"]
