@@ -150,7 +150,8 @@ def about_part(form: TailoredForm, page: Section) -> Section:
         for one in _free(form, page)
     ]
     own = () if page.key == BUDGET else (_own_rows(page),)  # the budget is its tables alone
-    return replace(page, fields=(*asks, *own))
+    key = f"{_ASK}{page.key}" if page.key == BUDGET else page.key  # or it is read as a budget
+    return replace(page, key=key, fields=(*asks, *own))
 
 
 def _choices(page: Section, question: Field) -> Mapping[str, str]:

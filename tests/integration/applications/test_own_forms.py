@@ -285,6 +285,14 @@ def test_a_question_that_cannot_be_asked_is_refused(office, db_session, rows, wo
     assert words in page.words
 
 
+def test_the_questions_of_the_budget_can_be_changed(office, db_session):
+    address = f"{ALL}/{open_call(db_session).id}/fragor/budget"
+
+    change(office, address, ask_financing="off")
+
+    assert office.get(address).form()["ask_financing"] == "off"
+
+
 def test_two_who_change_the_same_question_see_both(office, new_client, sign_in, db_session, world):
     call = open_call(db_session)
     address = f"{ALL}/{call.id}/fragor/need"
