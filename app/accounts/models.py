@@ -9,6 +9,7 @@ from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.domain import Purpose
+from app.kernel.counters import never_reused
 from app.kernel.db import Base, in_enum
 
 
@@ -179,3 +180,6 @@ class RecoveryCode(Base):
     code_hash: Mapped[str] = mapped_column(unique=True)
     created_at: Mapped[datetime]
     used_at: Mapped[datetime | None]
+
+
+never_reused(Person, User)

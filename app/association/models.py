@@ -9,6 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.accounts.models import Person
 from app.association.domain import BodyKind, PartyType
 from app.kernel.actor import Role
+from app.kernel.counters import never_reused
 from app.kernel.db import Base, in_enum
 
 
@@ -126,3 +127,6 @@ class NoticeBoard(Base):
     place: Mapped[str]  # "Förbundets webbplats" or a physical place
     digital: Mapped[bool]  # shown by this system at /anslagstavla
     ended_on: Mapped[date | None]
+
+
+never_reused(Seat)

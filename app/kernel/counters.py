@@ -5,7 +5,9 @@ what papers from elsewhere bear; and what the office has said, which it may corr
 """
 
 from collections.abc import Callable
+from typing import Any
 
+from sqlalchemy import Connection, event, func, select, update
 from sqlalchemy.dialects.postgresql import insert as postgresql_insert
 from sqlalchemy.dialects.sqlite import insert as sqlite_insert
 from sqlalchemy.orm import Mapped, Session, mapped_column
@@ -80,3 +82,28 @@ def fall_back(session: Session, name: str, highest_left: Callable[[], int]) -> N
     counter = locked(session, name)
     counter.brought = min(counter.brought, highest_left())
     session.flush()
+
+
+def never_reused(*models: type[Base]) -> None:
+    """Keep SQLite from giving a removed last row's id to the next one, as PostgreSQL never does.
+
+    Open pages and the log name rows by their ids.
+    """
+    for model in models:
+        event.listen(model, "after_delete", _removed)
+        event.listen(model, "before_insert", _numbered)
+
+
+def _removed(_mapper: object, connection: Connection, row: Any) -> None:
+    if connection.dialect.name == "sqlite":
+        kept = sqlite_insert(Counter).values(name=f"id:{row.__tablename__}", value=row.id)
+        highest = {"value": func.max(Counter.value, row.id)}
+        connection.execute(kept.on_conflict_do_update(index_elements=[Counter.name], set_=highest))
+
+
+def _numbered(_mapper: object, connection: Connection, row: Any) -> None:
+    if connection.dialect.name == "sqlite" and row.id is None:
+        stored = select(func.coalesce(func.max(type(row).id), 0)).scalar_subquery()
+        taken = update(Counter).where(Counter.name == f"id:{row.__tablename__}")
+        taken = taken.values(value=func.max(Counter.value, stored) + 1)
+        row.id = connection.scalar(taken.returning(Counter.value))  # None until one is removed

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import ForeignKey, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
+from app.kernel.counters import never_reused
 from app.kernel.db import Base, in_enum
 from app.moving_in.domain.moves import MoveState
 
@@ -46,3 +47,6 @@ class MovePart(Base):
     saved: Mapped[int] = mapped_column(default=0)
     known: Mapped[int] = mapped_column(default=0)  # rows that were there already
     made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)  # its share
+
+
+never_reused(Move)

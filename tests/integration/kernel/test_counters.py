@@ -6,7 +6,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from app.accounts.models import Person
 from app.kernel import counters, db
+from tests.factories import people
 
 THREADS, ROUNDS = 8, 25
 
@@ -67,3 +69,16 @@ def test_rule_num_papers_brought_in_at_once_leave_no_gap(app):
 
     with app.app_context(), db.new_session(read_only=True) as session:
         assert counters.last(session, "case:2025") == 13
+
+
+def test_the_id_of_a_removed_person_is_never_given_again(db_session):
+    mistake = people.create_person(db_session, "Ulf Fel")
+    gone = mistake.id
+    db_session.delete(mistake)
+    db_session.flush()
+
+    later = [Person(given_name=name, family_name="Ek", sort_key=name) for name in ("Vera", "Ylva")]
+    db_session.add_all(later)
+    db_session.flush()
+
+    assert sorted(one.id for one in later) == [gone + 1, gone + 2]
