@@ -263,6 +263,9 @@ def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[
     if not voted and leading.unwritten_amendment(facts, one.place):
         sentence = "ett ändringsyrkande vann, men beslutet är fortfarande förslaget."
         yield one.warning("ballot_against", f"{sentence} Skriv vad som beslutades.")
+    elif not voted and (won := leading.winning_amendment(facts, one.place)) and _lacks(one, won):
+        sentence = f"yrkandet att {won.text} vann. Se efter att beslutet följer det."
+        yield one.warning("ballot_against", sentence)
     if leading.unwritten_finding(facts, one.place):
         sentence = "beslutet är inte det som ordföranden fann. Skriv vad som beslutades."
         yield one.warning("ballot_against", sentence)
@@ -273,6 +276,13 @@ def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[
     yield from _not_taking_part(facts, one)
     for dissent in one.deliberation.dissents:
         yield from _dissent(facts, one, dissent)
+
+
+def _lacks(one: ParagraphFacts, motion: MotionFacts) -> bool:
+    """Say whether a decision lacks a figure of a motion; words may have been put otherwise."""
+    decided = " ".join(one.clauses)
+    figures = set(re.findall(r"\d+", motion.text)) - set(re.findall(r"\d+", decided))
+    return bool(figures) and leading.REJECTED not in decided
 
 
 def _motions(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
@@ -332,8 +342,8 @@ def _ballot_problems(
             f"förslaget föll i {which}, men beslutet är fortfarande förslaget. Skriv vad som "
             "beslutades.",
         )
-    elif lost and not one.proposal and one.clauses and "avslå" not in " ".join(one.clauses):
-        yield one.warning(  # added at the meeting: its att-satser were the proposal
+    elif lost and one.clauses and "avslå" not in " ".join(one.clauses):
+        yield one.warning(  # the proposal may have been worded at the meeting
             "ballot_against",
             f"förslaget föll i {which}. Se efter att beslutet inte är det förslag som föll.",
         )

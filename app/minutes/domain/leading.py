@@ -129,15 +129,22 @@ def restores_what_fell(facts: MinutesFacts, place: int, clauses: Sequence[str]) 
     return fell and matters(clauses) == matters(facts.at(place).proposal)
 
 
-def unwritten_amendment(facts: MinutesFacts, place: int) -> MotionFacts | None:
-    """Return the amendment that won last, while the decision still holds the whole proposal."""
-    paragraph = facts.at(place)
+def winning_amendment(facts: MinutesFacts, place: int) -> MotionFacts | None:
+    """Return the amendment that won last."""
     sides = {one.question.motion: one.side for one in _answers(facts, place) if one}
+    moved = facts.at(place).deliberation.standing_motions
+    won = [one for one in moved if one.kind is MotionKind.AMENDMENT and sides.get(one) is Side.NO]
+    return won[-1] if won else None
+
+
+def unwritten_amendment(facts: MinutesFacts, place: int) -> MotionFacts | None:
+    """Return that amendment while the decision still holds the whole proposal."""
+    paragraph = facts.at(place)
     moved = paragraph.deliberation.standing_motions
     added = {one.text for one in moved if one.kind is MotionKind.ADDITION}
-    won = [one for one in moved if one.kind is MotionKind.AMENDMENT and sides.get(one) is Side.NO]
     written = tuple(text for text in matters(paragraph.clauses) if text not in added)
-    return won[-1] if won and written == tuple(matters(paragraph.proposal)) else None
+    whole = written == tuple(matters(paragraph.proposal))
+    return winning_amendment(facts, place) if whole else None
 
 
 def may_undo(facts: MinutesFacts, place: int) -> bool:

@@ -233,6 +233,7 @@ def test_rule_k6_a_decision_that_still_is_the_proposal_that_fell_is_pointed_out(
     assert warned(("avslå ansökan",), NO) == []
     assert warned(("bevilja 50 000 kr",), NO, proposal=()) == ["freeze.ballot_against"]
     assert warned(("avslå förslaget",), NO, proposal=()) == []
+    assert warned(("bevilja 60 000 kr",), NO) == ["freeze.ballot_against"]
     assert warned(("bevilja 50 000 kr",), YES) == []
     assert warned(("bevilja 50 000 kr",), NO, yes_means="bifall till yrkandet från Malm") == []
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from app.minutes.domain.acts import deliberation_problems
 from app.minutes.domain.facts import BallotFacts, Deliberation, MotionFacts, PropositionFacts
 from app.minutes.domain.leading import (
     REJECTED,
@@ -163,3 +164,18 @@ def test_a_won_amendment_of_several_sentences_is_done_once_the_secretary_has_wri
 
     assert overturned(at(change, clauses=("a", "b"), **won), 1)
     assert not overturned(at(change, clauses=("a", "c"), **won), 1)
+
+
+@pytest.mark.parametrize(
+    ("decided", "warned"),
+    [("höja med 10 %", True), ("öka med 2 procent", False), (REJECTED, False)],
+)
+def test_a_decision_without_the_figure_of_the_amendment_that_won_is_pointed_out(decided, warned):
+    motion = moved(K.AMENDMENT, "höja med 2 %")
+    question = next_words(at(motion), 1).question
+    put = (PropositionFacts(1, question.asked, question.found_no),)
+    facts = at(motion, clauses=(decided,), proposal=("höja med 5 %",), propositions=put)
+
+    sentences = [one.sentence for one in deliberation_problems(facts, facts.at(1))]
+
+    assert any("Se efter att beslutet följer det" in one for one in sentences) is warned
