@@ -368,10 +368,11 @@ def agree(helena):
         helena.press("Skriv överenskommelsen", "Överenskommelse om")
     helena.fill("Undertecknar för huvudmannen", "Birger Norlander, rektor")
     helena.fill("Undertecknar för förbundet", "Ingrid Sandahl, ordförande")
-    if helena.scripted:  # the button of another form would leave the names behind
+    helena.press("Spara överenskommelsen", "Överenskommelse om")
+    if helena.scripted:  # the button of another form warns once of what it would leave behind
+        helena.fill("Undertecknar för förbundet", "Någon annan")
         helena.page.get_by_role("button", name="Skicka för underskrift").click()
         helena.told("Du har skrivit något på sidan som inte är sparat.")
-    helena.press("Spara överenskommelsen", "Överenskommelse om")
     helena.press("Skicka för underskrift", "Överenskommelse om")
     helena.link("Registrera underskriften", "Registrera underskriften")
     helena.fill("Undertecknad den", "2017-03-02")
