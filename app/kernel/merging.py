@@ -29,7 +29,10 @@ class Held:
 class Sides:
     """The marks of a form's parts: as its page began, as sent, and as stored."""
 
-    def __init__(self, began: Marks, sent: Held, stored: Held) -> None:
+    def __init__(
+        self, began: Marks, sent: Held, stored: Held, together: tuple[str, ...] = ()
+    ) -> None:
+        self._together = [name for name in sent.fields if name.startswith(together)]
         self.parts: dict[str, Any] = dict(sent.fields)
         self.began: Marks = dict(began)
         self.sent: Marks = dict(sent.marks)
@@ -91,6 +94,8 @@ class Sides:
 
     def _goes_with_theirs(self, name: str) -> bool:
         """Say whether the sender left a part untouched, or changed other ticks in it."""
+        if name in self._together:
+            return all(self.sent[one] == self.began[one] for one in self._together)
         if isinstance(self.parts[name], SelectMultipleField):
             return self._toggled(name, self.sent).isdisjoint(self._toggled(name, self.stored))
         return self.sent[name] == self.began[name]

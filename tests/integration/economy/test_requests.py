@@ -147,6 +147,18 @@ def test_rule_pay_who_wrote_it_does_not_approve_it_though_another_saved_last(des
     assert "är attesterad" in desk.step(desk.chair, "approve").words
 
 
+def test_the_kind_of_an_account_is_never_put_together_with_anothers_number(desk):
+    address = f"{desk.home}/rekvirera"
+    desk.write()
+    older = desk.owner.get(address).form() | {"giro": "5402-9681"}
+    desk.write(giro_kind="Plusgiro", giro="12 34 56-6")
+
+    refused = desk.owner.post(address, data=older)
+
+    assert "har ändrats till ”Plusgiro”" in refused.words
+    assert (refused.form()["giro_kind"], refused.form()["giro"]) == ("Bankgiro", "5402-9681")
+
+
 def test_an_office_that_runs_the_initiative_itself_leaves_it_to_the_chairs(desk, outbox):
     office = Seat.role.in_([Role.DIRECTOR, Role.ADMINISTRATOR])
     desk.session.execute(update(Seat).where(office).values(valid_to=date(2017, 3, 31)))
