@@ -198,6 +198,7 @@ def save_section(
         merged = merge(page, kept, row.content, seen)
         if merged.disputed:
             raise _conflict(row, actor, both_texts(page, merged, content, row.content))
+        _refuse_mismatch(page, merged.answers, kept, row.content)
         kept = merged.answers
     now, saves = clock.now(), row is None or kept != row.content
     sits = row is not None and row.saved_by == actor.name and now - row.saved_at <= _SAME_SITTING
@@ -213,6 +214,13 @@ def save_section(
     if application.state is domain.ApplicationState.DRAFT:
         write_head(session, application, key, row.content)
     return row
+
+
+def _refuse_mismatch(page: Section, merged: Answers, *sides: Answers) -> None:
+    """Refuse two people's answers that are right each and wrong together: an end before a start."""
+    known = [fault for side in sides for fault in read_answers(page, side)[1]]
+    if faults := tuple(one for one in read_answers(page, merged)[1] if one not in known):
+        raise AnswersRefused(faults)
 
 
 def refuse_unwritable(session: Session, application: Application, key: str) -> None:

@@ -193,6 +193,18 @@ def test_two_who_wrote_in_different_fields_need_not_choose(db_session, fatima, a
     }
 
 
+def test_days_of_two_writers_that_do_not_fit_together_are_refused(db_session, fatima, arvid, draft):
+    days = {"starts_on": "2017-04-01", "ends_on": "2018-12-31"}
+    first = save(db_session, fatima, draft, "initiative", days)
+    version, seen = first.version_id, fingerprints(first.content)
+    save(db_session, arvid, draft, "initiative", days | {"starts_on": "2018-06-01"}, version)
+
+    with pytest.raises(AnswersRefused):
+        save(
+            db_session, fatima, draft, "initiative", days | {"ends_on": "2017-12-31"}, version, seen
+        )
+
+
 def test_an_answer_that_somebody_else_took_away_stays_away(db_session, fatima, arvid, draft):
     first = save(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
     version, seen = first.version_id, fingerprints(first.content)
