@@ -67,7 +67,7 @@ def frozen_version(day: date, number: int | None) -> MinutesVersion:
             _lead_to_the_review(meeting)
         # Asked of the version's own meeting, which is this one: it need not be loaded again.
         allowed = found is not None and READ_MINUTES.allows(actor, found.meeting)
-        if not allowed and found is not None and found.is_signer(acting().person_id):
+        if found is not None and found.is_signer(acting().person_id):
             authorize(READ_SIGNING, found)
             return found
         authorize(READ_MEETINGS, meeting)

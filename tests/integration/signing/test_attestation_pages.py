@@ -151,6 +151,14 @@ def links_of(page):
     return {a.get("href") for a in page.tree.iter("a") if DAY in (a.get("href") or "")}
 
 
+def test_a_secretary_whose_seat_has_ended_since_still_comes_in_to_sign(db_session, world, as_user):
+    cycle.frozen(db_session, world)
+    for seat in db_session.scalars(select(Seat).where(Seat.person_id == world.director.person_id)):
+        seat.valid_to = date(2016, 11, 20)
+
+    assert as_user(world.director).get(f"{DAY}/justering").status_code == 200
+
+
 def test_a_signer_whose_seat_has_ended_since_still_reads_and_signs(db_session, world, as_user):
     cycle.frozen(db_session, world)
     user = world.board_users[2]
