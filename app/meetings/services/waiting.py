@@ -21,6 +21,7 @@ from app.meetings.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingM
 from app.meetings.queries import ItemRow
 from app.meetings.queries import agenda as agenda_queries
 from app.meetings.services import agenda, annexes
+from app.registry import services as registry
 from app.registry.domain import AgendaMatter, MeetingAhead
 
 
@@ -326,6 +327,8 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
         _item(session, actor, meeting, found)
     else:
         put_back_other(session, actor, meeting, found)
+    if (case_id := found.details.get("case_id")) and found.details.get("kind") == ItemKind.DECISION:
+        registry.matter_regained(session, actor, case_id, meeting.held_on)
     heading = agenda_queries.heading_of(found)
     sentence = f"lade tillbaka ”{heading}”"
     history.Noting("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)

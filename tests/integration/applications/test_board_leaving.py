@@ -11,7 +11,8 @@ from app.applications.queries import deciding as queries
 from app.applications.services import proposing
 from app.kernel.errors import DomainError
 from app.meetings import queries as meeting_queries
-from app.meetings.services import agenda, planning, summoning
+from app.meetings.queries.agenda import removed
+from app.meetings.services import agenda, planning, summoning, waiting
 from app.minutes.services import writing
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting
@@ -101,6 +102,19 @@ def test_a_case_that_leaves_the_agenda_is_ready_for_the_board_again(
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert queries.proposal(db_session, application.id).meeting_on is None
     assert application.outcome is None
+
+
+@pytest.mark.parametrize("leave", [_remove_item, _remove_paragraph])
+def test_a_case_that_is_put_back_is_on_the_agenda_again(db_session, world, application, leave):
+    meeting = board.placed(db_session, world, application)
+    leave(db_session, world, application, meeting)
+    db_session.flush()
+    (entry,) = removed(db_session, meeting.id)
+
+    waiting.put_back(db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id)
+
+    assert application.state is ApplicationState.ON_AGENDA
+    assert queries.proposal(db_session, application.id).meeting_on == meeting.held_on
 
 
 def test_once_the_meeting_has_begun_only_the_minutes_can_let_the_case_go(
