@@ -62,6 +62,10 @@ SENTENCES = {
     "board.no_proposal_now": (
         "Förslaget skrivs från det att ansökan är registrerad tills styrelsen har beslutat."
     ),
+    "board.proposal_outdated": (
+        "Förslaget till beslut beviljar mer än ansökan nu gäller. Öppna förslaget, se över "
+        "beloppen och spara det igen."
+    ),
     "board.no_such_meeting": (
         "Välj ett av de sammanträden som visas. Dagordningen för de andra går inte att ändra."
     ),

@@ -147,7 +147,8 @@ def put_on_agenda(
 
     Raises:
         DomainError: on ``meeting_id``; what the application's machine says no to, above all that
-            there is no proposal or that a completion is waited for; ``board.elsewhere``.
+            there is no proposal or that a completion is waited for; ``board.elsewhere``;
+            ``board.proposal_outdated`` when a completion has lowered what is applied for.
     """
     application = queries.application(session, application_id)
     row = deciding.proposal(session, application.id)
@@ -161,6 +162,9 @@ def put_on_agenda(
         raise DomainError("board.no_such_meeting", field="meeting_id")
     if row is None:
         raise DomainError("application.no_proposal")
+    applied = granting.in_full(deciding.lines_of(session, application.id))
+    if not application.topic and sum(one.ore for one in row.lines) > sum(applied.values()):
+        raise DomainError("board.proposal_outdated")
     matter = AgendaMatter(
         case_id=deciding.case_id_of(application),
         heading=f"{application.about}, {application.name}",

@@ -121,6 +121,22 @@ def test_what_is_not_on_an_agenda_cannot_be_taken_off_or_decided(db_session, wor
         board.state(db_session, world, application)
 
 
+def test_a_proposal_of_more_than_is_now_applied_for_comes_on_no_agenda(
+    db_session, world, application
+):
+    board.propose(db_session, world, application)
+    queries.proposal(db_session, application.id).lines[0].ore += 100  # as before a completion
+    meeting = create_meeting(db_session, world, held_on=date(2017, 2, 24))
+
+    with pytest.raises(DomainError, match=r"board\.proposal_outdated"):
+        proposing.put_on_agenda(
+            db_session,
+            actor=cycle.office(world),
+            application_id=application.id,
+            meeting_id=meeting.id,
+        )
+
+
 def test_a_draft_gets_no_proposal(db_session, world):
     draft = board.ready(db_session, world, state=ApplicationState.DRAFT)
     with pytest.raises(DomainError, match=r"board\.no_proposal_now"):
