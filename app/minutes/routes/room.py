@@ -248,6 +248,10 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
     notes = [
         note for answer in own_notes(db.session(), meeting.id, actor.person_id) for note in answer
     ]
+    amended = unwritten_amendment(facts, paragraph.place)
+    problems = list(deliberation_problems(facts, paragraph))
+    decided = paragraph.outcome is Outcome.DECIDED and not amended
+    against = [one for one in problems if decided and one.code == "freeze.ballot_against"]
     return {
         "meeting": meeting,
         "wall": wall_of(facts, paragraph.place),
@@ -255,8 +259,8 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         "planned": here.planned.get(paragraph.id),
         "begun": here.at is not None,
         "undecided": [one for one in undecided(facts) if one.place < paragraph.place],
-        "amended": unwritten_amendment(facts, paragraph.place),
-        "lacking": [one.sentence for one in stops(deliberation_problems(facts, paragraph))],
+        "amended": amended,
+        "lacking": [one.sentence for one in (*stops(problems), *against)],
         "undoable": may_undo(facts, paragraph.place),
         "attesters": [one.name for one in facts.attesters]
         if paragraph.standing is StandingPart.ATTESTERS
