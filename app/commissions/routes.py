@@ -177,7 +177,7 @@ _NOT_GIVEN = "har ingen egen att-sats med ”uppdra” och följs därför inte 
 
 
 def given_panel(
-    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, _actor: Actor
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, actor: Actor
 ) -> ParagraphPanel:
     """Return what a § asks somebody to do, on the page where it is written."""
     rows = queries.given_at(session, paragraph.id)
@@ -187,7 +187,9 @@ def given_panel(
         rows=tuple(
             PanelLink(
                 f"{row.whom}: {row.what}",
-                url_for("commissions.commission", commission_id=row.id),
+                url_for("commissions.commission", commission_id=row.id)
+                if actor.may(domain.READ_COMMISSION, row)
+                else "",
                 note=_NOT_GIVEN if clause is None else f"senast {row.due_on}" if row.due_on else "",
             )
             for row, clause in zip(rows, domain.decided_as(rows, paragraph.clauses), strict=True)

@@ -72,6 +72,10 @@ def test_a_commission_is_given_at_a_paragraph_and_shown_there(db_session, world,
     page = browser.get(f"{DAY}/{place}")
     assert "uppdra till kansliet att ta fram en plan" in page.text
     assert "senast 2017-01-31" in page.words
+    assert "/uppdrag/" in page.text
+    assert (
+        "/uppdrag/" not in as_user(world.chair).get(f"{DAY}/{place}").text
+    )  # not hers to read yet
     row = only(db_session)
     page = browser.get(f"/uppdrag/{row.id}")
     assert "Väntar på justering" in page.words
