@@ -85,3 +85,16 @@ class PublicForm(StoredForm):
     """What the public page shows of a year."""
 
     keys = SelectMultipleField("Det här visas för alla")
+    closed = HiddenField()  # the surveys that the page knew would be published with the choice
+
+    def knows_of(self, surveys: Mapping[int, str]) -> bool:
+        """Say whether the page knew of these surveys, and let the next one know."""
+        known, self.closed.data = self.closed.data, " ".join(map(str, surveys))
+        sent = self.closed.raw_data and self.keys.data
+        new = [title for key, title in surveys.items() if sent and str(key) not in known.split()]
+        self.refusal_sentences += [
+            f"{title} har stängts eller tagits tillbaka sedan du öppnade sidan. Sparar du igen "
+            "publiceras den med resultaten."
+            for title in new
+        ]
+        return not new

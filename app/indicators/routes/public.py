@@ -86,20 +86,22 @@ def publish(year: int) -> Answer:
     """Let the office read each offer as everybody would, and choose."""
     session = db.session()
     offers, chosen = services.offers(session, year), queries.chosen(session).get(year, [])
+    closed = [
+        one
+        for one in surveys.every(session)
+        if one.year in {year, year - 1} and one.state is SurveyState.CLOSED
+    ]
     form = PublicForm(data={"keys": chosen})
     form.keys.choices = {key: one.title for key, one in offers.items()}
-    if form.validate_on_submit() and form.does(
-        services.choose_public, actor=acting(), year=year, keys=form.keys.data or ()
+    knows = form.knows_of({one.id: one.title for one in closed})
+    if (
+        form.validate_on_submit()
+        and knows
+        and form.does(services.choose_public, actor=acting(), year=year, keys=form.keys.data or ())
     ):
         told = "Valet är sparat och syns nu för alla." if form.keys.data else "Inget visas öppet."
         return see_done(told, "indicators.publish", year=year)
-    waiting = [
-        one.title
-        for one in surveys.every(session)
-        if one.year in {year, year - 1}
-        and one.state is SurveyState.CLOSED
-        and {OVERVIEW, DETAILS} & {*chosen}
-    ]
+    waiting = [one.title for one in closed if {OVERVIEW, DETAILS} & {*chosen}]
     return form.rendered(
         "indicators/publish.html",
         year=year,

@@ -223,6 +223,20 @@ def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
     assert "6 av 11" not in everybody.get(page).words
 
 
+def test_an_older_page_does_not_publish_again_what_has_been_taken_back(db_session, client, office):
+    path = "/indikatorer/2017/publicera"
+    closed_survey(db_session, office, 2017, Stora=(15, 20, 0, 0))
+    send(client, path, keys=[OVERVIEW])
+    older, (survey,) = client.get(path).form(), survey_queries.every(db_session)
+    surveys.advance(db_session, actor=office, survey=survey, event=SurveyEvent.WITHDRAW)
+
+    refused = client.post(path, data=older)
+
+    assert "tagits tillbaka sedan du öppnade sidan" in refused.words
+    assert survey.state == "closed"
+    assert client.post(path, data=refused.form()).status_code == 303
+
+
 def test_a_comment_whose_results_are_gone_is_passed_over(db_session, client, office):
     services.comment(db_session, actor=office, year=2016, key="1", text="Hela 80 %.", version=0)
 
