@@ -211,7 +211,7 @@ class KeyForm(StoredForm):
         choices={str(key): word for key, word in BASIS_WORDS.items()},
         default=Basis.PER_CENT,
     )
-    together = ("basis", "key-")
+    inseparable = ("basis", "key-")
     members: Sequence[Member]
 
     def keys(self) -> dict[int, int]:

@@ -131,7 +131,7 @@ def with_lines(
 class RequestForm(LinesForm, _GiroForm, StoredForm):
     """A rekvisition."""
 
-    together = ("giro",)
+    inseparable = ("giro",)
     purpose = LongText(
         "Vad beloppet avser",
         "Skriv vad beloppet avser.",

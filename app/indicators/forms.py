@@ -89,7 +89,7 @@ class PublicForm(StoredForm):
 
     def knows_of(self, surveys: Mapping[int, str]) -> bool:
         """Say whether the page knew of these surveys, and let the next one know."""
-        known, self.closed.data = self.closed.data, " ".join(map(str, surveys))
+        known, self.closed.data = self.closed.data or "", " ".join(map(str, surveys))
         sent = self.closed.raw_data and self.keys.data
         new = [title for key, title in surveys.items() if sent and str(key) not in known.split()]
         self.refusal_sentences += [

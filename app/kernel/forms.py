@@ -329,7 +329,7 @@ class EditForm(VersionForm):
 
     version = _MarkedVersion()
     beyond_version = False  # whether what it is filled with may change while its version does not
-    together: tuple[str, ...] = ()  # beginnings of the names of fields that are one value
+    inseparable: tuple[str, ...] = ()  # beginnings of the names of fields that are one value
     _sides: merging.Sides | None = None  # when it was sent with marks
     _began_on = 0  # the version that it was sent with
     _older = False  # whether another one is stored
@@ -346,7 +346,7 @@ class EditForm(VersionForm):
         super().process(sent, obj, data, **more)
         self._began_on, carried = self.seen, str(sent.get(self.version.name, ""))
         if began := merging.unpacked(carried.partition(" ")[2], stored.marks):
-            self._sides = merging.Sides(began, merging.Held(self), stored, self.together)
+            self._sides = merging.Sides(began, merging.Held(self), stored, self.inseparable)
             self.version.carried = carried
             on_a_row = str(sent.get("do", "")).startswith(_ON_A_ROW)  # of the rows on the page
             if self._may_be_older(filled=bool(obj or data)) and not on_a_row:
