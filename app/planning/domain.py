@@ -246,12 +246,17 @@ def duty_lateness(duty: Duty, today: date) -> str:
 
 
 def outstanding(asked: Sequence[Duty], today: date) -> list[Duty]:
-    """Return what is due or late; last year's samråd has no point once its budget is decided."""
+    """Return what is due or late, of each kind the latest whose time has come.
+
+    Last year's samråd has no point once its budget is decided.
+    """
     decided = {one.due_on.year for one in asked if one.kind is DutyKind.BUDGET and one.done_on}
+    latest = {one.kind: one for one in asked if one.remind_from <= today}
     return [
         one
         for one in asked
-        if duty_lateness(one, today) in {"due", "late"}
+        if one is latest.get(one.kind)
+        and duty_lateness(one, today) in {"due", "late"}
         and not (one.kind is DutyKind.CONSULTATION and one.due_on.year in decided - {today.year})
     ]
 

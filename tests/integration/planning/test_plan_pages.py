@@ -86,14 +86,15 @@ def test_a_duty_is_noted_and_taken_back_on_its_page(office, world):
 def test_a_duty_that_is_not_done_is_a_task_after_the_turn_of_the_year(app, db_session, world):
     director = cycle.office(world)
 
-    def left_after(kind):
+    def left_after(kind, day=date(2018, 1, 5)):
         done = {"year": 2017, "kind": kind, "done_on": date(2017, 2, 10), "reference": "§ 3"}
         planning.mark_duty(db_session, actor=director, **done)
         with app.test_request_context():
-            return [one.href for one in duty_tasks(db_session, director, date(2018, 1, 5))]
+            return [one.href for one in duty_tasks(db_session, director, day)]
 
     late = [f"{PLAN}/uppgift/{one}" for one in ("consultation", "budget")]
     assert left_after(DutyKind.ANNUAL_REPORT) == late
+    assert not set(late) & set(left_after(DutyKind.ANNUAL_REPORT, date(2018, 10, 1)))
     assert left_after(DutyKind.BUDGET) == []
 
 
