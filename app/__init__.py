@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from app.factory import CAPABILITIES, create_app
 
 __all__ = ["CAPABILITIES", "__version__", "create_app"]
-__version__ = "0.1.0"
+__version__ = "0.2.0"
 
 
 def __getattr__(name: str) -> Any:
