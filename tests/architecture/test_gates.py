@@ -109,7 +109,7 @@ def test_the_client_refuses_a_bad_page_and_a_forgotten_commit(make_app):
     ("code", "text"),
     [
         ("F401", "import os\n"),
-        ("D103", '"""M."""\n\n\ndef public(x: int) -> int:\n    return x\n'),
+        ("D100", "def public(x: int) -> int:\n    return x\n"),
         ("FIX002", "# TO" + "DO later\n"),
         ("S608", '"""M."""\n\nquery = f"SELECT {x} FROM t"\n'),
     ],
