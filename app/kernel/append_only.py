@@ -1,8 +1,8 @@
-"""What nobody may change or remove, held by triggers that are away only while migrations run.
+"""Database triggers that forbid changing or deleting rows. They are off only during migrations.
 
-Every migration lists in ``TRIGGERS`` the statements for triggers and functions that are new or
-changed by it, and ``DROP TRIGGER name`` or ``DROP FUNCTION name`` for what is gone. What a revision
-has is what the migrations up to it say, whatever the models of today say.
+Each migration lists in ``TRIGGERS`` the statements for the triggers and functions it adds or
+changes, and ``DROP TRIGGER name`` or ``DROP FUNCTION name`` for those it removes. A revision's
+triggers are defined by the migrations up to it, not by the current models.
 """
 
 import re
@@ -13,104 +13,116 @@ from sqlalchemy import DDL, Connection, Executable, MetaData, Table, create_mock
 from app.kernel.db import Base, table_of
 
 DRIVERS = {"sqlite": "sqlite", "postgresql": "postgresql+psycopg"}
-_REFUSE = "EXECUTE FUNCTION klubba_refuse()"
-_FUNCTION = """
+_CALL_REFUSE_FUNCTION = "EXECUTE FUNCTION klubba_refuse()"
+_REFUSE_FUNCTION = """
 CREATE OR REPLACE FUNCTION klubba_refuse() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN RAISE EXCEPTION 'append-only: %', TG_TABLE_NAME USING ERRCODE = 'restrict_violation'; END $$
 """
 
 
 GUARDS: dict[str, set[str]] = {"sqlite": set(), "postgresql": set()}
-"""The names of the triggers that the models make, for each kind of database."""
+"""The names of the triggers that the models declare, by dialect."""
 
 SEALED: dict[str, tuple[Table, tuple[str, ...]]] = {}
-"""The tables whose rows are sealed, with the columns that stand (``kernel.audit``)."""
+"""The tables that ``audit_chain`` seals, by name, each with its immutable columns."""
 
 
 def append_only(model: type[Base], *, mutable: Iterable[str] = (), sealed: bool = True) -> None:
-    """Let created rows of a model stand for ever, but for the ``mutable`` columns.
+    """Forbid deleting a model's rows, and updating any column that is not ``mutable``.
 
-    What stands is also sealed, so that a change past the triggers is seen (ADR 30); the table has
-    a growing ``id`` then. ``sealed`` is False for the seals themselves.
+    The immutable columns are also sealed, so that a change that bypasses the triggers is detected
+    (ADR 30). That requires an increasing ``id``. ``sealed`` is False for the seals themselves.
     """
-    table, open_columns = table_of(model), set(mutable)
-    frozen = [column.name for column in table.columns if column.name not in open_columns]
+    table, mutable_columns = table_of(model), set(mutable)
+    frozen = [column.name for column in table.columns if column.name not in mutable_columns]
     if sealed:
         SEALED[table.name] = (table, tuple(frozen))
-    why = f"append-only: {table.name}"
+    message = f"append-only: {table.name}"
     for dialect in DRIVERS:
-        _refuse(table, dialect, "no_delete", "DELETE", why=why)
-        _refuse(table, dialect, "no_update", f"UPDATE OF {', '.join(frozen)}", why=why)
-    _create(table, "postgresql", f"{_head(table, 'no_truncate', 'TRUNCATE')} {_REFUSE}")
+        _add_rejecting_trigger(table, dialect, "no_delete", "DELETE", message=message)
+        _add_rejecting_trigger(
+            table, dialect, "no_update", f"UPDATE OF {', '.join(frozen)}", message=message
+        )
+    _register_ddl(
+        table,
+        "postgresql",
+        f"{_trigger_header(table, 'no_truncate', 'TRUNCATE')} {_CALL_REFUSE_FUNCTION}",
+    )
 
 
 def stay_once_set(model: type[Base], key: str, *others: str, unless: str = "") -> None:
-    """Let a row stand, with its ``key`` and the ``others``, from when the key is set (rule NUM).
+    """Once ``key`` is set, forbid deleting the row or changing ``key`` or ``others`` (rule NUM).
 
-    ``unless`` names a flag of rows that are free all the same; no standing row can be given it.
+    ``unless`` names a boolean column that exempts a row. It cannot be set on a frozen row.
     """
     table, columns, is_set = table_of(model), [key, *others], f"OLD.{key} IS NOT NULL"
     if unless:
         is_set, columns = f"{is_set} AND NOT OLD.{unless}", [*columns, unless]
-    update, why = f"UPDATE OF {', '.join(columns)}", f"stays once set: {table.name}"
+    update, message = f"UPDATE OF {', '.join(columns)}", f"stays once set: {table.name}"
     for dialect, differs in (("sqlite", "IS NOT"), ("postgresql", "IS DISTINCT FROM")):
         changed = " OR ".join(f"NEW.{name} {differs} OLD.{name}" for name in columns)
-        _refuse(table, dialect, f"{key}_kept", update, f"{is_set} AND ({changed})", why=why)
-        _refuse(table, dialect, f"{key}_stays", "DELETE", is_set, why=why)
+        _add_rejecting_trigger(
+            table, dialect, f"{key}_kept", update, f"{is_set} AND ({changed})", message=message
+        )
+        _add_rejecting_trigger(table, dialect, f"{key}_stays", "DELETE", is_set, message=message)
 
 
 def refuse_unless(model: type[Base], name: str, condition: str, *, act: str = "INSERT") -> None:
-    """Let a row be added or changed only when a condition about NEW and OLD holds."""
+    """Reject an INSERT, or another trigger event, unless a SQL condition on NEW and OLD holds."""
     table = table_of(model)
-    _refuse(table, "sqlite", name, act, f"NOT ({condition})")
-    # A function of its own, since PostgreSQL takes no question about other rows after WHEN.
+    _add_rejecting_trigger(table, "sqlite", name, act, f"NOT ({condition})")
+    # PostgreSQL allows no subquery in a trigger's WHEN clause, so the check needs a function.
     function = f"klubba_{table.name}_{name}()"
     body = f"""
 CREATE OR REPLACE FUNCTION {function} RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN IF NOT ({condition}) THEN RAISE EXCEPTION 'refused: %', TG_NAME
 USING ERRCODE = 'restrict_violation'; END IF; RETURN NEW; END $$
 """
-    trigger = f"{_head(table, name, act)} FOR EACH ROW EXECUTE FUNCTION {function}"
-    _create(table, "postgresql", body, trigger)
+    trigger = f"{_trigger_header(table, name, act)} FOR EACH ROW EXECUTE FUNCTION {function}"
+    _register_ddl(table, "postgresql", body, trigger)
 
 
-def refuse_when(model: type[Base], name: str, act: str, conditions: Mapping[str, str]) -> None:
-    """Refuse an ``act`` ("INSERT", "UPDATE OF last_day") on rows for which a condition holds.
+def refuse_when(
+    model: type[Base], name: str, operation: str, conditions: Mapping[str, str]
+) -> None:
+    """Reject an ``operation`` ("INSERT", "UPDATE OF last_day") on rows that match a condition.
 
-    ``conditions`` is the same question in the words of each kind of database, about NEW and OLD.
+    ``conditions`` gives the same SQL condition on NEW and OLD for each dialect.
     """
     for dialect, condition in conditions.items():
-        _refuse(table_of(model), dialect, name, act, condition)
+        _add_rejecting_trigger(table_of(model), dialect, name, operation, condition)
 
 
-def _refuse(
-    table: Table, dialect: str, name: str, act: str, condition: str = "", *, why: str = ""
+def _add_rejecting_trigger(
+    table: Table, dialect: str, name: str, operation: str, condition: str = "", *, message: str = ""
 ) -> None:
-    """Refuse an act on one kind of database, always or on a condition; SQLite is told ``why``."""
-    head = _head(table, name, act)
+    """Declare a rejecting trigger for one dialect. Only SQLite uses ``message``."""
+    head = _trigger_header(table, name, operation)
     if dialect == "postgresql":
         when = f" WHEN ({condition})" if condition else ""
-        _create(table, dialect, _FUNCTION, f"{head} FOR EACH ROW{when} {_REFUSE}")
+        _register_ddl(
+            table, dialect, _REFUSE_FUNCTION, f"{head} FOR EACH ROW{when} {_CALL_REFUSE_FUNCTION}"
+        )
     else:
         when = f" WHEN {condition}" if condition else ""
-        why = why or f"refused: {table.name}_{name}"
-        _create(table, dialect, f"{head}{when} BEGIN SELECT RAISE(ABORT, '{why}'); END")
+        message = message or f"refused: {table.name}_{name}"
+        _register_ddl(table, dialect, f"{head}{when} BEGIN SELECT RAISE(ABORT, '{message}'); END")
 
 
-def _head(table: Table, name: str, act: str) -> str:
-    return f"CREATE TRIGGER {table.name}_{name} BEFORE {act} ON {table.name}"
+def _trigger_header(table: Table, name: str, operation: str) -> str:
+    return f"CREATE TRIGGER {table.name}_{name} BEFORE {operation} ON {table.name}"
 
 
-def _create(table: Table, dialect: str, *statements: str) -> None:
-    """Let statements follow the table on one kind of database, and note the triggers' names."""
+def _register_ddl(table: Table, dialect: str, *statements: str) -> None:
+    """Run the statements after the table is created in that dialect; record the trigger names."""
     for statement in statements:
         GUARDS[dialect].update(re.findall(r"CREATE TRIGGER (\w+)", statement))
         ddl = DDL(statement.replace("%", "%%"))  # type: ignore[no-untyped-call]
         event.listen(table, "after_create", ddl.execute_if(dialect=dialect))
 
 
-_NAMED = re.compile(r"\s*(CREATE|DROP)(?: OR REPLACE)? (TRIGGER|FUNCTION) (\w+)")
-PRESENT = {  # the triggers that a database has, each with its table
+_DDL_NAME = re.compile(r"\s*(CREATE|DROP)(?: OR REPLACE)? (TRIGGER|FUNCTION) (\w+)")
+PRESENT = {  # selects each trigger's name and table
     "sqlite": "SELECT name, tbl_name FROM sqlite_master WHERE type = 'trigger'",
     "postgresql": (
         "SELECT t.tgname, t.tgrelid::regclass::text FROM pg_trigger AS t "
@@ -120,72 +132,74 @@ PRESENT = {  # the triggers that a database has, each with its table
 }
 
 Listed = Mapping[str, Iterable[str]]
-"""What a migration's ``TRIGGERS`` is: statements for each kind of database."""
+"""The type of a migration's ``TRIGGERS``: SQL statements by dialect."""
 
 
 def of_models(metadata: MetaData, dialect: str) -> dict[str, str]:
-    """Return what the models make beside their tables, in order: statements by name."""
-    found: dict[str, str] = {}
+    """Return the trigger and function DDL that the models declare, by name, in creation order."""
+    ddl_by_name: dict[str, str] = {}
 
-    def note(statement: Executable, *_: object) -> None:
+    def collect(statement: Executable, *_: object) -> None:
         if isinstance(statement, DDL):
-            written = str(statement.compile(dialect=engine.dialect)).replace("%%", "%").strip()
-            found[_name(written)] = written
+            sql = str(statement.compile(dialect=engine.dialect)).replace("%%", "%").strip()
+            ddl_by_name[_parse_name(sql)] = sql
 
-    engine = create_mock_engine(f"{DRIVERS[dialect]}://", note)
+    engine = create_mock_engine(f"{DRIVERS[dialect]}://", collect)
     metadata.create_all(engine, checkfirst=False)
-    return found
+    return ddl_by_name
 
 
-def of_migrations(listed: Iterable[Listed], dialect: str) -> dict[str, str]:
-    """Return what a database has after these migrations, the first one first."""
-    found: dict[str, str] = {}
-    for triggers in listed:
+def of_migrations(migrations: Iterable[Listed], dialect: str) -> dict[str, str]:
+    """Return the trigger and function DDL in effect after these migrations, given oldest first."""
+    ddl_by_name: dict[str, str] = {}
+    for triggers in migrations:
         for statement in triggers.get(dialect, ()):
             if statement.lstrip().startswith("DROP"):
-                found.pop(_name(statement), None)
+                ddl_by_name.pop(_parse_name(statement), None)
             else:
-                found[_name(statement)] = statement
-    return found
+                ddl_by_name[_parse_name(statement)] = statement
+    return ddl_by_name
 
 
-def names(listed: Iterable[Listed], dialect: str) -> set[str]:
-    """Return the names of everything that some migration makes or drops."""
-    return {_name(statement) for triggers in listed for statement in triggers.get(dialect, ())}
+def names(migrations: Iterable[Listed], dialect: str) -> set[str]:
+    """Return the name of every trigger and function that any migration creates or drops."""
+    return {
+        _parse_name(statement) for triggers in migrations for statement in triggers.get(dialect, ())
+    }
 
 
 def changes(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
-    """Return what a migration lists that leads from one to the other."""
-    gone = [
+    """Return the ``TRIGGERS`` statements that turn ``before`` into ``after``."""
+    drops = [
         f"DROP {'FUNCTION' if 'FUNCTION' in before[name].split('(')[0] else 'TRIGGER'} {name}"
         for name in before
         if name not in after
     ]
-    return gone + [made for name, made in after.items() if before.get(name) != made]
+    return drops + [sql for name, sql in after.items() if before.get(name) != sql]
 
 
-def take_away(connection: Connection, known: Iterable[str]) -> None:
-    """Drop the triggers with these names: no table can be rebuilt, and no row moved, with them."""
-    wanted = set(known)
-    on_table = connection.dialect.name == "postgresql"
+def take_away(connection: Connection, trigger_names: Iterable[str]) -> None:
+    """Drop the named triggers, which would block rebuilding tables and moving rows."""
+    to_drop = set(trigger_names)
+    needs_table = connection.dialect.name == "postgresql"
     for name, table in connection.execute(text(PRESENT[connection.dialect.name])).all():
-        if name in wanted:
-            where = f" ON {table}" if on_table else ""
+        if name in to_drop:
+            where = f" ON {table}" if needs_table else ""
             connection.execute(text(f"DROP TRIGGER {name}{where}"))
 
 
-def put_back(connection: Connection, wanted: Mapping[str, str], known: Iterable[str]) -> None:
-    """Make the triggers that are wanted, none of which is there, and drop what they left behind."""
+def put_back(connection: Connection, wanted: Mapping[str, str], known_names: Iterable[str]) -> None:
+    """Create the ``wanted`` triggers, which must not exist, and drop functions no longer used."""
     for statement in wanted.values():
         connection.execute(text(statement))
     if connection.dialect.name == "postgresql":
-        for name in known:
+        for name in known_names:
             if name not in wanted and name.startswith("klubba_"):
                 connection.execute(text(f"DROP FUNCTION IF EXISTS {name}()"))
 
 
-def _name(statement: str) -> str:
-    found = _NAMED.match(statement)
-    if found is None:
+def _parse_name(statement: str) -> str:
+    match = _DDL_NAME.match(statement)
+    if match is None:
         raise ValueError(f"neither a trigger nor a function: {statement}")
-    return found[3]
+    return match[3]

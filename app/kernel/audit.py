@@ -1,8 +1,9 @@
-"""What can be verified afterwards: a chain of seals, and what capabilities find wrong (O4).
+"""Tamper detection: a hash chain over append-only rows, and the packages' own checks (O4).
 
-A seal covers the rows of one table that came after its last seal: a SHA-256 of every row, and one
-of them all together with the seal before. The worker makes them, a few minutes after the rows,
-so that no writer waits for another; ADR 30 tells what that does and does not hold.
+A seal covers the rows added to one table since that table's previous seal. It holds each row's
+SHA-256, and a hash of them all together with the preceding seal. The worker creates seals a few
+minutes after the rows, so that writers never wait for each other. ADR 30 describes what this
+does and does not guarantee.
 """
 
 import hashlib
@@ -32,7 +33,7 @@ from app.kernel.words import counted, moment_words
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """Something that is not as it was left: where, and in Swedish what is wrong."""
+    """Something that has been altered: where, and what is wrong, in Swedish."""
 
     place: str  # "minutes_version 3"
     sentence: str
@@ -40,35 +41,35 @@ class Finding:
 
 @dataclass(frozen=True, slots=True)
 class Verified:
-    """What one subscriber looked at: "12 underskrifter", and what was wrong."""
+    """What one verification covered, such as "12 underskrifter", and what it found wrong."""
 
     what: str
     findings: tuple[Finding, ...] = ()
 
 
 verifications: Hook[[Session], Iterable[Verified]] = Hook("audit.verifications")
-"""Called by ``flask audit verify``; subscribers only read."""
+"""Called by ``flask audit verify``; subscribers must not write."""
 
 
 EVERY = timedelta(minutes=5)
-MOST = 20_000  # rows in one seal, 40 bytes each
+MOST = 20_000  # 40 bytes each
 _ROW = struct.Struct(">q32s")
 
 
 class AuditSeal(Base):
-    """One link of the chain: which rows of which table it covers, and what they hashed to."""
+    """One link in the chain: the rows of one table that it covers, and their hashes."""
 
     __tablename__ = "audit_seal"
 
     id: Mapped[int] = mapped_column(primary_key=True)
     covers: Mapped[str]  # the name of the table
-    columns: Mapped[list[Any]]  # those that stand, in the order in which they are hashed
+    columns: Mapped[list[Any]]  # the immutable ones, in the order they are hashed
     first_id: Mapped[int]
     last_id: Mapped[int]
     count: Mapped[int]
     row_hashes: Mapped[bytes]  # (id, SHA-256) of each row, 40 bytes
     sealed_at: Mapped[datetime]
-    previous_sha256: Mapped[str] = mapped_column(unique=True)  # two can never follow the same one
+    previous_sha256: Mapped[str] = mapped_column(unique=True)  # so the chain cannot fork
     sha256: Mapped[str]
 
 
@@ -77,7 +78,7 @@ append_only(AuditSeal, sealed=False)
 
 @dataclass(frozen=True, slots=True)
 class Head:
-    """The newest seal: worth keeping where the one who owns the database cannot reach it."""
+    """The newest seal. Worth recording somewhere that the database's owner cannot reach."""
 
     number: int
     sha256: str
@@ -91,34 +92,34 @@ def head(session: Session) -> Head | None:
 
 
 def seals(session: Session) -> list[AuditSeal]:
-    """Return the whole chain, the oldest first; the hashes of the rows are read when needed."""
+    """Return the whole chain, oldest first. The row hashes are loaded lazily."""
     statement = select(AuditSeal).order_by(AuditSeal.id).options(defer(AuditSeal.row_hashes))
     return list(session.scalars(statement))
 
 
 def seal_now_and_then(session: Session) -> None:
-    """Seal what has come since last time, when it is some minutes ago (the worker)."""
+    """Seal new rows if ``SEAL_INTERVAL`` has passed since the last seal. Run by the worker."""
     newest = head(session)
     if newest is None or clock.now() - newest.sealed_at >= EVERY:
         seal(session)
 
 
 def seal(session: Session) -> int:
-    """Seal every row that is not sealed yet; return how many, or 0 when somebody is writing.
+    """Seal all unsealed rows and return their number, or 0 if another transaction is writing.
 
-    Nothing that is written at this moment may get an earlier id afterwards: SQLite has one writer
-    at a time, and on PostgreSQL the tables are locked against writers for as long as this takes.
+    No row with a lower id may be committed afterwards. SQLite has one writer at a time, and on
+    PostgreSQL the tables are locked against writes meanwhile.
     """
-    sealed = 0
-    if _nobody_writes(session):
+    total = 0
+    if _try_lock_tables(session):
         for name in sorted(SEALED):
             while count := _seal_table(session, name):
-                sealed += count
-    return sealed
+                total += count
+    return total
 
 
-def _nobody_writes(session: Session) -> bool:
-    """Keep writers out until the commit, without waiting for those who are at it (PostgreSQL)."""
+def _try_lock_tables(session: Session) -> bool:
+    """Lock out writers until the commit (PostgreSQL). Return False rather than wait for one."""
     if session.get_bind().dialect.name != "postgresql":
         return True
     names = ", ".join(sorted(SEALED))
@@ -133,11 +134,11 @@ def _nobody_writes(session: Session) -> bool:
 
 def _seal_table(session: Session, name: str) -> int:
     table, columns = SEALED[name]
-    rows = list(hashed_rows(session, table, columns, after=last_sealed(session, name), most=MOST))
+    rows = list(hashed_rows(session, table, columns, after=last_sealed(session, name), limit=MOST))
     if not rows:
         return 0
-    before = head(session)
-    made = AuditSeal(
+    previous = head(session)
+    new_seal = AuditSeal(
         covers=name,
         columns=list(columns),
         first_id=rows[0][0],
@@ -145,48 +146,47 @@ def _seal_table(session: Session, name: str) -> int:
         count=len(rows),
         row_hashes=b"".join(_ROW.pack(*row) for row in rows),
         sealed_at=clock.now(),
-        previous_sha256=before.sha256 if before else "",
+        previous_sha256=previous.sha256 if previous else "",
     )
-    made.sha256 = seal_hash(made)
-    session.add(made)
+    new_seal.sha256 = seal_hash(new_seal)
+    session.add(new_seal)
     session.flush()
     return len(rows)
 
 
 def last_sealed(session: Session, name: str) -> int:
-    """Return the id of the last sealed row of a table, or 0."""
+    """Return the id of a table's last sealed row, or 0."""
     newest = select(func.max(AuditSeal.last_id)).where(AuditSeal.covers == name)
     return session.scalar(newest) or 0
 
 
 def unsealed(session: Session) -> int:
-    """Return how many rows no seal covers yet."""
-    found = 0
+    total = 0
     for name, (table, _) in sorted(SEALED.items()):
-        rows = select(func.count()).select_from(table)
-        found += session.scalar(rows.where(table.c.id > last_sealed(session, name))) or 0
-    return found
+        statement = select(func.count()).select_from(table)
+        total += session.scalar(statement.where(table.c.id > last_sealed(session, name))) or 0
+    return total
 
 
-def row_hashes(made: AuditSeal) -> dict[int, bytes]:
-    """Return {id: SHA-256} of the rows of a seal; a broken list gives what can be read of it."""
-    whole = len(made.row_hashes) // _ROW.size * _ROW.size
-    return dict(_ROW.iter_unpack(made.row_hashes[:whole]))
+def row_hashes(seal: AuditSeal) -> dict[int, bytes]:
+    """Return a seal's {row id: SHA-256}, ignoring a truncated last entry."""
+    length = len(seal.row_hashes) // _ROW.size * _ROW.size
+    return dict(_ROW.iter_unpack(seal.row_hashes[:length]))
 
 
-def seal_hash(made: AuditSeal) -> str:
-    """Return the SHA-256 in hex that a seal with these values has."""
-    said = [
-        made.previous_sha256,
-        made.covers,
-        list(made.columns),
-        made.first_id,
-        made.last_id,
-        made.count,
-        plain(made.sealed_at),
-        hashlib.sha256(made.row_hashes).hexdigest(),
+def seal_hash(seal: AuditSeal) -> str:
+    """Compute the SHA-256, in hex, that the seal should have."""
+    values = [
+        seal.previous_sha256,
+        seal.covers,
+        list(seal.columns),
+        seal.first_id,
+        seal.last_id,
+        seal.count,
+        plain(seal.sealed_at),
+        hashlib.sha256(seal.row_hashes).hexdigest(),
     ]
-    return digest(said).hex()
+    return digest(values).hex()
 
 
 def hashed_rows(
@@ -195,30 +195,34 @@ def hashed_rows(
     columns: Sequence[str],
     *,
     after: int = 0,
-    most: int | None = None,
+    limit: int | None = None,
 ) -> Iterator[tuple[int, bytes]]:
-    """Give (id, SHA-256) of the rows after an id, in order; the same on both databases."""
+    """Yield (id, SHA-256) for the rows after an id, in order. The same on both databases."""
     dialect = session.get_bind().dialect.name
-    asked = [as_stored(table.c[name], dialect) for name in columns]
+    raw_columns = [as_stored(table.c[name], dialect) for name in columns]
     statement = (
-        select(table.c.id, *asked).where(table.c.id > after).order_by(table.c.id).limit(most)
+        select(table.c.id, *raw_columns).where(table.c.id > after).order_by(table.c.id).limit(limit)
     )
     for row_id, *values in session.connection().execute(statement):
         yield row_id, digest([plain(value) for value in values])
 
 
-def as_stored(asked: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
-    """Ask for what lies there, so that no value that the program refuses stops the check."""
-    if isinstance(asked.type, JSON):
-        return in_sql(asked, Text)
-    kind = asked.type
-    if dialect == "sqlite" or getattr(kind, "enums", None) or isinstance(kind, LetterText):
-        return type_coerce(asked, Text)
-    return asked
+def as_stored(column: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
+    """Select a column without type conversion, so that an invalid value cannot stop a check."""
+    if isinstance(column.type, JSON):
+        return in_sql(column, Text)
+    column_type = column.type
+    if (
+        dialect == "sqlite"
+        or getattr(column_type, "enums", None)
+        or isinstance(column_type, LetterText)
+    ):
+        return type_coerce(column, Text)
+    return column
 
 
 def plain(value: Any) -> Any:
-    """Return a value as SQLite keeps it, so that both databases give the same hash."""
+    """Convert a value to the form SQLite stores, so that both databases give the same hash."""
     if isinstance(value, bool):
         return int(value)
     if isinstance(value, datetime):
@@ -228,20 +232,20 @@ def plain(value: Any) -> Any:
     return value.isoformat() if isinstance(value, date) else value
 
 
-def digest(said: list[Any]) -> bytes:
-    """Return the SHA-256 of plain values."""
-    written = json.dumps(said, ensure_ascii=False, separators=(",", ":"), default=repr)
-    return hashlib.sha256(written.encode("utf-8", "surrogatepass")).digest()
+def digest(values: list[Any]) -> bytes:
+    """Return the SHA-256 of a list of normalized values."""
+    serialized = json.dumps(values, ensure_ascii=False, separators=(",", ":"), default=repr)
+    return hashlib.sha256(serialized.encode("utf-8", "surrogatepass")).digest()
 
 
 log = logging.getLogger(__name__)
 
-NIGHT = 2  # the hour in Sweden from which the check of the day is made
-SHOWN = 20  # rows of one table that are named one by one
+NIGHT = 2  # Swedish time; the check runs at or after this hour
+SHOWN = 20  # the rest are only counted
 
 
 class AuditCheck(Base):
-    """One verification: when, what was looked at, what was wrong, and the newest seal then."""
+    """A saved verification: when it ran, what it covered and found, and the newest seal then."""
 
     __tablename__ = "audit_check"
 
@@ -259,7 +263,7 @@ append_only(AuditCheck)
 
 @dataclass(frozen=True, slots=True)
 class AuditReport:
-    """What a verification looked at and found, and the newest seal."""
+    """What a verification covered and found, and the newest seal."""
 
     looked: tuple[str, ...]
     findings: tuple[Finding, ...]
@@ -268,42 +272,44 @@ class AuditReport:
 
 
 def verify(session: Session) -> AuditReport:
-    """Verify the log and everything that capabilities subscribe; writes nothing."""
-    begun = monotonic()
-    found = [*verify_chain(session), *_verified_by_others(session)]
+    """Verify the chain and run every package's verifications. Read-only."""
+    started = monotonic()
+    verified = [*verify_chain(session), *_run_package_verifications(session)]
     return AuditReport(
-        looked=tuple(one.what for one in found),
-        findings=tuple(finding for one in found for finding in one.findings),
+        looked=tuple(check.what for check in verified),
+        findings=tuple(finding for check in verified for finding in check.findings),
         head=head(session),
-        milliseconds=round((monotonic() - begun) * 1000),
+        milliseconds=round((monotonic() - started) * 1000),
     )
 
 
-def _verified_by_others(session: Session) -> Iterator[Verified]:
-    """Ask every subscriber; one that cannot even read what it is to verify has found something."""
+def _run_package_verifications(session: Session) -> Iterator[Verified]:
+    """Run every subscriber. One that fails to read its data counts as a finding."""
     for subscriber in verifications:
         try:
             with session.begin_nested():
-                found = list(subscriber(session))
-        except Exception as error:  # what was tampered with may raise anything
+                verified = list(subscriber(session))
+        except Exception as error:  # tampered data may raise anything
             place = subscriber.__module__.removeprefix("app.")
             log.warning("%s gick inte att kontrollera.", place, exc_info=error)
             sentence = f"Uppgifterna går inte att läsa: {type(error).__name__}."
-            found = [Verified("en kontroll som inte gick att göra", (Finding(place, sentence),))]
-        yield from found
+            verified = [Verified("en kontroll som inte gick att göra", (Finding(place, sentence),))]
+        yield from verified
 
 
 def verify_chain(session: Session) -> list[Verified]:
     """Recompute every seal and every sealed row."""
     chain = seals(session)
-    links = Verified(f"{len(chain)} förseglingar", tuple(_broken_links(chain)))
-    sealed: dict[str, list[AuditSeal]] = {}
-    for made in sorted(chain, key=lambda made: made.covers):
-        sealed.setdefault(made.covers, []).append(made)
-    tables = counted(len(sealed), "1 tabell", "tabeller")
-    count = sum(made.count for made in chain)
+    links = Verified(f"{len(chain)} förseglingar", tuple(_find_broken_links(chain)))
+    seals_by_table: dict[str, list[AuditSeal]] = {}
+    for seal in sorted(chain, key=lambda seal: seal.covers):
+        seals_by_table.setdefault(seal.covers, []).append(seal)
+    tables = counted(len(seals_by_table), "1 tabell", "tabeller")
+    count = sum(seal.count for seal in chain)
     findings = [
-        found for name, own in sealed.items() for found in _verify_table(session, name, own)
+        finding
+        for name, table_seals in seals_by_table.items()
+        for finding in _verify_table(session, name, table_seals)
     ]
     return [
         links,
@@ -312,62 +318,72 @@ def verify_chain(session: Session) -> list[Verified]:
     ]
 
 
-def _broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
-    previous = ""
-    for made in chain:
-        place = f"audit_seal {made.id}"
-        if made.sha256 != seal_hash(made):
+def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
+    previous_sha256 = ""
+    for seal in chain:
+        place = f"audit_seal {seal.id}"
+        if seal.sha256 != seal_hash(seal):
             yield Finding(place, "Förseglingen är ändrad: den stämmer inte med sin kontrollsumma.")
-        if made.previous_sha256 != previous:
+        if seal.previous_sha256 != previous_sha256:
             yield Finding(
                 place, "Kedjan är bruten: förseglingen före den här är borttagen eller ändrad."
             )
-        previous = made.sha256
+        previous_sha256 = seal.sha256
 
 
 def _verify_table(session: Session, name: str, chain: list[AuditSeal]) -> list[Finding]:
     if name not in SEALED:
         return [Finding(name, "Tabellen är förseglad men finns inte längre.")]
-    findings = list(_changed_rows(session, SEALED[name][0], chain))
-    more = len(findings) - SHOWN
-    if more > 0:
-        rest = Finding(name, f"Ytterligare {more} rader i tabellen är ändrade.")
-        findings = [*findings[:SHOWN], rest]
+    findings = list(_find_changed_rows(session, SEALED[name][0], chain))
+    omitted = len(findings) - SHOWN
+    if omitted > 0:
+        summary = Finding(name, f"Ytterligare {omitted} rader i tabellen är ändrade.")
+        findings = [*findings[:SHOWN], summary]
     return findings
 
 
-def _changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -> Iterator[Finding]:
-    """Name every row that is changed, taken away or put in among the sealed ones."""
-    last = 0
-    # A table may have got or lost a column between two seals.
-    for columns, alike in groupby(chain, key=lambda made: made.columns):
-        part = list(alike)
-        sealed = {row: (digest, made) for made in part for row, digest in row_hashes(made).items()}
-        present = hashed_rows(session, table, columns, after=last)
-        last = max(last, *(made.last_id for made in part))
-        for row_id, digest in present:
-            if row_id > last:
+def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -> Iterator[Finding]:
+    """Report every row that was changed, deleted or inserted among the sealed ones."""
+    last_id = 0
+    # A table may have gained or lost a column between two seals.
+    for columns, group in groupby(chain, key=lambda seal: seal.columns):
+        group_seals = list(group)
+        sealed_rows = {
+            row: (row_hash, seal)
+            for seal in group_seals
+            for row, row_hash in row_hashes(seal).items()
+        }
+        current_hashes = hashed_rows(session, table, columns, after=last_id)
+        last_id = max(last_id, *(seal.last_id for seal in group_seals))
+        for row_id, row_hash in current_hashes:
+            if row_id > last_id:
                 break
-            wanted = sealed.pop(row_id, None)
-            if wanted is None:
-                yield _finding(table, row_id, "är inlagd bland rader som redan var förseglade.")
-            elif wanted[0] != digest:
-                yield _finding(table, row_id, f"är ändrad sedan den förseglades {_day(wanted[1])}.")
-        for row_id, (_, made) in sealed.items():
-            yield _finding(table, row_id, f"är borttagen sedan den förseglades {_day(made)}.")
+            expected = sealed_rows.pop(row_id, None)
+            if expected is None:
+                yield _row_finding(table, row_id, "är inlagd bland rader som redan var förseglade.")
+            elif expected[0] != row_hash:
+                yield _row_finding(
+                    table,
+                    row_id,
+                    f"är ändrad sedan den förseglades {_format_sealed_at(expected[1])}.",
+                )
+        for row_id, (_, seal) in sealed_rows.items():
+            yield _row_finding(
+                table, row_id, f"är borttagen sedan den förseglades {_format_sealed_at(seal)}."
+            )
 
 
-def _finding(table: Table, row_id: int, what: str) -> Finding:
-    return Finding(f"{table.name} {row_id}", f"Raden {what}")
+def _row_finding(table: Table, row_id: int, problem: str) -> Finding:
+    return Finding(f"{table.name} {row_id}", f"Raden {problem}")
 
 
-def _day(made: AuditSeal) -> str:
-    return moment_words(made.sealed_at)
+def _format_sealed_at(seal: AuditSeal) -> str:
+    return moment_words(seal.sealed_at)
 
 
 def keep(session: Session, report: AuditReport) -> AuditCheck:
-    """Keep the result of a verification, for the page and for the task of the office."""
-    made = AuditCheck(
+    """Save a verification's result, for the status page and the office's task list."""
+    check = AuditCheck(
         checked_at=clock.now(),
         milliseconds=report.milliseconds,
         looked=list(report.looked),
@@ -375,30 +391,30 @@ def keep(session: Session, report: AuditReport) -> AuditCheck:
         seal_number=report.head.number if report.head else None,
         seal_sha256=report.head.sha256 if report.head else "",
     )
-    session.add(made)
+    session.add(check)
     session.flush()
-    return made
+    return check
 
 
 def last_check(session: Session) -> AuditCheck | None:
-    """Return the newest kept verification, or None before the first."""
+    """Return the most recently saved verification, or None."""
     return session.scalar(select(AuditCheck).order_by(AuditCheck.id.desc()).limit(1))
 
 
 def check_at_night() -> None:
-    """Verify everything once a night and keep the result (the worker)."""
-    with db.new_session(read_only=True) as reading:
-        if not _due(last_check(reading)):
+    """Verify everything once a night and save the result. Run by the worker."""
+    with db.new_session(read_only=True) as read_session:
+        if not _is_check_due(last_check(read_session)):
             return
-        report = verify(reading)
+        report = verify(read_session)
     for finding in report.findings:
         log.error("Kontrollen av loggen: %s: %s", finding.place, finding.sentence)
     with db.own_transaction() as session:
         keep(session, report)
 
 
-def _due(last: AuditCheck | None) -> bool:
-    if last is None:
+def _is_check_due(previous_check: AuditCheck | None) -> bool:
+    if previous_check is None:
         return True
     now = clock.local()
-    return clock.day_of(last.checked_at) < now.date() and now.hour >= NIGHT
+    return clock.day_of(previous_check.checked_at) < now.date() and now.hour >= NIGHT

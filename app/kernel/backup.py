@@ -1,8 +1,8 @@
-"""A consistent copy of database and files, taken while people write; and putting it back.
+"""Take a consistent backup of the database and files while users write, and restore one.
 
-The database is copied first, at one moment; then the files, which never change and were on disk
-before any row named them, so that every row of the copy finds its file. The copy is made under
-another name and gets its own when it is whole.
+The database is snapshotted first and the files are copied afterwards. Files are immutable and
+are on disk before any row refers to them, so every row in the snapshot finds its file. The
+backup is built under a temporary name and renamed when it is complete.
 """
 
 import fcntl
@@ -30,85 +30,87 @@ from app.kernel.settings import settings
 from app.kernel.words import moment_words
 
 FILES = "files"
-_LENGTH = 64  # of a SHA-256 in hex
+_SHA256_LENGTH = 64  # in hex
 
 
 def stored(folder: Path) -> list[Path]:
-    """Return the files of a storage, without what is just being written."""
-    return sorted(path for path in folder.glob("??/*") if len(path.name) == _LENGTH)
+    """List the files in a storage directory, except those still being written."""
+    return sorted(path for path in folder.glob("??/*") if len(path.name) == _SHA256_LENGTH)
 
 
 def named(connection: Connection) -> dict[str, str]:
-    """Return every file that a row names, {SHA-256: what a person calls it}.
+    """Return {SHA-256: filename} for every file that a row refers to.
 
-    The columns are those that the models mark with ``NAMES_FILES``, as far as this database,
-    which may be of an older version, has them.
+    Reads the columns marked with ``FILE_REFERENCE`` that exist in this database, which may have an
+    older schema.
     """
-    there = inspect(connection)
-    tables = set(there.get_table_names())
-    found: dict[str, str] = {}
+    inspector = inspect(connection)
+    tables = set(inspector.get_table_names())
+    filenames: dict[str, str] = {}
     for table in Base.metadata.tables.values():
         marked = [column.name for column in table.columns if column.info.get(storage.NAMES_FILES)]
         if not marked or table.name not in tables:
             continue
-        present = {column["name"] for column in there.get_columns(table.name)}
+        present = {column["name"] for column in inspector.get_columns(table.name)}
         for name in present.intersection(marked):
-            for sha256, called in _names(connection, table, name):
-                found[sha256] = found.get(sha256) or called
-    return found
+            for sha256, filename in _read_file_references(connection, table, name):
+                filenames[sha256] = filenames.get(sha256) or filename
+    return filenames
 
 
-def _names(connection: Connection, table: Table, name: str) -> Iterator[tuple[str, str]]:
-    """Give the files in a column, which holds a SHA-256 or a list of {"sha256", "filename"}."""
-    column = table.c[name]
+def _read_file_references(
+    connection: Connection, table: Table, column_name: str
+) -> Iterator[tuple[str, str]]:
+    """Yield (SHA-256, filename) from a column of hashes or of {"sha256", "filename"} lists."""
+    column = table.c[column_name]
     if isinstance(column.type, sa.JSON):
-        written = sa.cast(column, sa.Text)
-        for (value,) in connection.execute(select(written).where(written != "[]").distinct()):
+        as_text = sa.cast(column, sa.Text)
+        for (value,) in connection.execute(select(as_text).where(as_text != "[]").distinct()):
             for file in json.loads(value) or ():
                 yield file["sha256"], file.get("filename", "")
     elif "filename" in table.c:
-        for sha256, called in connection.execute(select(column, table.c.filename).distinct()):
-            yield sha256, called
+        for sha256, filename in connection.execute(select(column, table.c.filename).distinct()):
+            yield sha256, filename
     else:
         for (sha256,) in connection.execute(select(column).distinct()):
             yield sha256, ""
 
 
 def copy(source: Path, target: Path, names: list[str]) -> Iterator[tuple[str, bool]]:
-    """Copy files between two storages; give each name and whether it is what the name says.
+    """Copy files between storage directories, yielding each name and whether the copy is intact.
 
-    What is there and whole already is left, so that a copying that was cut off can go on.
+    Intact files already in the target are skipped, so an interrupted copy can resume.
     """
     for name in names:
-        kept = storage.place(target, name)
-        if not (kept.exists() and storage.is_whole(kept)):
-            storage.make_directory(kept.parent)
+        destination = storage.place(target, name)
+        if not (destination.exists() and storage.is_whole(destination)):
+            storage.make_directory(destination.parent)
             with storage.place(source, name).open("rb") as file:
-                storage.write_file(kept, file)
-        yield name, storage.is_whole(kept)
+                storage.write_file(destination, file)
+        yield name, storage.is_whole(destination)
     for folder in {storage.place(target, name).parent for name in names}:
         storage.flush_names(folder)
 
 
 def copy_beside(source: Path, target: Path, pattern: str) -> None:
-    """Copy a directory's files of one kind, beside those that are there already."""
+    """Copy the files that match a pattern, without overwriting any."""
     for path in sorted(source.rglob(pattern)):
-        kept = target / path.relative_to(source)
-        if not kept.exists():
-            storage.make_directory(kept.parent)
-            storage.write_file(kept, path.read_bytes())
-            storage.flush_names(kept.parent)
+        destination = target / path.relative_to(source)
+        if not destination.exists():
+            storage.make_directory(destination.parent)
+            storage.write_file(destination, path.read_bytes())
+            storage.flush_names(destination.parent)
 
 
-def refuse_newer(version: str) -> None:
-    """Refuse a schema that this version of the program does not know.
+def refuse_newer(revision: str) -> None:
+    """Reject a schema revision that this version of the program does not know.
 
     Raises:
-        BackupRefused: with what to do.
+        BackupError: with advice.
     """
-    if version and version not in _numbers():
+    if revision and revision not in _list_revisions():
         raise BackupRefused(
-            f"Databasen är gjord av en nyare version av programmet (schema {version}). "
+            f"Databasen är gjord av en nyare version av programmet (schema {revision}). "
             "Uppgradera programmet först."
         )
 
@@ -120,8 +122,8 @@ def upgrade(engine: Engine) -> None:
     schema.migrate(engine)
 
 
-def _numbers() -> list[str]:
-    """Return the number of every migration, the newest first."""
+def _list_revisions() -> list[str]:
+    """Return every migration's revision, newest first."""
     from alembic.script import ScriptDirectory  # noqa: PLC0415
 
     script = ScriptDirectory.from_config(schema.alembic_config("sqlite://"))
@@ -129,19 +131,19 @@ def _numbers() -> list[str]:
 
 
 MANIFEST = "manifest.json"
-# The association's own key and authority, when it has made them itself, and its Word templates.
+# The association's self-generated key and certificate authority, if any, and its Word templates.
 KEYS, TEMPLATES = "seal", "docs_templates"
 BESIDE = {KEYS: "*.pem", TEMPLATES: "*.docx"}
 FORMAT = 1
-LAST = "last-backup.json"  # among the files of the installation: when and where to
-_UNFINISHED = "-ofardig-"
-_JUST_WRITTEN = 60  # seconds
-_NAMED = 20  # missing files that are named
+LAST = "last-backup.json"  # in the storage directory: the time and target
+_STAGING_MARKER = "-ofardig-"
+_GRACE_PERIOD = 60  # seconds
+_MAX_MISSING_LISTED = 20
 
 
 @dataclass(frozen=True, slots=True)
 class Manifest:
-    """What a backup holds: SHA-256 of every part, numbers of rows, the newest seal then."""
+    """A backup's contents: the SHA-256 of each part, row counts, and the newest seal."""
 
     format: int
     taken_at: str
@@ -150,111 +152,118 @@ class Manifest:
     rows: dict[str, int]
     seal: str  # the SHA-256 of the newest seal
     files: list[str]  # each is named by its own SHA-256
-    damaged: list[str]  # those that were not what their names say already when copied
-    missing: list[str] = field(default_factory=list)  # named by a row, and lost before the copy
-    schema: str = ""  # the migration that the database had come to
+    damaged: list[str]  # already corrupt when they were copied
+    missing: list[str] = field(default_factory=list)  # referred to by a row, but already lost
+    schema: str = ""  # the database's migration revision
 
 
 def back_up(
     engine: Engine, storage_dir: Path, target: Path, *, allow_missing: bool = False
 ) -> Manifest:
-    """Make a backup in the new directory ``target`` and return its manifest.
+    """Create a backup in the new directory ``target`` and return its manifest.
 
     Raises:
-        BackupRefused: when the target exists, a file that a row names is not there (unless
-            ``allow_missing``), or a program that is needed is missing.
+        BackupError: if the target exists, a file that a row refers to is missing (unless
+            ``allow_missing``), or a required program is not installed.
     """
     if os.path.lexists(target):
         raise BackupRefused(f"{target} finns redan. Ange en plats som inte finns.")
     backup_database.refuse_without_data(engine)
     storage.make_directory(target.absolute().parent)
-    with _unfinished(target.absolute()) as folder:
-        made = _fill(engine, storage_dir, folder, allow_missing=allow_missing)
+    with _staging_directory(target.absolute()) as folder:
+        manifest = _write_backup(engine, storage_dir, folder, allow_missing=allow_missing)
         storage.flush_names(folder)
     storage.flush_names(target.absolute().parent)
-    _note(storage_dir, made, target.absolute())
-    return made
+    _record_last_backup(storage_dir, manifest, target.absolute())
+    return manifest
 
 
 @contextmanager
-def _unfinished(target: Path) -> Iterator[Path]:
-    """Give a directory that gets the target's name when all went well, and goes when it did not.
+def _staging_directory(target: Path) -> Iterator[Path]:
+    """Yield a directory that is renamed to ``target`` on success and removed on failure.
 
-    It is locked for as long as the process lives, so that the next backup knows what a killed one
-    left behind.
+    It is locked while this process lives, so that the next backup can recognize and remove what a
+    killed one left behind.
     """
-    for left in target.parent.glob(f".*{_UNFINISHED}*"):
-        with _locked(left) as dead:
-            if dead and time.time() - left.stat().st_mtime > _JUST_WRITTEN:
-                shutil.rmtree(left, ignore_errors=True)
-    folder = Path(tempfile.mkdtemp(prefix=f".{target.name}{_UNFINISHED}", dir=target.parent))
+    for leftover in target.parent.glob(f".*{_STAGING_MARKER}*"):
+        with _try_lock(leftover) as is_abandoned:
+            if is_abandoned and time.time() - leftover.stat().st_mtime > _GRACE_PERIOD:
+                shutil.rmtree(leftover, ignore_errors=True)
+    folder = Path(tempfile.mkdtemp(prefix=f".{target.name}{_STAGING_MARKER}", dir=target.parent))
     try:
-        with _locked(folder):
+        with _try_lock(folder):
             yield folder
-        folder.rename(target)  # without the lock: some shares rename nothing that is open
+        folder.rename(target)  # after unlocking: some shares cannot rename an open directory
     except BaseException:
         shutil.rmtree(folder, ignore_errors=True)
         raise
 
 
 @contextmanager
-def _locked(folder: Path) -> Iterator[bool]:
-    """Lock a directory if nobody has; where the disk knows no locks, nobody is thought dead."""
-    handle = os.open(folder, os.O_RDONLY)
+def _try_lock(folder: Path) -> Iterator[bool]:
+    """Try to lock a directory. Yields False if it is held, or if the disk has no locks."""
+    descriptor = os.open(folder, os.O_RDONLY)
     try:
-        fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
         yield False
     else:
         yield True
     finally:
-        os.close(handle)
+        os.close(descriptor)
 
 
-def _fill(engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: bool) -> Manifest:
+def _write_backup(
+    engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: bool
+) -> Manifest:
     taken_at = clock.now().isoformat()
-    with backup_database.snapshot(engine, folder) as (connection, name):
-        rows, seal = backup_database.rows(connection), _seal(connection)
-        version = schema.number(connection)
-        files = named(connection)
-    kept = [path.name for path in stored(storage_dir)]
-    missing = sorted(set(files).difference(kept))
+    with backup_database.snapshot(engine, folder) as (connection, database_name):
+        row_counts, seal = backup_database.rows(connection), _seal(connection)
+        revision = schema.number(connection)
+        filenames = named(connection)
+    stored_names = [path.name for path in stored(storage_dir)]
+    missing = sorted(set(filenames).difference(stored_names))
     if missing and not allow_missing:
-        raise BackupRefused(_missing(storage_dir, [(one, files[one]) for one in missing]))
+        raise BackupRefused(
+            _format_missing_files(storage_dir, [(sha256, filenames[sha256]) for sha256 in missing])
+        )
     storage.make_directory(folder / FILES)
-    copied = dict(copy(storage_dir, folder / FILES, kept))
-    for kind, place in _beside(storage_dir):
-        copy_beside(place, folder / kind, BESIDE[kind])
-    storage.close_to_others(folder / name)
-    made = Manifest(
+    copied = dict(copy(storage_dir, folder / FILES, stored_names))
+    for kind, directory in _extra_directories(storage_dir):
+        copy_beside(directory, folder / kind, BESIDE[kind])
+    storage.close_to_others(folder / database_name)
+    manifest = Manifest(
         format=FORMAT,
         taken_at=taken_at,
-        database=name,
-        sha256=_digest(folder / name, flush=True),
-        rows=rows,
+        database=database_name,
+        sha256=_digest(folder / database_name, flush=True),
+        rows=row_counts,
         seal=seal,
         files=sorted(copied),
-        damaged=sorted(file for file, whole in copied.items() if not whole),
+        damaged=sorted(file for file, is_intact in copied.items() if not is_intact),
         missing=missing,
-        schema=version,
+        schema=revision,
     )
-    storage.write_file(folder / MANIFEST, json.dumps(asdict(made), ensure_ascii=False).encode())
-    return made
+    storage.write_file(folder / MANIFEST, json.dumps(asdict(manifest), ensure_ascii=False).encode())
+    return manifest
 
 
-def _beside(storage_dir: Path) -> list[tuple[str, Path]]:
-    """Return where an installation keeps what is neither rows nor stored files."""
+def _extra_directories(storage_dir: Path) -> list[tuple[str, Path]]:
+    """Return the directories to back up besides the database and the stored files."""
     return [(KEYS, storage_dir.parent / KEYS), (TEMPLATES, data_home() / TEMPLATES)]
 
 
-def _missing(storage_dir: Path, files: list[tuple[str, str]]) -> str:
-    told = [f"  {called or 'PDF-kopia'} ({sha256})" for sha256, called in files[:_NAMED]]
-    if (more := len(files) - _NAMED) > 0:
-        told.append(f"  och {more} till")
+def _format_missing_files(storage_dir: Path, files: list[tuple[str, str]]) -> str:
+    lines = [
+        f"  {filename or 'PDF-kopia'} ({sha256})"
+        for sha256, filename in files[:_MAX_MISSING_LISTED]
+    ]
+    if (omitted := len(files) - _MAX_MISSING_LISTED) > 0:
+        lines.append(f"  och {omitted} till")
     return "\n".join(
         [
             f"{len(files)} filer som databasen nämner finns inte i {storage_dir}:",
-            *told,
+            *lines,
             "Är KLUBBA_FILES rätt? Är filerna förlorade: hämta dem ur en äldre säkerhetskopia.",
             "Kopian kan tas utan dem med --allow-missing.",
         ]
@@ -267,24 +276,28 @@ def _seal(connection: Connection) -> str:
     return connection.scalar(newest) or ""
 
 
-def _note(storage_dir: Path, made: Manifest, target: Path) -> None:
-    """Remember the backup where the installation has its files, for those who ask how it is."""
-    told = {"taken_at": made.taken_at, "target": str(target), "missing": len(made.missing)}
-    with suppress(OSError):  # the backup itself is whole
+def _record_last_backup(storage_dir: Path, manifest: Manifest, target: Path) -> None:
+    """Record the backup in the storage directory, for the health check."""
+    summary = {
+        "taken_at": manifest.taken_at,
+        "target": str(target),
+        "missing": len(manifest.missing),
+    }
+    with suppress(OSError):  # the backup itself has succeeded
         storage.make_directory(storage_dir)
-        storage.write_file(storage_dir / LAST, json.dumps(told).encode())
+        storage.write_file(storage_dir / LAST, json.dumps(summary).encode())
 
 
 def read(source: Path) -> Manifest:
-    """Return the manifest of a backup.
+    """Read a backup's manifest.
 
     Raises:
-        BackupRefused: when there is none that can be read.
+        BackupError: if it is missing or unreadable, or comes from an incompatible version.
     """
-    known = {one.name for one in fields(Manifest)}
+    known_keys = {manifest_field.name for manifest_field in fields(Manifest)}
     try:
-        found: dict[str, Any] = json.loads((source / MANIFEST).read_text("utf-8"))
-        manifest = Manifest(**{key: value for key, value in found.items() if key in known})
+        parsed: dict[str, Any] = json.loads((source / MANIFEST).read_text("utf-8"))
+        manifest = Manifest(**{key: value for key, value in parsed.items() if key in known_keys})
     except (OSError, ValueError, TypeError, AttributeError):
         raise BackupRefused(f"{source} är ingen säkerhetskopia.") from None
     if manifest.format != FORMAT:
@@ -294,34 +307,34 @@ def read(source: Path) -> Manifest:
 
 
 def faults(source: Path, manifest: Manifest) -> list[str]:
-    """Return in Swedish everything in a backup that is not as the manifest says."""
-    found = []
+    """Describe, in Swedish, everything in a backup that does not match its manifest."""
+    problems = []
     database = source / manifest.database
     if not database.is_file() or _digest(database) != manifest.sha256:
-        found.append("Databasen i säkerhetskopian är skadad.")
+        problems.append("Databasen i säkerhetskopian är skadad.")
     for name in manifest.files:
         path = storage.place(source / FILES, name)
         if not path.is_file():
-            found.append(f"Filen {name} saknas i säkerhetskopian.")
+            problems.append(f"Filen {name} saknas i säkerhetskopian.")
         elif name not in manifest.damaged and _digest(path) != name:
-            found.append(f"Filen {name} i säkerhetskopian är skadad.")
-    return found
+            problems.append(f"Filen {name} i säkerhetskopian är skadad.")
+    return problems
 
 
 def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
-    """Put a backup back where there is nothing yet, upgraded to today's schema.
+    """Restore a backup into an empty installation and migrate it to the current schema.
 
-    The files come first, so that a database that is there finds every file. What was cut off can
-    be run again: the files that came are left, and the database comes whole or not at all.
+    The files come first, so that a restored database finds all of them. An interrupted restore can
+    be run again: files already copied are kept, and the database is restored atomically.
 
     Raises:
-        BackupRefused: when something else is there already, or the backup is damaged.
+        BackupError: if the installation is not empty, or the backup is damaged.
     """
     manifest = read(source)
-    there = {path.name for path in stored(storage_dir)}
-    if others := there.difference(manifest.files):
+    existing = {path.name for path in stored(storage_dir)}
+    if unrelated := existing.difference(manifest.files):
         raise BackupRefused(
-            f"Det finns redan filer i {storage_dir}, {len(others)} som inte hör till kopian. "
+            f"Det finns redan filer i {storage_dir}, {len(unrelated)} som inte hör till kopian. "
             "Ange en tom mapp."
         )
     backup_database.refuse_unless_empty(engine)
@@ -330,12 +343,12 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
             "Kopian är av en PostgreSQL-databas. Återställ den i en sådan, och flytta den sedan "
             f"med {COMMAND} db copy."
         )
-    if found := faults(source, manifest):
-        raise BackupRefused("\n".join(found))
+    if problems := faults(source, manifest):
+        raise BackupRefused("\n".join(problems))
     for _ in copy(source / FILES, storage_dir, manifest.files):
         pass
-    for kind, place in _beside(storage_dir):
-        copy_beside(source / kind, place, BESIDE[kind])
+    for kind, directory in _extra_directories(storage_dir):
+        copy_beside(source / kind, directory, BESIDE[kind])
     try:
         _restore_database(engine, source / manifest.database, manifest)
     except BaseException:
@@ -344,33 +357,33 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
     return manifest
 
 
-def _restore_database(engine: Engine, copy: Path, manifest: Manifest) -> None:
+def _restore_database(engine: Engine, backup_file: Path, manifest: Manifest) -> None:
     if manifest.database == backup_database.SQLITE and engine.dialect.name != "sqlite":
         with tempfile.TemporaryDirectory() as folder:
-            file = Path(folder) / copy.name
-            backup_database.fill(file, copy)
-            old = make_engine(f"sqlite:///{file}")
-            upgrade(old)
-            copy_all(old, engine)
-            old.dispose()
+            file = Path(folder) / backup_file.name
+            backup_database.fill(file, backup_file)
+            sqlite_engine = make_engine(f"sqlite:///{file}")
+            upgrade(sqlite_engine)
+            copy_all(sqlite_engine, engine)
+            sqlite_engine.dispose()
         return
-    backup_database.restore(engine, copy)
-    plain = sa.create_engine(engine.url)
-    with plain.connect() as connection:
-        found, version = backup_database.rows(connection), schema.number(connection)
-    plain.dispose()
-    if found != manifest.rows:
+    backup_database.restore(engine, backup_file)
+    plain_engine = sa.create_engine(engine.url)
+    with plain_engine.connect() as connection:
+        row_counts, revision = backup_database.rows(connection), schema.number(connection)
+    plain_engine.dispose()
+    if row_counts != manifest.rows:
         raise BackupRefused("Den återställda databasen har inte lika många rader som kopian.")
-    if version:
-        refuse_newer(version)
+    if revision:
+        refuse_newer(revision)
         upgrade(engine)
 
 
 def copy_all(source: Engine, target: Engine) -> dict[str, backup_moving.Print]:
-    """Fill an empty database, of either kind, with all that another holds.
+    """Copy a whole database into an empty one, which may be of the other dialect.
 
     Raises:
-        BackupRefused: when the target is not empty, or the two are not equal afterwards.
+        BackupError: if the target is not empty, or the two differ afterwards.
     """
     backup_database.refuse_without_data(source)
     backup_database.refuse_unless_empty(target)
@@ -399,18 +412,18 @@ _ADVICE = "Låt datorn ta en varje natt, till en annan disk (docs/backup.md)."
 
 
 def last_backup() -> Iterator[Condition]:
-    """Say when the newest backup was taken, and whether something was missing in it."""
+    """Report when the latest backup was taken, and whether it lacked any files."""
     try:
-        told = json.loads((settings().storage_dir / LAST).read_text("utf-8"))
-        taken_at = datetime.fromisoformat(told["taken_at"])
+        summary = json.loads((settings().storage_dir / LAST).read_text("utf-8"))
+        taken_at = datetime.fromisoformat(summary["taken_at"])
     except FileNotFoundError:
         state = HealthState.WARNING if settings().production else HealthState.RIGHT
         yield Condition(PART, state, f"Ingen har tagits med {COMMAND} backup.", _ADVICE)
         return
     except OSError as error:
-        why = storage.trouble(error) or storage.DiskTrouble.BROKEN
-        sentence = f"Det går inte att se när den togs. {why.sentence}"
-        yield Condition(PART, HealthState.WARNING, sentence, why.advice)
+        problem = storage.trouble(error) or storage.DiskTrouble.BROKEN
+        sentence = f"Det går inte att se när den togs. {problem.sentence}"
+        yield Condition(PART, HealthState.WARNING, sentence, problem.advice)
         return
     except (ValueError, KeyError, TypeError) as error:
         yield Condition(
@@ -418,11 +431,11 @@ def last_backup() -> Iterator[Condition]:
         )
         return
     when = moment_words(taken_at)
-    sentence = f"Den senaste togs {when} och ligger i {told['target']}."
+    sentence = f"Den senaste togs {when} och ligger i {summary['target']}."
     if clock.now() - taken_at > OLD:
         yield Condition(PART, HealthState.WARNING, sentence, _ADVICE)
-    elif told["missing"]:
-        sentence = f"{sentence} {told['missing']} filer som databasen nämner fattades."
+    elif summary["missing"]:
+        sentence = f"{sentence} {summary['missing']} filer som databasen nämner fattades."
         advice = "Hämta dem ur en äldre säkerhetskopia: de ska ligga bland installationens filer."
         yield Condition(PART, HealthState.WARNING, sentence, advice)
     else:

@@ -1,4 +1,4 @@
-"""The database's part of a backup: a copy of one moment, and putting it where there is nothing."""
+"""The database part of a backup: take a snapshot, and restore it into an empty database."""
 
 import os
 import re
@@ -21,97 +21,110 @@ from app.kernel.db import sqlite_file
 
 
 class BackupRefused(click.ClickException):
-    """The backup or the restoring is not done; the text says in Swedish why."""
+    """A backup or restore failed. The message gives the reason in Swedish."""
 
 
 @contextmanager
-def refusing(what: str, *places: Path) -> Iterator[None]:
-    """Tell what a disk or a database refuses with in a sentence, after ``what`` was not done.
+def refusing(prefix: str, *paths: Path) -> Iterator[None]:
+    """Turn disk and database errors into a readable message that starts with ``prefix``.
 
     Raises:
-        BackupRefused: in place of the errors of the system and of the database.
+        BackupError: in place of OS and database errors.
     """
     try:
         yield
     except (OSError, sqlite3.Error, DBAPIError) as error:
-        place = getattr(error, "filename", None)
-        where = f" ({place})" if place else ""
-        if found := storage.trouble(error, *places):
-            raise BackupRefused(f"{what}{where}. {found.sentence} {found.advice}") from error
-        cause = causes.of_database(error) if isinstance(error, DBAPIError) else None
-        told = causes.in_a_line(cause, error) if cause else causes.first_line(error)
-        raise BackupRefused(f"{what}{where}. {told}") from error
+        filename = getattr(error, "filename", None)
+        where = f" ({filename})" if filename else ""
+        if problem := storage.trouble(error, *paths):
+            raise BackupRefused(f"{prefix}{where}. {problem.sentence} {problem.advice}") from error
+        outage = causes.of_database(error) if isinstance(error, DBAPIError) else None
+        reason = causes.in_a_line(outage, error) if outage else causes.first_line(error)
+        raise BackupRefused(f"{prefix}{where}. {reason}") from error
 
 
-_PLACES = ("usr/lib/postgresql/*/bin", "usr/pgsql-*/bin")  # Debian's and Red Hat's
+_BIN_DIRECTORIES = ("usr/lib/postgresql/*/bin", "usr/pgsql-*/bin")  # Debian's and Red Hat's
 _SETTING = re.compile(rb"SET (\w+) = ")
-_STATEMENTS = (b"CREATE ", b"ALTER ", b"COPY ")
+_BODY_PREFIXES = (b"CREATE ", b"ALTER ", b"COPY ")
 
 
 def dump(connection: Connection, target: Path) -> None:
-    """Let pg_dump write what the connection sees at this moment."""
-    moment = connection.scalar(text("SELECT pg_export_snapshot()"))
-    address, environment = address_of(connection.engine)
+    """Run pg_dump on the snapshot that the connection sees."""
+    snapshot_id = connection.scalar(text("SELECT pg_export_snapshot()"))
+    conninfo, environment = address_of(connection.engine)
     command = (
         *(programs("pg_dump", major(connection))[0], "--format=custom", "--no-owner"),
-        *("--no-privileges", f"--snapshot={moment}", f"--file={target}", f"--dbname={address}"),
+        *(
+            "--no-privileges",
+            f"--snapshot={snapshot_id}",
+            f"--file={target}",
+            f"--dbname={conninfo}",
+        ),
     )
-    done = subprocess.run(command, env=environment, check=False, capture_output=True, text=True)  # noqa: S603 -- a fixed command
-    if done.returncode:
-        raise BackupRefused(f"pg_dump misslyckades: {done.stderr.strip()}")
+    process = subprocess.run(command, env=environment, check=False, capture_output=True, text=True)  # noqa: S603 -- a fixed command
+    if process.returncode:
+        raise BackupRefused(f"pg_dump misslyckades: {process.stderr.strip()}")
 
 
 def restore_postgresql(engine: Engine, source: Path) -> None:
-    """Fill an empty database from a dump, whole or not at all.
+    """Restore a dump into an empty database in one transaction.
 
-    The dump goes by way of SQL: programs newer than the server set what it has never heard of.
+    The dump is piped through psql as SQL, so that settings which a newer pg_restore emits and the
+    server does not know can be filtered out.
     """
     with engine.connect() as connection:
-        reader = _reader(source, major(connection))
+        pg_restore = _find_pg_restore(source, major(connection))
         names = connection.scalars(text("SELECT name FROM pg_settings"))
-        known = {name.encode() for name in names}
-    address, environment = address_of(engine)
-    script = (reader, "--no-owner", "--no-privileges", "--file=-", source)
-    into = (
-        *(reader.with_name("psql"), "--no-psqlrc", "--quiet", "--single-transaction"),
-        *("--set=ON_ERROR_STOP=1", f"--dbname={address}"),
+        known_settings = {name.encode() for name in names}
+    conninfo, environment = address_of(engine)
+    restore_command = (pg_restore, "--no-owner", "--no-privileges", "--file=-", source)
+    psql_command = (
+        *(pg_restore.with_name("psql"), "--no-psqlrc", "--quiet", "--single-transaction"),
+        *("--set=ON_ERROR_STOP=1", f"--dbname={conninfo}"),
     )
     with (
-        tempfile.TemporaryFile() as said,
-        subprocess.Popen(script, stdout=subprocess.PIPE, stderr=said) as reading,  # noqa: S603 -- a fixed command
+        tempfile.TemporaryFile() as stderr,
+        subprocess.Popen(restore_command, stdout=subprocess.PIPE, stderr=stderr) as restore_process,  # noqa: S603 -- a fixed command
         subprocess.Popen(  # noqa: S603 -- a fixed command
-            into, env=environment, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=said
-        ) as writing,
+            psql_command,
+            env=environment,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.DEVNULL,
+            stderr=stderr,
+        ) as psql_process,
     ):
-        output, target = cast("IO[bytes]", reading.stdout), cast("IO[bytes]", writing.stdin)
-        with suppress(BrokenPipeError):  # psql ends at the first fault, and says which
-            pass_on(output, target, known)
-        output.close()
-        if reading.wait():
-            writing.kill()  # at the end of its input it would keep the half that came
+        script, psql_input = (
+            cast("IO[bytes]", restore_process.stdout),
+            cast("IO[bytes]", psql_process.stdin),
+        )
+        with suppress(BrokenPipeError):  # psql exits at the first error, and reports it
+            pass_on(script, psql_input, known_settings)
+        script.close()
+        if restore_process.wait():
+            psql_process.kill()  # at end of input it would commit the partial script
         with suppress(BrokenPipeError):
-            target.close()
-        if writing.wait() or reading.returncode:
-            said.seek(0)
-            raise BackupRefused(f"pg_restore misslyckades: {said.read().decode().strip()}")
+            psql_input.close()
+        if psql_process.wait() or restore_process.returncode:
+            stderr.seek(0)
+            raise BackupRefused(f"pg_restore misslyckades: {stderr.read().decode().strip()}")
 
 
-def pass_on(script: IO[bytes], target: IO[bytes], known: set[bytes]) -> None:
-    """Pass a script on, without settings at its head that the server does not know."""
+def pass_on(script: IO[bytes], target: IO[bytes], known_settings: set[bytes]) -> None:
+    """Copy a SQL script, dropping leading SET statements that the server does not know."""
     for line in script:
         setting = _SETTING.match(line)
-        if setting is None or setting[1] in known:
+        if setting is None or setting[1] in known_settings:
             target.write(line)
-        if line.startswith(_STATEMENTS):
+        if line.startswith(_BODY_PREFIXES):
             break
     shutil.copyfileobj(script, target)
 
 
-def _reader(source: Path, version: int) -> Path:
-    """Return the oldest pg_restore that can read a dump, which a newer program may have made."""
+def _find_pg_restore(source: Path, version: int) -> Path:
+    """Return the oldest pg_restore that can read the dump, which a newer pg_dump may have made."""
     for program in programs("pg_restore", version):
-        done = subprocess.run([program, "--list", source], check=False, capture_output=True)  # noqa: S603 -- a fixed command
-        if done.returncode == 0:
+        process = subprocess.run([program, "--list", source], check=False, capture_output=True)  # noqa: S603 -- a fixed command
+        if process.returncode == 0:
             return program
     raise BackupRefused(
         "Säkerhetskopian är gjord med nyare klientprogram till PostgreSQL än de som finns här. "
@@ -120,100 +133,100 @@ def _reader(source: Path, version: int) -> Path:
 
 
 def major(connection: Connection) -> int:
-    """Return the major version of the server."""
     return int((connection.dialect.server_version_info or (0,))[0])
 
 
 def programs(name: str, version: int) -> list[Path]:
-    """Return a client program as installed for this version of the server and later ones.
+    """Find a client program's installations of at least the server's version, oldest first.
 
     Raises:
-        BackupRefused: when there is none: an older one refuses a newer server.
+        BackupError: if there is none. An older client refuses a newer server.
     """
-    folders = [folder for pattern in _PLACES for folder in Path("/").glob(pattern)]
+    folders = [folder for pattern in _BIN_DIRECTORIES for folder in Path("/").glob(pattern)]
     on_path = shutil.which(name)
     paths = {folder / name for folder in folders} | ({Path(on_path)} if on_path else set())
-    versions = sorted((_version(path), path) for path in paths if path.exists())
-    if found := [path for has, path in versions if has >= version]:
-        return found
+    versions = sorted((_program_version(path), path) for path in paths if path.exists())
+    if compatible := [path for installed_version, path in versions if installed_version >= version]:
+        return compatible
     raise BackupRefused(
         f"Programmet {name} saknas i version {version} eller senare. Installera PostgreSQL:s "
         f"klientprogram i samma version som servern (postgresql-client-{version})."
     )
 
 
-def _version(program: Path) -> int:
-    """Ask a program for its major version; Debian's on the path choose one by themselves."""
-    told = subprocess.run([program, "--version"], check=False, capture_output=True, text=True)  # noqa: S603 -- a fixed command
-    found = re.search(r"\) (\d+)", told.stdout)
-    return int(found[1]) if found else 0
+def _program_version(program: Path) -> int:
+    """Ask a program for its major version. Debian's wrappers on PATH choose one at run time."""
+    process = subprocess.run([program, "--version"], check=False, capture_output=True, text=True)  # noqa: S603 -- a fixed command
+    match = re.search(r"\) (\d+)", process.stdout)
+    return int(match[1]) if match else 0
 
 
 def address_of(engine: Engine) -> tuple[str, dict[str, str]]:
-    """Return the whole address as the driver is given it: sockets, certificates, several hosts.
+    """Return the engine's libpq connection string and the environment for a client program.
 
-    The password goes by the environment, where no list of processes shows it.
+    The string has everything the driver gets: sockets, certificates, multiple hosts. The password
+    goes in the environment, where a process listing does not show it.
     """
-    from psycopg import pq  # noqa: PLC0415 -- SQLite's installations do without
+    from psycopg import pq  # noqa: PLC0415 -- not needed with SQLite
     from psycopg.conninfo import make_conninfo  # noqa: PLC0415
 
-    _, given = engine.dialect.create_connect_args(engine.url)
-    known = {option.keyword.decode() for option in pq.Conninfo.get_defaults()}
-    address = {name: value for name, value in given.items() if name in known}
-    password = address.pop("password", None)
-    secret = {"PGPASSWORD": str(password)} if password else {}
-    return make_conninfo(**address), {**os.environ, **secret}
+    _, connect_args = engine.dialect.create_connect_args(engine.url)
+    libpq_keywords = {option.keyword.decode() for option in pq.Conninfo.get_defaults()}
+    options = {name: value for name, value in connect_args.items() if name in libpq_keywords}
+    password = options.pop("password", None)
+    password_env = {"PGPASSWORD": str(password)} if password else {}
+    return make_conninfo(**options), {**os.environ, **password_env}
 
 
 SQLITE = "database.sqlite3"
 DUMP = "database.dump"
-# What migrating and the worker write though nobody has used the installation yet.
-_OWN = {"alembic_version", "audit_check", "audit_seal"}
-_OURS = "audit_seal"
-_BESIDE = ("-wal", "-shm", "-journal")
+# Migrations and the worker write to these even in an unused installation.
+_SYSTEM_TABLES = {"alembic_version", "audit_check", "audit_seal"}
+_MARKER_TABLE = "audit_seal"
+_JOURNAL_SUFFIXES = ("-wal", "-shm", "-journal")
 
 
 def refuse_without_data(engine: Engine) -> None:
-    """Refuse a database that is not there, which merely connecting would make, or has no tables.
+    """Reject a database that has no Klubba tables or does not exist; connecting would create it.
 
     Raises:
-        BackupRefused: with where it was looked for.
+        BackupError: with the location that was tried.
     """
     file = sqlite_file(engine)
-    if (file and not file.exists()) or not inspect(engine).has_table(_OURS):
+    if (file and not file.exists()) or not inspect(engine).has_table(_MARKER_TABLE):
         where = file or f"{engine.url.database} hos {engine.url.host or 'den egna datorn'}"
         raise BackupRefused(f"Det finns ingen databas i {where}. Är DATABASE_URL rätt?")
 
 
 @contextmanager
 def snapshot(engine: Engine, folder: Path) -> Iterator[tuple[Connection, str]]:
-    """Copy the database into a directory; give a connection to that very moment, and its name."""
+    """Copy the database into a directory. Yield a connection to that snapshot, and its filename."""
     if engine.dialect.name == "sqlite":
-        with engine.connect() as connection:  # read at one moment, while others go on writing
+        with engine.connect() as connection:  # a consistent read that does not block writers
             driver: Any = connection.connection.dbapi_connection
             driver.execute("VACUUM INTO ?", (str(folder / SQLITE),))
         with opened_copy(folder / SQLITE) as connection:
             yield connection, SQLITE
     else:
-        reading = engine.connect().execution_options(isolation_level="REPEATABLE READ")
-        with reading as connection:
+        repeatable_read = engine.connect().execution_options(isolation_level="REPEATABLE READ")
+        with repeatable_read as connection:
             dump(connection, folder / DUMP)
             yield connection, DUMP
 
 
 @contextmanager
 def opened_copy(file: Path) -> Iterator[Connection]:
-    """Read a SQLite file without the program's own PRAGMAs: no journal comes beside it."""
-    copied = sa.create_engine(f"sqlite:///file:{file}?mode=ro&immutable=1&uri=true")
+    """Open a SQLite file read-only and without our PRAGMAs, so that no journal is created."""
+    engine = sa.create_engine(f"sqlite:///file:{file}?mode=ro&immutable=1&uri=true")
     try:
-        with copied.connect() as connection:
+        with engine.connect() as connection:
             yield connection
     finally:
-        copied.dispose()
+        engine.dispose()
 
 
 def rows(connection: Connection) -> dict[str, int]:
-    """Return the number of rows of every table, whatever the program knows of it."""
+    """Count the rows of every table, including tables that have no model."""
     return {
         name: connection.scalar(select(sa.func.count()).select_from(sa.Table(name, sa.MetaData())))
         or 0
@@ -222,20 +235,23 @@ def rows(connection: Connection) -> dict[str, int]:
 
 
 def refuse_unless_empty(engine: Engine) -> None:
-    """Refuse a database that somebody has used: nothing is ever written over.
+    """Reject a database that has been used, so that nothing is ever overwritten.
 
-    One that has only been migrated is empty; tables of another program are not.
+    A database that has only been migrated counts as empty. One with another program's tables does
+    not.
 
     Raises:
-        BackupRefused: when a table has a row of a person's.
+        BackupError: if the database is not empty.
     """
     file = sqlite_file(engine)
     if file and not (file.exists() and file.stat().st_size):
         return
     with engine.connect() as connection:
         names = inspect(connection).get_table_names()
-        used = (name for name in names if name not in _OWN and _has_rows(connection, name))
-        if next(used, None) or (names and _OURS not in names):
+        used = (
+            name for name in names if name not in _SYSTEM_TABLES and _has_rows(connection, name)
+        )
+        if next(used, None) or (names and _MARKER_TABLE not in names):
             where = file or engine.url.database
             raise BackupRefused(f"Databasen {where} är inte tom. Ange en tom eller ny databas.")
 
@@ -245,12 +261,12 @@ def _has_rows(connection: Connection, name: str) -> bool:
 
 
 def clear(engine: Engine) -> None:
-    """Take away the tables of an empty database, so that others can have their place."""
+    """Drop an empty database's tables and functions, or delete its SQLite files."""
     file = sqlite_file(engine)
     engine.dispose()
     if file:
-        # A journal without its database would be read into the new one.
-        for path in (file, *(file.with_name(file.name + end) for end in _BESIDE)):
+        # A leftover journal would be replayed into the new database.
+        for path in (file, *(file.with_name(file.name + suffix) for suffix in _JOURNAL_SUFFIXES)):
             path.unlink(missing_ok=True)
         return
     with engine.begin() as connection:
@@ -268,24 +284,24 @@ def clear(engine: Engine) -> None:
 
 
 def restore(engine: Engine, source: Path) -> None:
-    """Put a copy in the place of an empty database of the same kind, whole or not at all."""
+    """Replace an empty database with a backup of the same dialect, atomically."""
     file = sqlite_file(engine)
     if not (file and file.exists() and file.stat().st_size):
         clear(engine)
     if file:
-        fill(file, source)  # a server that has the empty database open sees the rows come
+        fill(file, source)  # in place, so that a running server sees the restored rows
     else:
         restore_postgresql(engine, source)
 
 
 def fill(file: Path, source: Path) -> None:
-    """Make a SQLite database out of another, in one transaction of SQLite's own."""
+    """Copy ``source`` into ``file`` in one transaction, with SQLite's backup API."""
     storage.make_directory(file.parent)
     file.touch()
     storage.close_to_others(file)
     with (
-        closing(sqlite3.connect(f"file:{source}?mode=ro&immutable=1", uri=True)) as copied,
-        closing(sqlite3.connect(file)) as made,
+        closing(sqlite3.connect(f"file:{source}?mode=ro&immutable=1", uri=True)) as source_db,
+        closing(sqlite3.connect(file)) as target_db,
     ):
-        copied.backup(made)
+        source_db.backup(target_db)
     storage.flush_names(file.parent)

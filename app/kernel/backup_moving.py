@@ -1,7 +1,7 @@
-"""Moving between SQLite and PostgreSQL: every row as it is stored, with proof that all is equal.
+"""Copy all rows between SQLite and PostgreSQL, and verify that the databases are then equal.
 
-The rows go past the models, in the form in which SQLite keeps them; that is also the form in which
-the log is sealed, so that its seals hold on the other side.
+Rows bypass the models and are copied in the form SQLite stores them. The audit chain hashes the
+same form, so its seals remain valid in the new database.
 """
 
 from collections.abc import Iterator
@@ -15,8 +15,8 @@ from app.kernel.audit import as_stored, digest, plain
 from app.kernel.backup_database import BackupRefused
 from app.kernel.db import Base, UTCDateTime
 
-_AT_ONCE = 1000  # rows
-_SIZE = 1 << 256  # of the sum of the rows' hashes
+_BATCH_SIZE = 1000  # rows
+_HASH_MODULUS = 1 << 256  # for the sum of the row hashes
 _FOREIGN_KEYS = """
 SELECT conrelid::regclass::text AS of, quote_ident(conname) AS name,
        pg_get_constraintdef(oid) AS definition
@@ -26,25 +26,25 @@ FROM pg_constraint WHERE contype = 'f' AND connamespace = current_schema()::regn
 
 @dataclass(frozen=True, slots=True)
 class Print:
-    """The fingerprint of a table: its rows, and a hash of them all that knows no order."""
+    """A table's row count and an order-independent hash of its rows."""
 
     rows: int
     sha256: str
 
 
 def move(source: Engine, target: Engine) -> dict[str, Print]:
-    """Copy every row to an empty database that has the same schema; return what both hold.
+    """Copy every row into an empty database with the same schema, and return the fingerprints.
 
     Raises:
-        BackupRefused: when a table is not equal afterwards; the target is empty again then.
+        BackupError: if a table differs afterwards. The caller must then empty the target.
     """
-    with source.connect().execution_options(**_reading(source)) as reading:
-        _refuse_unknown(reading)
-        with target.begin() as writing, _unguarded(writing):
+    with source.connect().execution_options(**_snapshot_options(source)) as reader:
+        _reject_unknown_tables(reader)
+        with target.begin() as writer, _constraints_suspended(writer):
             for table in Base.metadata.sorted_tables:
-                _copy(reading, writing, table)
-            _count_on(writing)
-    # Asked anew: what somebody wrote meanwhile is missed in the copy, and must be told.
+                _copy(reader, writer, table)
+            _reset_sequences(writer)
+    # Read the source again, to detect writes made during the copy.
     before, after = prints(source), prints(target)
     if unequal := [name for name in before if before[name] != after[name]]:
         raise BackupRefused(
@@ -55,68 +55,68 @@ def move(source: Engine, target: Engine) -> dict[str, Print]:
 
 
 def prints(engine: Engine) -> dict[str, Print]:
-    """Return the fingerprint of every table, the same for the same rows in both databases."""
-    found = {}
-    with engine.connect().execution_options(**_reading(engine)) as connection:
+    """Return every table's fingerprint. Equal rows give equal fingerprints in both databases."""
+    fingerprints = {}
+    with engine.connect().execution_options(**_snapshot_options(engine)) as connection:
         for table in Base.metadata.sorted_tables:
-            number, total = 0, 0
-            for row in _stored(connection, table):
-                number += 1
-                total = (total + int.from_bytes(digest(list(row)))) % _SIZE
-            found[table.name] = Print(number, f"{total:064x}")
-    return found
+            count, total = 0, 0
+            for row in _read_raw_rows(connection, table):
+                count += 1
+                total = (total + int.from_bytes(digest(list(row)))) % _HASH_MODULUS
+            fingerprints[table.name] = Print(count, f"{total:064x}")
+    return fingerprints
 
 
-def _reading(engine: Engine) -> dict[str, Any]:
-    """Return what makes a connection see one moment, and keep nobody from writing."""
+def _snapshot_options(engine: Engine) -> dict[str, Any]:
+    """Return execution options for a consistent read that does not block writers."""
     if engine.dialect.name == "sqlite":
         return {"readonly": True}
     return {"isolation_level": "REPEATABLE READ"}
 
 
-def _refuse_unknown(reading: Connection) -> None:
+def _reject_unknown_tables(connection: Connection) -> None:
     known = {*Base.metadata.tables, "alembic_version"}
-    if unknown := sorted(set(inspect(reading).get_table_names()) - known):
+    if unknown := sorted(set(inspect(connection).get_table_names()) - known):
         raise BackupRefused(f"Programmet känner inte tabellerna {', '.join(unknown)}.")
 
 
-def _stored(connection: Connection, table: Table) -> Iterator[tuple[Any, ...]]:
-    """Give the rows of a table as SQLite keeps them, a little at a time."""
-    asked = [as_stored(column, connection.dialect.name) for column in table.columns]
-    statement = select(*asked).execution_options(yield_per=_AT_ONCE)
+def _read_raw_rows(connection: Connection, table: Table) -> Iterator[tuple[Any, ...]]:
+    """Stream a table's rows in the form SQLite stores them."""
+    columns = [as_stored(column, connection.dialect.name) for column in table.columns]
+    statement = select(*columns).execution_options(yield_per=_BATCH_SIZE)
     for row in connection.execute(statement):
         yield tuple(plain(value) for value in row)
 
 
-def _copy(reading: Connection, writing: Connection, table: Table) -> None:
-    quote = writing.dialect.identifier_preparer
+def _copy(reader: Connection, writer: Connection, table: Table) -> None:
+    quote = writer.dialect.identifier_preparer
     columns = ", ".join(quote.format_column(column) for column in table.columns)
-    into = f"{quote.format_table(table)} ({columns})"
-    driver: Any = writing.connection.driver_connection
-    if writing.dialect.name == "sqlite":
-        places = ", ".join("?" for _ in table.columns)
-        statement = f"INSERT INTO {into} VALUES ({places})"  # noqa: S608 -- names of the models
-        driver.executemany(statement, _stored(reading, table))
+    target = f"{quote.format_table(table)} ({columns})"
+    driver: Any = writer.connection.driver_connection
+    if writer.dialect.name == "sqlite":
+        placeholders = ", ".join("?" for _ in table.columns)
+        statement = f"INSERT INTO {target} VALUES ({placeholders})"  # noqa: S608 -- names of the models
+        driver.executemany(statement, _read_raw_rows(reader, table))
         return
-    moments = [isinstance(column.type, UTCDateTime) for column in table.columns]
+    datetime_flags = [isinstance(column.type, UTCDateTime) for column in table.columns]
     try:
-        with driver.cursor() as cursor, cursor.copy(f"COPY {into} FROM STDIN") as copy:
-            for row in _stored(reading, table):
+        with driver.cursor() as cursor, cursor.copy(f"COPY {target} FROM STDIN") as copy:
+            for row in _read_raw_rows(reader, table):
                 copy.write_row(
                     [
-                        f"{value}+00" if is_moment and value is not None else value
-                        for value, is_moment in zip(row, moments, strict=True)
+                        f"{value}+00" if is_datetime and value is not None else value
+                        for value, is_datetime in zip(row, datetime_flags, strict=True)
                     ]
                 )
-    except writing.dialect.loaded_dbapi.Error as error:
-        # SQLite takes what PostgreSQL refuses: the character NUL, a day that does not exist.
-        said = " ".join(str(error).split())
-        raise BackupRefused(f"PostgreSQL tar inte emot en rad i {table.name}: {said}") from error
+    except writer.dialect.loaded_dbapi.Error as error:
+        # SQLite accepts values that PostgreSQL rejects, such as NUL characters and invalid dates.
+        message = " ".join(str(error).split())
+        raise BackupRefused(f"PostgreSQL tar inte emot en rad i {table.name}: {message}") from error
 
 
 @contextmanager
-def _unguarded(connection: Connection) -> Iterator[None]:
-    """Take rows in any order and as they are: triggers and foreign keys are asked afterwards."""
+def _constraints_suspended(connection: Connection) -> Iterator[None]:
+    """Disable triggers and defer foreign keys, so that rows load unchanged and in any order."""
     if connection.dialect.name == "sqlite":
         connection.execute(text("PRAGMA defer_foreign_keys = ON"))
         triggers = connection.execute(
@@ -128,33 +128,33 @@ def _unguarded(connection: Connection) -> Iterator[None]:
         for _, statement in triggers:
             connection.exec_driver_sql(statement)
         return
-    keys = connection.execute(text(_FOREIGN_KEYS)).all()
+    foreign_keys = connection.execute(text(_FOREIGN_KEYS)).all()
     tables = inspect(connection).get_table_names()
     quote = connection.dialect.identifier_preparer.quote
-    for key in keys:
+    for key in foreign_keys:
         connection.exec_driver_sql(f"ALTER TABLE {key.of} DROP CONSTRAINT {key.name}")
     for name in tables:
         connection.exec_driver_sql(f"ALTER TABLE {quote(name)} DISABLE TRIGGER USER")
     yield
     for name in tables:
         connection.exec_driver_sql(f"ALTER TABLE {quote(name)} ENABLE TRIGGER USER")
-    for key in keys:
-        added = f"ALTER TABLE {key.of} ADD CONSTRAINT {key.name} {key.definition}"
-        connection.exec_driver_sql(added)
+    for key in foreign_keys:
+        add_constraint = f"ALTER TABLE {key.of} ADD CONSTRAINT {key.name} {key.definition}"
+        connection.exec_driver_sql(add_constraint)
 
 
-def _count_on(connection: Connection) -> None:
-    """Let every series go on after the rows that came (PostgreSQL)."""
+def _reset_sequences(connection: Connection) -> None:
+    """Advance each PostgreSQL sequence past the copied rows."""
     if connection.dialect.name == "sqlite":
         return
-    series = text("SELECT pg_get_serial_sequence(:table, :column)")
+    find_sequence = text("SELECT pg_get_serial_sequence(:table, :column)")
     for table in Base.metadata.sorted_tables:
         column = table.autoincrement_column
         if column is None:
             continue
-        place = {"table": f'"{table.name}"', "column": column.name}
-        sequence = connection.scalar(series, place)
+        parameters = {"table": f'"{table.name}"', "column": column.name}
+        sequence = connection.scalar(find_sequence, parameters)
         last = connection.scalar(select(func.max(column)))
         if sequence and last:
-            going_on = text("SELECT setval(CAST(:sequence AS regclass), :last)")
-            connection.execute(going_on, {"sequence": sequence, "last": last})
+            set_sequence = text("SELECT setval(CAST(:sequence AS regclass), :last)")
+            connection.execute(set_sequence, {"sequence": sequence, "last": last})

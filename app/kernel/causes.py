@@ -1,6 +1,6 @@
-"""Why nothing can be read or saved just now: true, and in words for whoever reads them.
+"""Explain database and disk outages to users and to operators.
 
-What a disk refuses with is told apart in ``storage``; here come the database and how it is said.
+``storage`` classifies disk errors. This module adds database errors and the messages.
 """
 
 import re
@@ -16,7 +16,7 @@ from app.kernel import db, storage
 
 @dataclass(frozen=True, slots=True)
 class Cause:
-    """Words for everybody; for those who can mend it what is the matter, and what to do."""
+    """An outage: ``words`` for all users, and ``reason`` and ``advice`` for the operator."""
 
     words: str
     reason: str
@@ -53,78 +53,82 @@ OTHER_LETTERS = Cause(
     "Gör en ny databas med createdb --encoding UTF8 --template template0, och ange den i "
     "DATABASE_URL.",
 )
-_NO_ROOM = "Det finns ingen plats kvar att spara på."
-_NO_WRITING = "Klubba kan inte spara på sin disk."
+_DISK_FULL_MESSAGE = "Det finns ingen plats kvar att spara på."
+_DISK_ERROR_MESSAGE = "Klubba kan inte spara på sin disk."
 
-_BUSY = {sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED}
-_BY_STATE = {  # the beginnings of PostgreSQL's codes
+_SQLITE_BUSY_CODES = {sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED}
+_SQLSTATE_PREFIXES = {  # PostgreSQL
     BUSY: ("55P03", "40", "57014", "53300"),
     SHUT: ("28", "3D000", "42501"),
     OTHER_VERSION: ("42P01", "42703", "42883", "3F000"),
     AWAY: ("08", "57P", "53", "XX"),
 }
 
-# While connecting, PostgreSQL gives no code: whether it answers "no" or "not now" stands in words.
-_REFUSED = re.compile(r"FATAL\w*: (?!.*(starting|shutting|recovery|too many|slots))|no password")
+# A PostgreSQL connection error has no SQLSTATE. Only its text tells "denied" from "try later".
+_ACCESS_DENIED_PATTERN = re.compile(
+    r"FATAL\w*: (?!.*(starting|shutting|recovery|too many|slots))|no password"
+)
 
 
-def explained(error: BaseException, given: Settings | None) -> str | None:
-    """Say in one line, to whoever runs the server, what stopped a command or the worker.
+def explained(error: BaseException, settings: Settings | None) -> str | None:
+    """Return one line that tells the operator what stopped a command or the worker.
 
-    None when the fault is the program's own.
+    Returns None if the error is a bug rather than an outage.
     """
-    cause = cause_of(error, given)
-    return in_a_line(cause, error) if cause else None
+    outage = cause_of(error, settings)
+    return in_a_line(outage, error) if outage else None
 
 
-def in_a_line(cause: Cause, error: BaseException) -> str:
-    """Write a cause for the log, with what the system said."""
-    return f"{cause.reason} {cause.advice} ({first_line(error)})"
+def in_a_line(outage: Cause, error: BaseException) -> str:
+    """Format an outage for the log, followed by the underlying error message."""
+    return f"{outage.reason} {outage.advice} ({first_line(error)})"
 
 
 def first_line(error: BaseException) -> str:
-    """Return what the system said; the statement after it may hold what people have written."""
+    """Return the first line of the error message. The SQL after it may contain user data."""
     return str(getattr(error, "orig", None) or error).strip().partition("\n")[0]
 
 
-def cause_of(error: BaseException, given: Settings | None) -> Cause | None:
-    """Return what stopped a request, or None when the fault is the program's own."""
-    found = storage.trouble(error, *_places(given))
-    if found is None:
+def cause_of(error: BaseException, settings: Settings | None) -> Cause | None:
+    """Return the outage behind an error, or None if the error is a bug."""
+    problem = storage.trouble(error, *_sqlite_paths(settings))
+    if problem is None:
         return of_database(error) if isinstance(error, DBAPIError) else None
-    if _is_our_own(error, found):
+    if _is_wrong_path(error, problem):
         return None
-    words = _NO_ROOM if found is storage.DiskTrouble.FULL else _NO_WRITING
-    return Cause(words, found.sentence, found.advice)
+    message = _DISK_FULL_MESSAGE if problem is storage.DiskTrouble.FULL else _DISK_ERROR_MESSAGE
+    return Cause(message, problem.sentence, problem.advice)
 
 
 def of_database(error: DBAPIError) -> Cause | None:
-    """Return what a database refuses with, or None when what we asked was wrong."""
+    """Return the outage behind a database error, or None if the statement itself was wrong."""
     code = getattr(error.orig, "sqlite_errorcode", 0) & 0xFF
-    if code in _BUSY:
+    if code in _SQLITE_BUSY_CODES:
         return BUSY
     if "no such table" in str(error.orig) or "no such column" in str(error.orig):
         return OTHER_VERSION
     if code == sqlite3.SQLITE_ERROR:
-        return None  # what we asked was wrong
-    state = getattr(error.orig, "sqlstate", None) or ""
-    if not state and _REFUSED.search(str(error.orig)):
+        return None  # the statement was wrong
+    sqlstate = getattr(error.orig, "sqlstate", None) or ""
+    if not sqlstate and _ACCESS_DENIED_PATTERN.search(str(error.orig)):
         return SHUT
-    if not state and "server_encoding=" in str(error.orig):
+    if not sqlstate and "server_encoding=" in str(error.orig):
         return OTHER_LETTERS
-    told = (cause for cause, beginnings in _BY_STATE.items() if state.startswith(beginnings))
-    return next(told, AWAY if isinstance(error, OperationalError | InterfaceError) else None)
+    matches = (
+        outage for outage, prefixes in _SQLSTATE_PREFIXES.items() if sqlstate.startswith(prefixes)
+    )
+    return next(matches, AWAY if isinstance(error, OperationalError | InterfaceError) else None)
 
 
-def _is_our_own(error: BaseException, found: storage.DiskTrouble) -> bool:
-    """Say whether a file is missing because we ask for the wrong one, and not the disk."""
-    return isinstance(error, OSError) and found in {
+def _is_wrong_path(error: BaseException, problem: storage.DiskTrouble) -> bool:
+    """Check for a missing file that points to a bug in the program rather than to the disk."""
+    return isinstance(error, OSError) and problem in {
         storage.DiskTrouble.GONE,
         storage.DiskTrouble.NO_FOLDER,
     }
 
 
-def _places(given: Settings | None) -> list[Path]:
-    """Return where SQLite writes: the file itself, and the journals beside it."""
-    file = db.sqlite_file(given.database_url) if given else None
+def _sqlite_paths(settings: Settings | None) -> list[Path]:
+    """Return the paths SQLite writes to: the directory of its journals, and its file."""
+    file = db.sqlite_file(settings.database_url) if settings else None
     return [file.parent, file] if file else []

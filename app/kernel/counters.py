@@ -1,7 +1,8 @@
-"""Number series from locked rows: never a gap from a race, never the same number twice (NUM).
+"""Number series backed by locked rows, so that races cause no gaps or duplicates (NUM).
 
-A series goes on after the highest of three marks: what has been given here, which never falls;
-what papers from elsewhere bear; and what the office has said, which it may correct.
+A series continues after the highest of three values: the last number issued here, which never
+decreases; the highest number on imported documents; and the number that the office has entered,
+which it may correct.
 """
 
 from collections.abc import Callable
@@ -16,45 +17,45 @@ from app.kernel.db import Base
 
 
 class Counter(Base):
-    """How far one series has come, for instance ``paragraph:1:2016``."""
+    """The position of one series, for instance ``paragraph:1:2016``."""
 
     __tablename__ = "counter"
 
     name: Mapped[str] = mapped_column(primary_key=True)
-    value: Mapped[int] = mapped_column(default=0)  # the last number given here
-    brought: Mapped[int] = mapped_column(default=0)  # the highest on papers from elsewhere
-    said: Mapped[int] = mapped_column(default=0)  # the last one used, as the office has typed it
+    value: Mapped[int] = mapped_column(default=0)  # the last number issued here
+    brought: Mapped[int] = mapped_column(default=0)  # the highest on imported documents
+    said: Mapped[int] = mapped_column(default=0)  # the last one used, as entered by the office
 
     @property
     def used(self) -> int:
-        """The highest number that something here bears."""
+        """The highest number in use here, whether issued or imported."""
         return max(self.value, self.brought)
 
     @property
     def last(self) -> int:
-        """The number that the series goes on after."""
+        """The number that the series continues after."""
         return max(self.used, self.said)
 
 
 def locked(session: Session, name: str) -> Counter:
-    """Return the row of a series, made if it is the first time, and locked until the commit."""
+    """Return a series' row, creating it if needed, and lock it until the commit."""
     insert = postgresql_insert if session.get_bind().dialect.name == "postgresql" else sqlite_insert
     statement = insert(Counter).values(name=name)
-    held = statement.on_conflict_do_update(
+    upsert = statement.on_conflict_do_update(
         index_elements=[Counter.name], set_={"value": Counter.value}
     ).returning(Counter)
     session.flush()
-    return session.scalars(held, execution_options={"populate_existing": True}).one()
+    return session.scalars(upsert, execution_options={"populate_existing": True}).one()
 
 
 def read(session: Session, name: str) -> Counter:
-    """Return how far a series has come, without locking it."""
-    found = session.get(Counter, name, populate_existing=True)
-    return found or Counter(name=name, value=0, brought=0, said=0)
+    """Return a series' row without locking it, or an unsaved row of zeros for a new series."""
+    counter = session.get(Counter, name, populate_existing=True)
+    return counter or Counter(name=name, value=0, brought=0, said=0)
 
 
 def take(session: Session, name: str, *, count: int = 1) -> int:
-    """Take ``count`` numbers and return the first; the row stays locked until the commit."""
+    """Allocate ``count`` numbers and return the first. The row stays locked until the commit."""
     counter = locked(session, name)
     first = counter.last + 1
     counter.value = first + count - 1
@@ -63,47 +64,49 @@ def take(session: Session, name: str, *, count: int = 1) -> int:
 
 
 def last(session: Session, name: str) -> int:
-    """Return the number that the series goes on after, or 0."""
+    """Return the number that the series continues after, or 0."""
     return read(session, name).last
 
 
 def continue_from(session: Session, name: str, last_number: int) -> None:
-    """Let the series go on after a number that a paper from elsewhere bears; it never falls."""
+    """Make the series continue after an imported document's number. Never lowers it."""
     counter = locked(session, name)
     counter.brought = max(counter.brought, last_number)
     session.flush()
 
 
-def fall_back(session: Session, name: str, highest_left: Callable[[], int]) -> None:
-    """Free the numbers of papers from elsewhere that have been taken out again.
+def fall_back(session: Session, name: str, get_highest_remaining: Callable[[], int]) -> None:
+    """Release the numbers of imported documents that have been removed again.
 
-    ``highest_left`` is asked once the series is locked. What was given here stays given.
+    ``get_highest_remaining`` is called once the series is locked. Numbers issued here stay used.
     """
     counter = locked(session, name)
-    counter.brought = min(counter.brought, highest_left())
+    counter.brought = min(counter.brought, get_highest_remaining())
     session.flush()
 
 
 def never_reused(*models: type[Base]) -> None:
-    """Keep SQLite from giving a removed last row's id to the next one, as PostgreSQL never does.
+    """Stop SQLite from reusing the id of a deleted last row. PostgreSQL never does.
 
-    Open pages and the log name rows by their ids.
+    Open pages and the audit log refer to rows by id.
     """
     for model in models:
-        event.listen(model, "after_delete", _removed)
-        event.listen(model, "before_insert", _numbered)
+        event.listen(model, "after_delete", _record_deleted_id)
+        event.listen(model, "before_insert", _assign_unused_id)
 
 
-def _removed(_mapper: object, connection: Connection, row: Any) -> None:
+def _record_deleted_id(_mapper: object, connection: Connection, row: Any) -> None:
     if connection.dialect.name == "sqlite":
-        kept = sqlite_insert(Counter).values(name=f"id:{row.__tablename__}", value=row.id)
+        statement = sqlite_insert(Counter).values(name=f"id:{row.__tablename__}", value=row.id)
         highest = {"value": func.max(Counter.value, row.id)}
-        connection.execute(kept.on_conflict_do_update(index_elements=[Counter.name], set_=highest))
+        connection.execute(
+            statement.on_conflict_do_update(index_elements=[Counter.name], set_=highest)
+        )
 
 
-def _numbered(_mapper: object, connection: Connection, row: Any) -> None:
+def _assign_unused_id(_mapper: object, connection: Connection, row: Any) -> None:
     if connection.dialect.name == "sqlite" and row.id is None:
-        stored = select(func.coalesce(func.max(type(row).id), 0)).scalar_subquery()
-        taken = update(Counter).where(Counter.name == f"id:{row.__tablename__}")
-        taken = taken.values(value=func.max(Counter.value, stored) + 1)
-        row.id = connection.scalar(taken.returning(Counter.value))  # None until one is removed
+        max_id = select(func.coalesce(func.max(type(row).id), 0)).scalar_subquery()
+        statement = update(Counter).where(Counter.name == f"id:{row.__tablename__}")
+        statement = statement.values(value=func.max(Counter.value, max_id) + 1)
+        row.id = connection.scalar(statement.returning(Counter.value))  # None before any deletion

@@ -1,8 +1,8 @@
-"""Plain SQLAlchemy for SQLite and PostgreSQL: own BEGIN, UTC times, one way to commit.
+"""Engines, sessions, transactions and query helpers for SQLite and PostgreSQL.
 
-SQLite lets one write at a time, so the second request reads what the first one wrote, and answers
-with both texts. On PostgreSQL both read first, and the second finds at its commit that the row has
-changed. Done again from the start, it answers as on SQLite.
+SQLite has one writer at a time, so the second of two concurrent edits reads what the first wrote
+and responds with the edit conflict page. On PostgreSQL both read first, and the second fails at
+commit. ``RetryingFlask`` then runs that request again, and it responds as on SQLite.
 """
 
 from __future__ import annotations
@@ -45,67 +45,67 @@ Statement = Select[*tuple[Any, ...]] | sa.CompoundSelect[*tuple[Any, ...]]
 
 
 class Question(NamedTuple):
-    """A statement that is the same every time, with the values of this time."""
+    """A reusable statement with the bind parameter values for one execution."""
 
     statement: Statement
     values: dict[str, Any]
 
     def where(self, *conditions: ColumnElement[bool]) -> Question:
-        """Return the question with conditions of this time only; the statement stays without."""
+        """Return a copy with extra conditions, leaving the cached statement unchanged."""
         if not conditions or not isinstance(self.statement, Select):
             return self
         return Question(self.statement.where(*conditions), self.values)
 
 
 def prepared(build: Callable[P, Statement]) -> Callable[P, Question]:
-    """Let a function that returns a statement put it together once.
+    """Decorate a statement builder so that it builds its statement only once.
 
-    What is named in the call is sent as a value, and compared with columns in the statement: it can
-    be neither reckoned with nor tested there. What is not named decides the statement's shape; each
-    shape is kept.
+    Keyword arguments become bind parameters: the builder can compare them with columns, but cannot
+    compute with them or branch on them. Positional arguments determine the statement's shape, and
+    one statement is cached for each combination of them.
     """
 
     @lru_cache(maxsize=128)
-    def statement(names: tuple[str, ...], *shape: Any) -> Statement:
+    def cached_statement(names: tuple[str, ...], *shape: Any) -> Statement:
         values: dict[str, Any] = {name: sa.bindparam(name) for name in names}
         return build(*shape, **values)
 
     @wraps(build)
-    def asked(*shape: P.args, **values: P.kwargs) -> Question:
-        return Question(statement(tuple(values), *shape), values)
+    def bind(*shape: P.args, **values: P.kwargs) -> Question:
+        return Question(cached_statement(tuple(values), *shape), values)
 
-    return asked
+    return bind
 
 
-def ask(current: Session | Connection, asked: Statement | Question) -> Result[*tuple[Any, ...]]:
-    """Ask a question, or a statement that was put together for this time only."""
-    if isinstance(asked, Question):
-        return current.execute(asked.statement, asked.values)
-    return current.execute(asked)
+def ask(
+    executor: Session | Connection, statement: Statement | Question
+) -> Result[*tuple[Any, ...]]:
+    if isinstance(statement, Question):
+        return executor.execute(statement.statement, statement.values)
+    return executor.execute(statement)
 
 
 R = TypeVar("R")
 
 PRAGMAS = (
     "journal_mode=WAL",
-    "synchronous=FULL",  # what has been answered "saved" stands after a power cut
+    "synchronous=FULL",  # a commit survives a power cut
     "foreign_keys=ON",
     "busy_timeout=10000",
     "temp_store=MEMORY",
 )
-COMPILED = 500  # statements that stay compiled: enough for the busy pages, and little memory
-_SECONDS = "5"  # that a database server may take before we start without knowing
+COMPILED = 500  # enough for the busiest pages, and uses little memory
+_CONNECT_TIMEOUT_SECONDS = "5"  # after this, startup goes on without checking the database
 SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
 
 
 class UTCDateTime(TypeDecorator[datetime]):
-    """A timezone-aware moment; SQLite would lose the offset, so it stores UTC and gives it back."""
+    """A timezone-aware datetime, stored as UTC because SQLite drops the offset."""
 
     impl = sa.DateTime(timezone=True)
     cache_ok = True
 
     def process_bind_param(self, value: datetime | None, dialect: Dialect) -> datetime | None:
-        """Refuse naive moments and store UTC."""
         if value is None:
             return None
         if value.tzinfo is None:
@@ -114,35 +114,32 @@ class UTCDateTime(TypeDecorator[datetime]):
         return value if dialect.name == "postgresql" else value.replace(tzinfo=None)
 
     def process_result_value(self, value: datetime | None, dialect: Dialect) -> datetime | None:  # noqa: ARG002
-        """Give back UTC with its time zone."""
         if value is None:
             return None
         return value.replace(tzinfo=UTC) if value.tzinfo is None else value.astimezone(UTC)
 
 
 class OccasionType(TypeDecorator[Occasion]):
-    """Stores an occasion as its address."""
+    """Stores an occasion as the text that identifies it in URLs."""
 
     impl = sa.String
     cache_ok = True
 
     def process_bind_param(self, value: date | None, dialect: Dialect) -> str | None:  # noqa: ARG002
-        """Write the address."""
         return None if value is None else address_of(value)
 
     def process_result_value(self, value: str | None, dialect: Dialect) -> Occasion | None:  # noqa: ARG002
-        """Read the address."""
         return None if value is None else Occasion.read(value)
 
 
-# An enum is text with its value, known by a CHECK (``in_enum``) rather than by a database type.
+# Enums are stored as text and validated by a CHECK (``enum_check``), not by a native enum type.
 _ENUM = sa.Enum(
-    Enum, native_enum=False, length=40, values_callable=lambda kind: [str(v.value) for v in kind]
+    Enum, native_enum=False, length=40, values_callable=lambda enum: [str(v.value) for v in enum]
 )
 
 
 class Base(DeclarativeBase):
-    """Base of every mapped class; constraints get names so that migrations can find them."""
+    """Base of all models. Constraints are named so that migrations can refer to them."""
 
     metadata = sa.MetaData(
         naming_convention={
@@ -163,28 +160,27 @@ class Base(DeclarativeBase):
 
 
 def table_of(model: type[Base]) -> Table:
-    """Return the table of a model."""
     return cast("Table", model.__table__)
 
 
 def make_engine(url: str) -> Engine:
-    """Return an engine with the project's own BEGIN and PRAGMAs on SQLite."""
-    sqlite = make_url(url).get_backend_name() == "sqlite"
+    """Create an engine. On SQLite it emits its own BEGIN and applies ``PRAGMAS``."""
+    is_sqlite = make_url(url).get_backend_name() == "sqlite"
     engine = sa.create_engine(
-        url, pool_pre_ping=not sqlite, hide_parameters=True, query_cache_size=COMPILED
+        url, pool_pre_ping=not is_sqlite, hide_parameters=True, query_cache_size=COMPILED
     )
-    event.listen(engine, "handle_error", _keep_rows_out_of_errors)
-    if sqlite:
-        event.listen(engine, "connect", _prepare_sqlite)
+    event.listen(engine, "handle_error", _strip_error_detail)
+    if is_sqlite:
+        event.listen(engine, "connect", _configure_sqlite)
         event.listen(engine, "begin", _begin_sqlite)
     else:
         # Before the first query.
-        event.listen(engine, "connect", _refuse_other_letters, insert=True)
+        event.listen(engine, "connect", _check_encoding, insert=True)
     return engine
 
 
-def _refuse_other_letters(dbapi: Any, _record: object) -> None:
-    """Refuse a database whose encoding lacks signs that Swedish minutes are written with."""
+def _check_encoding(dbapi: Any, _record: object) -> None:
+    """Reject a database whose encoding lacks characters used in Swedish minutes."""
     try:
         "–”".encode(dbapi.info.encoding)
     except UnicodeEncodeError:
@@ -194,20 +190,20 @@ def _refuse_other_letters(dbapi: Any, _record: object) -> None:
         raise psycopg.OperationalError(f"server_encoding={encoding}") from None
 
 
-def _keep_rows_out_of_errors(context: sa.ExceptionContext) -> None:
-    """Keep what people have written out of logs: PostgreSQL tells the whole row in its DETAIL."""
+def _strip_error_detail(context: sa.ExceptionContext) -> None:
+    """Keep user data out of logs: PostgreSQL puts the whole row in an error's DETAIL."""
     for error in filter(None, (context.original_exception, context.sqlalchemy_exception)):
         error.args = tuple(
-            one.partition("\nDETAIL:")[0] if isinstance(one, str) else one for one in error.args
+            arg.partition("\nDETAIL:")[0] if isinstance(arg, str) else arg for arg in error.args
         )
 
 
-def _prepare_sqlite(dbapi: Any, _record: object) -> None:
+def _configure_sqlite(dbapi: Any, _record: object) -> None:
     # The driver's own transaction handling hides foreign keys and leaks savepoints.
     dbapi.isolation_level = None
     file = Path(dbapi.execute("PRAGMA database_list").fetchone()[2])
     if file.is_file() and not file.stat().st_size:
-        storage.close_to_others(file)  # the journals beside it take after it
+        storage.close_to_others(file)  # the journal files inherit its permissions
     for pragma in PRAGMAS:
         dbapi.execute(f"PRAGMA {pragma}").fetchall()
 
@@ -218,198 +214,204 @@ def _begin_sqlite(connection: Any) -> None:
 
 
 def init_app(app: Flask, url: str) -> None:
-    """Give the application its engine and close the request's session when it ends."""
+    """Create the application's engines, and close the session at the end of each app context."""
     app.extensions["engine"] = make_engine(url)
     app.extensions["reading_engine"] = app.extensions["engine"].execution_options(readonly=True)
     app.teardown_appcontext(lambda _error: forget_session())
 
 
 def forget_session() -> None:
-    """Close the request's session; who asks for it next gets a new one."""
-    opened = g.pop("db_session", None)
-    if opened is not None:
-        opened.close()
+    """Close the request's session. The next call to ``session()`` opens a new one."""
+    db_session = g.pop("db_session", None)
+    if db_session is not None:
+        db_session.close()
 
 
 def engine() -> Engine:
-    """Return the current application's engine."""
     return cast("Engine", current_app.extensions["engine"])
 
 
 def sqlite_file(database: Engine | str) -> Path | None:
-    """Return where a SQLite database lies, by its engine or address; None for another kind."""
+    """Return the file of a SQLite database, given its engine or URL; None for other databases."""
     url = make_url(database) if isinstance(database, str) else database.url
     return Path(url.database) if url.get_backend_name() == "sqlite" and url.database else None
 
 
 def missing_file(database: Engine | str) -> Path | None:
-    """Return SQLite's file when it is not there: merely connecting would make an empty one."""
+    """Return the SQLite path if no file exists there. Connecting would create an empty one."""
     file = sqlite_file(database)
     return file if file and not file.exists() else None
 
 
 @contextmanager
-def engine_at_start(address: str) -> Iterator[Engine]:
-    """Read with little patience, by connections that no process made later inherits."""
-    url = make_url(address)
+def engine_at_start(database_url: str) -> Iterator[Engine]:
+    """Yield a read-only engine with a short connect timeout, for checks at startup.
+
+    It is disposed of afterwards, so that forked workers do not inherit its connections.
+    """
+    url = make_url(database_url)
     if url.get_backend_name() == "postgresql":
-        url = url.set(query={"connect_timeout": _SECONDS, **url.query})
-    made = make_engine(url.render_as_string(hide_password=False))
+        url = url.set(query={"connect_timeout": _CONNECT_TIMEOUT_SECONDS, **url.query})
+    temporary_engine = make_engine(url.render_as_string(hide_password=False))
     try:
-        yield made.execution_options(readonly=True)
+        yield temporary_engine.execution_options(readonly=True)
     finally:
-        made.dispose()
+        temporary_engine.dispose()
 
 
 def forget_earlier_versions() -> None:
-    """Empty SQLite's write-ahead file, which holds rows as they were. Commit first."""
+    """Empty SQLite's write-ahead log, which still holds old versions of rows. Commit first."""
     if sqlite_file(engine()):
         with closing(engine().raw_connection()) as connection:
             connection.cursor().execute("PRAGMA wal_checkpoint(TRUNCATE)")
 
 
 def new_session(*, read_only: bool = False) -> Session:
-    """Return a session of its own, for workers and for short writes beside a request's."""
-    name = "reading_engine" if read_only else "engine"
-    bound = current_app.extensions[name]
-    return Session(bound, expire_on_commit=False, info={"remembered": {}} if read_only else None)
+    """Open a session that is independent of the request's, for workers and short side writes."""
+    engine_key = "reading_engine" if read_only else "engine"
+    bind = current_app.extensions[engine_key]
+    return Session(bind, expire_on_commit=False, info={"remembered": {}} if read_only else None)
 
 
-def remembered(current: Session, name: str, ask: Callable[[], R]) -> R:
-    """Return what ``ask`` answers, asked once in a session that only reads.
+def remembered(session: Session, key: str, load: Callable[[], R]) -> R:
+    """Call ``load`` once per read-only session and cache its result under ``key``.
 
-    A session that may write asks every time, since it may itself have changed the answer.
+    A writable session calls it every time, because its own writes may have changed the result.
     """
-    kept = current.info.get("remembered")
-    if kept is None:
-        return ask()
-    if name not in kept:
-        kept[name] = ask()
-    return cast("R", kept[name])
+    cache = session.info.get("remembered")
+    if cache is None:
+        return load()
+    if key not in cache:
+        cache[key] = load()
+    return cast("R", cache[key])
 
 
 def session() -> Session:
-    """Return the request's session; reads take no write lock, and closing rolls back."""
+    """Return the request's session. Safe methods take no write lock; closing it rolls back."""
     if "db_session" not in g:
-        g.db_session = new_session(read_only=_reading())
+        g.db_session = new_session(read_only=_is_safe_request())
     return cast("Session", g.db_session)
 
 
-def _reading() -> bool:
+def _is_safe_request() -> bool:
     return has_request_context() and request.method in SAFE_METHODS
 
 
 @contextmanager
 def transaction() -> Iterator[Session]:
-    """Commit what the block did in the request's session.
+    """Yield the request's session and commit it at the end of the block.
 
     Raises:
-        RuntimeError: inside GET, HEAD or OPTIONS, which never write.
+        RuntimeError: in a GET, HEAD or OPTIONS request, which must not write.
     """
-    if _reading():
+    if _is_safe_request():
         raise RuntimeError("a safe request never writes")
-    with committing(session()) as current:
-        yield current
+    with committing(session()) as db_session:
+        yield db_session
 
 
 @contextmanager
 def own_transaction() -> Iterator[Session]:
-    """Commit what the block did in a session of its own: a worker's, or beside a request's."""
-    with new_session() as current, committing(current):
-        yield current
+    """Yield a new session, independent of the request's, and commit it at the end of the block."""
+    with new_session() as session, committing(session):
+        yield session
 
 
 @contextmanager
-def committing(current: Session) -> Iterator[Session]:
-    """Commit the session at the end of the block, or roll everything back."""
+def committing(session: Session) -> Iterator[Session]:
+    """Commit the session at the end of the block, or roll back if the block raises."""
     try:
-        yield current
-        current.commit()
+        yield session
+        session.commit()
     except BaseException:
-        current.rollback()
-        for action in current.info.pop("after_rollback", []):
-            action()
+        session.rollback()
+        for callback in session.info.pop("after_rollback", []):
+            callback()
         raise
-    current.info.pop("after_rollback", None)
+    session.info.pop("after_rollback", None)
 
 
-def rows(current: Session, asked: Statement | Question) -> Result[*tuple[Any, ...]]:
-    """Ask; a prepared question that comes here is for columns, never for entities.
+def rows(session: Session, statement: Statement | Question) -> Result[*tuple[Any, ...]]:
+    """Execute a statement. A ``BoundStatement`` given here must select columns, not entities.
 
-    Where nothing waits to be written they need nothing of the session, which takes its time.
+    A read-only session has nothing to flush, so it then bypasses the ORM, which is faster.
     """
-    alone = isinstance(asked, Question) and "remembered" in current.info
-    return ask(current.connection() if alone else current, asked)
+    bypass_orm = isinstance(statement, Question) and "remembered" in session.info
+    return ask(session.connection() if bypass_orm else session, statement)
 
 
-def read(current: Session, kind: type[R], asked: Statement | Question) -> list[R]:
-    """Return the rows as things of a kind, whose fields are called as the statement's columns."""
-    found = rows(current, asked)
-    columns = tuple(found.keys())
-    if columns == getattr(kind, "__match_args__", None):  # in the same order: no need of the names
-        return [kind(*row) for row in found]
-    return [kind(**dict(zip(columns, row, strict=True))) for row in found]
+def read(session: Session, row_type: type[R], statement: Statement | Question) -> list[R]:
+    """Build a ``row_type`` from each row, matching its fields to the column names."""
+    records = rows(session, statement)
+    columns = tuple(records.keys())
+    if columns == getattr(row_type, "__match_args__", None):  # same order: pass by position
+        return [row_type(*row) for row in records]
+    return [row_type(**dict(zip(columns, row, strict=True))) for row in records]
 
 
-def read_one(current: Session, kind: type[R], asked: Statement | Question) -> R | None:
-    """Return the first row in the same way, or None when there is none."""
-    first = asked.limit(1) if isinstance(asked, Select) else asked
-    return next(iter(read(current, kind, first)), None)
+def read_one(session: Session, row_type: type[R], statement: Statement | Question) -> R | None:
+    """Like ``fetch_all``, but return only the first row, or None."""
+    limited = statement.limit(1) if isinstance(statement, Select) else statement
+    return next(iter(read(session, row_type, limited)), None)
 
 
-def required(found: R | None) -> R:
-    """Return what a query found; raises NotFound when it found nothing."""
-    if found is None:
+def required(value: R | None) -> R:
+    """Return the result of a lookup, or raise ``NotFound`` if it is None."""
+    if value is None:
         raise NotFound
-    return found
+    return value
 
 
-def part(kind: type[R], row: Any, **rest: Any) -> R:
-    """Return those columns of a row that a kind has, as a thing of it; ``rest`` fills it up."""
-    fields = [name for name in getattr(kind, "__match_args__", ()) if name not in rest]
-    return kind(**{name: getattr(row, name) for name in fields if hasattr(row, name)}, **rest)
+def part(row_type: type[R], row: Any, **overrides: Any) -> R:
+    """Build a dataclass from the same-named attributes of ``row``; ``overrides`` take priority."""
+    fields = [name for name in getattr(row_type, "__match_args__", ()) if name not in overrides]
+    return row_type(
+        **{name: getattr(row, name) for name in fields if hasattr(row, name)}, **overrides
+    )
 
 
-def years(current: Session, moment: InstrumentedAttribute[Any]) -> tuple[int, ...]:
-    """Return the years from the newest day in a column to the oldest."""
-    first, last = ask(current, _ends(moment)).one()
+def years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[int, ...]:
+    """Return every year from the column's latest date down to its earliest."""
+    first, last = ask(session, _select_min_max(column)).one()
     return tuple(range(last.year, first.year - 1, -1)) if first else ()
 
 
 @prepared
-def _ends(moment: InstrumentedAttribute[Any]) -> Statement:
-    # Asked for together, SQLite would go through all of them instead of looking at the ends.
-    return select(*(select(end(moment)).scalar_subquery() for end in (sa.func.min, sa.func.max)))
+def _select_min_max(column: InstrumentedAttribute[Any]) -> Statement:
+    # Separate subqueries: with min and max in one SELECT, SQLite scans instead of using the index.
+    return select(
+        *(select(aggregate(column)).scalar_subquery() for aggregate in (sa.func.min, sa.func.max))
+    )
 
 
-def after_rollback(current: Session, action: Callable[[], None]) -> None:
-    """Run ``action`` if the transaction is rolled back: what must be kept though the rest failed.
+def after_rollback(session: Session, callback: Callable[[], None]) -> None:
+    """Run ``callback`` if the transaction rolls back, to save what must survive the failure.
 
-    The action opens a session of its own; nothing is locked any longer when it runs.
+    The callback opens its own session. All locks have been released by the time it runs.
     """
-    current.info.setdefault("after_rollback", []).append(action)
+    session.info.setdefault("after_rollback", []).append(callback)
 
 
-def in_enum(column: str, values: type[StrEnum]) -> sa.CheckConstraint:
-    """Return a CHECK that the column holds one of the enum's values."""
-    allowed = ", ".join(f"'{value}'" for value in values)
+def in_enum(column: str, enum: type[StrEnum]) -> sa.CheckConstraint:
+    """Return a CHECK constraint that limits the column to the enum's values."""
+    allowed = ", ".join(f"'{value}'" for value in enum)
     return sa.CheckConstraint(f"{column} IN ({allowed})", name=f"{column}_known")
 
 
 TRIES = 3
-_LOST = {"40001", "40P01"}  # PostgreSQL: serialization failure, deadlock
+_RETRYABLE_SQLSTATES = {"40001", "40P01"}  # PostgreSQL: serialization failure, deadlock
 
 
 class PatientFlask(Flask):
-    """Does a request again when another one came between."""
+    """Retries a request that lost a race with a concurrent transaction."""
 
     def dispatch_request(self) -> ResponseReturnValue:
-        """Answer the request; its transaction was rolled back whole when it is tried again."""
+        """Dispatch the request. Each retry starts after a full rollback."""
         for _ in range(TRIES - 1):
             try:
                 return super().dispatch_request()
             except (StaleDataError, IntegrityError, OperationalError) as error:
-                if not _lost_a_race(error):
+                if not _is_retryable(error):
                     raise
             forget_session()
             for file in request.files.values():
@@ -417,7 +419,7 @@ class PatientFlask(Flask):
         return super().dispatch_request()
 
 
-def _lost_a_race(error: StaleDataError | DBAPIError) -> bool:
+def _is_retryable(error: StaleDataError | DBAPIError) -> bool:
     if isinstance(error, OperationalError):
-        return getattr(error.orig, "sqlstate", None) in _LOST
+        return getattr(error.orig, "sqlstate", None) in _RETRYABLE_SQLSTATES
     return True

@@ -1,4 +1,4 @@
-"""Two people who edit the same thing: the second one is told, and sees both texts."""
+"""Optimistic locking: when two users edit the same thing, the second one sees both versions."""
 
 from collections.abc import Iterable, Mapping
 from datetime import time
@@ -22,17 +22,17 @@ class HasVersion(history.HasIdentity, Protocol):
 
 
 def mark(value: object) -> int:
-    """Return a number that changes with a value: the version of what has none of its own."""
+    """Return a checksum to use as the version of a value that has no version column."""
     return crc32(repr(value).encode())
 
 
 def ensure_current(
     session: Session, subject: HasVersion, *, version: int, fields: Iterable[Both] = ()
 ) -> None:
-    """Refuse a save or an act that builds on an older version than the stored one.
+    """Reject a save or an action that is based on an outdated version.
 
     Raises:
-        EditConflict: with the fields, the stored version, and who saved it when.
+        EditConflict: with the fields, the stored version, and who saved it and when.
     """
     if subject.version_id == version:
         return
@@ -46,10 +46,10 @@ def ensure_current(
 
 
 class Earlier(TypedDict):
-    """What a save took the place of, as the log keeps it."""
+    """The values that a save overwrote, in the form of audit log details."""
 
     before: dict[str, str]
-    replaced: list[tuple[str, str]]  # (label, text), which "Händelser" lets people read
+    replaced: list[tuple[str, str]]  # (label, text), shown under "Händelser"
 
 
 def save(
@@ -61,13 +61,14 @@ def save(
     labels: Mapping[str, str] = MappingProxyType({}),
     texts: Iterable[Both] = (),
 ) -> Earlier | None:
-    """Put values in the place of the stored ones; return what stood there, None when nothing did.
+    """Assign ``values`` to the subject. Return what they replaced, or None if nothing changed.
 
-    ``labels`` are of the values that people compare as they stand. ``texts`` are what they compare
-    in other words, or what the caller then writes in rows of other tables: a new version too.
+    ``labels`` names the values that are shown as they are in a conflict. ``texts`` are further
+    fields to compare: values shown in another form, or that the caller then writes to other tables.
+    A difference in ``texts`` also increments the version.
 
     Raises:
-        EditConflict: when somebody else saved first; carries both texts.
+        EditConflict: if another user saved first. It carries both versions of each field.
     """
     before = {name: getattr(subject, name) for name in values}
     changed = [name for name, value in values.items() if value != before[name]]
@@ -90,13 +91,13 @@ def save(
 
 
 def both_clauses(mine: Iterable[str], theirs: Iterable[str]) -> list[Both]:
-    """Return two lists of att-satser side by side, named as a ClauseForm has them."""
+    """Pair two lists of clauses (att-satser) for a conflict, with ClauseForm's field names."""
     pairs = enumerate(zip_longest(mine, theirs, fillvalue=""))
-    return [(f"clauses-{n}", f"Att-sats {n + 1}", *both) for n, both in pairs]
+    return [(f"clauses-{index}", f"Att-sats {index + 1}", *pair) for index, pair in pairs]
 
 
 def shown(value: object) -> str:
-    """Return a value as it stands beside another on the page with both texts."""
+    """Format a value for the edit conflict page."""
     if value is None:
         return ""
     return value.strftime("%H:%M") if isinstance(value, time) else str(value)

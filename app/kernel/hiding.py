@@ -1,4 +1,4 @@
-"""Encrypting what must be read again, with keys that come from SECRET_KEY."""
+"""Reversible encryption with keys derived from SECRET_KEY."""
 
 import base64
 import re
@@ -12,42 +12,42 @@ from sqlalchemy.types import TypeDecorator
 
 from app.kernel.settings import settings
 
-_KEY = 32  # bytes
-_LETTERS = b"klubba: links in letters, 1"
-# What opens something, as the end of an address: 32 random bytes in base64url.
-_SECRET = re.compile(r"(?<=/)[A-Za-z0-9_-]{43}(?![A-Za-z0-9_-])")
-_HIDDEN = re.compile(r"⟦(gAAAA[A-Za-z0-9_=-]+)⟧")
-_LOST = "(länken går inte att läsa, för installationens hemliga nyckel är bytt)"
+_KEY_LENGTH = 32  # bytes
+_EMAIL_PURPOSE = b"klubba: links in letters, 1"
+# An access token at the end of a URL: 32 random bytes in base64url.
+_TOKEN = re.compile(r"(?<=/)[A-Za-z0-9_-]{43}(?![A-Za-z0-9_-])")
+_ENCRYPTED_TOKEN = re.compile(r"⟦(gAAAA[A-Za-z0-9_=-]+)⟧")
+_UNREADABLE_LINK = "(länken går inte att läsa, för installationens hemliga nyckel är bytt)"
 
 
 @lru_cache(maxsize=16)
-def box(secret_key: str, about: bytes) -> Fernet:
-    """Return what encrypts; the key is of no use for anything else that SECRET_KEY signs."""
-    derived = HKDF(SHA256(), _KEY, salt=None, info=about).derive(secret_key.encode())
+def box(secret_key: str, purpose: bytes) -> Fernet:
+    """Derive a Fernet key for one purpose, useless for anything else that SECRET_KEY signs."""
+    derived = HKDF(SHA256(), _KEY_LENGTH, salt=None, info=purpose).derive(secret_key.encode())
     return Fernet(base64.urlsafe_b64encode(derived))
 
 
 class LetterText(TypeDecorator[str]):
-    """A letter's text, whose secret links nobody reads in the database or in a copy of it."""
+    """An e-mail body whose link tokens are encrypted in the database and in its backups."""
 
     impl = Text
     cache_ok = True
 
     def process_bind_param(self, value: str | None, dialect: Dialect) -> str | None:  # noqa: ARG002
-        """Encrypt what opens something; the rest can be searched and read as before."""
-        return value and _SECRET.sub(_hide, value)
+        """Encrypt only the tokens, so that the rest stays readable and searchable."""
+        return value and _TOKEN.sub(_encrypt_token, value)
 
     def process_result_value(self, value: str | None, dialect: Dialect) -> str | None:  # noqa: ARG002
-        """Give the text back as it was written."""
-        return value and _HIDDEN.sub(_show, value)
+        return value and _ENCRYPTED_TOKEN.sub(_decrypt_token, value)
 
 
-def _hide(found: re.Match[str]) -> str:
-    return f"⟦{box(settings().secret_key, _LETTERS).encrypt(found[0].encode()).decode()}⟧"
+def _encrypt_token(match: re.Match[str]) -> str:
+    fernet = box(settings().secret_key, _EMAIL_PURPOSE)
+    return f"⟦{fernet.encrypt(match[0].encode()).decode()}⟧"
 
 
-def _show(found: re.Match[str]) -> str:
+def _decrypt_token(match: re.Match[str]) -> str:
     try:
-        return box(settings().secret_key, _LETTERS).decrypt(found[1].encode()).decode()
+        return box(settings().secret_key, _EMAIL_PURPOSE).decrypt(match[1].encode()).decode()
     except InvalidToken:
-        return _LOST
+        return _UNREADABLE_LINK

@@ -1,4 +1,4 @@
-"""The append-only log of what was done, and the history of every state machine (rule O4)."""
+"""The append-only audit log, and the history of every state machine (rule O4)."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -18,7 +18,7 @@ from app.kernel.machine import Machine
 
 
 class AuditEntry(Base):
-    """One thing that somebody did, in a Swedish sentence and in machine-readable details."""
+    """One action, described by a Swedish sentence and by machine-readable details."""
 
     __tablename__ = "audit_entry"
     __table_args__ = (Index(None, "subject_type", "subject_id"),)
@@ -35,7 +35,7 @@ class AuditEntry(Base):
 
 
 class StateChange(Base):
-    """One step of a state machine: which object went from where to where, when and by whom."""
+    """One state machine transition: the object, its old and new state, when and by whom."""
 
     __tablename__ = "state_change"
     __table_args__ = (Index(None, "subject_type", "subject_id"),)
@@ -65,7 +65,7 @@ class HasIdentity(Protocol):
 
 
 class HasState(HasIdentity, Protocol):
-    """Any mapped object whose life is a state machine."""
+    """Any mapped object whose ``state`` is governed by a state machine."""
 
     state: Any
 
@@ -79,10 +79,9 @@ def note(
     sentence: str,
     **details: Any,
 ) -> None:
-    """Write one row in the log; ``actor`` is None for what the system does by itself (rule O4).
+    """Add an audit log entry. ``actor`` is None for the system's own actions (rule O4).
 
-    Among the details, ``replaced`` holds [label, earlier text] pairs; a page that lists events lets
-    them be read.
+    The detail ``replaced`` holds [label, previous text] pairs, which event lists display.
     """
     session.flush()
     session.add(
@@ -101,7 +100,7 @@ def note(
 
 @dataclass(frozen=True, slots=True)
 class Noting:
-    """Writes rows about one part of the work: its actions begin with the part's name."""
+    """A shorthand for :func:`record` that prefixes every action with ``part``."""
 
     part: str
 
@@ -114,7 +113,7 @@ class Noting:
         sentence: str,
         **details: Any,
     ) -> None:
-        """Write one row, as :func:`note` does, with the action "agenda.edited"."""
+        """Record an entry; with the part "agenda", the action "edited" is "agenda.edited"."""
         action = f"{self.part}.{action}"
         note(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
 
@@ -136,12 +135,12 @@ def advance(
     note_text: str = "",
     **details: Any,
 ) -> S:
-    """Take one step of the machine: new state, history row and log row together.
+    """Apply an event: set the new state, and add a ``StateChange`` and an audit log entry.
 
-    ``details`` stand in the log row, as in :func:`note`.
+    ``details`` go in the audit log entry, as in :func:`record`.
 
     Raises:
-        DomainError: when the table or a guard says no; then nothing has changed.
+        DomainError: if there is no such transition or a guard rejects it. Nothing is changed.
     """
     source = cast("S", subject.state)
     target = machine.next(source, event, facts)
@@ -166,7 +165,7 @@ def advance(
 
 @dataclass(frozen=True, slots=True)
 class Stepping(Generic[S, E, F]):
-    """Takes the steps of one machine; ``facts`` are given where it has guards."""
+    """A shorthand for :func:`transition` on one machine. Pass ``facts`` if it has guards."""
 
     machine: Machine[S, E, F]
 
@@ -180,36 +179,36 @@ class Stepping(Generic[S, E, F]):
         facts: F | None = None,
         **details: Any,
     ) -> None:
-        """Take one step, as :func:`advance` does."""
-        step = {"machine": self.machine, "event": event, "facts": facts, **details}
-        advance(session, actor=actor, subject=subject, sentence=sentence, **step)
+        arguments = {"machine": self.machine, "event": event, "facts": facts, **details}
+        advance(session, actor=actor, subject=subject, sentence=sentence, **arguments)
 
 
 def events(session: Session, subject: HasIdentity, *, limit: int = 100) -> Sequence[AuditEntry]:
-    """Return the subject's log rows, newest first."""
+    """Return the subject's audit log entries, newest first."""
     return events_of(session, subject.__tablename__, subject.id, limit=limit)
 
 
 def events_of(
     session: Session, table: str, row_id: int, *, limit: int = 100
 ) -> Sequence[AuditEntry]:
-    """Return the log rows about one row of a table, newest first.
+    """Return the audit log entries for a table row, newest first.
 
-    SQLite gives a removed row's id to the next one: ``gone=True`` ends what is told of the former.
+    SQLite may reuse a deleted row's id, so an entry with the detail ``gone=True`` marks where the
+    previous row's entries end.
     """
-    found = session.scalars(
+    entries = session.scalars(
         select(AuditEntry)
         .where(AuditEntry.subject_type == table, AuditEntry.subject_id == row_id)
         .order_by(AuditEntry.id.desc())
         .limit(limit)
     ).all()
-    return list(takewhile(lambda entry: not entry.details.get("gone"), found)) or found
+    return list(takewhile(lambda entry: not entry.details.get("gone"), entries)) or entries
 
 
 def during(year: int) -> tuple[ColumnElement[bool], ...]:
-    """Hold for the log rows of a Swedish year."""
-    first, after = (datetime(one, 1, 1, tzinfo=clock.STOCKHOLM) for one in (year, year + 1))
-    return AuditEntry.at >= first, AuditEntry.at < after
+    """Return the conditions that select a calendar year's entries, in Swedish time."""
+    start, end = (datetime(number, 1, 1, tzinfo=clock.STOCKHOLM) for number in (year, year + 1))
+    return AuditEntry.at >= start, AuditEntry.at < end
 
 
 def changes(session: Session, subject: HasIdentity) -> Sequence[StateChange]:

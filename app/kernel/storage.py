@@ -1,7 +1,9 @@
-"""Where the bytes of files lie: on the disk before anything refers to them, by their own SHA-256.
+"""Content-addressed file storage, durable writes, disk errors and temporary directories.
 
-Whoever works in a folder holds a lock on it, which the system lets go when that process ends.
-Folders without a holder are removed by the next one, with the programs that still run there.
+A file is stored under its SHA-256 and is on disk before any row refers to it.
+
+A process holds a lock on its temporary directory, which the OS releases when the process ends.
+The next process removes unlocked directories and kills the programs still running in them.
 """
 
 import errno
@@ -23,21 +25,21 @@ from typing import BinaryIO, cast
 
 from flask import Flask, current_app
 
-# What shares (CIFS) and sticks (FAT) answer when asked for something that they do not offer.
-_NOT_OFFERED = {errno.EINVAL, errno.ENOTSUP, errno.EPERM, errno.EACCES, errno.ENOSYS}
-_GROUP_WRITES = 0o020
-_ROOM = 1 << 20  # bytes: below this SQLite cannot even make its journal
+# What network shares (CIFS) and USB sticks (FAT) return for operations they do not support.
+_UNSUPPORTED_ERRNOS = {errno.EINVAL, errno.ENOTSUP, errno.EPERM, errno.EACCES, errno.ENOSYS}
+_GROUP_WRITABLE = 0o020
+_MIN_FREE_SPACE = 1 << 20  # bytes: with less, SQLite cannot even create its journal
 
 
 def write_file(path: Path, content: BinaryIO | bytes) -> None:
-    """Write a file that is whole or not there at all; ``flush_names`` makes its name stay."""
-    handle, name = tempfile.mkstemp(dir=path.parent)
+    """Write a file atomically. Call ``fsync_directory`` afterwards to make its name durable."""
+    descriptor, name = tempfile.mkstemp(dir=path.parent)
     temporary = Path(name)
     try:
-        with os.fdopen(handle, "wb") as kept:
-            shutil.copyfileobj(BytesIO(content) if isinstance(content, bytes) else content, kept)
-            kept.flush()
-            os.fsync(kept.fileno())
+        with os.fdopen(descriptor, "wb") as output:
+            shutil.copyfileobj(BytesIO(content) if isinstance(content, bytes) else content, output)
+            output.flush()
+            os.fsync(output.fileno())
         close_to_others(temporary)
         temporary.rename(path)
     finally:
@@ -45,7 +47,7 @@ def write_file(path: Path, content: BinaryIO | bytes) -> None:
 
 
 def make_directory(path: Path) -> None:
-    """Make a directory, and those above it, so that they are there also after a power cut."""
+    """Create a directory and its parents so that they survive a power cut."""
     if path.is_dir():
         return
     make_directory(path.parent)
@@ -55,37 +57,38 @@ def make_directory(path: Path) -> None:
     flush_names(path.parent)
 
 
-def flush_names(folder: Path) -> None:
-    """See that the names in a directory have reached the disk, where the disk offers that."""
+def flush_names(directory: Path) -> None:
+    """Flush a directory's entries to disk, if the file system supports it."""
     try:
-        handle = os.open(folder, os.O_RDONLY)
+        descriptor = os.open(directory, os.O_RDONLY)
     except PermissionError:
         return
     try:
-        os.fsync(handle)
+        os.fsync(descriptor)
     except OSError as error:
-        if error.errno not in _NOT_OFFERED:
+        if error.errno not in _UNSUPPORTED_ERRNOS:
             raise
     finally:
-        os.close(handle)
+        os.close(descriptor)
 
 
 def close_to_others(path: Path) -> None:
-    """Let only the owner read something new, and the group where it may write in the directory.
+    """Limit a new path to its owner, and to the group if the parent is group-writable.
 
-    Web and worker may run as two users that share a group; the directory tells that they do.
+    The web server and the worker may run as two users in one group. A group-writable parent
+    directory is the sign that they do.
     """
-    own = 0o700 if path.is_dir() else 0o600
-    shared = path.parent.stat().st_mode & _GROUP_WRITES
+    owner_mode = 0o700 if path.is_dir() else 0o600
+    is_shared = path.parent.stat().st_mode & _GROUP_WRITABLE
     try:
-        path.chmod(own | own >> 3 if shared else own)
+        path.chmod(owner_mode | owner_mode >> 3 if is_shared else owner_mode)
     except OSError as error:
-        if error.errno not in _NOT_OFFERED:
+        if error.errno not in _UNSUPPORTED_ERRNOS:
             raise
 
 
 class DiskTrouble(Enum):
-    """Why a disk refused: in Swedish what is the matter, and what to do."""
+    """A kind of disk failure, with a description and advice in Swedish."""
 
     FULL = "Disken är full.", "Ta bort sådant som inte behövs, eller ge mer plats."
     CLOSED = (
@@ -103,121 +106,121 @@ class DiskTrouble(Enum):
 
     @property
     def sentence(self) -> str:
-        """Return what is the matter."""
         return self.value[0]
 
     @property
     def advice(self) -> str:
-        """Return what to do about it."""
         return self.value[1]
 
 
-_BY_NUMBER = {
+_ERRNOS = {
     DiskTrouble.FULL: (errno.ENOSPC, errno.EDQUOT),
     DiskTrouble.CLOSED: (errno.EACCES, errno.EPERM),
     DiskTrouble.READ_ONLY: (errno.EROFS,),
     DiskTrouble.GONE: (
         *(errno.ENOENT, errno.ENODEV, errno.ENXIO),
-        *(errno.ESTALE, errno.ENOTCONN, errno.EHOSTDOWN),  # a share that went away
+        *(errno.ESTALE, errno.ENOTCONN, errno.EHOSTDOWN),  # a disconnected network share
     ),
     DiskTrouble.NO_FOLDER: (errno.ENOTDIR, errno.EEXIST, errno.EISDIR),
     DiskTrouble.TOO_LARGE: (errno.EFBIG,),
     DiskTrouble.BROKEN: (errno.EIO,),
 }
-_BY_SQLITE = {
+_SQLITE_CODES = {
     DiskTrouble.FULL: (sqlite3.SQLITE_FULL,),
     DiskTrouble.CLOSED: (sqlite3.SQLITE_PERM, sqlite3.SQLITE_READONLY),
     DiskTrouble.GONE: (sqlite3.SQLITE_CANTOPEN,),
     DiskTrouble.BROKEN: (sqlite3.SQLITE_IOERR, sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB),
 }
-_BY_STATE = {
+_SQLSTATES = {
     DiskTrouble.FULL: ("53100",),
     DiskTrouble.READ_ONLY: ("25006",),
     DiskTrouble.BROKEN: ("58030",),
 }
 
 
-def trouble(error: BaseException, *places: Path) -> DiskTrouble | None:
-    """Return what a disk refused with, whoever tells it, or None when the error is another.
+def trouble(error: BaseException, *paths: Path) -> DiskTrouble | None:
+    """Classify an OS, SQLite or PostgreSQL error as a disk problem; None if it is not one.
 
-    SQLite says only that it could not open or write; the ``places`` that it writes in tell why.
+    SQLite only reports that it could not open or write, so ``paths`` are inspected for the reason.
     """
-    for told in _chain(error):
-        code = getattr(told, "sqlite_errorcode", None)
+    for cause in _error_chain(error):
+        code = getattr(cause, "sqlite_errorcode", None)
         if code is not None:
-            found = _known(_BY_SQLITE, code & 0xFF)
-            seen = (look(place) for place in places) if found else ()
-            return next(filter(None, seen), found)
-        if isinstance(told, OSError) and (found := _known(_BY_NUMBER, told.errno)):
-            return found
-        if found := _known(_BY_STATE, getattr(told, "sqlstate", None)):
-            return found
+            problem = _find_problem(_SQLITE_CODES, code & 0xFF)
+            path_problems = (look(path) for path in paths) if problem else ()
+            return next(filter(None, path_problems), problem)
+        if isinstance(cause, OSError) and (problem := _find_problem(_ERRNOS, cause.errno)):
+            return problem
+        if problem := _find_problem(_SQLSTATES, getattr(cause, "sqlstate", None)):
+            return problem
     return None
 
 
-def look(place: Path) -> DiskTrouble | None:
-    """Say why nothing can be written in a directory, or in an existing file, if that is so."""
+def look(path: Path) -> DiskTrouble | None:
+    """Return what prevents writing to a directory or an existing file, or None."""
     try:
-        disk = os.statvfs(place)
+        stats = os.statvfs(path)
     except OSError as error:
-        return _known(_BY_NUMBER, error.errno) or DiskTrouble.BROKEN
-    if disk.f_flag & os.ST_RDONLY:
+        return _find_problem(_ERRNOS, error.errno) or DiskTrouble.BROKEN
+    if stats.f_flag & os.ST_RDONLY:
         return DiskTrouble.READ_ONLY
-    if not os.access(place, os.W_OK):
+    if not os.access(path, os.W_OK):
         return DiskTrouble.CLOSED
-    return DiskTrouble.FULL if disk.f_bavail * disk.f_frsize < _ROOM else None
+    return DiskTrouble.FULL if stats.f_bavail * stats.f_frsize < _MIN_FREE_SPACE else None
 
 
-def _known(table: Mapping[DiskTrouble, Iterable[object]], code: object) -> DiskTrouble | None:
-    return next((found for found, codes in table.items() if code in codes), None)
+def _find_problem(
+    codes_by_problem: Mapping[DiskTrouble, Iterable[object]], code: object
+) -> DiskTrouble | None:
+    return next((problem for problem, codes in codes_by_problem.items() if code in codes), None)
 
 
-def _chain(error: BaseException | None) -> Iterator[BaseException]:
-    """Give an error and what it came from; SQLAlchemy keeps the driver's own as ``orig``."""
+def _error_chain(error: BaseException | None) -> Iterator[BaseException]:
+    """Yield an error and its causes. SQLAlchemy keeps the driver's error in ``orig``."""
     while error is not None:
         yield error
         error = getattr(error, "orig", None) or error.__cause__ or error.__context__
 
 
 NAMES_FILES = "names_files"
-"""Marks a column that names stored files: ``mapped_column(info={NAMES_FILES: True})``. It holds a
-SHA-256, or as JSON a list of {"sha256", "filename"}; a backup is whole when it has all of them."""
+"""Marks a column that refers to stored files: ``mapped_column(info={FILE_REFERENCE: True})``.
+It holds a SHA-256 or a JSON list of {"sha256", "filename"}. A complete backup has all of them."""
 
 
 class Storage:
-    """Immutable bytes in a directory, under their SHA-256; a file is whole or not there at all."""
+    """Immutable files in a directory, named by their SHA-256 and written atomically."""
 
     def __init__(self, root: Path) -> None:
         self._root = root
-        self._lasting: set[Path] = set()  # directories whose own names have reached the disk
+        self._synced: set[Path] = set()  # subdirectories whose entries in the root are on disk
 
     def put(self, content: bytes) -> str:
-        """Have the bytes on the disk when this returns their SHA-256 in hex; safe to run again."""
+        """Store the bytes durably and return their SHA-256 in hex. Idempotent."""
         return self.put_file(BytesIO(content))
 
     def put_file(self, file: BinaryIO) -> str:
-        """Do the same with an open file, a little at a time; mends a file that was damaged."""
+        """Like ``put``, but stream from an open file. Replaces a corrupt stored copy."""
         sha256 = digest_of(file)
         path = place(self._root, sha256)
         make_directory(path.parent)
         if not is_whole(path):
             write_file(path, file)
-        # Also when they were there: who made them a moment ago may not have come so far yet.
+        # Sync even if the file existed: a concurrent writer may not have synced it yet.
         flush_names(path.parent)
-        if path.parent not in self._lasting:
+        if path.parent not in self._synced:
             flush_names(self._root)
-            self._lasting.add(path.parent)
+            self._synced.add(path.parent)
         return sha256
 
     def get(self, sha256: str) -> bytes:
-        """Return the bytes; raises FileNotFoundError, or ValueError when they have changed."""
+        """Return the bytes. Raises FileNotFoundError, or ValueError if the hash does not match."""
         content = place(self._root, sha256).read_bytes()
         if hashlib.sha256(content).hexdigest() != sha256:
             raise ValueError(f"the stored file {sha256} has been changed")
         return content
 
     def open(self, sha256: str) -> BinaryIO:
-        """Return the bytes as an open file, checked as by ``get``; the caller closes it."""
+        """Open the file, verified as in ``get``. The caller closes it."""
         file = place(self._root, sha256).open("rb")
         if digest_of(file) != sha256:
             file.close()
@@ -225,23 +228,22 @@ class Storage:
         return file
 
 
-def place(folder: Path, sha256: str) -> Path:
-    """Return where a storage keeps a file."""
-    return folder / sha256[:2] / sha256
+def place(root: Path, sha256: str) -> Path:
+    return root / sha256[:2] / sha256
 
 
 def digest_of(file: BinaryIO) -> str:
-    """Return the SHA-256 in hex of a file, which is left at its beginning."""
+    """Return a file's SHA-256 in hex, and rewind the file."""
     digest = hashlib.sha256()
     file.seek(0)
-    while part := file.read(1 << 20):
-        digest.update(part)
+    while chunk := file.read(1 << 20):
+        digest.update(chunk)
     file.seek(0)
     return digest.hexdigest()
 
 
 def is_whole(path: Path) -> bool:
-    """Say whether a stored file is there and holds the bytes that its name tells."""
+    """Check that a stored file exists and that its SHA-256 matches its name."""
     try:
         with path.open("rb") as file:
             return digest_of(file) == path.name
@@ -250,80 +252,82 @@ def is_whole(path: Path) -> bool:
 
 
 def init_app(app: Flask, root: Path) -> None:
-    """Let the application keep its files in a directory."""
     app.extensions["storage"] = Storage(root)
 
 
 def storage() -> Storage:
-    """Return the current application's storage."""
     return cast("Storage", current_app.extensions["storage"])
 
 
 log = logging.getLogger(__name__)
 
 PURPOSES = ("pdf", "packet")
-_LOCK, _BEFORE = "upptagen", "snart-upptagen"
-_TRIES = 20
-_WAITS = 250  # five seconds; one that waits for a broken disk may never end
-_NEW = 60 * 60  # seconds; a folder without a lock may belong to one that is just making it
+_LOCK_FILE, _PENDING_LOCK_FILE = "upptagen", "snart-upptagen"
+_REMOVE_ATTEMPTS = 20
+_KILL_ATTEMPTS = 250  # five seconds; a process blocked on a broken disk may never exit
+_GRACE_PERIOD = 60 * 60  # seconds; a directory without a lock file may still be being set up
 
 
-def _prefix(purpose: str) -> str:
+def _temp_prefix(purpose: str) -> str:
     return f"klubba-{purpose}-"
 
 
 @contextmanager
 def folder(purpose: str) -> Iterator[Path]:
-    """Give an empty folder that is removed afterwards; ``purpose`` is one of PURPOSES."""
+    """Yield an empty directory and remove it afterwards. ``purpose`` is in ``TEMP_PURPOSES``."""
     clean()
-    made = Path(tempfile.mkdtemp(prefix=_prefix(purpose)))
-    with (made / _BEFORE).open("w") as lock:
+    directory = Path(tempfile.mkdtemp(prefix=_temp_prefix(purpose)))
+    with (directory / _PENDING_LOCK_FILE).open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        (made / _BEFORE).rename(made / _LOCK)  # others see it only when somebody holds it
+        (directory / _PENDING_LOCK_FILE).rename(
+            directory / _LOCK_FILE
+        )  # so others never see it unlocked
         try:
-            yield made
+            yield directory
         finally:
-            with suppress(OSError):  # what was made is worth more than a clean table
-                _remove(made)
+            with suppress(OSError):  # a failed cleanup must not lose the result
+                _remove_temp_directory(directory)
 
 
 def clean() -> None:
-    """Remove the folders of processes that were killed."""
-    place = Path(tempfile.gettempdir())
-    for found in [one for purpose in PURPOSES for one in place.glob(f"{_prefix(purpose)}*")]:
+    """Remove the temporary directories left by killed processes."""
+    temp_root = Path(tempfile.gettempdir())
+    for directory in [
+        path for purpose in PURPOSES for path in temp_root.glob(f"{_temp_prefix(purpose)}*")
+    ]:
         with suppress(OSError):  # another process was first
-            if _is_left(found):
-                _remove(found)
-                log.warning("Tog bort %s, som en avbruten process hade lämnat.", found)
+            if _is_abandoned(directory):
+                _remove_temp_directory(directory)
+                log.warning("Tog bort %s, som en avbruten process hade lämnat.", directory)
 
 
-def _remove(found: Path) -> None:
-    """End the programs in a folder and remove it, the lock last.
+def _remove_temp_directory(directory: Path) -> None:
+    """Kill the programs using a directory and remove it, the lock file last.
 
-    A program that is just ending may still write there; what it leaves has a lock that nobody
-    holds, and goes next time.
+    An exiting program may still write there. The directory then keeps its unheld lock file and is
+    removed by the next cleanup.
     """
-    end_programs_in(found)
-    for _ in range(_TRIES):
-        for part in found.iterdir():
-            if part.is_dir() and not part.is_symlink():
-                shutil.rmtree(part, ignore_errors=True)
-            elif part.name != _LOCK:
-                part.unlink(missing_ok=True)
-        if {part.name for part in found.iterdir()} <= {_LOCK}:
-            shutil.rmtree(found)
+    end_programs_in(directory)
+    for _ in range(_REMOVE_ATTEMPTS):
+        for entry in directory.iterdir():
+            if entry.is_dir() and not entry.is_symlink():
+                shutil.rmtree(entry, ignore_errors=True)
+            elif entry.name != _LOCK_FILE:
+                entry.unlink(missing_ok=True)
+        if {entry.name for entry in directory.iterdir()} <= {_LOCK_FILE}:
+            shutil.rmtree(directory)
             return
         time.sleep(0.05)
 
 
-def _is_left(found: Path) -> bool:
-    about = found.lstat()
-    if found.is_symlink() or not found.is_dir() or about.st_uid != os.getuid():
+def _is_abandoned(directory: Path) -> bool:
+    stat = directory.lstat()
+    if directory.is_symlink() or not directory.is_dir() or stat.st_uid != os.getuid():
         return False
     try:
-        lock = (found / _LOCK).open("r+")
+        lock = (directory / _LOCK_FILE).open("r+")
     except FileNotFoundError:
-        return time.time() - about.st_mtime > _NEW
+        return time.time() - stat.st_mtime > _GRACE_PERIOD
     with lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -332,25 +336,28 @@ def _is_left(found: Path) -> bool:
     return True
 
 
-def end_programs_in(found: Path) -> None:
-    """End the programs that were started with files in a folder, and wait until they are gone.
+def end_programs_in(directory: Path) -> None:
+    """Kill the programs started with files in a directory, and wait for them to exit.
 
-    A killed program lives until it next gets the processor, and may just have started another.
+    A killed process lives until it is next scheduled, and may just have started another.
     """
-    for _ in range(_WAITS):
-        if not (running := list(_programs_in(found))):
+    for _ in range(_KILL_ATTEMPTS):
+        if not (pids := list(_find_processes(directory))):
             return
-        for number in running:
+        for pid in pids:
             with suppress(OSError):
-                os.kill(number, signal.SIGKILL)
+                os.kill(pid, signal.SIGKILL)
         time.sleep(0.02)
 
 
-def _programs_in(found: Path) -> Iterator[int]:
-    """Give the numbers of this user's programs that name a folder, where the system lists them."""
-    wanted = os.fsencode(found)
+def _find_processes(directory: Path) -> Iterator[int]:
+    """Yield the PIDs of this user's processes with the directory in their command line.
+
+    Yields nothing on a system without ``/proc``.
+    """
+    encoded_path = os.fsencode(directory)
     for entry in Path("/proc").glob("[0-9]*"):
         with suppress(OSError, ValueError):
-            number, ours = int(entry.name), entry.stat().st_uid == os.getuid()
-            if ours and number != os.getpid() and wanted in (entry / "cmdline").read_bytes():
-                yield number
+            pid, is_ours = int(entry.name), entry.stat().st_uid == os.getuid()
+            if is_ours and pid != os.getpid() and encoded_path in (entry / "cmdline").read_bytes():
+                yield pid

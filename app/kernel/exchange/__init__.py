@@ -1,8 +1,8 @@
-"""Rows of the database as a file of JSON, and the file as rows again, both by one table.
+"""Declarative formats for exporting database rows to a JSON file and importing them again.
 
-A capability describes its file as a ``Format`` of ``FilePart``s, one for each model. Every column
-of a model is in the file unless the part says why not, so a new column comes along by itself. By
-the same table ``moving`` writes the file, reads it and finds what is wrong; it gives the schema.
+A package describes its file as a ``Format`` with one ``FilePart`` per model. Every column is
+included unless the part gives a reason to omit it, so new columns are exported automatically.
+The same description drives export, validation and import (``transfer``) and the JSON Schema.
 """
 
 from __future__ import annotations
@@ -28,15 +28,15 @@ if TYPE_CHECKING:
     from app.kernel.exchange.moving import FileReading, Writing
 
 Json = dict[str, Any]
-Parts = Mapping[str, "FilePart | Parts"]  # by the file's names; those within others are objects
+Parts = Mapping[str, "FilePart | Parts"]  # by JSON key; a nested mapping is a JSON object
 
-_IDENTITIES = {"id", "version_id"}  # of rows and of their locks; they mean nothing elsewhere
+_IDENTITY_COLUMNS = {"id", "version_id"}  # meaningless in another database
 
 
 class LeftOut(NamedTuple):
-    """Why the file leaves a column out, and what it is where the file is read.
+    """Why a column is omitted from the file, and how to compute it on import.
 
-    ``made`` is given the reading, the row as the file has it, and the row that it belongs to.
+    ``made`` is called with the importer, the row's JSON, and the parent row.
     """
 
     reason: str
@@ -44,7 +44,7 @@ class LeftOut(NamedTuple):
 
 
 class Field(NamedTuple):
-    """A column, what the file calls it, and how it names the row that the column points at."""
+    """A column, its JSON key and, for a foreign key, how the file refers to the target row."""
 
     name: str
     key: str
@@ -54,43 +54,43 @@ class Field(NamedTuple):
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class FilePart:
-    """The rows of one model. ``parent`` is the column that says where they belong."""
+    """How one model's rows appear in the file. ``parent`` is the column that links them upward."""
 
     model: type[Any]
     parent: str = ""
-    through: str = "id"  # what of the row above the parent column holds
-    place: str = ""  # the column that is the place in the list, from 1
+    through: str = "id"  # the attribute of the parent row that the ``parent`` column holds
+    place: str = ""  # the column that holds the 1-based position in the list
     order: tuple[str, ...] = ("id",)
     left: Mapping[str, LeftOut] = field(default_factory=dict)
-    instead: Mapping[Any, Any] = field(default_factory=dict)  # values written as others
+    instead: Mapping[Any, Any] = field(default_factory=dict)  # values replaced on export
     parts: Parts = field(default_factory=dict)
     least: int = 0
-    # The file has this column's values instead of a list of objects,
+    # Instead of a list of objects, the file has a list of this column's values,
     only: str = ""
-    # an object with this column's values as names,
+    # an object keyed by this column,
     keyed: str = ""
     # or one object or null.
     one: bool = False
-    # Columns that are set once the rows beside them are there, or the rows below them.
+    # Columns that are set only once the sibling rows, or the child rows, exist.
     late: tuple[str, ...] = ()
-    whole: bool = False  # each row is made with what belongs to it before the next, last of all
-    first: bool = False  # made before the file's own row, which points at them
-    shape: Callable[[], Json] | None = None  # the schema, where the models do not say it all
+    whole: bool = False  # imported last, each row with its children before the next row
+    first: bool = False  # imported before the root row, which refers to them
+    shape: Callable[[], Json] | None = None  # overrides the schema derived from the model
 
     def columns(self) -> Iterator[tuple[str, Column[Any]]]:
-        """Yield what the file says of a row: everything that is not left out for a reason."""
+        """Yield the attribute name and column of everything that is exported."""
         for name, column in inspect(self.model).columns.items():
-            if name not in {*_IDENTITIES, self.parent, self.place, *self.left}:
+            if name not in {*_IDENTITY_COLUMNS, self.parent, self.place, *self.left}:
                 yield name, column
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Format:
-    """One kind of file: a row, the parts beside it in the order they are made, and the links.
+    """One kind of file: a root row, the other parts in import order, and the references.
 
-    ``later`` names columns ("table.column") and parts that came after version 1, at any depth, and
-    the version that brought them. They are written when they say something, so that whoever knows
-    only an earlier version can read every other file.
+    ``later`` maps each column ("table.column") or part added after version 1, at any depth, to the
+    version that added it. These are written only when they differ from the default, so that older
+    installations can read every file that does not use them.
     """
 
     name: str
@@ -107,14 +107,14 @@ class Format:
 
     @property
     def version(self) -> int:
-        """Return the newest version."""
+        """The newest version of the format."""
         return max([1, *self.later.values()])
 
     def link(self, column: Column[Any]) -> Reference | None:
-        """Return how the file names the row that a column points at.
+        """Return how the file refers to a foreign key's target, or None for other columns.
 
         Raises:
-            LookupError: when it has no name for such rows.
+            LookupError: if the format has no reference for the target table.
         """
         table = pointed_at(column)
         if table is None:
@@ -126,33 +126,32 @@ class Format:
 
     @cache  # noqa: B019 -- formats live as long as the program
     def fields(self, part: FilePart) -> tuple[Field, ...]:
-        """Return what the file says of each row of a part."""
         return tuple(
-            Field(name, self._key(part, column, link), column, link)
+            Field(name, self._json_key(part, column, link), column, link)
             for name, column in part.columns()
             for link in [self.link(column)]
         )
 
-    def _key(self, part: FilePart, column: Column[Any], link: Reference | None) -> str:
+    def _json_key(self, part: FilePart, column: Column[Any], link: Reference | None) -> str:
         if column.name in self.names or link is None:
             return self.names.get(column.name, column.name)
         stem = column.name.removesuffix("_id")
         return f"{stem}_{pointed_at(column)}" if stem in inspect(part.model).columns else stem
 
     def join(self, name: str, part: FilePart, *, since: int) -> None:
-        """Let a higher capability have rows of its own in the file."""
+        """Let a higher-level package add its own rows to the file, from version ``since``."""
         self.parts[name] = part
         self.later[name] = since
 
     def every(self) -> Iterator[FilePart]:
-        """Yield each part, the root's first."""
+        """Yield every part at any depth, the root first."""
         yield self.root
         yield from flat(self.root.parts, deep=True)
         yield from flat(self.parts, deep=True)
 
 
 def flat(parts: Parts, *, deep: bool = False) -> Iterator[FilePart]:
-    """Yield the parts of a table, with those of objects within it; ``deep`` also what is below."""
+    """Yield the parts, including those in nested objects. ``deep`` adds their child parts."""
     for part in parts.values():
         if isinstance(part, FilePart):
             yield part
@@ -163,28 +162,27 @@ def flat(parts: Parts, *, deep: bool = False) -> Iterator[FilePart]:
 
 
 def pointed_at(column: Column[Any]) -> Table | None:
-    """Return the table whose identity a column holds, through the keys of tables between."""
+    """Return the table whose id a column holds, following chains of foreign keys."""
     for key in column.foreign_keys:
-        found = pointed_at(key.column)
-        if found is not None or key.column.name == "id":
-            return found if found is not None else key.column.table
+        table = pointed_at(key.column)
+        if table is not None or key.column.name == "id":
+            return table if table is not None else key.column.table
     return None
 
 
-_WRITERS: dict[type[Any], Callable[[Any], str]] = {
+_SERIALIZERS: dict[type[Any], Callable[[Any], str]] = {
     datetime: moment_text,
     date: date.isoformat,
     time: clock_text,
 }
-_NAMED = {datetime: "moment", date: "date", time: "clock"}
-_TYPES = {str: "string", bool: "boolean", object: "object"}  # JSON
-_FROM_ONE = {"number", "version"}
-# Checks of the database that the file can be held against before it is asked.
-_CHECK = re.compile(r"(?:COALESCE\()?(\w+)(?:, 0\))? (<> ''|>=? 0)")
+_DEFINITION_NAMES = {datetime: "moment", date: "date", time: "clock"}
+_JSON_TYPES = {str: "string", bool: "boolean", object: "object"}  # JSON
+_ONE_BASED_COLUMNS = {"number", "version"}
+# The CHECK constraints that can be expressed in the schema, and so validated before import.
+_SIMPLE_CHECK = re.compile(r"(?:COALESCE\()?(\w+)(?:, 0\))? (<> ''|>=? 0)")
 
 
 def python_type(column: Column[Any]) -> type[Any]:
-    """Return the Python type of a column's values."""
     enum = getattr(column.type, "enum_class", None)
     if enum is not None:
         return cast("type[Any]", enum)
@@ -192,77 +190,83 @@ def python_type(column: Column[Any]) -> type[Any]:
 
 
 def written_value(value: Any) -> Any:
-    """Return a value as JSON has it."""
+    """Convert a column value to its JSON form."""
     if isinstance(value, Enum):
         return str(value.value)
-    write = _WRITERS.get(type(value))
-    return write(value) if write else value
+    serialize = _SERIALIZERS.get(type(value))
+    return serialize(value) if serialize else value
 
 
 def read_value(column: Column[Any], value: Any) -> Any:
-    """Return what JSON had as the column's own type."""
-    kind = python_type(column)
-    if value is None or kind in _WRITERS:
-        return value and kind.fromisoformat(value)
-    return kind(value) if issubclass(kind, Enum) else value
+    """Convert a JSON value to the column's Python type."""
+    value_type = python_type(column)
+    if value is None or value_type in _SERIALIZERS:
+        return value and value_type.fromisoformat(value)
+    return value_type(value) if issubclass(value_type, Enum) else value
 
 
 def default_of(column: Column[Any]) -> Any:
-    """Return what a file without the column means."""
+    """Return the JSON value to assume when a file omits the column."""
     if column.default is None:
         return None
-    given: Any = cast("Any", column.default).arg
-    return written_value(given(None) if callable(given) else given)
+    default: Any = cast("Any", column.default).arg
+    return written_value(default(None) if callable(default) else default)
 
 
 def is_needed(column: Column[Any]) -> bool:
-    """Say whether a file has to have the column: there is nothing that its absence could mean."""
+    """Check whether a file must include the column: it is not nullable and has no default."""
     return not column.nullable and column.default is None
 
 
-def described(column: Column[Any], instead: Any = ()) -> Json:
-    """Return the schema of a column's values."""
-    kind = python_type(column)
-    if issubclass(kind, Enum):
-        return _or_null(column, {"enum": [str(one.value) for one in kind if one not in instead]})
-    if kind in _NAMED:
-        return _or_null(column, {"$ref": f"#/$defs/{_NAMED[kind]}"})
+def described(column: Column[Any], excluded: Any = ()) -> Json:
+    """Return the JSON Schema of a column's values, without the ``excluded`` enum members."""
+    value_type = python_type(column)
+    if issubclass(value_type, Enum):
+        return _or_null(
+            column, {"enum": [str(member.value) for member in value_type if member not in excluded]}
+        )
+    if value_type in _DEFINITION_NAMES:
+        return _or_null(column, {"$ref": f"#/$defs/{_DEFINITION_NAMES[value_type]}"})
     if column.name == "sha256":
         return {"type": "string", "pattern": "^[0-9a-f]{64}$"}
-    checks = _checks(column)
-    if kind is int:
-        most = 2 ** (63 if isinstance(column.type, BigInteger) else 31)
-        least = 1 if column.name in _FROM_ONE else {"> 0": 1, ">= 0": 0}.get(checks, -most)
-        return _or_null(column, {"type": "integer", "minimum": least, "maximum": most - 1})
-    # What has to be unique is a name; names are not blank.
-    if checks == "<> ''" or _is_name(column):
+    check = _find_simple_check(column)
+    if value_type is int:
+        limit = 2 ** (63 if isinstance(column.type, BigInteger) else 31)
+        minimum = (
+            1 if column.name in _ONE_BASED_COLUMNS else {"> 0": 1, ">= 0": 0}.get(check, -limit)
+        )
+        return _or_null(column, {"type": "integer", "minimum": minimum, "maximum": limit - 1})
+    # A unique text column is a name, and names must not be blank.
+    if check == "<> ''" or _is_unique_text(column):
         return _or_null(column, {"$ref": "#/$defs/words"})
-    return {"type": [_TYPES[kind], "null"] if column.nullable else _TYPES[kind]}
+    return {
+        "type": [_JSON_TYPES[value_type], "null"] if column.nullable else _JSON_TYPES[value_type]
+    }
 
 
-def _or_null(column: Column[Any], found: Json) -> Json:
-    return {"anyOf": [found, {"type": "null"}]} if column.nullable else found
+def _or_null(column: Column[Any], value_schema: Json) -> Json:
+    return {"anyOf": [value_schema, {"type": "null"}]} if column.nullable else value_schema
 
 
-def _checks(column: Column[Any]) -> str:
-    """Return what the table's own checks ask of a column whatever the others are."""
+def _find_simple_check(column: Column[Any]) -> str:
+    """Return the comparison, such as "> 0", that a CHECK applies to this column alone, or ""."""
     for constraint in column.table.constraints:
         if isinstance(constraint, CheckConstraint):
-            for part in str(constraint.sqltext).split(" AND "):
-                found = _CHECK.fullmatch(part.strip())
-                if found and found[1] == column.name:
-                    return found[2]
+            for clause in str(constraint.sqltext).split(" AND "):
+                match = _SIMPLE_CHECK.fullmatch(clause.strip())
+                if match and match[1] == column.name:
+                    return match[2]
     return ""
 
 
-def _is_name(column: Column[Any]) -> bool:
-    alone = [
+def _is_unique_text(column: Column[Any]) -> bool:
+    unique_keys = [
         constraint.columns.keys()
         for constraint in column.table.constraints
         if isinstance(constraint, UniqueConstraint)
     ]
-    alone += [index.columns.keys() for index in column.table.indexes if index.unique]
-    return python_type(column) is str and (bool(column.unique) or [column.name] in alone)
+    unique_keys += [index.columns.keys() for index in column.table.indexes if index.unique]
+    return python_type(column) is str and (bool(column.unique) or [column.name] in unique_keys)
 
 
 T = TypeVar("T")
@@ -271,138 +275,142 @@ PLACE: Json = {"$ref": "#/$defs/place"}
 
 
 class FileSurvey:
-    """A file that is looked through, and what has been found out about it once and for all."""
+    """A file under validation, with a cache for lookups."""
 
     def __init__(self, session: Session, document: Json) -> None:
         self.session = session
         self.document = document
-        self._known: dict[Any, Any] = {}
+        self._cache: dict[Any, Any] = {}
 
-    def once(self, key: Any, ask: Callable[[], T]) -> T:
-        """Return what ``ask`` answered the first time."""
-        if key not in self._known:
-            self._known[key] = ask()
-        return cast("T", self._known[key])
+    def once(self, key: Any, load: Callable[[], T]) -> T:
+        """Call ``load`` once per key and cache its result."""
+        if key not in self._cache:
+            self._cache[key] = load()
+        return cast("T", self._cache[key])
 
     def places(self, name: str, key: str) -> dict[Any, int]:
-        """Return the places in one of the file's lists by what its rows say under a key."""
+        """Map each value of ``key`` in the top-level list ``name`` to its 1-based position."""
         rows = self.document[name]
         return self.once(
-            (name, key), lambda: {one[key]: place for place, one in enumerate(rows, 1)}
+            (name, key), lambda: {row[key]: position for position, row in enumerate(rows, 1)}
         )
 
 
 class Reference:
-    """The way one kind of row is named; one object serves every file, and keeps nothing."""
+    """How a file refers to one kind of row. Stateless: one instance serves every file."""
 
     shape: Json = PLACE
 
-    def written(self, file: Writing, own: Any) -> Any:
-        """Return the name of the row with an id."""
+    def written(self, exporter: Writing, row_id: Any) -> Any:
+        """Return the JSON that refers to the row."""
         raise NotImplementedError
 
-    def rank(self, file: Writing, own: Any) -> Any:
-        """Return what a list is sorted by that is sorted by such rows."""
-        return self.written(file, own)
+    def rank(self, exporter: Writing, row_id: Any) -> Any:
+        """Return the key for sorting a list by this reference."""
+        return self.written(exporter, row_id)
 
-    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:  # noqa: ARG002
-        """Say what is wrong with a name by what else is in the file; ``around`` holds its list."""
+    def fault(self, context: FileSurvey, container: Json, value: Any) -> str | None:  # noqa: ARG002
+        """Return an error message if the reference does not fit the rest of the file.
+
+        ``container`` is the JSON object that holds the referring row's list.
+        """
         return None
 
-    def missing(self, file: FileSurvey, given: Any) -> str | None:  # noqa: ARG002
-        """Say what is missing here that the file names."""
+    def missing(self, context: FileSurvey, value: Any) -> str | None:  # noqa: ARG002
+        """Return an error message if the reference needs a row that this database lacks."""
         return None
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:
-        """Return the id of the row that is named, which may be made."""
+    def read(self, importer: FileReading, value: Any, parent: Any) -> int:
+        """Return the id of the referenced row, which may be created for the purpose."""
         raise NotImplementedError
 
 
 class ListedRows(Reference):
-    """Rows that the file has in a list of their own, beside its parts."""
+    """A reference to rows that the file keeps in their own top-level list, beside its parts."""
 
     name: str
     least: int = 0
 
     def items(self) -> Json:
-        """Return the schema of one in the list."""
+        """Return the JSON Schema of one list entry."""
         raise NotImplementedError
 
-    def all_written(self, file: Writing) -> list[Json]:
-        """Return the list of those that the file has named."""
+    def all_written(self, exporter: Writing) -> list[Json]:
+        """Return the list of the rows that the export has referred to."""
         raise NotImplementedError
 
     def problems(self, document: Json) -> Iterator[JsonProblem]:
-        """Report what is wrong in the list itself."""
+        """Report errors in the list itself."""
         raise NotImplementedError
 
-    def arrive(self, file: FileReading) -> None:
-        """Find or make every row of the list."""
+    def arrive(self, importer: FileReading) -> None:
+        """Find or create every row in the list."""
         raise NotImplementedError
 
 
 class RowLink(Reference):
-    """A row of a list in the file, by its place from 1, or by a name that it has there.
+    """Refers to a row in one of the file's lists, by 1-based position or by the key ``by``.
 
-    The list is one of the file's own, or with ``near`` one beside that of the row that names it.
+    The list is at the top level or, with ``near``, a sibling of the referring row's list.
     """
 
     def __init__(self, model: type[Any], name: str, *, by: str = "", near: bool = False) -> None:
         self._model, self._name, self._by, self._near = model, name, by, near
         self.shape = {"$ref": "#/$defs/words"} if by else PLACE
 
-    def written(self, file: Writing, own: Any) -> Any:
-        """Return the place, or what the row is called."""
-        return file.named(self._model, own, self._by) if self._by else self.rank(file, own)
+    def written(self, exporter: Writing, row_id: Any) -> Any:
+        return (
+            exporter.named(self._model, row_id, self._by)
+            if self._by
+            else self.rank(exporter, row_id)
+        )
 
-    def rank(self, file: Writing, own: Any) -> int:
-        """Return the place."""
-        return file.place(self._model, own)
+    def rank(self, exporter: Writing, row_id: Any) -> int:
+        return exporter.place(self._model, row_id)
 
-    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:
-        """Report a place after the last, or a name that nobody in the list has."""
+    def fault(self, context: FileSurvey, container: Json, value: Any) -> str | None:
         if self._by:
-            known = given in file.places(self._name, self._by)
-            return None if known else f"väntade någon som står i $.{self._name}."
-        rows = (around if self._near else file.document)[self._name]
-        return None if given <= len(rows) else f"väntade högst {len(rows)}, fann {given}."
+            is_known = value in context.places(self._name, self._by)
+            return None if is_known else f"väntade någon som står i $.{self._name}."
+        rows = (container if self._near else context.document)[self._name]
+        return None if value <= len(rows) else f"väntade högst {len(rows)}, fann {value}."
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:
-        """Return the id of the row that was made for it."""
-        rows = file.made[self._model, parent.id if self._near else None]
+    def read(self, importer: FileReading, value: Any, parent: Any) -> int:
+        rows = importer.made[self._model, parent.id if self._near else None]
         if self._by:
-            given = file.survey.places(self._name, self._by)[given]
-        return int(rows[given - 1].id)
+            value = importer.survey.places(self._name, self._by)[value]
+        return int(rows[value - 1].id)
 
 
 class Inline(Reference):
-    """A row that is written out where it is named, and found again by what it says."""
+    """Embeds the referenced row. On import it is matched on the ``same`` columns."""
 
     def __init__(self, part: FilePart, same: tuple[str, ...]) -> None:
         self.part, self._same = part, same
         self.shape = {"$ref": f"#/$defs/{part.model.__table__.name}"}
 
-    def written(self, file: Writing, own: Any) -> Json:
-        """Return the row."""
-        return file.row(self.part, file.session.get_one(self.part.model, own))
+    def written(self, exporter: Writing, row_id: Any) -> Json:
+        return exporter.row(self.part, exporter.session.get_one(self.part.model, row_id))
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:
-        """Return the id of the same row here, or of a new one."""
-        model, values = self.part.model, file.values(self.part, given, parent)
-        same = (getattr(model, name) == values[name] for name in self._same)
-        found = file.session.scalar(select(model.id).where(*same).order_by(model.id).limit(1))
-        return int(found if found is not None else file.add(model(**values)).id)
+    def read(self, importer: FileReading, value: Any, parent: Any) -> int:
+        """Return the id of the matching row, creating it if there is none."""
+        model, values = self.part.model, importer.values(self.part, value, parent)
+        conditions = (getattr(model, name) == values[name] for name in self._same)
+        row_id = importer.session.scalar(
+            select(model.id).where(*conditions).order_by(model.id).limit(1)
+        )
+        return int(row_id if row_id is not None else importer.add(model(**values)).id)
 
 
-_HOUR = "([01][0-9]|2[0-3]):[0-5][0-9]"
-_DAY = "[0-9]{4}-[0-9]{2}-[0-9]{2}"
+_TIME_PATTERN = "([01][0-9]|2[0-3]):[0-5][0-9]"
+_DATE_PATTERN = "[0-9]{4}-[0-9]{2}-[0-9]{2}"
 DEFINITIONS: Json = {
-    "clock": {"type": "string", "pattern": rf"^{_HOUR}(:[0-5][0-9](\.[0-9]{{6}})?)?$"},
-    "date": {"type": "string", "format": "date", "pattern": f"^{_DAY}$"},
+    "clock": {"type": "string", "pattern": rf"^{_TIME_PATTERN}(:[0-5][0-9](\.[0-9]{{6}})?)?$"},
+    "date": {"type": "string", "format": "date", "pattern": f"^{_DATE_PATTERN}$"},
     "moment": {
         "type": "string",
         "format": "date-time",
-        "pattern": rf"^{_DAY}T{_HOUR}:[0-5][0-9](\.[0-9]{{6}})?Z$",
+        "pattern": rf"^{_DATE_PATTERN}T{_TIME_PATTERN}:[0-5][0-9](\.[0-9]{{6}})?Z$",
     },
     "place": {
         "description": "A place in a list, from 1.",
@@ -415,69 +423,78 @@ DEFINITIONS: Json = {
 
 
 @cache
-def schema(form: Format) -> Json:
-    """Return the schema; ``make docs`` writes it to ``docs``."""
-    lists = {one.name: _list(one.items(), one.least) for one in form.lists}
+def schema(file_format: Format) -> Json:
+    """Return the format's JSON Schema. ``make docs`` writes it to ``docs``."""
+    lists = {
+        listed.name: _array_schema(listed.items(), listed.least) for listed in file_format.lists
+    }
     fields = {
-        "format": {"const": form.name},
-        "version": {"enum": list(range(1, form.version + 1))},
-        form.key: _ref(form.root),
-        **{name: _part_schema(form, part) for name, part in form.parts.items()},
+        "format": {"const": file_format.name},
+        "version": {"enum": list(range(1, file_format.version + 1))},
+        file_format.key: _schema_ref(file_format.root),
+        **{name: _part_schema(file_format, part) for name, part in file_format.parts.items()},
         **lists,
     }
-    inline = [link.part for link in form.links.values() if isinstance(link, Inline)]
-    parts = {part.model.__table__.name: _row(form, part) for part in [*form.every(), *inline]}
+    inline = [link.part for link in file_format.links.values() if isinstance(link, Inline)]
+    parts = {
+        part.model.__table__.name: _row_schema(file_format, part)
+        for part in [*file_format.every(), *inline]
+    }
     return {
         "$schema": "https://json-schema.org/draft/2020-12/schema",
-        "title": form.title,
-        "description": form.about,
-        **closed(fields, fields.keys() - form.later.keys()),
+        "title": file_format.title,
+        "description": file_format.about,
+        **closed(fields, fields.keys() - file_format.later.keys()),
         "$defs": dict(sorted((DEFINITIONS | parts).items())),
     }
 
 
-def closed(fields: Json, needed: Iterable[str]) -> Json:
-    """Return the schema of an object that has these fields and no others."""
+def closed(properties: Json, required: Iterable[str]) -> Json:
+    """Return the JSON Schema of an object with these properties and no others."""
     return {
         "type": "object",
         "additionalProperties": False,
-        "required": sorted(needed),
-        "properties": dict(sorted(fields.items())),
+        "required": sorted(required),
+        "properties": dict(sorted(properties.items())),
     }
 
 
-def _ref(part: FilePart) -> Json:
+def _schema_ref(part: FilePart) -> Json:
     return {"$ref": f"#/$defs/{part.model.__table__.name}"}
 
 
-def _list(items: Json, least: int) -> Json:
-    return {"type": "array", "items": items} | ({"minItems": least} if least else {})
+def _array_schema(items: Json, min_items: int) -> Json:
+    return {"type": "array", "items": items} | ({"minItems": min_items} if min_items else {})
 
 
-def _part_schema(form: Format, part: FilePart | Parts) -> Json:
-    """Describe the list, the object or the texts that a part is in the file."""
+def _part_schema(file_format: Format, part: FilePart | Parts) -> Json:
+    """Return a part's JSON Schema: a list of rows or strings, or an object."""
     if not isinstance(part, FilePart):
-        inside = {name: _part_schema(form, inner) for name, inner in part.items()}
-        return closed(inside, inside.keys() - form.later.keys())
+        properties = {name: _part_schema(file_format, inner) for name, inner in part.items()}
+        return closed(properties, properties.keys() - file_format.later.keys())
     if part.shape:
         return part.shape()
     if part.one:
-        return {"anyOf": [_ref(part), {"type": "null"}]}
-    return _list({"type": "string"} if part.only else _ref(part), part.least)
+        return {"anyOf": [_schema_ref(part), {"type": "null"}]}
+    return _array_schema({"type": "string"} if part.only else _schema_ref(part), part.least)
 
 
-def _row(form: Format, part: FilePart) -> Json:
-    fields = {one.key: _field(part, one) for one in form.fields(part)}
-    needed = [one.key for one in form.fields(part) if is_needed(one.column)]
-    about = (getdoc(part.model) or "").partition("\n")[0]
-    below = {name: _part_schema(form, inner) for name, inner in part.parts.items()}
-    needed += below.keys() - form.later.keys()
-    return {"description": about, **closed(fields | below, needed)}
+def _row_schema(file_format: Format, part: FilePart) -> Json:
+    fields = {
+        row_field.key: _field_schema(part, row_field) for row_field in file_format.fields(part)
+    }
+    required = [
+        row_field.key for row_field in file_format.fields(part) if is_needed(row_field.column)
+    ]
+    description = (getdoc(part.model) or "").partition("\n")[0]
+    children = {name: _part_schema(file_format, child) for name, child in part.parts.items()}
+    required += children.keys() - file_format.later.keys()
+    return {"description": description, **closed(fields | children, required)}
 
 
-def _field(part: FilePart, field: Field) -> Json:
+def _field_schema(part: FilePart, field: Field) -> Json:
     if field.link is None:
         if "list[" in str(part.model.__annotations__.get(field.name)):
-            return _list({"type": "string"}, 0)
+            return _array_schema({"type": "string"}, 0)
         return described(field.column, part.instead)
     return _or_null(field.column, field.link.shape)

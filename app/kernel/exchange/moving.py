@@ -1,4 +1,4 @@
-"""Rows written as a file; a file looked through for what is wrong in it, and made rows again."""
+"""Export rows to a JSON file, validate such a file, and import its rows."""
 
 import json
 from collections import defaultdict, deque
@@ -19,401 +19,449 @@ from app.kernel.json_files import read as read_json
 from app.kernel.notation import written
 
 
-def write(session: Session, form: Format, root: Any) -> bytes:
-    """Return the file of a row."""
-    return Writing(session, form, root).run()
+def write(session: Session, file_format: Format, root: Any) -> bytes:
+    """Export a root row, with everything that belongs to it, as JSON."""
+    return Writing(session, file_format, root).run()
 
 
 class Writing:
-    """One file under way: its rows, read with one question for each part."""
+    """The state of one export. Rows are loaded with one query per part."""
 
-    def __init__(self, session: Session, form: Format, root: Any) -> None:
+    def __init__(self, session: Session, file_format: Format, root: Any) -> None:
         self.session = session
-        self.kept: dict[Reference, Any] = defaultdict(dict)  # what the links remember of this file
-        self._form = form
+        self.kept: dict[Reference, Any] = defaultdict(dict)  # cache per reference
+        self._format = file_format
         self._root = root
         self._version = 1
-        self._rows: dict[FilePart, dict[Any, list[Any]]] = {form.root: {None: [root]}}
+        self._rows: dict[FilePart, dict[Any, list[Any]]] = {file_format.root: {None: [root]}}
         self._by_id: dict[type[Any], dict[int, tuple[FilePart, Any]]] = defaultdict(dict)
         self._sorted: dict[tuple[FilePart, Any], Sequence[Any]] = {}
-        self._places: dict[Any, int] = {}
-        self._load(form.root.parts, [root])
-        self._load(form.parts, [root])
+        self._positions: dict[Any, int] = {}
+        self._load(file_format.root.parts, [root])
+        self._load(file_format.parts, [root])
 
-    def _load(self, parts: Parts, above: Iterable[Any]) -> None:
+    def _load(self, parts: Parts, parents: Iterable[Any]) -> None:
         for part in exchange.flat(parts):
             column = getattr(part.model, part.parent)
-            owners = {getattr(row, part.through) for row in above}
-            keys = part.model.__mapper__.primary_key
+            parent_keys = {getattr(row, part.through) for row in parents}
+            primary_key = part.model.__mapper__.primary_key
             rows = self.session.scalars(
-                select(part.model).where(column.in_(owners)).order_by(*keys)
+                select(part.model).where(column.in_(parent_keys)).order_by(*primary_key)
             ).all()
-            found = self._rows[part] = defaultdict(list)
+            rows_by_parent = self._rows[part] = defaultdict(list)
             for row in rows:
-                found[getattr(row, part.parent)].append(row)
+                rows_by_parent[getattr(row, part.parent)].append(row)
                 self._by_id[part.model][getattr(row, "id", 0)] = part, row
             self._load(part.parts, rows)
 
     def run(self) -> bytes:
-        """Return the whole file."""
         document = {
-            self._form.key: self.row(self._form.root, self._root),
-            **self._below(self._form.parts, self._root),
-            "format": self._form.name,
+            self._format.key: self.row(self._format.root, self._root),
+            **self._serialize_parts(self._format.parts, self._root),
+            "format": self._format.name,
         }
-        # The lists hold what the parts above have named.
-        lists = {one.name: one.all_written(self) for one in self._form.lists}
+        # The lists come last, because they hold the rows that the parts have referred to.
+        lists = {listed.name: listed.all_written(self) for listed in self._format.lists}
         return written(document | lists | {"version": self._version})
 
     def row(self, part: FilePart, row: Any) -> Json:
-        """Return a row with what belongs to it."""
-        found = {}
-        for field in self._form.fields(part):
+        """Serialize a row with its child parts."""
+        row_json = {}
+        for field in self._format.fields(part):
             value = getattr(row, field.name)
             if self.has_column(field.column, value):
                 value = part.instead.get(value, value) if part.instead else value
-                found[field.key] = self._value(field, value)
-        return found | self._below(part.parts, row)
+                row_json[field.key] = self._convert_value(field, value)
+        return row_json | self._serialize_parts(part.parts, row)
 
-    def _value(self, field: Field, value: Any) -> Any:
+    def _convert_value(self, field: Field, value: Any) -> Any:
         if field.link is None or value is None:
             return exchange.written_value(value)
         return field.link.written(self, value)
 
     def has_column(self, column: Column[Any], value: Any) -> bool:
-        """Say whether the file holds a column; one that came later may mean its default."""
-        return self._has(
-            str(column), something=exchange.written_value(value) != exchange.default_of(column)
+        """Decide whether to write a column, and raise the file's version if that requires it.
+
+        A column added after version 1 is omitted when it has its default value.
+        """
+        return self._include(
+            str(column), has_value=exchange.written_value(value) != exchange.default_of(column)
         )
 
-    def _has(self, name: str, *, something: bool) -> bool:
-        since = self._form.later.get(name, 1)
-        if since > 1 and not something:
+    def _include(self, name: str, *, has_value: bool) -> bool:
+        since = self._format.later.get(name, 1)
+        if since > 1 and not has_value:
             return False
         self._version = max(self._version, since)
         return True
 
-    def _below(self, parts: Parts, row: Any) -> Json:
-        found = {
-            name: self._belonging(part, row)
+    def _serialize_parts(self, parts: Parts, row: Any) -> Json:
+        serialized = {
+            name: self._serialize_part(part, row)
             if isinstance(part, FilePart)
-            else self._below(part, row)
+            else self._serialize_parts(part, row)
             for name, part in parts.items()
         }
-        return {name: one for name, one in found.items() if self._has(name, something=bool(one))}
+        return {
+            name: part_json
+            for name, part_json in serialized.items()
+            if self._include(name, has_value=bool(part_json))
+        }
 
-    def _belonging(self, part: FilePart, above: Any) -> Any:
-        rows = self._in_order(part, getattr(above, part.through))
+    def _serialize_part(self, part: FilePart, parent: Any) -> Any:
+        rows = self._sorted_rows(part, getattr(parent, part.through))
         if part.only:
             return [getattr(row, part.only) for row in rows]
-        found = [self.row(part, row) for row in rows]
+        serialized = [self.row(part, row) for row in rows]
         if part.keyed:
-            return {one.pop(part.keyed): one for one in found}
-        return (found[0] if found else None) if part.one else found
+            return {row_json.pop(part.keyed): row_json for row_json in serialized}
+        return (serialized[0] if serialized else None) if part.one else serialized
 
-    def _in_order(self, part: FilePart, owner: Any) -> Sequence[Any]:
-        """Return the rows that belong to another, as the file lists them."""
-        if (part, owner) not in self._sorted:
+    def _sorted_rows(self, part: FilePart, parent_key: Any) -> Sequence[Any]:
+        """Return a parent's rows in the order that the file lists them."""
+        if (part, parent_key) not in self._sorted:
             names = (part.place, "id") if part.place else part.order
             rows = sorted(
-                self._rows[part].get(owner, ()),
-                key=lambda row: [self._rank(part, row, name) for name in names],
+                self._rows[part].get(parent_key, ()),
+                key=lambda row: [self._sort_key(part, row, name) for name in names],
             )
-            self._sorted[part, owner] = rows
-            self._places |= {row: place for place, row in enumerate(rows, 1)}
-        return self._sorted[part, owner]
+            self._sorted[part, parent_key] = rows
+            self._positions |= {row: position for position, row in enumerate(rows, 1)}
+        return self._sorted[part, parent_key]
 
-    def _rank(self, part: FilePart, row: Any, name: str) -> Any:
+    def _sort_key(self, part: FilePart, row: Any, name: str) -> Any:
         value = getattr(row, name)
-        links = {field.name: field.link for field in self._form.fields(part)}
+        links = {field.name: field.link for field in self._format.fields(part)}
         link = links.get(name)
         return link.rank(self, value) if link else value
 
-    def place(self, model: type[Any], own: int) -> int:
-        """Return the place of a row in its list."""
-        part, row = self._by_id[model][own]
-        self._in_order(part, getattr(row, part.parent))
-        return self._places[row]
+    def place(self, model: type[Any], row_id: int) -> int:
+        """Return a row's 1-based position in its list."""
+        part, row = self._by_id[model][row_id]
+        self._sorted_rows(part, getattr(row, part.parent))
+        return self._positions[row]
 
-    def named(self, model: type[Any], own: int, key: str) -> Any:
-        """Return what the file says of a row under a key."""
-        part, row = self._by_id[model][own]
-        field = next(one for one in self._form.fields(part) if one.key == key)
-        return self._value(field, getattr(row, field.name))
+    def named(self, model: type[Any], row_id: int, key: str) -> Any:
+        """Return the JSON value of one of a row's fields."""
+        part, row = self._by_id[model][row_id]
+        field = next(field for field in self._format.fields(part) if field.key == key)
+        return self._convert_value(field, getattr(row, field.name))
 
-    def ids(self, link: Reference) -> Iterator[int]:
-        """Yield the id of every row that the file names by a link."""
-        for part, found in self._rows.items():
-            names = [field.name for field in self._form.fields(part) if field.link is link]
-            for row in (row for rows in found.values() for row in rows):
-                yield from (own for name in names if (own := getattr(row, name)) is not None)
+    def ids(self, reference: Reference) -> Iterator[int]:
+        """Yield the id of every row that the file refers to through this reference."""
+        for part, rows_by_parent in self._rows.items():
+            names = [field.name for field in self._format.fields(part) if field.link is reference]
+            for row in (row for rows in rows_by_parent.values() for row in rows):
+                yield from (row_id for name in names if (row_id := getattr(row, name)) is not None)
 
 
 Rule = Callable[[Json], Iterator[JsonProblem]]
-_Found = tuple[str, FilePart, Json, Json]
+_WalkedRow = tuple[str, FilePart, Json, Json]
 
-_TWICE = {"person": "personen", "number": "numret", "version": "versionen", "item": "ärendet"}
+_DUPLICATE_NOUNS = {
+    "person": "personen",
+    "number": "numret",
+    "version": "versionen",
+    "item": "ärendet",
+}
 
 
 def read(
     session: Session,
-    form: Format,
+    file_format: Format,
     source: bytes | BinaryIO,
     *,
     rules: Iterable[Rule] = (),
     here: Callable[[Json], Iterator[JsonProblem]] = lambda _: iter(()),
 ) -> Json:
-    """Return what a file holds, whole: what it need not say is there with what that means.
+    """Parse and validate a file, and return its JSON with all omitted defaults filled in.
 
-    ``rules`` say what the table cannot: that the parts agree. ``here`` reports what the file and
-    this association cannot both have.
+    ``rules`` check what the format cannot express: that the parts are consistent. ``here`` reports
+    conflicts between the file and this association's existing data.
 
     Raises:
-        ImportRefused: with the place and a sentence for everything that is wrong.
+        ImportRefused: with a JSON path and a message for every problem.
     """
     document: Json = read_json(source)
     if isinstance(document, dict):
-        _refuse_other(form, document.get("format", form.name), document.setdefault("version", 1))
-    follow(document, exchange.schema(form))
-    _complete(form, document)
-    refuse_if_any(problem for one in form.lists for problem in one.problems(document))
-    survey = FileSurvey(session, document)
-    refuse_if_any(_faults(form, document, lambda link, *given: link.fault(survey, *given)))
-    refuse_if_any([*_doubles(form, document), *(p for rule in rules for p in rule(document))])
-    missing = _faults(form, document, lambda link, _, given: link.missing(survey, given))
+        _check_format_and_version(
+            file_format, document.get("format", file_format.name), document.setdefault("version", 1)
+        )
+    follow(document, exchange.schema(file_format))
+    _fill_defaults(file_format, document)
+    refuse_if_any(problem for listed in file_format.lists for problem in listed.problems(document))
+    context = FileSurvey(session, document)
+    refuse_if_any(
+        _check_references(file_format, document, lambda link, *args: link.fault(context, *args))
+    )
+    refuse_if_any(
+        [*_find_duplicates(file_format, document), *(p for rule in rules for p in rule(document))]
+    )
+    missing = _check_references(
+        file_format, document, lambda link, _, value: link.missing(context, value)
+    )
     refuse_if_any([*missing, *here(document)])
     return document
 
 
-def _refuse_other(form: Format, name: Any, version: Any) -> None:
-    """Say alone that the file holds something else, or newer: nothing in it is then as expected."""
-    if name != form.name:
-        found = json.dumps(name, ensure_ascii=False)[:80]
-        words = f"väntade {json.dumps(form.name)}, fann {found}."
+def _check_format_and_version(file_format: Format, name: Any, version: Any) -> None:
+    """Reject another format or a newer version first, since any further errors would be noise."""
+    if name != file_format.name:
+        actual = json.dumps(name, ensure_ascii=False)[:80]
+        message = f"väntade {json.dumps(file_format.name)}, fann {actual}."
         raise ImportRefused(
-            [JsonProblem("$.format", f"{words} Läs in filen med dess eget kommando.")]
+            [JsonProblem("$.format", f"{message} Läs in filen med dess eget kommando.")]
         )
-    if isinstance(version, int) and version > form.version:
-        words = f"väntade {form.version}, fann {version}. Filen är skriven av en nyare Klubba."
+    if isinstance(version, int) and version > file_format.version:
+        message = (
+            f"väntade {file_format.version}, fann {version}. Filen är skriven av en nyare Klubba."
+        )
         advice = "Uppgradera den här, och läs in filen igen."
-        raise ImportRefused([JsonProblem("$.version", f"{words} {advice}")])
+        raise ImportRefused([JsonProblem("$.version", f"{message} {advice}")])
 
 
-def rows(form: Format, document: Json) -> Iterator[_Found]:
-    """Yield every row of the file: its JSON path, its part, itself, and what its list lies in."""
-    yield from _whole(form, f"$.{form.key}", form.root, document[form.key], document)
-    yield from _below(form, "$", form.parts, document)
+def rows(file_format: Format, document: Json) -> Iterator[_WalkedRow]:
+    """Yield (JSON path, part, row, object that holds the row's list) for every row in the file."""
+    yield from _walk_row(
+        file_format, f"$.{file_format.key}", file_format.root, document[file_format.key], document
+    )
+    yield from _walk_parts(file_format, "$", file_format.parts, document)
 
 
-def _whole(form: Format, path: str, part: FilePart, one: Json, around: Json) -> Iterator[_Found]:
-    yield path, part, one, around
-    for field in form.fields(part):
-        if isinstance(field.link, Inline) and one[field.key] is not None:
-            inner = f"{path}.{field.key}"
-            yield from _whole(form, inner, field.link.part, one[field.key], one)
-    yield from _below(form, path, part.parts, one)
+def _walk_row(
+    file_format: Format, path: str, part: FilePart, row_json: Json, container: Json
+) -> Iterator[_WalkedRow]:
+    yield path, part, row_json, container
+    for field in file_format.fields(part):
+        if isinstance(field.link, Inline) and row_json[field.key] is not None:
+            inline_path = f"{path}.{field.key}"
+            yield from _walk_row(
+                file_format, inline_path, field.link.part, row_json[field.key], row_json
+            )
+    yield from _walk_parts(file_format, path, part.parts, row_json)
 
 
-def _below(form: Format, path: str, parts: Parts, around: Json) -> Iterator[_Found]:
+def _walk_parts(
+    file_format: Format, path: str, parts: Parts, container: Json
+) -> Iterator[_WalkedRow]:
     for name, part in parts.items():
         if not isinstance(part, FilePart):
-            yield from _below(form, f"{path}.{name}", part, around[name])
+            yield from _walk_parts(file_format, f"{path}.{name}", part, container[name])
             continue
-        for step, one in _steps(part, around[name]):
-            yield from _whole(form, f"{path}.{name}{step}", part, one, around)
+        for path_suffix, row_json in _iter_entries(part, container[name]):
+            yield from _walk_row(
+                file_format, f"{path}.{name}{path_suffix}", part, row_json, container
+            )
 
 
-def _steps(part: FilePart, given: Any) -> Iterator[tuple[str, Json]]:
-    if part.only or given is None:
+def _iter_entries(part: FilePart, part_json: Any) -> Iterator[tuple[str, Json]]:
+    if part.only or part_json is None:
         return iter(())
     if part.keyed:
-        return ((f".{key}", one) for key, one in given.items())
-    return iter([("", given)]) if part.one else ((f"[{n}]", one) for n, one in enumerate(given))
+        return ((f".{key}", row_json) for key, row_json in part_json.items())
+    return (
+        iter([("", part_json)])
+        if part.one
+        else ((f"[{index}]", row_json) for index, row_json in enumerate(part_json))
+    )
 
 
-def _complete(form: Format, document: Json) -> None:
-    """Say what the file leaves unsaid, so that everybody after this finds everything."""
-    _fill(form.parts, document)
-    for _, part, one, _ in rows(form, document):
-        _fill(part.parts, one)  # before the rows below it are looked for
-        for field in form.fields(part):
-            if field.key not in one and field.name != part.keyed:
-                one[field.key] = exchange.default_of(field.column)
+def _fill_defaults(file_format: Format, document: Json) -> None:
+    """Fill in omitted columns and parts, so that later steps can rely on every key."""
+    _fill_missing_parts(file_format.parts, document)
+    for _, part, row_json, _ in rows(file_format, document):
+        _fill_missing_parts(part.parts, row_json)  # before the walk descends into its children
+        for field in file_format.fields(part):
+            if field.key not in row_json and field.name != part.keyed:
+                row_json[field.key] = exchange.default_of(field.column)
 
 
-def _fill(parts: Parts, around: Json) -> None:
-    """Give lists that came later than the file."""
+def _fill_missing_parts(parts: Parts, container: Json) -> None:
+    """Add empty values for parts that are newer than the file."""
     for name, part in parts.items():
         if isinstance(part, FilePart):
-            around.setdefault(name, None if part.one else {} if part.keyed else [])
+            container.setdefault(name, None if part.one else {} if part.keyed else [])
         else:
-            _fill(part, around.setdefault(name, {}))
+            _fill_missing_parts(part, container.setdefault(name, {}))
 
 
-def _faults(
-    form: Format, document: Json, ask: Callable[[Reference, Json, Any], str | None]
+def _check_references(
+    file_format: Format, document: Json, check: Callable[[Reference, Json, Any], str | None]
 ) -> Iterator[JsonProblem]:
-    """Report names that lead nowhere."""
-    for path, part, one, around in rows(form, document):
-        for field in form.fields(part):
-            given = one[field.key] if field.link else None
-            if field.link and given is not None and (said := ask(field.link, around, given)):
-                yield JsonProblem(f"{path}.{field.key}", said)
+    """Run ``check`` on every reference in the file and report its messages."""
+    for path, part, row_json, container in rows(file_format, document):
+        for field in file_format.fields(part):
+            value = row_json[field.key] if field.link else None
+            if (
+                field.link
+                and value is not None
+                and (message := check(field.link, container, value))
+            ):
+                yield JsonProblem(f"{path}.{field.key}", message)
 
 
-def _doubles(form: Format, document: Json) -> Iterator[JsonProblem]:
-    """Report what stands twice in a list where the database lets it stand once."""
+def _find_duplicates(file_format: Format, document: Json) -> Iterator[JsonProblem]:
+    """Report rows in a list that would violate a unique constraint."""
     seen: set[tuple[Any, ...]] = set()
-    for path, part, one, around in rows(form, document):
-        for keys in _once(form, part):
-            values = [one.get(key) for key in keys]
+    for path, part, row_json, container in rows(file_format, document):
+        for keys in _unique_keys(file_format, part):
+            values = [row_json.get(key) for key in keys]
             if None in values:
                 continue
-            mark = (id(around), part, keys, json.dumps(values, sort_keys=True))
-            if mark in seen:
-                what = _TWICE.get(keys[0], "raden") if len(keys) == 1 else "raden"
-                where = f"{path}.{keys[0]}" if len(keys) == 1 else path
-                yield JsonProblem(where, f"{what} finns redan i listan. Behåll en av dem.")
-            seen.add(mark)
+            identity = (id(container), part, keys, json.dumps(values, sort_keys=True))
+            if identity in seen:
+                noun = _DUPLICATE_NOUNS.get(keys[0], "raden") if len(keys) == 1 else "raden"
+                error_path = f"{path}.{keys[0]}" if len(keys) == 1 else path
+                yield JsonProblem(error_path, f"{noun} finns redan i listan. Behåll en av dem.")
+            seen.add(identity)
 
 
 @cache
-def _once(form: Format, part: FilePart) -> tuple[tuple[str, ...], ...]:
-    """Return the keys that no two rows of a list have alike, as the table's constraints say."""
-    said = {field.name: field.key for field in form.fields(part) if field.name != part.keyed}
-    alike = [
+def _unique_keys(file_format: Format, part: FilePart) -> tuple[tuple[str, ...], ...]:
+    """Return the sets of JSON keys that the table's constraints make unique within a list."""
+    json_keys = {
+        field.name: field.key for field in file_format.fields(part) if field.name != part.keyed
+    }
+    constrained = [
         set(constraint.columns.keys()) - {part.parent, *part.left}
         for constraint in part.model.__table__.constraints
         if isinstance(constraint, (PrimaryKeyConstraint, UniqueConstraint))
     ]
-    found = {tuple(sorted(said[n] for n in names)) for names in alike if names <= said.keys()}
-    return tuple(sorted(found - {()}))
+    key_sets = {
+        tuple(sorted(json_keys[name] for name in names))
+        for names in constrained
+        if names <= json_keys.keys()
+    }
+    return tuple(sorted(key_sets - {()}))
 
 
 class FileReading:
-    """One file whose rows are being made, those that others point at before them."""
+    """The state of one import. Referenced rows are created before the rows that refer to them."""
 
-    def __init__(self, session: Session, actor: Actor | None, form: Format, document: Json) -> None:
+    def __init__(
+        self, session: Session, actor: Actor | None, file_format: Format, document: Json
+    ) -> None:
         self.session = session
         self.actor = actor
         self.document = document
         self.survey = FileSurvey(session, document)
-        self.kept: dict[Reference, Any] = defaultdict(dict)  # what the links remember of this file
-        # The rows of each list by model and, within other rows, the id of what they belong to.
+        self.kept: dict[Reference, Any] = defaultdict(dict)  # cache per reference
+        # Each list's rows, by model and parent id. The parent id is None directly under the root.
         self.made: dict[tuple[type[Any], Any], list[Any]] = {}
         self.root: Any = None
-        self._form = form
-        self._waiting: deque[tuple[FilePart, Any, Any]] = deque()
-        self._last: deque[tuple[FilePart, Any, Any]] = deque()
+        self._format = file_format
+        self._queue: deque[tuple[FilePart, Any, Any]] = deque()
+        self._deferred: deque[tuple[FilePart, Any, Any]] = deque()
 
     def run(self) -> Any:
-        """Make every row, and return the file's own.
+        """Create every row and return the root row.
 
         Raises:
-            ImportRefused: when a service or the database does not take what the file says.
+            ImportRefused: if a service or the database rejects the file's data.
         """
         try:
             self._run()
         except DomainError as error:
             raise ImportRefused([JsonProblem("$", sentence(error))]) from error
         except DBAPIError as error:
-            words = (
-                f"databasen tar inte emot {self._form.what}, eftersom uppgifterna inte går ihop."
+            message = (
+                f"databasen tar inte emot {self._format.what}, eftersom uppgifterna inte går ihop."
             )
-            raise ImportRefused([JsonProblem("$", f"{words} ({error.orig})")]) from error
+            raise ImportRefused([JsonProblem("$", f"{message} ({error.orig})")]) from error
         return self.root
 
     def _run(self) -> None:
-        form = self._form
-        for one in form.lists:
-            one.arrive(self)
-        values = self.values(form.root, self.document[form.key], None)
-        self.root = form.root.model(**values)
-        before = {name: part for name, part in form.parts.items() if _is_first(part)}
-        self._put(before, self.document, self.root)
+        file_format = self._format
+        for listed in file_format.lists:
+            listed.arrive(self)
+        values = self.values(file_format.root, self.document[file_format.key], None)
+        self.root = file_format.root.model(**values)
+        before = {name: part for name, part in file_format.parts.items() if _is_first(part)}
+        self._enqueue(before, self.document, self.root)
         self._drain()
         self.add(self.root)
-        self._put(form.root.parts, self.document[form.key], self.root)
-        after = {name: part for name, part in form.parts.items() if name not in before}
-        self._put(after, self.document, self.root)
+        self._enqueue(file_format.root.parts, self.document[file_format.key], self.root)
+        after = {name: part for name, part in file_format.parts.items() if name not in before}
+        self._enqueue(after, self.document, self.root)
         self._drain()
-        while self._last:
-            self._make(*self._last.popleft())
+        while self._deferred:
+            self._create_rows(*self._deferred.popleft())
             self._drain()
 
     def add(self, row: Any) -> Any:
-        """Keep a row and give it its id."""
+        """Add a row and flush, so that it has an id."""
         self.session.add(row)
         self.session.flush()
         return row
 
-    def values(self, part: FilePart, given: Json, parent: Any) -> dict[str, Any]:
-        """Return the columns of a row."""
-        found = {
-            field.name: self._value(field, given[field.key], parent)
-            for field in self._form.fields(part)
+    def values(self, part: FilePart, row_json: Json, parent: Any) -> dict[str, Any]:
+        """Return the constructor arguments for a row, except its ``late`` columns."""
+        from_file = {
+            field.name: self._convert_value(field, row_json[field.key], parent)
+            for field in self._format.fields(part)
             if field.name not in part.late
         }
-        made = {
-            name: left.made(self, given, parent) for name, left in part.left.items() if left.made
+        computed = {
+            name: omitted.made(self, row_json, parent)
+            for name, omitted in part.left.items()
+            if omitted.made
         }
-        return found | made
+        return from_file | computed
 
-    def _value(self, field: Field, given: Any, parent: Any) -> Any:
-        if field.link is None or given is None:
-            return exchange.read_value(field.column, given)
-        return field.link.read(self, given, parent)
+    def _convert_value(self, field: Field, value: Any, parent: Any) -> Any:
+        if field.link is None or value is None:
+            return exchange.read_value(field.column, value)
+        return field.link.read(self, value, parent)
 
-    def _put(self, parts: Parts, given: Json, parent: Any) -> None:
+    def _enqueue(self, parts: Parts, container: Json, parent: Any) -> None:
         for name, part in parts.items():
             if not isinstance(part, FilePart):
-                self._put(part, given[name], parent)
+                self._enqueue(part, container[name], parent)
             elif part.whole:
-                self._last.append((part, given[name], parent))
+                self._deferred.append((part, container[name], parent))
             else:
-                self._waiting.append((part, given[name], parent))
+                self._queue.append((part, container[name], parent))
 
     def _drain(self) -> None:
-        while self._waiting:
-            self._make(*self._waiting.popleft())
+        while self._queue:
+            self._create_rows(*self._queue.popleft())
 
-    def _make(self, part: FilePart, given: Any, parent: Any) -> None:
-        """Make the rows of one list."""
+    def _create_rows(self, part: FilePart, part_json: Any, parent: Any) -> None:
         if part.only:
-            given = [{part.only: one} for one in given]
+            part_json = [{part.only: row_json} for row_json in part_json]
         elif part.keyed:
-            given = [{**one, part.keyed: key} for key, one in given.items()]
+            part_json = [{**row_json, part.keyed: key} for key, row_json in part_json.items()]
         elif part.one:
-            given = [given] if given else []
-        owner = None if parent is self.root else parent.id
-        made = self.made[part.model, owner] = []
-        for place, one in enumerate(given, 1):
-            own = {part.parent: getattr(parent, part.through)} | (
-                {part.place: place} if part.place else {}
+            part_json = [part_json] if part_json else []
+        parent_id = None if parent is self.root else parent.id
+        created = self.made[part.model, parent_id] = []
+        for position, row_json in enumerate(part_json, 1):
+            placement = {part.parent: getattr(parent, part.through)} | (
+                {part.place: position} if part.place else {}
             )
-            row = part.model(**self.values(part, one, parent), **own)
+            row = part.model(**self.values(part, row_json, parent), **placement)
             self.session.add(row)
-            made.append(row)
+            created.append(row)
             if part.whole:
-                self._finish(part, [(row, one)])
+                self._enqueue_children(part, [(row, row_json)])
                 self._drain()
-                self._settle(part, [(row, one)], parent)
+                self._set_late_columns(part, [(row, row_json)], parent)
         if not part.whole:
-            pairs = list(zip(made, given, strict=True))
-            self._settle(part, pairs, parent)
-            self._finish(part, pairs)
+            pairs = list(zip(created, part_json, strict=True))
+            self._set_late_columns(part, pairs, parent)
+            self._enqueue_children(part, pairs)
 
-    def _finish(self, part: FilePart, pairs: list[tuple[Any, Json]]) -> None:
+    def _enqueue_children(self, part: FilePart, pairs: list[tuple[Any, Json]]) -> None:
         self.session.flush()
-        for row, one in pairs:
-            self._put(part.parts, one, row)
+        for row, row_json in pairs:
+            self._enqueue(part.parts, row_json, row)
 
-    def _settle(self, part: FilePart, pairs: list[tuple[Any, Json]], parent: Any) -> None:
-        """Set what could not be set when the rows were made."""
+    def _set_late_columns(self, part: FilePart, pairs: list[tuple[Any, Json]], parent: Any) -> None:
+        """Set the ``late`` columns, which could not be set when the rows were created."""
         self.session.flush()
-        for field in (one for one in self._form.fields(part) if one.name in part.late):
-            for row, one in pairs:
-                value = self._value(field, one[field.key], parent)
+        for field in (field for field in self._format.fields(part) if field.name in part.late):
+            for row, row_json in pairs:
+                value = self._convert_value(field, row_json[field.key], parent)
                 if getattr(row, field.name) != value:
                     setattr(row, field.name, value)
         self.session.flush()
