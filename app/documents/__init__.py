@@ -1,4 +1,4 @@
-"""Stored files and their versions; Word templates filled with data. Knows no rule."""
+"""Versioned file storage and Word template rendering. Contains no business rules."""
 
 from flask import Flask
 
@@ -10,7 +10,6 @@ from app.kernel import audit, errors, health, storage, worker
 
 
 def init_app(app: Flask) -> None:
-    """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     app.cli.add_command(cli.commands)
     app.jinja_env.filters.update(blocks=prose, laid_out=laid_out)

@@ -1,4 +1,4 @@
-"""What a file must be to be kept: names, sizes, contents that are what they say. Pure."""
+"""Upload validation (name, size, content matching the extension) and filename helpers. Pure."""
 
 import lzma
 import re
@@ -17,14 +17,14 @@ from app.kernel.errors import DomainError
 from app.kernel.words import capfirst
 
 MAX_UPLOAD = 25 * 1024 * 1024  # bytes
-MAX_UNPACKED = 500 * 1024 * 1024  # bytes; more in a zip is a bomb and no document
+MAX_UNPACKED = 500 * 1024 * 1024  # bytes; anything larger is treated as a zip bomb
 MAX_NAME = 120  # characters, the extension included
-_MAX_PARTS_LIST = 1024 * 1024  # bytes of [Content_Types].xml
+_MAX_MANIFEST_SIZE = 1024 * 1024  # bytes of [Content_Types].xml
 
-_OPEN = "application/vnd.openxmlformats-officedocument."
-DOCX = f"{_OPEN}wordprocessingml.document"
-XLSX = f"{_OPEN}spreadsheetml.sheet"
-PPTX = f"{_OPEN}presentationml.presentation"
+_OOXML = "application/vnd.openxmlformats-officedocument."
+DOCX = f"{_OOXML}wordprocessingml.document"
+XLSX = f"{_OOXML}spreadsheetml.sheet"
+PPTX = f"{_OOXML}presentationml.presentation"
 _ODF = "application/vnd.oasis.opendocument."
 ODT, ODS, ODP = f"{_ODF}text", f"{_ODF}spreadsheet", f"{_ODF}presentation"
 PDF, PNG, JPEG = "application/pdf", "image/png", "image/jpeg"
@@ -34,7 +34,7 @@ LOGOTYPE, LETTERHEAD = "logotype", "letterhead"
 
 @dataclass(frozen=True, slots=True)
 class FileKind:
-    """A kind of file that may be kept: what its name says, and the Swedish words for it."""
+    """An accepted file type. ``words`` is its Swedish description, used in error messages."""
 
     extension: str
     media_type: str
@@ -56,12 +56,12 @@ _KINDS = (
     FileKind("csv", CSV, "en CSV-fil (.csv)"),
 )
 BY_EXTENSION: Mapping[str, FileKind] = {kind.extension: kind for kind in _KINDS}
-_WORDS = {kind.media_type: kind.words for kind in reversed(_KINDS)}
+_DESCRIPTIONS = {kind.media_type: kind.words for kind in reversed(_KINDS)}
 ACCEPT = ",".join(f".{kind.extension}" for kind in _KINDS)
 """For the ``accept`` attribute of a file field."""
 
 UNKNOWN = "application/octet-stream"
-_RECEIVED = {
+_INCOMING_TYPES = {
     "msg": "application/vnd.ms-outlook",
     "eml": "message/rfc822",
     "doc": "application/msword",
@@ -75,19 +75,19 @@ _RECEIVED = {
 }
 _MACRO_EXTENSIONS = {"docm": "docx", "dotm": "docx", "xlsm": "xlsx", "xltm": "xlsx",
                      "pptm": "pptx", "potm": "pptx"}  # fmt: skip
-_OLD_EXTENSIONS = {"doc": "docx", "dot": "docx", "xls": "xlsx", "ppt": "pptx", "rtf": "docx"}
+_LEGACY_EXTENSIONS = {"doc": "docx", "dot": "docx", "xls": "xlsx", "ppt": "pptx", "rtf": "docx"}
 _MAGIC = ((b"%PDF-", PDF), (b"\x89PNG\r\n\x1a\n", PNG), (b"\xff\xd8\xff", JPEG))
 _MAIN_PARTS = {
-    f"{_OPEN}wordprocessingml.document.main+xml": DOCX,
-    f"{_OPEN}spreadsheetml.sheet.main+xml": XLSX,
-    f"{_OPEN}presentationml.presentation.main+xml": PPTX,
+    f"{_OOXML}wordprocessingml.document.main+xml": DOCX,
+    f"{_OOXML}spreadsheetml.sheet.main+xml": XLSX,
+    f"{_OOXML}presentationml.presentation.main+xml": PPTX,
 }
 _MACRO_PARTS = re.compile(r"vbaproject|vbadata|macrosheets/|^basic/|^scripts/", re.IGNORECASE)
-_ENDS = (b"%%EOF", b"startxref")  # of a whole PDF
-_TAIL = 4096  # bytes; programs write a little after the end
+_PDF_END_MARKERS = (b"%%EOF", b"startxref")  # a complete PDF has one near its end
+_PDF_TAIL_SIZE = 4096  # bytes searched; some programs write data after the end marker
 _EXTENSION = re.compile(r"\.\w{1,10}$")
-_RESERVED = re.compile(r"con|prn|aux|nul|com\d|lpt\d", re.IGNORECASE)
-_NOT_TEXT = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f\ufffe\uffff]")
+_WINDOWS_RESERVED = re.compile(r"con|prn|aux|nul|com\d|lpt\d", re.IGNORECASE)
+_BINARY_CHARS = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f\ufffe\uffff]")
 
 ALLOWED_WORDS = (
     "PDF, Word (.docx), Excel (.xlsx), PowerPoint (.pptx), OpenDocument (.odt, .ods, .odp), "
@@ -156,8 +156,8 @@ SENTENCES = {
 }
 
 
-# All that Python's own modules raise for damaged, encrypted or odd archives.
-_UNREADABLE_ZIP = (
+# Everything the standard library and lxml raise for corrupt, encrypted or unusual archives.
+_ZIP_ERRORS = (
     zipfile.BadZipFile,
     zlib.error,
     lzma.LZMAError,
@@ -170,127 +170,133 @@ _UNREADABLE_ZIP = (
 )
 
 
-_NOT_IN_A_NAME = re.compile(r'\s*[/\\:<>"|?*]+\s*')
-_OWN_NUMBER = re.compile(
+_UNSAFE_FILENAME_CHARS = re.compile(r'\s*[/\\:<>"|?*]+\s*')
+_ANNEX_NUMBER = re.compile(
     r"^(?P<before>§\s*\d+[\s.,:_–—-]+)?"
     r"(?:bil(?:aga|\.)?[\s_]*(?:nr\.?\s*)?(?:\d{1,3}[a-z]?|(?-i:[A-Z]))|\d{1,2}\.(?=\s))"
-    r"(?:[\s.,:_–—-]++|$)(?!\d{1,2}\s|(?:till|av|i)\b)",  # another's annex keeps its name
+    r"(?:[\s.,:_–—-]++|$)(?!\d{1,2}\s|(?:till|av|i)\b)",  # not an annex to another document
     re.IGNORECASE,
 )
 
 
 def clean_filename(name: str) -> str:
-    """Return a name that is safe in every file system and header; never empty, at most 120 chars.
+    """Make a filename safe for any file system or HTTP header: never empty, at most 120 chars.
 
-    Folders, control and direction marks, and characters that Windows refuses are taken away.
+    Removes directories, control and text direction characters, and characters Windows rejects.
     """
-    last = re.split(r"[/\\]", unicodedata.normalize("NFC", name))[-1]
-    seen = "".join(c for c in last if unicodedata.category(c) not in {"Cc", "Cf", "Cs", "Co", "Cn"})
-    plain = re.sub(r"\s+", " ", re.sub(r'[<>:"|?*]', "", seen)).strip().rstrip(" .")
-    found = _EXTENSION.search(plain)
-    tail = found[0] if found else ""
-    stem = plain.removesuffix(tail)[: MAX_NAME - len(tail) - 1].strip(" .") or "fil"
-    if _RESERVED.fullmatch(stem.partition(".")[0].strip()):
+    basename = re.split(r"[/\\]", unicodedata.normalize("NFC", name))[-1]
+    visible = "".join(
+        c for c in basename if unicodedata.category(c) not in {"Cc", "Cf", "Cs", "Co", "Cn"}
+    )
+    cleaned = re.sub(r"\s+", " ", re.sub(r'[<>:"|?*]', "", visible)).strip().rstrip(" .")
+    match = _EXTENSION.search(cleaned)
+    suffix = match[0] if match else ""
+    stem = cleaned.removesuffix(suffix)[: MAX_NAME - len(suffix) - 1].strip(" .") or "fil"
+    if _WINDOWS_RESERVED.fullmatch(stem.partition(".")[0].strip()):
         stem = f"_{stem}"
-    return stem + tail
+    return stem + suffix
 
 
 def in_a_name(text: str) -> str:
-    """Return words of people as a part of a file's name, whole: "SE/IPS" becomes "SE-IPS"."""
-    return _NOT_IN_A_NAME.sub("-", " ".join(text.replace('"', "").split())).strip("- ")
+    """Make user text usable in a filename without losing words: "SE/IPS" becomes "SE-IPS"."""
+    return _UNSAFE_FILENAME_CHARS.sub("-", " ".join(text.replace('"', "").split())).strip("- ")
 
 
 def annex_title(text: str) -> str:
-    """Return the title without a number of its own: annexes are numbered where they are listed."""
-    return _OWN_NUMBER.sub(r"\g<before>", text.strip()).strip()
+    """Strip a leading annex number from a title; annexes are numbered where they are listed."""
+    return _ANNEX_NUMBER.sub(r"\g<before>", text.strip()).strip()
 
 
 def annex_name(title: str, filename: str) -> str:
-    """Return what a new annex is called: the title that was typed, or else its file's name."""
+    """Choose the title of a new annex: the typed title, or else the filename."""
     stem = PurePath(filename).stem.replace("_", " ")
     return annex_title(title) or annex_title(stem) or "Bilaga"
 
 
 def extension_of(name: str) -> str:
-    """Return what follows the last point, in small letters, or nothing."""
+    """Return the extension in lower case without the dot, or ""."""
     return name.rpartition(".")[2].lower() if "." in name else ""
 
 
 def media_type_of(filename: str, content: bytes) -> str:
-    """Return the media type of an uploaded file whose content is what its name says.
+    """Check that an upload's content matches its extension, and return its media type.
 
     Raises:
-        DomainError: on ``file``: empty, larger than 25 MB, a kind that is not kept, with macros,
-            locked by a password, broken, or something else than the name says.
+        DomainError: on ``file`` if it is empty, larger than 25 MB, of a disallowed type, has
+            macros, is password protected, is corrupt, or does not match its extension.
     """
     name = clean_filename(filename)
     check_size(name, content)
-    kind = _kind_by_name(name)
+    kind = _get_file_kind(name)
     try:
-        found = _sniff(content)
-    except _UNREADABLE_ZIP:
-        raise _refusal("unreadable", name, said=kind.words) from None
-    if found == "macros":
-        raise _refusal("macros", name, instead=kind.extension)
-    if found == "ole" and kind.media_type in {DOCX, XLSX, PPTX}:
-        raise _refusal("locked", name)
-    if found == TXT and kind.media_type == CSV:
+        detected = _sniff(content)
+    except _ZIP_ERRORS:
+        raise _upload_error("unreadable", name, said=kind.words) from None
+    if detected == "macros":
+        raise _upload_error("macros", name, instead=kind.extension)
+    if detected == "ole" and kind.media_type in {DOCX, XLSX, PPTX}:
+        raise _upload_error("locked", name)
+    if detected == TXT and kind.media_type == CSV:
         return CSV
-    if found == PDF == kind.media_type and not any(end in content[-_TAIL:] for end in _ENDS):
-        raise _refusal("cut_off", name)
-    if found == kind.media_type:
-        return found
-    if found in _WORDS:
-        raise _refusal("not_what_it_says", name, said=kind.words, found=_WORDS[found])
-    raise _refusal("unreadable", name, said=kind.words)
+    if detected == PDF == kind.media_type and not any(
+        marker in content[-_PDF_TAIL_SIZE:] for marker in _PDF_END_MARKERS
+    ):
+        raise _upload_error("cut_off", name)
+    if detected == kind.media_type:
+        return detected
+    if detected in _DESCRIPTIONS:
+        raise _upload_error(
+            "not_what_it_says", name, said=kind.words, found=_DESCRIPTIONS[detected]
+        )
+    raise _upload_error("unreadable", name, said=kind.words)
 
 
 def received_type(filename: str, content: bytes) -> str:
-    """Return the media type of something received, which is kept as it came, whatever it is.
+    """Return the media type of an incoming document, which is stored as is whatever its type.
 
     Raises:
-        DomainError: on ``file``: empty, or larger than 25 MB.
+        DomainError: on ``file`` if it is empty or larger than 25 MB.
     """
     name = clean_filename(filename)
     check_size(name, content)
     try:
         return media_type_of(name, content)
     except DomainError as error:
-        cut_off = error.code == "documents.cut_off"
-        return PDF if cut_off else _RECEIVED.get(extension_of(name), UNKNOWN)
+        is_truncated = error.code == "documents.cut_off"
+        return PDF if is_truncated else _INCOMING_TYPES.get(extension_of(name), UNKNOWN)
 
 
 def fault_sentences(name: str, faults: Sequence[str]) -> list[str]:
-    """Return why a file cannot be used, a sentence for each fault."""
+    """Format the reasons why a file was rejected, one Swedish sentence each."""
     first, *others = (fault if fault.endswith("?") else f"{fault}." for fault in faults)
     return [f"Filen {name} kan inte användas: {first}", *map(capfirst, others)]
 
 
-def _refusal(code: str, name: str, **details: object) -> DomainError:
+def _upload_error(code: str, name: str, **details: object) -> DomainError:
     return DomainError(f"documents.{code}", field="file", name=name, **details)
 
 
 def check_size(name: str, content: bytes) -> None:
-    """Refuse a file that is empty or larger than 25 MB."""
+    """Raise DomainError if the file is empty or larger than 25 MB."""
     if not content:
-        raise _refusal("empty", name)
+        raise _upload_error("empty", name)
     if len(content) > MAX_UPLOAD:
-        raise _refusal("too_large", name, size=-(-len(content) // (1024 * 1024)))
+        raise _upload_error("too_large", name, size=-(-len(content) // (1024 * 1024)))
 
 
-def _kind_by_name(name: str) -> FileKind:
+def _get_file_kind(name: str) -> FileKind:
     extension = extension_of(name)
     if extension in _MACRO_EXTENSIONS:
-        raise _refusal("macros", name, instead=_MACRO_EXTENSIONS[extension])
-    if extension in _OLD_EXTENSIONS:
-        raise _refusal("old_office", name, instead=_OLD_EXTENSIONS[extension])
+        raise _upload_error("macros", name, instead=_MACRO_EXTENSIONS[extension])
+    if extension in _LEGACY_EXTENSIONS:
+        raise _upload_error("old_office", name, instead=_LEGACY_EXTENSIONS[extension])
     if extension not in BY_EXTENSION:
-        raise _refusal("kind_not_allowed", name)
+        raise _upload_error("kind_not_allowed", name)
     return BY_EXTENSION[extension]
 
 
 def _sniff(content: bytes) -> str:
-    """Return the media type by content; "macros", "ole", or "" for what is not known."""
+    """Detect the media type from the content. May also return "macros", "ole" or "" (unknown)."""
     for magic, media_type in _MAGIC:
         if content.startswith(magic):
             return media_type
@@ -302,7 +308,7 @@ def _sniff(content: bytes) -> str:
 
 
 def _sniff_zip(content: bytes) -> str:
-    """Look into the archive: type sniffers that stop at the first bytes take xlsx for docx."""
+    """Inspect the archive's entries: magic bytes alone cannot tell xlsx from docx."""
     with zipfile.ZipFile(BytesIO(content)) as archive:
         if sum(entry.file_size for entry in archive.infolist()) > MAX_UNPACKED:
             raise zipfile.BadZipFile("it unpacks to more than a document does")
@@ -311,35 +317,38 @@ def _sniff_zip(content: bytes) -> str:
             return "macros"
         if "[Content_Types].xml" in names:
             with archive.open("[Content_Types].xml") as part:
-                return _open_xml(part.read(_MAX_PARTS_LIST))
+                return _sniff_ooxml(part.read(_MAX_MANIFEST_SIZE))
         if "mimetype" in names:
             with archive.open("mimetype") as part:
-                return part.read(_MAX_PARTS_LIST).decode("ascii", "replace").strip()
+                return part.read(_MAX_MANIFEST_SIZE).decode("ascii", "replace").strip()
     return ""
 
 
-def _open_xml(parts_list: bytes) -> str:
-    """Return the media type by the main part that [Content_Types].xml names."""
-    root = strangers_xml(parts_list)
+def _sniff_ooxml(content_types_xml: bytes) -> str:
+    """Detect the media type from the main part listed in [Content_Types].xml."""
+    root = strangers_xml(content_types_xml)
     types = {element.get("ContentType", "") for element in root.iter("{*}Override", "{*}Default")}
-    if any("macroenabled" in kind.lower() or "vbaproject" in kind.lower() for kind in types):
+    if any(
+        "macroenabled" in content_type.lower() or "vbaproject" in content_type.lower()
+        for content_type in types
+    ):
         return "macros"
-    return next((media for part, media in _MAIN_PARTS.items() if part in types), "")
+    return next((media_type for part, media_type in _MAIN_PARTS.items() if part in types), "")
 
 
 def strangers_xml(xml: bytes) -> etree._Element:
-    """Return the root of XML from outside, which may fetch nothing; raises XMLSyntaxError."""
+    """Parse XML with entities, DTDs and network access disabled. Raises XMLSyntaxError."""
     parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False)
     return etree.fromstring(xml, parser)
 
 
 def _is_text(content: bytes) -> bool:
     text = decoded(content)
-    return text is not None and not _NOT_TEXT.search(text)
+    return text is not None and not _BINARY_CHARS.search(text)
 
 
 def decoded(content: bytes) -> str | None:
-    """Return text in the encodings that offices use: UTF-8, UTF-16 with a mark, Windows-1252."""
+    """Decode as UTF-8, UTF-16 with a BOM, or Windows-1252. Return None if none of them fits."""
     utf16 = content[:2] in {b"\xff\xfe", b"\xfe\xff"}
     for encoding in ("utf-16",) if utf16 else ("utf-8-sig", "cp1252"):
         try:
@@ -350,7 +359,7 @@ def decoded(content: bytes) -> str | None:
 
 
 def size_words(size: int) -> str:
-    """Write a number of bytes as people read it: "120 kB", "2,4 MB"."""
+    """Format a byte count for display: "120 kB", "2,4 MB"."""
     if size < 1_000_000:  # noqa: PLR2004 -- a megabyte
         return f"{max(1, round(size / 1000))}\u00a0kB"
     return f"{size / 1_000_000:.1f}\u00a0MB".replace(".", ",")

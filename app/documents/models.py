@@ -1,4 +1,4 @@
-"""Rows about files: a document is a chain of immutable versions."""
+"""Models for stored files. A document is a sequence of immutable versions."""
 
 from datetime import datetime
 from typing import Any
@@ -38,8 +38,8 @@ class FileVersion(Base):
     size: Mapped[int]
     media_type: Mapped[str]
     filename: Mapped[str]
-    data: Mapped[dict[str, Any] | None]  # what a generated document was made from
-    edited_by_hand: Mapped[bool]  # uploaded again after somebody edited it in Word
+    data: Mapped[dict[str, Any] | None]  # template context of a generated document
+    edited_by_hand: Mapped[bool]  # re-uploaded after a user edited it in Word
     created_at: Mapped[datetime]
     created_by: Mapped[str]
 
@@ -56,7 +56,9 @@ class Stationery(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str]  # logotype, letterhead, or the name of a kind of document
-    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # or none
-    passed_over: Mapped[str] = mapped_column(default="")  # SHA-256 of a template in the folder
+    file_version_id: Mapped[int | None] = mapped_column(
+        ForeignKey("file_version.id")
+    )  # None: removed
+    passed_over: Mapped[str] = mapped_column(default="")  # SHA-256 of an on-disk template to ignore
 
     file_version: Mapped[FileVersion | None] = relationship()

@@ -1,4 +1,4 @@
-"""Every question about stored files, with a deterministic order."""
+"""Queries for stored files. Results have a deterministic order."""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -12,14 +12,14 @@ from app.kernel.history import AuditEntry
 
 
 def file_version(session: Session, file_version_id: int) -> FileVersion:
-    """Return one version with its document; raises NotFound."""
+    """Load a version together with its document. Raises NotFound."""
     return db.required(
         session.get(FileVersion, file_version_id, options=[joinedload(FileVersion.document)])
     )
 
 
 def versions(session: Session, document_id: int) -> Sequence[FileVersion]:
-    """Return every version of a document, the oldest first."""
+    """List a document's versions, oldest first."""
     return session.scalars(
         select(FileVersion)
         .where(FileVersion.document_id == document_id)
@@ -28,27 +28,28 @@ def versions(session: Session, document_id: int) -> Sequence[FileVersion]:
 
 
 def document_for_update(session: Session, document_id: int) -> Document:
-    """Return a document, locked until the commit; raises NotFound."""
+    """Load a document with a row lock held until commit. Raises NotFound."""
     return db.required(session.get(Document, document_id, with_for_update=True))
 
 
 def last_number(session: Session, document_id: int) -> int:
-    """Return the number of the newest version, or 0."""
+    """Return the highest version number, or 0 if there are no versions."""
     statement = select(func.max(FileVersion.number)).where(FileVersion.document_id == document_id)
     return session.scalar(statement) or 0
 
 
 def stationery(session: Session) -> dict[str, Stationery]:
-    """Return what holds now of all that the office has uploaded or taken away, by name."""
-    newest = select(func.max(Stationery.id)).group_by(Stationery.name)
-    rows = select(Stationery).where(Stationery.id.in_(newest))
+    """Return the newest row for each name. A row without a file records a removal."""
+    newest_ids = select(func.max(Stationery.id)).group_by(Stationery.name)
+    statement = select(Stationery).where(Stationery.id.in_(newest_ids))
     return {
-        row.name: row for row in session.scalars(rows.options(joinedload(Stationery.file_version)))
+        row.name: row
+        for row in session.scalars(statement.options(joinedload(Stationery.file_version)))
     }
 
 
 class KeptRow(NamedTuple):
-    """What a file version says of its bytes, and what the log said when they were kept."""
+    """A file version's checksum, with the one in the audit log (``logged``) for comparison."""
 
     id: int
     filename: str
@@ -58,8 +59,8 @@ class KeptRow(NamedTuple):
 
 
 def kept(session: Session) -> list[KeptRow]:
-    """Return every file version there is, the oldest first."""
-    logged = {
+    """List the checksums of all file versions, oldest first."""
+    logged_hashes = {
         row_id: details.get("sha256")
         for row_id, details in session.execute(
             select(AuditEntry.subject_id, AuditEntry.details).where(
@@ -73,4 +74,4 @@ def kept(session: Session) -> list[KeptRow]:
             FileVersion.id
         )
     )
-    return [KeptRow(**row._asdict(), logged=logged.get(row.id)) for row in rows]
+    return [KeptRow(**row._asdict(), logged=logged_hashes.get(row.id)) for row in rows]

@@ -1,13 +1,13 @@
-"""Fills Word templates; pure functions of bytes and data, which know no rule and no capability.
+"""Word template engine: pure functions of bytes and data, with no business rules.
 
-A template is an ordinary Word file with fields in braces (see docs/mallar.md). It is laid out
-once and kept by its content (``markup`` marks the XML, ``program`` cuts it into literals and
-steps), then filled any number of times at little more than the cost of writing the file.
+A template is an ordinary Word file with fields in braces (see docs/mallar.md). It is compiled once
+and cached by content (``preprocessor`` annotates the XML, ``compiler`` splits it into literals and
+steps). After that, rendering costs little more than writing the file.
 
     rendered = render(template, context, properties=properties, vocabulary=PROTOKOLL.vocabulary)
     faults = check(template, PROTOKOLL.vocabulary, required=PROTOKOLL.required)
 
-Needs python-docx (the container) and lxml; neither Flask nor SQLAlchemy.
+Depends on python-docx (for the container) and lxml, but not on Flask or SQLAlchemy.
 """
 
 from app.documents.engine.check import check, left_out, texts_in

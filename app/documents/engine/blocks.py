@@ -1,6 +1,6 @@
-"""What somebody has written in a Word file: its paragraphs and tables as text, in order.
+"""Extract the paragraphs and tables of a Word file as text, in document order.
 
-Tracked changes count as accepted.
+Tracked changes are treated as accepted.
 """
 
 import zlib
@@ -14,59 +14,71 @@ from lxml import etree
 
 Table = list[list[str]]
 
-_P, _TABLE, _ROW, _CELL, _RUN = map(qn, ("w:p", "w:tbl", "w:tr", "w:tc", "w:r"))
-_GONE = {qn("w:del"), qn("w:moveFrom")}
-_SIGNS = {qn("w:tab"): "\t", qn("w:br"): "\n", qn("w:cr"): "\n", qn("w:noBreakHyphen"): "-"}
-_TICKS = {"F078", "F0FB", "F0FC", "F0FD", "F0FE"}  # in Wingdings
+_PARAGRAPH, _TABLE, _ROW, _CELL, _RUN = map(qn, ("w:p", "w:tbl", "w:tr", "w:tc", "w:r"))
+_DELETED_TAGS = {qn("w:del"), qn("w:moveFrom")}
+_SPECIAL_CHARS = {qn("w:tab"): "\t", qn("w:br"): "\n", qn("w:cr"): "\n", qn("w:noBreakHyphen"): "-"}
+_CHECK_MARKS = {"F078", "F0FB", "F0FC", "F0FD", "F0FE"}  # in Wingdings
 
 
 def blocks(content: bytes) -> list[str | Table]:
-    """Return the body of a Word file; nothing when it is broken. No table or row is empty."""
+    """Return the body's paragraphs and tables, or [] for a corrupt file.
+
+    Empty paragraphs, tables and rows are left out.
+    """
     try:
         body = docx.Document(BytesIO(content)).element.body
     except (AttributeError, BadZipFile, KeyError, ValueError, etree.LxmlError, zlib.error):
         return []
-    found = (text_of(one) if one.tag == _P else _table(one) for one in inside(body, _P, _TABLE))
-    return [one for one in found if one]
+    body_blocks = (
+        text_of(child) if child.tag == _PARAGRAPH else _read_table(child)
+        for child in inside(body, _PARAGRAPH, _TABLE)
+    )
+    return [block for block in body_blocks if block]
 
 
 def inside(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
-    """Yield the nearest such elements, through links, content controls and insertions."""
+    """Yield the nearest descendants with these tags, skipping deleted content.
+
+    Looks through hyperlinks, content controls and tracked insertions.
+    """
     for child in parent:
         if child.tag in tags:
             yield child
-        elif child.tag not in _GONE:
+        elif child.tag not in _DELETED_TAGS:
             yield from inside(child, *tags)
 
 
-def _table(table: etree._Element) -> Table:
-    rows = (["\n".join(_lines(cell)) for cell in inside(row, _CELL)] for row in inside(table, _ROW))
+def _read_table(table: etree._Element) -> Table:
+    rows = (
+        ["\n".join(_iter_cell_lines(cell)) for cell in inside(row, _CELL)]
+        for row in inside(table, _ROW)
+    )
     return [row for row in rows if row]
 
 
-def _lines(cell: etree._Element) -> Iterator[str]:
-    """Yield lists and tables in a cell as they are when pasted in a text field."""
-    for one in inside(cell, _P, _TABLE):
-        if one.tag == _TABLE:
-            yield from ("\t".join(row).replace("\n", " ") for row in _table(one))
+def _iter_cell_lines(cell: etree._Element) -> Iterator[str]:
+    """Yield a cell's lines, with lists and nested tables as if pasted into a text field."""
+    for child in inside(cell, _PARAGRAPH, _TABLE):
+        if child.tag == _TABLE:
+            yield from ("\t".join(row).replace("\n", " ") for row in _read_table(child))
         else:
-            text = text_of(one)
-            yield f"- {text}" if text and _is_point(one) else text
+            text = text_of(child)
+            yield f"- {text}" if text and _is_list_item(child) else text
 
 
-def _is_point(paragraph: etree._Element) -> bool:
-    number = paragraph.find("{*}pPr/{*}numPr/{*}numId")
-    return number is not None and number.get(qn("w:val")) != "0"
+def _is_list_item(paragraph: etree._Element) -> bool:
+    num_id = paragraph.find("{*}pPr/{*}numPr/{*}numId")
+    return num_id is not None and num_id.get(qn("w:val")) != "0"
 
 
 def text_of(paragraph: etree._Element) -> str:
-    """Return what a paragraph says, with its tabs and line breaks."""
-    return "".join(_sign(one) for run in inside(paragraph, _RUN) for one in run)
+    """Return a paragraph's text, including tabs and line breaks."""
+    return "".join(_element_text(child) for run in inside(paragraph, _RUN) for child in run)
 
 
-def _sign(element: etree._Element) -> str:
+def _element_text(element: etree._Element) -> str:
     if element.tag == qn("w:t"):
         return element.text or ""
-    if element.get(qn("w:char"), "").upper() in _TICKS:
+    if element.get(qn("w:char"), "").upper() in _CHECK_MARKS:
         return "☒"
-    return _SIGNS.get(str(element.tag), "")
+    return _SPECIAL_CHARS.get(str(element.tag), "")

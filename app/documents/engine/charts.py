@@ -1,6 +1,6 @@
-"""Bar charts as Word's own, in the font and colour of the template's style *Diagram*.
+"""Native Word bar charts, in the font and colour of the template's *Diagram* style.
 
-The series are dark, light, white and grey, each with an edge, so a grey copy tells them apart.
+The series are dark, light, white and grey, each outlined, so they differ in a greyscale copy too.
 """
 
 from collections.abc import Mapping, Sequence
@@ -15,71 +15,75 @@ from app.documents.engine.package import Parts, relations_of
 from app.documents.engine.vocabulary import KEEP, Run, clean
 
 _DRAWING = "http://schemas.openxmlformats.org/drawingml/2006"
-_NAMES = (
+_XMLNS = (
     f'xmlns:a="{_DRAWING}/main" xmlns:c="{_DRAWING}/chart" '
     'xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships"'
 )
-_STRENGTHS = (1, 0.35, 0, 0.65)  # how much of the colour each series has
-_EMU = 635  # to the twip
-_BAR, _BETWEEN, _AROUND, _LETTER, _HIGHEST = 220, 210, 100, 92, 9000  # twips
-_TALL = 3500  # twips
-_ROOM = 0.22  # of the scale, beyond the longest bar
-_LONGEST = 95  # letters of a label; the table has all of it
-_TYPES = "[Content_Types].xml"
+_SHADES = (1, 0.35, 0, 0.65)  # colour intensity of each series
+_EMU = 635  # per twip
+_BAR_HEIGHT, _BAR_GAP, _PADDING, _CHAR_WIDTH, _MAX_HEIGHT = 220, 210, 100, 92, 9000  # twips
+_TALL_HEIGHT = 3500  # twips
+_LABEL_SHARE = 0.22  # share of the scale left free beyond the longest bar
+_MAX_LABEL_CHARS = 95  # the table shows the full label
+_CONTENT_TYPES = "[Content_Types].xml"
 
 
-def chart_xml(chart: Mapping[str, Any], run: Run) -> str:
-    """Return the paragraph of a chart, whose part is left with the run."""
-    run.charts.append(_part(chart, run))
-    run.pictures += 1
-    number = len(run.charts)
-    said = quoteattr(clean(chart["beskrivning"]))
-    parted = '<w:keepNext w:val="0"/>' if is_tall(chart) else ""
-    return (_key(chart, run) if chart["nyckel"] else "") + (
-        f"<w:p><w:pPr>{run.look.style('Diagram')}{parted}</w:pPr><w:r><w:drawing>"
-        f'<wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" {_NAMES}>'
-        f'<wp:extent cx="{run.look.width * _EMU}" cy="{_height(chart) * _EMU}"/>'
-        f'<wp:docPr id="{run.pictures}" name="Diagram {number}" descr={said}/>'
+def chart_xml(chart: Mapping[str, Any], state: Run) -> str:
+    """Return the paragraph that shows a chart, and add the chart's part to ``state.charts``."""
+    state.charts.append(_chart_part_xml(chart, state))
+    state.pictures += 1
+    number = len(state.charts)
+    alt_text = quoteattr(clean(chart["beskrivning"]))
+    allow_break = '<w:keepNext w:val="0"/>' if is_tall(chart) else ""
+    return (_legend_xml(chart, state) if chart["nyckel"] else "") + (
+        f"<w:p><w:pPr>{state.look.style('Diagram')}{allow_break}</w:pPr><w:r><w:drawing>"
+        f'<wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" {_XMLNS}>'
+        f'<wp:extent cx="{state.look.width * _EMU}" cy="{_height(chart) * _EMU}"/>'
+        f'<wp:docPr id="{state.pictures}" name="Diagram {number}" descr={alt_text}/>'
         f'<a:graphic><a:graphicData uri="{_DRAWING}/chart"><c:chart r:id="diagram{number}"/>'
         "</a:graphicData></a:graphic></wp:inline></w:drawing></w:r></w:p>"
     )
 
 
-def _key(chart: Mapping[str, Any], run: Run) -> str:
-    """Return the key as a line of text: LibreOffice turns a chart's own the other way round."""
-    colour, runs = run.look.colour("Diagram"), ""
-    for one, strength in zip(chart["serier"], cycle(_STRENGTHS)):
+def _legend_xml(chart: Mapping[str, Any], state: Run) -> str:
+    """Render the legend as a line of text, because LibreOffice reverses a chart's own legend."""
+    colour, runs = state.look.colour("Diagram"), ""
+    for series, strength in zip(chart["serier"], cycle(_SHADES)):
         square = f'<w:rPr><w:color w:val="{_shade(colour, strength or 1)}"/></w:rPr>'
         runs += f"<w:r>{square}{KEEP}{'■' if strength else '□'}</w:t></w:r>"
-        runs += f"<w:r>{KEEP}\u00a0{escape(clean(one['rubrik']))}\u2003</w:t></w:r>"
-    style = run.look.style("Tabelltext")
+        runs += f"<w:r>{KEEP}\u00a0{escape(clean(series['rubrik']))}\u2003</w:t></w:r>"
+    style = state.look.style("Tabelltext")
     return f'<w:p><w:pPr>{style}<w:keepNext/><w:jc w:val="center"/></w:pPr>{runs}</w:p>'
 
 
 def is_tall(chart: Mapping[str, Any]) -> bool:
-    """Say whether a chart may end a page, and its table begin the next."""
-    return _height(chart) > _TALL
+    """True if a page break is allowed between the chart and its table."""
+    return _height(chart) > _TALL_HEIGHT
 
 
 def with_charts(parts: Parts, changed: Mapping[str, bytes], charts: Sequence[str]) -> Parts:
-    """Return the parts as they are changed, with one more for each chart."""
+    """Return the parts with ``changed`` applied and a new part for each chart."""
     blobs = {**parts.blobs, **changed}
-    relations = relations_of(parts.named("document.main+xml")[0])
+    rels_name = relations_of(parts.named("document.main+xml")[0])
     for number, xml in enumerate(charts, start=1):
         name = f"word/charts/diagram{number}.xml"
         blobs[name] = xml.encode()
-        known = f'<Override PartName="/{name}" ContentType="{CT.DML_CHART}"/></Types>'
-        blobs[_TYPES] = blobs[_TYPES].replace(b"</Types>", known.encode())
+        override = f'<Override PartName="/{name}" ContentType="{CT.DML_CHART}"/></Types>'
+        blobs[_CONTENT_TYPES] = blobs[_CONTENT_TYPES].replace(b"</Types>", override.encode())
         target = name.removeprefix("word/")
-        related = f'<Relationship Id="diagram{number}" Type="{RT.CHART}" Target="{target}"/>'
-        blobs[relations] = blobs[relations].replace(
-            b"</Relationships>", f"{related}</Relationships>".encode()
+        relationship = f'<Relationship Id="diagram{number}" Type="{RT.CHART}" Target="{target}"/>'
+        blobs[rels_name] = blobs[rels_name].replace(
+            b"</Relationships>", f"{relationship}</Relationships>".encode()
         )
     return Parts(blobs, parts.types)
 
 
 def _shade(colour: str, strength: float) -> str:
-    return bytes(255 - round((255 - one) * strength) for one in bytes.fromhex(colour)).hex().upper()
+    return (
+        bytes(255 - round((255 - channel) * strength) for channel in bytes.fromhex(colour))
+        .hex()
+        .upper()
+    )
 
 
 def _fill(colour: str, strength: float = 1) -> str:
@@ -88,69 +92,75 @@ def _fill(colour: str, strength: float = 1) -> str:
 
 def _points(values: Sequence[object]) -> str:
     points = "".join(
-        f'<c:pt idx="{place}"><c:v>{escape(clean(str(value)))}</c:v></c:pt>'
-        for place, value in enumerate(values)
+        f'<c:pt idx="{index}"><c:v>{escape(clean(str(value)))}</c:v></c:pt>'
+        for index, value in enumerate(values)
         if value is not None
     )
     return f'<c:ptCount val="{len(values)}"/>{points}'
 
 
-def _texts(cells: str, texts: Sequence[str]) -> str:
-    short = [text if len(text) <= _LONGEST else f"{text[: _LONGEST - 1]}…" for text in texts]
+def _str_ref_xml(cells: str, texts: Sequence[str]) -> str:
+    short = [
+        text if len(text) <= _MAX_LABEL_CHARS else f"{text[: _MAX_LABEL_CHARS - 1]}…"
+        for text in texts
+    ]
     return f"<c:strRef><c:f>Blad1!{cells}</c:f><c:strCache>{_points(short)}</c:strCache></c:strRef>"
 
 
-def _letters(font: str) -> str:
+def _text_props_xml(font: str) -> str:
     return (
         f'<c:txPr><a:bodyPr rot="0" vert="horz"/><a:p><a:pPr><a:defRPr sz="850">{font}</a:defRPr>'
         '</a:pPr><a:endParaRPr lang="sv-SE"/></a:p></c:txPr>'
     )
 
 
-def _shown(*, value: bool) -> str:
+def _show_flags(*, value: bool) -> str:
     return "".join(
         f'<c:show{what} val="{int(value and what == "Val")}"/>'
         for what in ("LegendKey", "Val", "CatName", "SerName", "Percent", "BubbleSize")
     )
 
 
-def _labels(texts: Sequence[str], font: str) -> str:
-    """Return the table's own words beside the bars: a number would be written the reader's way."""
+def _data_labels_xml(texts: Sequence[str], font: str) -> str:
+    """Label the bars with the table's text; plain numbers would follow the reader's locale."""
     labels = "".join(
-        f'<c:dLbl><c:idx val="{place}"/><c:tx><c:rich><a:bodyPr wrap="none"/><a:p>'
+        f'<c:dLbl><c:idx val="{index}"/><c:tx><c:rich><a:bodyPr wrap="none"/><a:p>'
         f'<a:pPr><a:defRPr sz="850">{font}</a:defRPr></a:pPr><a:r>'
-        f'<a:rPr lang="sv-SE" sz="850">{font}</a:rPr><a:t>{escape(clean(text)) or " "}</a:t></a:r>'
-        f'</a:p></c:rich></c:tx><c:dLblPos val="outEnd"/>{_shown(value=True)}</c:dLbl>'
-        for place, text in enumerate(texts)
+        f'<a:rPr lang="sv-SE" sz="850">{font}</a:rPr>'
+        f"<a:t>{escape(clean(text)) or ' '}</a:t></a:r>"
+        f'</a:p></c:rich></c:tx><c:dLblPos val="outEnd"/>{_show_flags(value=True)}</c:dLbl>'
+        for index, text in enumerate(texts)
     )
-    return f"<c:dLbls>{labels}{_letters(font)}{_shown(value=False)}</c:dLbls>"
+    return f"<c:dLbls>{labels}{_text_props_xml(font)}{_show_flags(value=False)}</c:dLbls>"
 
 
-def _series(place: int, chart: Mapping[str, Any], colour: str, font: str) -> str:
-    one, last = chart["serier"][place], len(chart["etiketter"]) + 1
-    column = chr(ord("B") + place)
+def _series_xml(index: int, chart: Mapping[str, Any], colour: str, font: str) -> str:
+    series, last_row = chart["serier"][index], len(chart["etiketter"]) + 1
+    column = chr(ord("B") + index)
     return (
-        f'<c:ser><c:idx val="{place}"/><c:order val="{place}"/>'
-        f"<c:tx>{_texts(f'${column}$1', [one['rubrik']])}</c:tx>"
-        f"<c:spPr>{_fill(colour, _STRENGTHS[place % len(_STRENGTHS)])}"
+        f'<c:ser><c:idx val="{index}"/><c:order val="{index}"/>'
+        f"<c:tx>{_str_ref_xml(f'${column}$1', [series['rubrik']])}</c:tx>"
+        f"<c:spPr>{_fill(colour, _SHADES[index % len(_SHADES)])}"
         f'<a:ln w="6350">{_fill(colour)}</a:ln></c:spPr><c:invertIfNegative val="0"/>'
-        f"{_labels(one['texter'], font)}"
-        f"<c:cat>{_texts(f'$A$2:$A${last}', chart['etiketter'])}</c:cat>"
-        f"<c:val><c:numRef><c:f>Blad1!${column}$2:${column}${last}</c:f><c:numCache>"
-        f"<c:formatCode>General</c:formatCode>{_points(one['varden'])}"
+        f"{_data_labels_xml(series['texter'], font)}"
+        f"<c:cat>{_str_ref_xml(f'$A$2:$A${last_row}', chart['etiketter'])}</c:cat>"
+        f"<c:val><c:numRef><c:f>Blad1!${column}$2:${column}${last_row}</c:f><c:numCache>"
+        f"<c:formatCode>General</c:formatCode>{_points(series['varden'])}"
         "</c:numCache></c:numRef></c:val></c:ser>"
     )
 
 
 def _height(chart: Mapping[str, Any]) -> int:
-    series = len(chart["serier"])
-    return min(_HIGHEST, _AROUND + len(chart["etiketter"]) * (_BAR * series + _BETWEEN))
+    series_count = len(chart["serier"])
+    return min(
+        _MAX_HEIGHT, _PADDING + len(chart["etiketter"]) * (_BAR_HEIGHT * series_count + _BAR_GAP)
+    )
 
 
-def _plot(chart: Mapping[str, Any], width: int) -> str:
-    """Return where the bars are: after their labels, which get at most half of the width."""
-    left = min(0.5, (_LETTER * max(map(len, chart["etiketter"])) + 2 * _AROUND) / width)
-    top = _AROUND / _height(chart)
+def _plot_layout_xml(chart: Mapping[str, Any], width: int) -> str:
+    """Position the plot area right of the category labels, which get at most half the width."""
+    left = min(0.5, (_CHAR_WIDTH * max(map(len, chart["etiketter"])) + 2 * _PADDING) / width)
+    top = _PADDING / _height(chart)
     sides = {"x": left, "y": top, "w": 0.99 - left, "h": 0.99 - top}
     return (
         '<c:layout><c:manualLayout><c:layoutTarget val="inner"/><c:xMode val="edge"/>'
@@ -160,31 +170,33 @@ def _plot(chart: Mapping[str, Any], width: int) -> str:
     )
 
 
-def _ends(chart: Mapping[str, Any]) -> str:
-    """Return a scale from zero, with room for the words beyond the longest bars."""
-    values = [0, *(value or 0 for one in chart["serier"] for value in one["varden"])]
-    least, most = min(values), max(*values, 100 * chart["procent"])
-    room = (most - least) * _ROOM * (1.5 if least else 1)
-    return f'<c:max val="{most + room:.2f}"/><c:min val="{least and least - room:.2f}"/>'
+def _axis_limits(chart: Mapping[str, Any]) -> str:
+    """Return axis limits that include zero and leave room for labels beyond the longest bars."""
+    values = [0, *(value or 0 for series in chart["serier"] for value in series["varden"])]
+    low, high = min(values), max(*values, 100 * chart["procent"])
+    padding = (high - low) * _LABEL_SHARE * (1.5 if low else 1)
+    return f'<c:max val="{high + padding:.2f}"/><c:min val="{low and low - padding:.2f}"/>'
 
 
-def _part(chart: Mapping[str, Any], run: Run) -> str:
-    colour, places = run.look.colour("Diagram"), range(len(chart["serier"]))
-    font = f"{_fill(run.look.colour('Tabelltext'))}<a:latin typeface={quoteattr(run.look.font)}/>"
-    letters = _letters(font)
+def _chart_part_xml(chart: Mapping[str, Any], state: Run) -> str:
+    colour, indexes = state.look.colour("Diagram"), range(len(chart["serier"]))
+    font = (
+        f"{_fill(state.look.colour('Tabelltext'))}<a:latin typeface={quoteattr(state.look.font)}/>"
+    )
+    text_props = _text_props_xml(font)
     return (
         '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
-        f'<c:chartSpace {_NAMES}><c:roundedCorners val="0"/><c:chart>'
-        f'<c:autoTitleDeleted val="1"/><c:plotArea>{_plot(chart, run.look.width)}'
+        f'<c:chartSpace {_XMLNS}><c:roundedCorners val="0"/><c:chart>'
+        f'<c:autoTitleDeleted val="1"/><c:plotArea>{_plot_layout_xml(chart, state.look.width)}'
         '<c:barChart><c:barDir val="bar"/><c:grouping val="clustered"/><c:varyColors val="0"/>'
-        f"{''.join(_series(place, chart, colour, font) for place in places)}"
+        f"{''.join(_series_xml(index, chart, colour, font) for index in indexes)}"
         '<c:gapWidth val="70"/><c:axId val="1"/><c:axId val="2"/></c:barChart>'
         '<c:catAx><c:axId val="1"/><c:scaling><c:orientation val="maxMin"/></c:scaling>'
         '<c:delete val="0"/><c:axPos val="l"/><c:majorTickMark val="none"/>'
         '<c:minorTickMark val="none"/><c:tickLblPos val="low"/>'
-        f'<c:spPr><a:ln w="6350">{_fill(colour)}</a:ln></c:spPr>{letters}<c:crossAx val="2"/>'
+        f'<c:spPr><a:ln w="6350">{_fill(colour)}</a:ln></c:spPr>{text_props}<c:crossAx val="2"/>'
         '<c:crosses val="autoZero"/><c:tickLblSkip val="1"/></c:catAx>'
-        f'<c:valAx><c:axId val="2"/><c:scaling>{_ends(chart)}</c:scaling>'
+        f'<c:valAx><c:axId val="2"/><c:scaling>{_axis_limits(chart)}</c:scaling>'
         '<c:delete val="1"/><c:axPos val="t"/><c:crossAx val="1"/><c:crosses val="autoZero"/>'
         '<c:crossBetween val="between"/></c:valAx><c:spPr><a:noFill/></c:spPr></c:plotArea>'
         '<c:plotVisOnly val="1"/></c:chart>'

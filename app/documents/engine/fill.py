@@ -1,4 +1,4 @@
-"""Fills a template with data: looked up, cleaned, escaped, and reported when missing."""
+"""Render a template: look up, sanitise and escape values, and report the missing ones."""
 
 import hashlib
 from collections.abc import Mapping
@@ -12,12 +12,12 @@ from app.documents.engine.markup import Layout
 from app.documents.engine.program import Numbering, Step
 from app.documents.engine.vocabulary import Look, Run, Shape, Value, Vocabulary
 
-_HEAD = "<?xml version='1.0' encoding='UTF-8' standalone='yes'?>\n"
+_XML_DECLARATION = "<?xml version='1.0' encoding='UTF-8' standalone='yes'?>\n"
 
 
 @dataclass(frozen=True, slots=True)
 class Rendered:
-    """A filled document."""
+    """A rendered .docx file, with the paths of the fields that had no value."""
 
     content: bytes
     sha256: str
@@ -25,7 +25,7 @@ class Rendered:
 
 
 @dataclass(frozen=True, slots=True)
-class _Prepared:
+class _CompiledTemplate:
     parts: package.Parts
     numbering: Numbering
     look: Look
@@ -39,51 +39,54 @@ def render(
     properties: package.Properties,
     vocabulary: Vocabulary,
 ) -> Rendered:
-    """Fill a template; the same template, data and properties give the same bytes.
+    """Render a template. The same template, context and properties give identical bytes.
 
-    ``vocabulary`` says which fields may be empty without that being a gap, and which are lists.
+    ``vocabulary`` says which fields are lists, and which may be empty without counting as a gap.
 
     Raises:
-        NotWordError: when the template is no Word document.
-        TemplateError: when a block in it has no end or no start.
+        NotWordError: if the template is not a Word document.
+        TemplateError: if a block in it has no start or no end marker.
     """
     shape = vocabulary.shape
-    prepared = _prepare(template, shape)
-    run = Run(
+    compiled = _compile_template(template, shape)
+    state = Run(
         context,
         shape,
-        prepared.numbering.first_free,
-        look=prepared.look,
-        has_lists=bool(prepared.parts.named("numbering+xml")),
+        compiled.numbering.first_free,
+        look=compiled.look,
+        has_lists=bool(compiled.parts.named("numbering+xml")),
     )
     changed: dict[str, bytes] = {}
-    for name, steps in prepared.programs.items():
-        relations = package.relations_of(name)
-        known = prepared.parts.blobs.get(relations)
-        run.links = None if known is None else {}
-        run.out = []
-        program.write(steps, run)
-        changed[name] = "".join(run.out).encode()
-        if known and run.links:
-            changed[relations] = package.with_links(known, run.links)
-    if run.new_lists:
-        numbering = prepared.numbering.part(run.new_lists)
-        changed |= dict.fromkeys(prepared.parts.named("numbering+xml"), numbering)
-    filled = charts.with_charts(prepared.parts, changed, run.charts)
-    content = package.written(filled, properties)
-    return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(run.gaps))
+    for name, steps in compiled.programs.items():
+        rels_name = package.relations_of(name)
+        rels_xml = compiled.parts.blobs.get(rels_name)
+        state.links = None if rels_xml is None else {}
+        state.out = []
+        program.write(steps, state)
+        changed[name] = "".join(state.out).encode()
+        if rels_xml and state.links:
+            changed[rels_name] = package.with_links(rels_xml, state.links)
+    if state.new_lists:
+        numbering = compiled.numbering.part(state.new_lists)
+        changed |= dict.fromkeys(compiled.parts.named("numbering+xml"), numbering)
+    parts = charts.with_charts(compiled.parts, changed, state.charts)
+    content = package.written(parts, properties)
+    return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(state.gaps))
 
 
 @lru_cache(maxsize=64)
-def _prepare(template: bytes, shape: Shape) -> _Prepared:
+def _compile_template(template: bytes, shape: Shape) -> _CompiledTemplate:
     parts = program.keep_within(package.open_parts(template))
     numbering, stories = marked(parts, shape)
-    programs = {name: program.read(_HEAD + xml, shape) for name, xml in stories.items()}
-    return _Prepared(parts, numbering, program.look_of(parts), programs)
+    programs = {name: program.read(_XML_DECLARATION + xml, shape) for name, xml in stories.items()}
+    return _CompiledTemplate(parts, numbering, program.look_of(parts), programs)
 
 
 def marked(parts: package.Parts, shape: Shape) -> tuple[Numbering, dict[str, str]]:
-    """The lists, and by each story's name its text with the layout as processing instructions."""
+    """Preprocess each story (body, header, footer, notes).
+
+    Return the template's numbering and, by part name, the XML with its processing instructions.
+    """
     numbering, stories = Numbering(parts.first("styles+xml"), parts.first("numbering+xml")), {}
     for name in parts.stories:
         root = package.parse_story(parts.blobs[name])

@@ -1,11 +1,11 @@
-"""Lays out a template: every field, repetition and condition becomes a processing instruction.
+"""Turn each field, loop and condition in a template into an XML processing instruction.
 
-The marked tree is still well-formed XML, so that it can be serialised once and cut at the
-instructions (see ``program``). What repeats is decided here, from the shape of the vocabulary:
+The tree stays well-formed, so it can be serialised once and split at the instructions (see
+``compiler``). What repeats is decided here, from the shape of the vocabulary:
 
-- a block ``{{#list}}`` … ``{{/list}}`` in paragraphs of their own repeats what stands between;
-- a table row that names fields of one list repeats per item, and else a paragraph that does;
-- a row or paragraph whose fields are all optional goes away when they are all empty.
+- ``{{#list}}`` … ``{{/list}}``, each in its own paragraph, repeats the content between them;
+- a table row that uses fields of one list repeats per item; otherwise the paragraph does;
+- a row or paragraph with only optional fields is omitted when they are all empty.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -16,213 +16,214 @@ from app.documents.engine.package import Element, Token
 from app.documents.engine.vocabulary import Shape
 
 _PROPERTIES = {package.name("w:tcPr"), package.name("w:sectPr")}
-_MUST_STAY = ".//w:fldChar | .//w:fldSimple | .//w:drawing | .//w:pict | .//w:sectPr"
+_UNREMOVABLE = ".//w:fldChar | .//w:fldSimple | .//w:drawing | .//w:pict | .//w:sectPr"
 _BODY = package.name("w:body")
 _STORIES = "./w:body | ./w:footnote | ./w:endnote"
 Numbered = Callable[[Element], tuple[int, int] | None]
 
 
 class TemplateError(ValueError):
-    """The template cannot be laid out; the message is Swedish and names the place."""
+    """The template has a syntax error. The message is in Swedish and says where."""
 
 
 class Layout:
-    """Marks the parts of one template in place.
+    """Inserts processing instructions into the parts of one template, in place.
 
-    ``numbered`` gives (list instance, level) of a paragraph whose list starts anew per repetition.
+    ``get_numbering`` returns (list instance, level) for a paragraph whose numbering should restart
+    on each repetition.
     """
 
-    def __init__(self, shape: Shape, numbered: Numbered) -> None:
+    def __init__(self, shape: Shape, get_numbering: Numbered) -> None:
         self._shape = shape
-        self._numbered = numbered
-        self._bound: list[str] = []
+        self._get_numbering = get_numbering
+        self._bound_lists: list[str] = []
 
     def part(self, root: Element) -> None:
-        """Mark a whole part: body, header, footer or notes."""
+        """Process a body, header, footer or notes part."""
         for paragraph in root.iter(package.PARAGRAPH):
             package.join_split_tokens(paragraph)
-        for number in package.find(root, ".//wp:docPr"):
-            number.set("id", "klubba:id")
+        for drawing in package.find(root, ".//wp:docPr"):
+            drawing.set("id", "klubba:id")
         for story in package.find(root, _STORIES) or [root]:
-            self._container(story)
+            self._visit_container(story)
 
-    def _container(self, container: Element) -> None:
+    def _visit_container(self, container: Element) -> None:
         children = [child for child in container if child.tag not in _PROPERTIES]
         if children and "{{" in "".join(str(text) for text in container.itertext()):
             if container.tag != _BODY:
                 package.wrap("container", children[0], children[-1])
-            self._sequence(children)
+            self._visit_sequence(children)
 
-    def _sequence(self, children: Sequence[Element]) -> None:
-        at = 0
-        while at < len(children):
-            mark = package.block_mark(children[at])
-            if mark is None:
-                self._element(children[at])
-                at += 1
+    def _visit_sequence(self, children: Sequence[Element]) -> None:
+        index = 0
+        while index < len(children):
+            marker = package.block_mark(children[index])
+            if marker is None:
+                self._visit_element(children[index])
+                index += 1
             else:
-                end = _end_of(children, at, mark)
-                self._block(mark, children[at : end + 1])
-                at = end + 1
+                end = _find_block_end(children, index, marker)
+                self._visit_block(marker, children[index : end + 1])
+                index = end + 1
 
-    def _block(self, mark: Token, children: Sequence[Element]) -> None:
-        start, *inside, end = children
-        repeats = mark.mark == "#" and mark.path in self._shape.lists
+    def _visit_block(self, marker: Token, children: Sequence[Element]) -> None:
+        start, *body, end = children
+        repeats = marker.mark == "#" and marker.path in self._shape.lists
         if repeats:
-            with self._repetition(mark.path, inside):
-                self._sequence(inside)
+            with self._loop_scope(marker.path, body):
+                self._visit_sequence(body)
         else:
-            self._sequence(inside)
-        order = "each" if repeats else "unless" if mark.mark == "^" else "when"
-        _replace(start, package.instruction(f"open {order} {mark.path}"))
+            self._visit_sequence(body)
+        command = "each" if repeats else "unless" if marker.mark == "^" else "when"
+        _replace(start, package.instruction(f"open {command} {marker.path}"))
         _replace(end, package.instruction("close"))
 
-    def _element(self, element: Element) -> None:
+    def _visit_element(self, element: Element) -> None:
         if element.tag == package.PARAGRAPH:
-            self._paragraph(element)
+            self._visit_paragraph(element)
         elif element.tag == package.TABLE:
-            self._table(element)
+            self._visit_table(element)
         elif element.tag == package.CONTROL:
             for content in element.iterchildren(package.CONTROL_CONTENT):
-                self._container(content)
+                self._visit_container(content)
 
-    def _paragraph(self, paragraph: Element) -> None:
+    def _visit_paragraph(self, paragraph: Element) -> None:
         for box in package.find(paragraph, ".//w:txbxContent"):
             if package.around(box) is paragraph:
-                self._container(box)
+                self._visit_container(box)
         if paths := package.fields(paragraph):
-            self._repeating(paragraph, paths)
+            self._mark_loops(paragraph, paths)
 
-    def _fields(self, paragraph: Element, paths: Sequence[str]) -> None:
-        self._may_vanish(paragraph, paths)
-        lone = package.lone_field(paragraph)
-        if lone and not package.find(paragraph, _MUST_STAY):
-            package.wrap(f"lines {lone}", paragraph)
+    def _mark_fields(self, paragraph: Element, paths: Sequence[str]) -> None:
+        self._mark_if_optional(paragraph, paths)
+        lone_path = package.lone_field(paragraph)
+        if lone_path and not package.find(paragraph, _UNREMOVABLE):
+            package.wrap(f"lines {lone_path}", paragraph)
         for text in package.texts(paragraph):
-            _put_places(text)
-        number = self._numbered(paragraph)
-        if number and self._bound:
-            _start_anew(paragraph, number, self._bound[-1])
-        if lone and (lone.endswith(".punkt") or lone in self._shape.running):
-            _let_points_choose_list(paragraph, lone)
+            _replace_fields(text)
+        numbering = self._get_numbering(paragraph)
+        if numbering and self._bound_lists:
+            _restart_numbering(paragraph, numbering, self._bound_lists[-1])
+        if lone_path and (lone_path.endswith(".punkt") or lone_path in self._shape.running):
+            _allow_numbering_override(paragraph, lone_path)
 
-    def _table(self, table: Element) -> None:
+    def _visit_table(self, table: Element) -> None:
         data_rows = package.find(table, "./w:tr[not(./w:trPr/w:tblHeader)]")
         if data_rows:
             package.wrap("table", table)
         for row in list(table.iterchildren(package.ROW)):
             if row in data_rows:
                 package.wrap("row", row)
-            self._row(row)
+            self._visit_row(row)
 
-    def _row(self, row: Element) -> None:
-        paths, blocks = _row_paths(row)
-        lists = self._lists_named(paths)
+    def _visit_row(self, row: Element) -> None:
+        paths, has_blocks = _scan_row(row)
+        lists = self._find_unbound_lists(paths)
         if repeats := len(lists) == 1:
             package.wrap(f"rows {lists[0]}", row)
-        with self._repetition(lists[0], [row]) if repeats else nullcontext():
-            if not blocks:
-                self._may_vanish(row, paths)
+        with self._loop_scope(lists[0], [row]) if repeats else nullcontext():
+            if not has_blocks:
+                self._mark_if_optional(row, paths)
             for cell in package.cells(row):
-                self._container(cell)
+                self._visit_container(cell)
 
-    def _may_vanish(self, element: Element, paths: Sequence[str]) -> None:
-        optional = bool(paths) and all(path in self._shape.optional for path in paths)
-        if optional and not package.find(element, _MUST_STAY):
+    def _mark_if_optional(self, element: Element, paths: Sequence[str]) -> None:
+        all_optional = bool(paths) and all(path in self._shape.optional for path in paths)
+        if all_optional and not package.find(element, _UNREMOVABLE):
             package.wrap("any " + " ".join(paths), element)
 
-    def _repeating(self, paragraph: Element, paths: Sequence[str]) -> None:
-        """Repeat a paragraph for the outermost list it names, then for the next one inside."""
-        lists = self._lists_named(paths)
+    def _mark_loops(self, paragraph: Element, paths: Sequence[str]) -> None:
+        """Repeat a paragraph for the outermost list it uses, then for each nested one."""
+        lists = self._find_unbound_lists(paths)
         if not lists:
-            self._fields(paragraph, paths)
+            self._mark_fields(paragraph, paths)
             return
         package.wrap(f"rows {lists[0]}", paragraph)
-        with self._repetition(lists[0], [paragraph]):
-            self._repeating(paragraph, paths)
+        with self._loop_scope(lists[0], [paragraph]):
+            self._mark_loops(paragraph, paths)
 
-    def _lists_named(self, paths: Iterable[str]) -> list[str]:
-        """The lists that are named and not repeated already, leaving out those inside another."""
-        named = {prefix for path in paths for prefix in prefixes(path)} & self._shape.lists
-        free = named - set(self._bound)
-        return sorted(path for path in free if not free.intersection(prefixes(path)))
+    def _find_unbound_lists(self, paths: Iterable[str]) -> list[str]:
+        """Return the outermost lists in these paths that no enclosing loop repeats yet."""
+        used = {prefix for path in paths for prefix in prefixes(path)} & self._shape.lists
+        unbound = used - set(self._bound_lists)
+        return sorted(path for path in unbound if not unbound.intersection(prefixes(path)))
 
     @contextmanager
-    def _repetition(self, path: str, inside: Iterable[Element]) -> Iterator[None]:
-        """What stands inside is laid out with ``path`` bound; bookmarks may not be repeated."""
-        for element in inside:
+    def _loop_scope(self, path: str, body: Iterable[Element]) -> Iterator[None]:
+        """Bind ``path`` while a loop body is processed. Drops bookmarks, which must be unique."""
+        for element in body:
             for bookmark in package.find(element, ".//w:bookmarkStart | .//w:bookmarkEnd"):
                 package.remove(bookmark)
-        self._bound.append(path)
+        self._bound_lists.append(path)
         yield
-        self._bound.pop()
+        self._bound_lists.pop()
 
 
 def prefixes(path: str) -> list[str]:
-    """The paths around a path, outermost first."""
+    """Return the ancestors of a dotted path, outermost first."""
     parts = path.split(".")
     return [".".join(parts[:n]) for n in range(1, len(parts))]
 
 
-def _row_paths(row: Element) -> tuple[list[str], bool]:
-    """The fields of a row that stand outside blocks of its cells, and whether it has blocks."""
+def _scan_row(row: Element) -> tuple[list[str], bool]:
+    """Return the row's fields outside any block, and whether its cells contain blocks."""
     paths: list[str] = []
-    blocks = False
+    has_blocks = False
     for cell in package.cells(row):
         depth = 0
         for paragraph in package.find(cell, "./w:p | ./w:sdt/w:sdtContent/w:p"):
-            mark = package.block_mark(paragraph)
-            if mark:
-                depth += -1 if mark.mark == "/" else 1
-                blocks = True
+            marker = package.block_mark(paragraph)
+            if marker:
+                depth += -1 if marker.mark == "/" else 1
+                has_blocks = True
             elif depth == 0:
                 paths += package.fields(paragraph)
-    return paths, blocks
+    return paths, has_blocks
 
 
-def _end_of(children: Sequence[Element], start: int, mark: Token) -> int:
-    if mark.mark == "/":
-        raise TemplateError(f"slutmärket {{{{/{mark.path}}}}} saknar start")
+def _find_block_end(children: Sequence[Element], start: int, opening: Token) -> int:
+    if opening.mark == "/":
+        raise TemplateError(f"slutmärket {{{{/{opening.path}}}}} saknar start")
     open_paths: list[str] = []
-    for at in range(start, len(children)):
-        here = package.block_mark(children[at])
-        if here and here.mark != "/":
-            open_paths.append(here.path)
-        elif here and open_paths.pop() != here.path:
-            raise TemplateError(f"slutmärket {{{{/{here.path}}}}} saknar start")
+    for index in range(start, len(children)):
+        marker = package.block_mark(children[index])
+        if marker and marker.mark != "/":
+            open_paths.append(marker.path)
+        elif marker and open_paths.pop() != marker.path:
+            raise TemplateError(f"slutmärket {{{{/{marker.path}}}}} saknar start")
         if not open_paths:
-            return at
-    raise TemplateError(f"blocket ”{mark.path}” har inget slutmärke {{{{/{mark.path}}}}}")
+            return index
+    raise TemplateError(f"blocket ”{opening.path}” har inget slutmärke {{{{/{opening.path}}}}}")
 
 
-def _replace(element: Element, new: Element) -> None:
-    element.addprevious(new)
+def _replace(element: Element, replacement: Element) -> None:
+    element.addprevious(replacement)
     package.remove(element)
 
 
-def _put_places(text: Element) -> None:
-    """Put an instruction where each field stood in a text element."""
+def _replace_fields(text: Element) -> None:
+    """Replace each field in a text element with a processing instruction."""
     first, *rest = package.TOKEN.split(text.text or "")
     text.text = first
-    for path, after in zip(rest[1::3], rest[2::3], strict=True):
-        place = package.instruction(f"field {path}")
-        place.tail = after
-        text.append(place)
+    for path, tail in zip(rest[1::3], rest[2::3], strict=True):
+        instruction = package.instruction(f"field {path}")
+        instruction.tail = tail
+        text.append(instruction)
 
 
-def _start_anew(paragraph: Element, number: tuple[int, int], path: str) -> None:
-    """Give the paragraph a list instance of its own for every repetition of ``path``."""
-    instance, level = number
+def _restart_numbering(paragraph: Element, numbering: tuple[int, int], path: str) -> None:
+    """Give the paragraph a new list instance for each repetition of ``path``."""
+    instance, level = numbering
     properties = paragraph.get_or_add_pPr().get_or_add_numPr()  # type: ignore[attr-defined]
     properties.get_or_add_ilvl().val = level
     properties.get_or_add_numId().set(package.name("w:val"), f"klubba:num:{instance}:{path}")
 
 
-def _let_points_choose_list(paragraph: Element, path: str) -> None:
-    """Let a point name another list than the paragraph's own."""
+def _allow_numbering_override(paragraph: Element, path: str) -> None:
+    """Let a list item in the data override the paragraph's own numbering."""
     properties = paragraph.get_or_add_pPr()  # type: ignore[attr-defined]
-    own = properties.numPr
-    place = properties.get_or_add_numPr()
-    package.wrap(f"point {path}", place)
-    if own is None:
-        package.remove(place)
+    original = properties.numPr
+    num_pr = properties.get_or_add_numPr()
+    package.wrap(f"point {path}", num_pr)
+    if original is None:
+        package.remove(num_pr)

@@ -1,4 +1,4 @@
-"""The Word file as a container: opened, tidied, and written as the same bytes every time."""
+"""OOXML helpers: XPath, template tokens, and reading and reproducibly writing .docx files."""
 
 import re
 import zipfile
@@ -20,7 +20,7 @@ from lxml import etree
 
 from app.documents.engine.vocabulary import clean
 
-Element: TypeAlias = etree._Element  # noqa: SLF001  the only name it has
+Element: TypeAlias = etree._Element  # noqa: SLF001  lxml has no public name for it
 
 PARAGRAPH: str = qn("w:p")
 TEXT: str = qn("w:t")
@@ -38,73 +38,71 @@ NAMES = {
 
 
 def name(prefixed: str) -> str:
-    """The full name of ``w:tag``."""
+    """Expand a prefixed name such as ``w:tag`` to lxml's ``{namespace}tag``."""
     return str(qn(prefixed))
 
 
 def find(element: Element, path: str) -> list[Element]:
-    """Return the elements that an XPath finds."""
-    return cast("list[Element]", _compiled(path)(element))
+    """Return all elements that match an XPath."""
+    return cast("list[Element]", _compile_xpath(path)(element))
 
 
 def value(element: Element, path: str) -> str:
-    """Return the first attribute or text that an XPath finds, or nothing."""
-    return str(_compiled(f"string({path})")(element))
+    """Return the string value of an XPath's first match, or ""."""
+    return str(_compile_xpath(f"string({path})")(element))
 
 
 def parsed(xml: bytes | None) -> Element:
-    """Return the root of a part; one that is lacking holds nothing."""
+    """Parse a part. A missing part gives an empty placeholder element."""
     return cast("Element", parse_xml(xml or b"<none/>"))
 
 
 @lru_cache(maxsize=512)
-def _compiled(path: str) -> etree.XPath:
+def _compile_xpath(path: str) -> etree.XPath:
     return etree.XPath(path, namespaces=NAMES)
 
 
 def around(element: Element) -> Element | None:
-    """The nearest paragraph around an element."""
     return next(element.iterancestors(PARAGRAPH), None)
 
 
 def texts(paragraph: Element) -> list[Element]:
-    """The text elements of a paragraph itself, leaving out those of text boxes anchored in it."""
+    """Return a paragraph's text elements, excluding those of text boxes anchored in it."""
     return [text for text in paragraph.iter(TEXT) if around(text) is paragraph]
 
 
 def cells(row: Element) -> list[Element]:
-    """The cells of a table row, also those inside content controls."""
+    """Return a row's cells, including those inside content controls."""
     return find(row, "./w:tc | ./w:sdt/w:sdtContent/w:tc")
 
 
-def instruction(order: str) -> Element:
-    """A processing instruction: how the layout of a template is kept through serialising."""
-    return etree.ProcessingInstruction("klubba", order)
+def instruction(command: str) -> Element:
+    """Create a processing instruction, which carries template logic through serialisation."""
+    return etree.ProcessingInstruction("klubba", command)
 
 
-def wrap(order: str, first: Element, last: Element | None = None) -> None:
-    """Put an opening and a closing instruction next to the elements."""
-    first.addprevious(instruction(f"open {order}"))
+def wrap(command: str, first: Element, last: Element | None = None) -> None:
+    """Surround ``first`` to ``last`` with an opening and a closing instruction."""
+    first.addprevious(instruction(f"open {command}"))
     (first if last is None else last).addnext(instruction("close"))
 
 
 def remove(element: Element) -> None:
-    """Take an element out of its tree."""
     cast("Element", element.getparent()).remove(element)
 
 
-def unwrap(element: Element, inside: Element | None = None) -> None:
-    """Put what an element holds in its place."""
-    for child in list(element if inside is None else inside):
+def unwrap(element: Element, content: Element | None = None) -> None:
+    """Replace an element with its children, or with the children of ``content``."""
+    for child in list(element if content is None else content):
         element.addprevious(child)
     remove(element)
 
 
-_EDITS_COMMENTS = ".//w:commentRangeStart | .//w:commentRangeEnd"
-_NOTED = ".//w:commentReference"
-_REMOVED = ".//w:del[w:r] | .//w:moveFrom[w:r]"
-_ADDED = ".//w:ins[*] | .//w:moveTo[*]"
-_MARKS = (
+_COMMENT_RANGES = ".//w:commentRangeStart | .//w:commentRangeEnd"
+_COMMENT_REFERENCES = ".//w:commentReference"
+_DELETIONS = ".//w:del[w:r] | .//w:moveFrom[w:r]"
+_INSERTIONS = ".//w:ins[*] | .//w:moveTo[*]"
+_REVISION_MARKS = (
     ".//w:ins | .//w:del | .//w:moveFrom | .//w:moveTo | .//w:moveFromRangeStart "
     "| .//w:moveFromRangeEnd | .//w:moveToRangeStart | .//w:moveToRangeEnd"
     "| .//*[substring(local-name(), string-length(local-name()) - 5) = 'Change']"
@@ -112,49 +110,49 @@ _MARKS = (
 
 
 def settle(root: Element) -> None:
-    """Accept every tracked change and leave out the comments, as Word does before it prints."""
+    """Accept all tracked changes and remove comments, as Word does before printing."""
     for row in find(root, ".//w:tr[w:trPr/w:del]"):
         remove(row)
-    for element in find(root, f"{_EDITS_COMMENTS} | {_REMOVED}"):
+    for element in find(root, f"{_COMMENT_RANGES} | {_DELETIONS}"):
         remove(element)
-    for reference in find(root, _NOTED):
+    for reference in find(root, _COMMENT_REFERENCES):
         run = reference.getparent()
         remove(reference if run is None or run.tag != name("w:r") else run)
-    for added in find(root, _ADDED):
-        unwrap(added)
-    for mark in find(root, _MARKS):
+    for insertion in find(root, _INSERTIONS):
+        unwrap(insertion)
+    for mark in find(root, _REVISION_MARKS):
         remove(mark)
 
 
 def edit_faults(root: Element) -> Iterator[tuple[int, str]]:
-    """Return the number of the paragraph and what stands in it, for each comment and change."""
+    """Yield (paragraph number, Swedish message) for each comment and tracked change."""
     for number, paragraph in enumerate(root.iter(PARAGRAPH), start=1):
-        around = f"”{text_of(paragraph).strip()[:60]}”"
-        if find(paragraph, _NOTED):
-            yield number, f"kommentar vid {around} – ta bort den"
-        if find(paragraph, _MARKS):
-            yield number, f"spårad ändring i {around} – godta eller avvisa den i Word"
+        excerpt = f"”{text_of(paragraph).strip()[:60]}”"
+        if find(paragraph, _COMMENT_REFERENCES):
+            yield number, f"kommentar vid {excerpt} – ta bort den"
+        if find(paragraph, _REVISION_MARKS):
+            yield number, f"spårad ändring i {excerpt} – godta eller avvisa den i Word"
 
 
 _EFFECTS = "http://schemas.microsoft.com/office/2007/relationships/stylesWithEffects"
 _MICROSOFT = "http://schemas.microsoft.com/office"
-_COMMENTS = (  # with who wrote them, and what newer versions of Word add
+_COMMENT_RELS = (  # including their authors and the parts that newer Word versions add
     RT.COMMENTS,
     f"{_MICROSOFT}/2011/relationships/commentsExtended",
     f"{_MICROSOFT}/2011/relationships/people",
     f"{_MICROSOFT}/2016/09/relationships/commentsIds",
     f"{_MICROSOFT}/2018/08/relationships/commentsExtensible",
 )
-_UNWANTED = (_EFFECTS, RT.THUMBNAIL, RT.CUSTOM_XML, *_COMMENTS)
-_PASSING = ".//w:proofErr | .//w:lastRenderedPageBreak"
-_PASSING_ATTRIBUTE = re.compile(r"\}(rsid\w*|paraId|textId)$")
-_HEAD = b'<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
-_APP = _HEAD + (
+_DROPPED_RELS = (_EFFECTS, RT.THUMBNAIL, RT.CUSTOM_XML, *_COMMENT_RELS)
+_EDITING_ARTEFACTS = ".//w:proofErr | .//w:lastRenderedPageBreak"
+_EDITING_ATTRIBUTE = re.compile(r"\}(rsid\w*|paraId|textId)$")
+_XML_DECLARATION = b'<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
+_APP_PROPERTIES = _XML_DECLARATION + (
     b'<Properties xmlns="http://schemas.openxmlformats.org/officeDocument/2006/'
     b'extended-properties"><Application>Klubba</Application></Properties>'
 )
-_EARLIEST = datetime(1980, 1, 1, tzinfo=UTC)  # a zip knows no earlier time
-_UNREADABLE = (
+_ZIP_EPOCH = datetime(1980, 1, 1, tzinfo=UTC)  # the earliest timestamp a zip can store
+_OPEN_ERRORS = (
     PackageNotFoundError,
     zipfile.BadZipFile,
     RuntimeError,  # an encrypted file
@@ -163,12 +161,12 @@ _UNREADABLE = (
     SyntaxError,  # broken XML
 )
 LANGUAGE = "sv-SE"
-LARGEST = 60_000_000  # bytes unpacked; more is no template
+LARGEST = 60_000_000  # bytes; no real template unpacks to more
 
 
 @dataclass(frozen=True, slots=True)
 class Properties:
-    """What the document says about itself in its core properties."""
+    """The document's core properties (metadata)."""
 
     title: str
     subject: str
@@ -179,42 +177,42 @@ class Properties:
 
 
 class NotWordError(Exception):
-    """The bytes are no Word document that can be used; the message is Swedish."""
+    """The bytes are not a usable Word document. The message is in Swedish."""
 
 
 @dataclass(frozen=True, slots=True)
 class Parts:
-    """The parts of a Word file by name, and which of them the engine treats in a way of its own."""
+    """The parts of a Word file and their content types, by part name."""
 
     blobs: Mapping[str, bytes]
     types: Mapping[str, str]  # content type by name
 
-    def named(self, *endings: str) -> list[str]:
-        """Names of the parts whose content type ends so, in the order of the file."""
-        return [name for name in self.blobs if self.types.get(name, "").endswith(endings)]
+    def named(self, *suffixes: str) -> list[str]:
+        """Return the names of the parts whose content type has one of the suffixes, in order."""
+        return [name for name in self.blobs if self.types.get(name, "").endswith(suffixes)]
 
-    def first(self, ending: str) -> bytes | None:
-        """The content of the part whose content type ends so."""
-        return next((self.blobs[name] for name in self.named(ending)), None)
+    def first(self, suffix: str) -> bytes | None:
+        """Return the content of the first part whose content type has the suffix."""
+        return next((self.blobs[name] for name in self.named(suffix)), None)
 
     @property
     def stories(self) -> list[str]:
-        """The parts that hold text: body, headers, footers, notes."""
+        """Names of the parts that contain text: body, headers, footers and notes."""
         kinds = ("document.main", "header", "footer", "footnotes", "endnotes")
         return self.named(*(f"{kind}+xml" for kind in kinds))
 
 
 def open_parts(template: bytes) -> Parts:
-    """Open a Word file and leave out what no document needs.
+    """Open a Word file, dropping the parts that no generated document needs.
 
     Raises:
-        NotWordError: when the bytes cannot be opened, are too large, or hold macros.
+        NotWordError: if the file is unreadable, too large, or contains macros.
     """
-    package = _opened(template)
+    package = _open_package(template)
     for rels in (package.rels, package.main_document_part.rels):
-        for key in [key for key, rel in rels.items() if rel.reltype in _UNWANTED]:
+        for key in [key for key, rel in rels.items() if rel.reltype in _DROPPED_RELS]:
             del rels[key]
-    package.core_properties.title = ""  # makes the part when the template lacks it
+    package.core_properties.title = ""  # creates the part if the template has none
     stream = BytesIO()
     package.save(stream)
     types = {part.partname.membername: part.content_type for part in package.iter_parts()}
@@ -222,67 +220,67 @@ def open_parts(template: bytes) -> Parts:
         return Parts({name: archive.read(name) for name in archive.namelist()}, types)
 
 
-def _opened(template: bytes) -> Package:
+def _open_package(template: bytes) -> Package:
     try:
         with zipfile.ZipFile(BytesIO(template)) as archive:
             if sum(entry.file_size for entry in archive.infolist()) > LARGEST:
                 raise NotWordError("filen är för stor för att vara en mall")
         package: Package = Package.open(BytesIO(template))
-        kind = package.main_document_part.content_type
-    except _UNREADABLE as error:
+        content_type = package.main_document_part.content_type
+    except _OPEN_ERRORS as error:
         raise NotWordError("filen är inget Word-dokument (.docx)") from error
-    if kind != CT.WML_DOCUMENT_MAIN:
+    if content_type != CT.WML_DOCUMENT_MAIN:
         raise NotWordError("filen ska vara ett Word-dokument utan makron (.docx)")
     return package
 
 
 def parse_story(blob: bytes) -> Element:
-    """Parse a part and drop what Word leaves behind while somebody edits."""
+    """Parse a part and strip the editing artefacts that Word leaves in it."""
     root = parsed(blob)
     settle(root)
-    for passing in find(root, _PASSING):
-        remove(passing)
+    for artefact in find(root, _EDITING_ARTEFACTS):
+        remove(artefact)
     for element in root.iter():
-        for key in [key for key in element.attrib if _PASSING_ATTRIBUTE.search(str(key))]:
+        for key in [key for key in element.attrib if _EDITING_ATTRIBUTE.search(str(key))]:
             del element.attrib[key]
     return root
 
 
 def relations_of(part: str) -> str:
-    """Return the name of the part that says what a part refers to."""
+    """Return the name of a part's relationships (.rels) part."""
     folder, _, name = part.rpartition("/")
     return f"{folder}/_rels/{name}.rels"
 
 
-def with_links(relations: bytes, links: Mapping[str, str]) -> bytes:
-    """Add addresses outside the file, each by its name, to what a part refers to."""
+def with_links(rels_xml: bytes, links: Mapping[str, str]) -> bytes:
+    """Add external hyperlinks to a .rels part. ``links`` maps URL to relationship id."""
     added = "".join(
-        f'<Relationship Id="{name}" Type="{RT.HYPERLINK}" Target={quoteattr(address)} '
+        f'<Relationship Id="{rel_id}" Type="{RT.HYPERLINK}" Target={quoteattr(url)} '
         'TargetMode="External"/>'
-        for address, name in links.items()
+        for url, rel_id in links.items()
     )
-    return relations.replace(b"</Relationships>", f"{added}</Relationships>".encode())
+    return rels_xml.replace(b"</Relationships>", f"{added}</Relationships>".encode())
 
 
 def written(parts: Parts, properties: Properties) -> bytes:
-    """Write the file: the same parts and properties give the same bytes."""
-    made = {
-        **dict.fromkeys(parts.named("core-properties+xml"), _core(properties)),
-        **dict.fromkeys(parts.named("extended-properties+xml"), _APP),
+    """Build the .docx file. The same parts and properties give identical bytes."""
+    generated = {
+        **dict.fromkeys(parts.named("core-properties+xml"), _core_properties_xml(properties)),
+        **dict.fromkeys(parts.named("extended-properties+xml"), _APP_PROPERTIES),
     }
-    when = max(properties.created.astimezone(UTC), _EARLIEST).timetuple()[:6]
+    timestamp = max(properties.created.astimezone(UTC), _ZIP_EPOCH).timetuple()[:6]
     stream = BytesIO()
     with zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED, compresslevel=6) as archive:
         for name, blob in parts.blobs.items():
-            entry = zipfile.ZipInfo(name, when)
+            entry = zipfile.ZipInfo(name, timestamp)
             entry.compress_type = zipfile.ZIP_DEFLATED
             entry.create_system = 0  # the same on every system
-            archive.writestr(entry, made.get(name, blob))
+            archive.writestr(entry, generated.get(name, blob))
     return stream.getvalue()
 
 
-def _core(properties: Properties) -> bytes:
-    when = properties.created.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+def _core_properties_xml(properties: Properties) -> bytes:
+    timestamp = properties.created.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     fields = {
         "dc:title": properties.title,
         "dc:subject": properties.subject,
@@ -294,7 +292,7 @@ def _core(properties: Properties) -> bytes:
     }
     xml = "".join(f"<{tag}>{escape(clean(text))}</{tag}>" for tag, text in fields.items() if text)
     dates = "".join(
-        f'<dcterms:{tag} xsi:type="dcterms:W3CDTF">{when}</dcterms:{tag}>'
+        f'<dcterms:{tag} xsi:type="dcterms:W3CDTF">{timestamp}</dcterms:{tag}>'
         for tag in ("created", "modified")
     )
     core = (
@@ -304,60 +302,60 @@ def _core(properties: Properties) -> bytes:
         'xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance">'
         f"{xml}{dates}<cp:revision>1</cp:revision></cp:coreProperties>"
     )
-    return _HEAD + core.encode()
+    return _XML_DECLARATION + core.encode()
 
 
 TOKEN = re.compile(r"\{\{\s*([#?^/]?)\s*([\w.]+)\s*\}\}")
 
 
-_SPACE = "{http://www.w3.org/XML/1998/namespace}space"
+_XML_SPACE = "{http://www.w3.org/XML/1998/namespace}space"
 
 
 @dataclass(frozen=True, slots=True)
 class Token:
-    """One pair of braces: ``mark`` is "" for a field, # each, ? when any, ^ when none, / end."""
+    """A ``{{…}}`` tag. ``mark`` is "" for a field, # each, ? if any, ^ if none, / end."""
 
     mark: str
     path: str
 
 
 def text_of(paragraph: Element) -> str:
-    """The text of a paragraph as one string."""
     return "".join(text.text or "" for text in texts(paragraph))
 
 
 def tokens(string: str) -> list[Token]:
-    """All tokens of a string, in order."""
     return [Token(*match.groups()) for match in TOKEN.finditer(string)]
 
 
 def fields(paragraph: Element) -> list[str]:
-    """The paths of a paragraph's fields, in order."""
+    """Return the paths of a paragraph's fields in order, excluding block markers."""
     return [token.path for token in tokens(text_of(paragraph)) if not token.mark]
 
 
 def block_mark(element: Element) -> Token | None:
-    """The mark of a paragraph that holds nothing but the start or end of a block."""
+    """Return the token of a paragraph that contains only a block's start or end marker."""
     match = TOKEN.fullmatch(text_of(element).strip()) if element.tag == PARAGRAPH else None
     return Token(*match.groups()) if match and match[1] else None
 
 
 def lone_field(paragraph: Element) -> str | None:
-    """The path of a paragraph that holds nothing but one field."""
+    """Return the field's path if the paragraph contains one field and nothing else."""
     match = TOKEN.fullmatch(text_of(paragraph).strip())
     return match[2] if match and not match[1] else None
 
 
 def join_split_tokens(paragraph: Element) -> None:
-    """Put a token that Word split over runs whole into the first run it touches."""
+    """Move each token that Word has split across runs into the first of those runs."""
     elements = texts(paragraph)
-    whole = "".join(element.text or "" for element in elements)
-    if "{{" not in whole:
+    text = "".join(element.text or "" for element in elements)
+    if "{{" not in text:
         return
-    owner = [n for n, element in enumerate(elements) for _ in element.text or ""]
-    for match in TOKEN.finditer(whole):
-        first, span = owner[match.start()], match.end() - match.start()
-        owner[match.start() : match.end()] = [first] * span
-    for n, element in enumerate(elements):
-        element.text = "".join(c for c, own in zip(whole, owner, strict=True) if own == n)
-        element.set(_SPACE, "preserve")
+    owners = [index for index, element in enumerate(elements) for _ in element.text or ""]
+    for match in TOKEN.finditer(text):
+        first, span = owners[match.start()], match.end() - match.start()
+        owners[match.start() : match.end()] = [first] * span
+    for index, element in enumerate(elements):
+        element.text = "".join(
+            char for char, owner in zip(text, owners, strict=True) if owner == index
+        )
+        element.set(_XML_SPACE, "preserve")

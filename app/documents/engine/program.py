@@ -1,7 +1,7 @@
-"""The laid-out template as a small program: literal XML between steps that write data.
+"""Compile a preprocessed template into a list of steps that write literal XML or data.
 
-A program is made once per template and run once per document, which costs little more than
-joining the strings.
+A template is compiled once and run once per document, which costs little more than joining the
+strings.
 """
 
 import re
@@ -20,367 +20,384 @@ CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
 
 Step = Callable[[Run], None]
-"""Writes a piece of XML to ``run.out``."""
+"""Writes a piece of XML to ``state.out``."""
 
 Places = tuple[ValuePath, ...]
 
 
-def write(steps: Iterable[Step], run: Run) -> None:
-    """Write the steps once."""
+def write(steps: Iterable[Step], state: Run) -> None:
     for step in steps:
-        step(run)
+        step(state)
 
 
-def _literal(xml: str, run: Run) -> None:
-    """Write XML as it stands in the template."""
-    run.out.append(xml)
+def _write_literal(xml: str, state: Run) -> None:
+    state.out.append(xml)
 
 
-def _field(place: ValuePath, run: Run) -> None:
-    """Write the present line of a long text, else the value or a visible gap."""
-    xml = run.text(place) if run.line is None else run.line
-    if (bookmark := run.block(place).get("bokmarke")) and bookmark not in run.bookmarks:
-        run.bookmarks.add(bookmark)
+def _write_field(field_path: ValuePath, state: Run) -> None:
+    """Write the current line of a multi-line text, or else the value or a visible gap."""
+    xml = state.text(field_path) if state.line is None else state.line
+    if (bookmark := state.block(field_path).get("bokmarke")) and bookmark not in state.bookmarks:
+        state.bookmarks.add(bookmark)
         xml = exhibits.bookmarked(bookmark, xml)
-    run.out.append(xml)
+    state.out.append(xml)
 
 
-def _words(place: ValuePath, look: str, run: Run) -> None:
-    """Write a block of running text in as many runs as it has looks.
+def _write_rich_text(field_path: ValuePath, run_props: str, state: Run) -> None:
+    """Write a block of rich text, with a new Word run wherever the formatting changes.
 
-    ``look`` are the properties of the run around it.
+    ``run_props`` is the ``<w:rPr>`` of the enclosing run.
     """
-    text, block = run.get(place), run.block(place)
+    text, block = state.get(field_path), state.block(field_path)
     if (
         not isinstance(text, str)
         or vocabulary.empty(text)
-        or (run.line is not None and "\n" in text)
+        or (state.line is not None and "\n" in text)
     ):
-        _field(place, run)
+        _write_field(field_path, state)
         return
-    if "nummer" in block and not run.has_lists:
-        run.out.append(f"{block['nummer']}. ")
-    run.out.append(inside_run(pieces(vocabulary.clean(text), block.get("utseende", ())), look, run))
+    if "nummer" in block and not state.has_lists:
+        state.out.append(f"{block['nummer']}. ")
+    state.out.append(
+        inside_run(pieces(vocabulary.clean(text), block.get("utseende", ())), run_props, state)
+    )
 
 
-def _new_id(run: Run) -> None:
-    """Write a number that no other picture of the document has."""
-    run.pictures += 1
-    run.out.append(str(run.pictures))
+def _write_drawing_id(state: Run) -> None:
+    """Write a drawing id that is unique in the document."""
+    state.pictures += 1
+    state.out.append(str(state.pictures))
 
 
-def _list_number(instance: int, path: str, run: Run) -> None:
-    """Write the list instance of a numbered paragraph: a new one for each repetition of a path."""
-    run.out.append(str(run.list_number(path, instance)))
+def _write_num_id(instance: int, path: str, state: Run) -> None:
+    """Write a numbered paragraph's list instance; each repetition of ``path`` gets a new one."""
+    state.out.append(str(state.list_number(path, instance)))
 
 
-def _each(places: Places, steps: list[Step], run: Run) -> None:
-    """``{{#list}}``: once per item; nothing for an empty list, which may be a gap."""
-    [place] = places
-    found = vocabulary.items(run.get(place))
-    for number, item in enumerate(found, start=1):
-        _bind(place.path, steps, run, item, number)
-    if not found:
-        run.gap(place)
-    run.lists.pop(place.path, None)
+def _write_each(paths: Places, steps: list[Step], state: Run) -> None:
+    """``{{#list}}``: repeat per item. An empty list writes nothing but may count as a gap."""
+    [field_path] = paths
+    items = vocabulary.items(state.get(field_path))
+    for number, item in enumerate(items, start=1):
+        _write_item(field_path.path, steps, state, item, number)
+    if not items:
+        state.gap(field_path)
+    state.lists.pop(field_path.path, None)
 
 
-def _bind(
-    path: str, steps: list[Step], run: Run, item: Mapping[str, Value] | None, number: int
+def _write_item(
+    path: str, steps: list[Step], state: Run, item: Mapping[str, Value] | None, number: int
 ) -> None:
-    """Write the steps with one item as the present one."""
-    before = run.bound.get(path), run.index.get(path)
-    run.bound[path], run.index[path] = item, number
-    write(steps, run)
-    run.bound[path], run.index[path] = before  # type: ignore[assignment]
+    """Run the steps with ``item`` as the current item of the list at ``path``."""
+    previous = state.bound.get(path), state.index.get(path)
+    state.bound[path], state.index[path] = item, number
+    write(steps, state)
+    state.bound[path], state.index[path] = previous  # type: ignore[assignment]
 
 
-def _rows(places: Places, steps: list[Step], run: Run) -> None:
-    """A row or paragraph that names a list: one row of gaps where the list should not be empty."""
-    [place] = places
-    if vocabulary.items(run.get(place)):
-        _each(places, steps, run)
-    elif run.gap(place):
-        _bind(place.path, steps, run, None, 0)
-        run.lists.pop(place.path, None)
+def _write_rows(paths: Places, steps: list[Step], state: Run) -> None:
+    """Repeat a row or paragraph per item. An empty mandatory list gives one row of gaps."""
+    [field_path] = paths
+    if vocabulary.items(state.get(field_path)):
+        _write_each(paths, steps, state)
+    elif state.gap(field_path):
+        _write_item(field_path.path, steps, state, None, 0)
+        state.lists.pop(field_path.path, None)
 
 
-def _any(places: Places, steps: list[Step], run: Run) -> None:
-    """``{{?path}}``, ``{{#path}}`` of something that is no list, a row of optional fields only."""
-    if not all(vocabulary.empty(run.get(place)) for place in places):
-        write(steps, run)
+def _write_if_any(paths: Places, steps: list[Step], state: Run) -> None:
+    """``{{?path}}``, ``{{#path}}`` on a non-list, or a row with only optional fields."""
+    if not all(vocabulary.empty(state.get(field_path)) for field_path in paths):
+        write(steps, state)
 
 
-def _unless(places: Places, steps: list[Step], run: Run) -> None:
+def _write_unless(paths: Places, steps: list[Step], state: Run) -> None:
     """``{{^path}}``."""
-    if vocabulary.empty(run.get(places[0])):
-        write(steps, run)
+    if vocabulary.empty(state.get(paths[0])):
+        write(steps, state)
 
 
-def _point(places: Places, steps: list[Step], run: Run) -> None:
-    """Which list a paragraph of running text belongs to: its own, unless the point says more."""
-    block = run.block(places[0])
+def _write_numbering(paths: Places, steps: list[Step], state: Run) -> None:
+    """Write a rich text paragraph's numbering: the template's, unless the item overrides it."""
+    block = state.block(paths[0])
     level, number = block.get("niva", 0), block.get("nummer")
-    if run.has_lists and ("niva" in block or number is not None):
-        instance = run.point(level, number)
-        run.out.append(f'<w:numPr><w:ilvl w:val="{level}"/><w:numId w:val="{instance}"/></w:numPr>')
+    if state.has_lists and ("niva" in block or number is not None):
+        instance = state.point(level, number)
+        state.out.append(
+            f'<w:numPr><w:ilvl w:val="{level}"/><w:numId w:val="{instance}"/></w:numPr>'
+        )
     else:
-        write(steps, run)
+        write(steps, state)
 
 
-def _lines(places: Places, steps: list[Step], run: Run) -> None:
-    """A paragraph of one field only: each line that is not blank becomes such a paragraph.
+def _write_lines(paths: Places, steps: list[Step], state: Run) -> None:
+    """Repeat a single-field paragraph for each non-blank line of the value.
 
-    A table among running text takes the paragraph's place, and so do the contents; an exhibit
-    follows the paragraph that names it.
+    A rich text table or the table of contents replaces the paragraph. An exhibit is written after
+    the paragraph that holds its caption.
     """
-    if "tabell" in (block := run.block(places[0])):
-        run.out.append(table_xml(block, run))
+    if "tabell" in (block := state.block(paths[0])):
+        state.out.append(table_xml(block, state))
         return
     if "poster" in block:
-        run.out.append(exhibits.contents_xml(block["poster"], run))
+        state.out.append(exhibits.contents_xml(block["poster"], state))
         return
-    text, exhibit = vocabulary.as_text(run.get(places[0])), block.get("uppstallning", {})
+    text, exhibit = vocabulary.as_text(state.get(paths[0])), block.get("uppstallning", {})
     lines: list[str | None] = [vocabulary.escape(line) for line in text.split("\n") if line.strip()]
-    for run.line in [] if exhibit.get("utan_rubrik") else lines or [None]:
-        write(steps, run)
-    run.line = None
+    for state.line in [] if exhibit.get("utan_rubrik") else lines or [None]:
+        write(steps, state)
+    state.line = None
     if exhibit:
-        run.out.append(exhibits.exhibit_xml(exhibit, run))
+        state.out.append(exhibits.exhibit_xml(exhibit, state))
 
 
-def _container(_places: Places, steps: list[Step], run: Run) -> None:
-    """A cell, header or text box, which has to end with a paragraph though all others went away."""
-    start = len(run.out)
-    write(steps, run)
-    if not "".join(run.out[start:][-1:]).endswith("</w:p>"):
-        run.out.append("<w:p/>")
+def _write_container(_paths: Places, steps: list[Step], state: Run) -> None:
+    """Write a cell, header or text box, which must end with a paragraph even if empty."""
+    start = len(state.out)
+    write(steps, state)
+    if not "".join(state.out[start:][-1:]).endswith("</w:p>"):
+        state.out.append("<w:p/>")
 
 
-def _table(_places: Places, steps: list[Step], run: Run) -> None:
-    """A table, which goes away when it has got no other rows than header rows."""
-    outer, run.kept, start = run.kept, False, len(run.out)
-    write(steps, run)
-    if not run.kept:
-        del run.out[start:]
-    run.kept = outer
+def _write_table(_paths: Places, steps: list[Step], state: Run) -> None:
+    """Write a table, or omit it if it ends up with only header rows."""
+    outer, state.kept, start = state.kept, False, len(state.out)
+    write(steps, state)
+    if not state.kept:
+        del state.out[start:]
+    state.kept = outer
 
 
-def _row(_places: Places, steps: list[Step], run: Run) -> None:
-    """Whatever one row of the template becomes, if anything."""
-    start = len(run.out)
-    write(steps, run)
-    run.kept = run.kept or len(run.out) > start
+def _write_row(_paths: Places, steps: list[Step], state: Run) -> None:
+    """Write a template row and record whether it produced any output."""
+    start = len(state.out)
+    write(steps, state)
+    state.kept = state.kept or len(state.out) > start
 
 
-# What an instruction does with the steps inside it: whether and how often they are written.
+# Handlers for "open" instructions. Each decides whether and how often its nested steps run.
 _BRANCHES: Mapping[str, Callable[[Places, list[Step], Run], None]] = {
-    "each": _each,
-    "rows": _rows,
-    "when": _any,
-    "unless": _unless,
-    "any": _any,
-    "lines": _lines,
-    "point": _point,
-    "container": _container,
-    "table": _table,
-    "row": _row,
+    "each": _write_each,
+    "rows": _write_rows,
+    "when": _write_if_any,
+    "unless": _write_unless,
+    "any": _write_if_any,
+    "lines": _write_lines,
+    "point": _write_numbering,
+    "container": _write_container,
+    "table": _write_table,
+    "row": _write_row,
 }
 
 
 def read(xml: str, shape: Shape) -> list[Step]:
-    """Cut marked XML at its instructions."""
+    """Split preprocessed XML at its instructions and build the steps."""
     literal, *rest = CUT.split(xml)
-    program: list[Step] = [partial(_literal, literal)]
+    program: list[Step] = [partial(_write_literal, literal)]
     stack = [program]
-    look = _look(literal, "")
-    for order, word, after in zip(rest[::3], rest[1::3], rest[2::3], strict=True):
-        _obey(order or word, stack, shape, look)
+    run_props = _open_run_props(literal, "")
+    for instruction, placeholder, after in zip(rest[::3], rest[1::3], rest[2::3], strict=True):
+        _compile_instruction(instruction or placeholder, stack, shape, run_props)
         if after:
-            stack[-1].append(partial(_literal, after))
-            look = _look(after, look)
+            stack[-1].append(partial(_write_literal, after))
+            run_props = _open_run_props(after, run_props)
     return program
 
 
-def _look(literal: str, before: str) -> str:
-    """Return the properties of the run that is open where a literal ends."""
-    _, begins, run = literal.rpartition("<w:r>")
-    properties, ends, _ = run.partition("</w:rPr>")
-    if not begins:
-        return before
-    return f"{properties}{ends}" if properties.startswith("<w:rPr>") else ""
+def _open_run_props(literal: str, previous: str) -> str:
+    """Return the ``<w:rPr>`` of the Word run that is open at the end of a literal."""
+    _, run_start, run = literal.rpartition("<w:r>")
+    properties, closing_tag, _ = run.partition("</w:rPr>")
+    if not run_start:
+        return previous
+    return f"{properties}{closing_tag}" if properties.startswith("<w:rPr>") else ""
 
 
-def _obey(order: str, stack: list[list[Step]], shape: Shape, look: str) -> None:
-    """Carry out one instruction while reading: a step, or the start or end of a branch."""
-    word, *rest = order.split(" ")
-    if word == "close":
+def _compile_instruction(
+    instruction: str, stack: list[list[Step]], shape: Shape, run_props: str
+) -> None:
+    """Compile one instruction: append a step, or open or close a branch."""
+    command, *args = instruction.split(" ")
+    if command == "close":
         stack.pop()
-    elif word == "open":
-        places = tuple(ValuePath.of(path, shape.lists) for path in rest[1:])
-        inside: list[Step] = []
-        stack[-1].append(partial(_BRANCHES[rest[0]], places, inside))
-        stack.append(inside)
-    elif word == "field":
-        place = ValuePath.of(rest[0], shape.lists)
-        running = place.keys[-1] in vocabulary.BLOCKS or place.path in shape.running
-        stack[-1].append(partial(_words, place, look) if running else partial(_field, place))
-    elif word == "id":
-        stack[-1].append(_new_id)
+    elif command == "open":
+        paths = tuple(ValuePath.of(path, shape.lists) for path in args[1:])
+        nested: list[Step] = []
+        stack[-1].append(partial(_BRANCHES[args[0]], paths, nested))
+        stack.append(nested)
+    elif command == "field":
+        field_path = ValuePath.of(args[0], shape.lists)
+        is_rich_text = field_path.keys[-1] in vocabulary.BLOCKS or field_path.path in shape.running
+        stack[-1].append(
+            partial(_write_rich_text, field_path, run_props)
+            if is_rich_text
+            else partial(_write_field, field_path)
+        )
+    elif command == "id":
+        stack[-1].append(_write_drawing_id)
     else:
-        _, instance, path = word.split(":")
-        stack[-1].append(partial(_list_number, int(instance), path))
+        _, instance, path = command.split(":")
+        stack[-1].append(partial(_write_num_id, int(instance), path))
 
 
 _POSITION = name("w:pos")
-# LibreOffice writes the names of the styles with a capital letter.
-_TABS = (
+# LibreOffice capitalises the style names.
+_RIGHT_TABS = (
     "./w:style[contains('|header|footer|', concat('|', translate(w:name/@w:val, 'HF', 'hf'), '|'))]"
     "/w:pPr/w:tabs/w:tab[@w:val='right']"
 )
 
 
 def keep_within(parts: Parts) -> Parts:
-    """Move right tab stops of headers and footers that lie beyond the text to its edge.
+    """Move right tab stops in header and footer styles back inside the text width.
 
-    Word writes such text in the margin; LibreOffice leaves page numbers out of the PDF.
+    Word prints text beyond that width in the margin, but LibreOffice drops it, so the PDF would
+    have no page numbers.
     """
-    width = min(_widths(parts), default=None)
+    width = min(_iter_text_widths(parts), default=None)
     names = parts.named("styles+xml")
     if width is None or not names:
         return parts
     styles = parsed(parts.blobs[names[0]])
-    beyond = [tab for tab in find(styles, _TABS) if int(tab.get(_POSITION, 0)) > width]
-    if not beyond:
+    overflowing = [tab for tab in find(styles, _RIGHT_TABS) if int(tab.get(_POSITION, 0)) > width]
+    if not overflowing:
         return parts
-    for tab in beyond:
+    for tab in overflowing:
         tab.set(_POSITION, str(width))
     return replace(parts, blobs={**parts.blobs, names[0]: etree.tostring(styles)})
 
 
 def look_of(parts: Parts) -> Look:
-    """Return the styles of a template by name, its font, and how wide its text is."""
+    """Read a template's style ids, colours, font and text width."""
     root = parsed(parts.first("styles+xml"))
-    styles = {value(one, "w:name/@w:val").lower(): one for one in find(root, "./w:style")}
-    colours = {key: value(one, "w:rPr/w:color/@w:val") for key, one in styles.items()}
+    styles = {value(style, "w:name/@w:val").lower(): style for style in find(root, "./w:style")}
+    colours = {key: value(style, "w:rPr/w:color/@w:val") for key, style in styles.items()}
     fonts = [
         *find(root, "./w:style[w:name/@w:val = 'Diagram']/w:rPr/w:rFonts[@w:ascii]"),
         *find(root, "./w:style[@w:default]/w:rPr/w:rFonts[@w:ascii]"),
         *find(root, "./w:docDefaults//w:rFonts[@w:ascii]"),
     ]
-    usual = Look()
+    defaults = Look()
     return Look(
-        {key: one.get(name("w:styleId"), "") for key, one in styles.items()},
-        {key: one for key, one in colours.items() if re.fullmatch("[0-9A-Fa-f]{6}", one)},
-        fonts[0].get(name("w:ascii"), "") if fonts else usual.font,
-        min(_widths(parts), default=usual.width),
+        {key: style.get(name("w:styleId"), "") for key, style in styles.items()},
+        {key: rgb for key, rgb in colours.items() if re.fullmatch("[0-9A-Fa-f]{6}", rgb)},
+        fonts[0].get(name("w:ascii"), "") if fonts else defaults.font,
+        min(_iter_text_widths(parts), default=defaults.width),
     )
 
 
-def _widths(parts: Parts) -> Iterator[int]:
-    """Yield how wide the text of each section is, in twentieths of a point."""
+def _iter_text_widths(parts: Parts) -> Iterator[int]:
+    """Yield the text width of each section in twips."""
     for section in find(parsed(parts.first("document.main+xml")), ".//w:sectPr[w:pgSz][w:pgMar]"):
-        margins = (_number(section, f"w:pgMar/@w:{side}") for side in ("left", "right", "gutter"))
-        yield _number(section, "w:pgSz/@w:w") - sum(margins)
+        margins = (_find_int(section, f"w:pgMar/@w:{side}") for side in ("left", "right", "gutter"))
+        yield _find_int(section, "w:pgSz/@w:w") - sum(margins)
 
 
-def _number(element: Element, path: str) -> int:
+def _find_int(element: Element, path: str) -> int:
     return int(value(element, path) or 0)
 
 
 _NUM_END = "</w:num>"
-_LABELS = {
+_BUILTIN_LISTS = {
     vocabulary.POINTS: ("bullet", "•", "–", "•"),
     vocabulary.NUMBERS: ("decimal", "%1.", "%2.", "%3."),
 }
-_STEP = 340  # twips that each level is moved in
+_INDENT = 340  # twips per level
 
 
 class Numbering:
-    """What the styles and the numbering part of a template say about its lists."""
+    """A template's list definitions, read from its styles and numbering parts."""
 
     def __init__(self, styles: bytes | None, numbering: bytes | None) -> None:
         root = parsed(numbering)
-        self._styles = _lists_of_styles(parsed(styles))
-        self._abstract = {
-            _number(one, "@w:numId"): value(one, "w:abstractNumId/@w:val")
-            for one in find(root, "./w:num")
+        self._styles = _read_style_numbering(parsed(styles))
+        self._abstract_ids = {
+            _find_int(element, "@w:numId"): value(element, "w:abstractNumId/@w:val")
+            for element in find(root, "./w:num")
         }
         self._formats = {
-            (value(one, "../@w:abstractNumId"), _number(one, "@w:ilvl")): value(
-                one, "w:numFmt/@w:val"
+            (value(element, "../@w:abstractNumId"), _find_int(element, "@w:ilvl")): value(
+                element, "w:numFmt/@w:val"
             )
-            for one in find(root, "./w:abstractNum/w:lvl")
+            for element in find(root, "./w:abstractNum/w:lvl")
         }
         self._xml = etree.tostring(root, encoding="unicode") if numbering else ""
 
     @property
     def first_free(self) -> int:
-        """The first number that no list instance has."""
-        return max(self._abstract, default=0) + 1
+        """The first list instance id after those that the template uses."""
+        return max(self._abstract_ids, default=0) + 1
 
     def of(self, paragraph: Element) -> tuple[int, int] | None:
-        """List instance and level of a paragraph in a list that counts, None for others."""
-        own = find(paragraph, "./w:pPr/w:numPr")
+        """Return (list instance, level) for a numbered paragraph; None for bullets and others."""
+        num_prs = find(paragraph, "./w:pPr/w:numPr")
         style = value(paragraph, "w:pPr/w:pStyle/@w:val")
-        found = _instance(own[0]) if own else self._styles.get(style)
-        return found if found and self._counts(*found) else None
+        numbering = _parse_num_pr(num_prs[0]) if num_prs else self._styles.get(style)
+        return numbering if numbering and self._is_numbered(*numbering) else None
 
-    def part(self, new: Sequence[NewList]) -> bytes:
-        """The numbering part with an instance more for each of ``new``, from first_free on."""
+    def part(self, new_lists: Sequence[NewList]) -> bytes:
+        """Return the numbering part with ``new_lists`` added, numbered from ``next_num_id``."""
         head, end, tail = self._xml.rpartition(_NUM_END)
-        made = "".join(self._made(n, one) for n, one in enumerate(new, start=self.first_free))
-        own = {one.instance for one in new} & _LABELS.keys()
-        if own:
+        instances_xml = "".join(
+            self._num_xml(num_id, new_list)
+            for num_id, new_list in enumerate(new_lists, start=self.first_free)
+        )
+        builtin_kinds = {new_list.instance for new_list in new_lists} & _BUILTIN_LISTS.keys()
+        if builtin_kinds:
             first, num, rest = head.partition("<w:num ")
-            lists = "".join(_own_list(self._own(kind), *_LABELS[kind]) for kind in sorted(own))
+            lists = "".join(
+                _abstract_num_xml(self._builtin_id(kind), *_BUILTIN_LISTS[kind])
+                for kind in sorted(builtin_kinds)
+            )
             head = f"{first}{lists}{num}{rest}"
-        return f"{head}{end}{made}{tail}".encode()
+        return f"{head}{end}{instances_xml}{tail}".encode()
 
-    def _made(self, number: int, new: NewList) -> str:
-        abstract = self._abstract.get(new.instance) or self._own(new.instance)
+    def _num_xml(self, num_id: int, new_list: NewList) -> str:
+        abstract = self._abstract_ids.get(new_list.instance) or self._builtin_id(new_list.instance)
         return (
-            f'<w:num w:numId="{number}"><w:abstractNumId w:val="{abstract}"/>'
-            f'<w:lvlOverride w:ilvl="{new.level}"><w:startOverride w:val="{new.start}"/>'
+            f'<w:num w:numId="{num_id}"><w:abstractNumId w:val="{abstract}"/>'
+            f'<w:lvlOverride w:ilvl="{new_list.level}"><w:startOverride w:val="{new_list.start}"/>'
             "</w:lvlOverride></w:num>"
         )
 
-    def _own(self, kind: int) -> int:
-        """The identity of a list of the engine's own, which no list of the template has."""
+    def _builtin_id(self, kind: int) -> int:
+        """Return an unused abstractNumId for one of the engine's built-in lists."""
         return max((int(key or 0) for key, _ in self._formats), default=0) - kind
 
-    def _counts(self, instance: int, level: int) -> bool:
-        return self._formats.get((self._abstract.get(instance, ""), level), "bullet") != "bullet"
+    def _is_numbered(self, instance: int, level: int) -> bool:
+        return (
+            self._formats.get((self._abstract_ids.get(instance, ""), level), "bullet") != "bullet"
+        )
 
 
-def _own_list(identity: int, kind: str, *labels: str) -> str:
+def _abstract_num_xml(abstract_id: int, num_format: str, *labels: str) -> str:
     levels = "".join(
-        f'<w:lvl w:ilvl="{level}"><w:start w:val="1"/><w:numFmt w:val="{kind}"/>'
+        f'<w:lvl w:ilvl="{level}"><w:start w:val="1"/><w:numFmt w:val="{num_format}"/>'
         f'<w:lvlText w:val="{label}"/><w:lvlJc w:val="left"/>'
-        f'<w:pPr><w:ind w:left="{_STEP * (level + 1)}" w:hanging="{_STEP}"/></w:pPr></w:lvl>'
+        f'<w:pPr><w:ind w:left="{_INDENT * (level + 1)}" w:hanging="{_INDENT}"/></w:pPr></w:lvl>'
         for level, label in enumerate(labels)
     )
     return (
-        f'<w:abstractNum w:abstractNumId="{identity}"><w:multiLevelType w:val="multilevel"/>'
+        f'<w:abstractNum w:abstractNumId="{abstract_id}"><w:multiLevelType w:val="multilevel"/>'
         f"{levels}</w:abstractNum>"
     )
 
 
-def _instance(properties: Element) -> tuple[int, int]:
-    return _number(properties, "w:numId/@w:val"), _number(properties, "w:ilvl/@w:val")
+def _parse_num_pr(properties: Element) -> tuple[int, int]:
+    return _find_int(properties, "w:numId/@w:val"), _find_int(properties, "w:ilvl/@w:val")
 
 
-def _lists_of_styles(root: Element) -> dict[str, tuple[int, int]]:
-    """List instance and level by style id, inherited from the style it is based on."""
+def _read_style_numbering(root: Element) -> dict[str, tuple[int, int]]:
+    """Map each style id to its (list instance, level), following ``basedOn``."""
     styles = {style.get(name("w:styleId")) or "": style for style in find(root, "./w:style")}
-    found: dict[str, tuple[int, int]] = {}
-    for identity in styles:
-        style, seen = identity, set[str]()
+    numbering: dict[str, tuple[int, int]] = {}
+    for style_id in styles:
+        style, seen = style_id, set[str]()
         while style in styles and style not in seen:
             seen.add(style)
-            own = find(styles[style], "./w:pPr/w:numPr")
-            if own:
-                found[identity] = _instance(own[0])
+            num_prs = find(styles[style], "./w:pPr/w:numPr")
+            if num_prs:
+                numbering[style_id] = _parse_num_pr(num_prs[0])
                 break
             style = value(styles[style], "w:basedOn/@w:val")
-    return found
+    return numbering

@@ -1,12 +1,12 @@
-"""Running text from a text field: its blocks, and the same words on a page and in Word.
+"""Rich text from a text field: parse it into blocks, and render those as HTML or Word XML.
 
-A block is ``{"stycke": …}``, ``{"punkt": …}`` or ``{"mellanrubrik": …}``: always plain words, which
-search, masking and comparisons read. What else is known of them stands beside the words:
-``utseende`` (which letters are bold, italic or a link), ``nummer`` and ``niva`` of a point, and
-``tabell``, whose words have a tab between cells and a line for each row.
+A block is ``{"stycke": …}``, ``{"punkt": …}`` or ``{"mellanrubrik": …}``. The value is always plain
+text, so that search, masking and comparisons can read it. Everything else is in sibling keys:
+``utseende`` (bold, italic and link ranges), ``nummer`` and ``niva`` for a list item, and ``tabell``
+for a table, whose text has tabs between cells and one line per row.
 
-A library reads the signs (markdown-it-py). ``LETS_THROUGH`` is all that it may find; everything
-else, HTML too, is text as it stands.
+Inline markup is parsed by markdown-it-py with only ``MARKDOWN_RULES`` enabled. Everything else,
+including HTML, is literal text.
 """
 
 from __future__ import annotations
@@ -30,20 +30,20 @@ from app.kernel.texts import BULLET
 LETS_THROUGH = ("emphasis", "link")
 SCHEMES = ("https://", "http://", "mailto:", "tel:")
 
-_SIGNS = frozenset("*_[")
-_LOOKS = {"strong": "fet", "em": "kursiv"}
-# Signs that mark nothing: in an address, between digits (2*3*4), lines to write on (____).
-_STANDING = re.compile(r"(?:https?://|www\.)\S*[^\s*_]|_{3,}|(?<=\d)\*(?=\d)")
-_HIDDEN = {ord("*"): "\ue000", ord("_"): "\ue001"}
-_SHOWN = {0xE000: "*", 0xE001: "_"}
-_ADDRESS = re.compile(r"[a-z]+:(?://)?[!-~]+", re.IGNORECASE)  # encoded, as it is followed
-_BARE = re.compile(
+_MARKUP_CHARS = frozenset("*_[")
+_FORMAT_KEYS = {"strong": "fet", "em": "kursiv"}
+# Not markup: * and _ in a URL, between digits (2*3*4), or as a line to write on (____).
+_LITERAL_MARKUP = re.compile(r"(?:https?://|www\.)\S*[^\s*_]|_{3,}|(?<=\d)\*(?=\d)")
+_PROTECT = {ord("*"): "\ue000", ord("_"): "\ue001"}
+_RESTORE = {0xE000: "*", 0xE001: "_"}
+_URL = re.compile(r"[a-z]+:(?://)?[!-~]+", re.IGNORECASE)  # after percent-encoding
+_BARE_LINK = re.compile(
     r"(?P<web>(?:https?://|www\.)[^\s<>\"”]*[^\s<>\"”.,;:!?)\]’'])|(?P<mail>[\w.+-]+@[\w-]+(?:\.[\w-]+)+)"
 )
 
 
 class Piece(NamedTuple):
-    """Words that look the same; ``link`` is the address that they lead to."""
+    """A span of uniformly formatted text. ``link`` is its URL, if any."""
 
     text: str
     bold: bool = False
@@ -51,324 +51,342 @@ class Piece(NamedTuple):
     link: str = ""
 
 
-class _Reader(MarkdownIt):
-    """Reads nothing but ``LETS_THROUGH``, and links to ``SCHEMES`` only."""
+class _InlineParser(MarkdownIt):
+    """A Markdown parser limited to ``MARKDOWN_RULES`` and to links with ``LINK_SCHEMES``."""
 
     def __init__(self) -> None:
         super().__init__("zero")
         self.enable([*LETS_THROUGH])
 
     def normalizeLink(self, url: str) -> str:  # noqa: N802 -- the library's name
-        """Return an address as it is followed: "www.fk.se" is on the web."""
-        whole = url.translate(_SHOWN)
-        return super().normalizeLink(f"https://{whole}" if whole.startswith("www.") else whole)
+        """Restore protected characters and add https:// to a "www." address."""
+        restored = url.translate(_RESTORE)
+        return super().normalizeLink(
+            f"https://{restored}" if restored.startswith("www.") else restored
+        )
 
     def validateLink(self, url: str) -> bool:  # noqa: N802 -- the library's name
-        """Say whether an address may be a link."""
-        return url.lower().startswith(SCHEMES) and _ADDRESS.fullmatch(url) is not None
+        return url.lower().startswith(SCHEMES) and _URL.fullmatch(url) is not None
 
 
-_READER = _Reader()
+_PARSER = _InlineParser()
 
 
 def marked_words(text: str) -> dict[str, Value]:
-    """Return ``{"text": …}`` without the signs and, where there were any, ``utseende``.
+    """Parse inline markup into ``{"text": …}`` and, if there is any formatting, ``utseende``.
 
-    That is a list of ``{"fran": 0, "till": 4, "fet": True}``, with ``kursiv`` or ``lank`` instead.
+    That is a list of ranges like ``{"fran": 0, "till": 4, "fet": True}``, where ``kursiv`` or
+    ``lank`` can take the place of ``fet``.
     """
-    if _SIGNS.isdisjoint(text):  # most of it
+    if _MARKUP_CHARS.isdisjoint(text):  # fast path
         return {"text": text}
-    hidden = _STANDING.sub(lambda found: found[0].translate(_HIDDEN), text)
-    words, looks = "", list[Value]()
-    begun: list[tuple[int, dict[str, Value]]] = []
-    for token in _READER.parseInline(hidden)[0].children or ():
+    protected = _LITERAL_MARKUP.sub(lambda match: match[0].translate(_PROTECT), text)
+    plain, formats = "", list[Value]()
+    open_formats: list[tuple[int, dict[str, Value]]] = []
+    for token in _PARSER.parseInline(protected)[0].children or ():
         if token.nesting > 0:
-            begun.append((len(words), _look(token)))
+            open_formats.append((len(plain), _token_format(token)))
         elif token.nesting < 0:
-            start, look = begun.pop()
-            words += str(look.get("lank", "")) if start == len(words) else ""
-            looks.append({"fran": start, "till": len(words), **look})
+            start, attributes = open_formats.pop()
+            plain += str(attributes.get("lank", "")) if start == len(plain) else ""
+            formats.append({"fran": start, "till": len(plain), **attributes})
         else:
-            words += token.content.translate(_SHOWN)
-    return {"text": words, "utseende": looks} if looks else {"text": words}
+            plain += token.content.translate(_RESTORE)
+    return {"text": plain, "utseende": formats} if formats else {"text": plain}
 
 
-def _look(token: Token) -> dict[str, Value]:
+def _token_format(token: Token) -> dict[str, Value]:
     if token.tag == "a":
         return {"lank": str(token.attrGet("href"))}
-    return {_LOOKS[token.tag]: True}
+    return {_FORMAT_KEYS[token.tag]: True}
 
 
-def moved(looks: Any, by: int) -> list[Value]:
-    """Return looks of words that come later in a longer text."""
-    return [{**one, "fran": one["fran"] + by, "till": one["till"] + by} for one in looks]
+def moved(formats: Any, offset: int) -> list[Value]:
+    """Shift format ranges for text that starts at ``offset`` in a longer text."""
+    return [{**fmt, "fran": fmt["fran"] + offset, "till": fmt["till"] + offset} for fmt in formats]
 
 
-def pieces(text: str, looks: Sequence[Mapping[str, Any]] = ()) -> Iterator[Piece]:
-    """Part words where their look changes; addresses that are written out are links as well."""
-    every = [*looks, *_bare(text, looks)]
-    edges = sorted({0, len(text), *(edge for one in every for edge in (one["fran"], one["till"]))})
+def pieces(text: str, formats: Sequence[Mapping[str, Any]] = ()) -> Iterator[Piece]:
+    """Split text wherever its formatting changes. Bare URLs and e-mail addresses become links."""
+    all_formats = [*formats, *_find_bare_links(text, formats)]
+    edges = sorted(
+        {0, len(text), *(edge for fmt in all_formats for edge in (fmt["fran"], fmt["till"]))}
+    )
     for start, end in pairwise(edges):
-        here = [one for one in every if one["fran"] <= start and end <= one["till"]]
-        link = next((one["lank"] for one in here if _READER.validateLink(one.get("lank", ""))), "")
-        bold, italic = (any(one.get(look) for one in here) for look in ("fet", "kursiv"))
+        active = [fmt for fmt in all_formats if fmt["fran"] <= start and end <= fmt["till"]]
+        link = next(
+            (fmt["lank"] for fmt in active if _PARSER.validateLink(fmt.get("lank", ""))), ""
+        )
+        bold, italic = (any(fmt.get(key) for fmt in active) for key in ("fet", "kursiv"))
         yield Piece(text[start:end], bold, italic, link)
 
 
-def _bare(text: str, looks: Sequence[Mapping[str, Any]]) -> Iterator[Mapping[str, Any]]:
-    if "@" not in text and "://" not in text and "www." not in text:  # most of it
+def _find_bare_links(
+    text: str, formats: Sequence[Mapping[str, Any]]
+) -> Iterator[Mapping[str, Any]]:
+    if "@" not in text and "://" not in text and "www." not in text:  # fast path
         return
-    links = [(one["fran"], one["till"]) for one in looks if "lank" in one]
-    for found in _BARE.finditer(text):
-        if not any(start < found.end() and found.start() < end for start, end in links):
-            address = f"mailto:{found[0]}" if found["mail"] else _READER.normalizeLink(found[0])
-            yield {"fran": found.start(), "till": found.end(), "lank": address}
+    links = [(fmt["fran"], fmt["till"]) for fmt in formats if "lank" in fmt]
+    for match in _BARE_LINK.finditer(text):
+        if not any(start < match.end() and match.start() < end for start, end in links):
+            url = f"mailto:{match[0]}" if match["mail"] else _PARSER.normalizeLink(match[0])
+            yield {"fran": match.start(), "till": match.end(), "lank": url}
 
 
 _AMOUNT = re.compile(
     r"[-–−+±]?\s?\d[\d\s.,]*(?:%|kr|tkr|mkr|kronor|procent|:-|[-–−])?\*?", re.IGNORECASE
 )
 
-_NOTHING = frozenset({"", "-", "–", "—", "−"})
+_EMPTY_CELLS = frozenset({"", "-", "–", "—", "−"})
 Cell = tuple[Piece, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class ProseTable:
-    """Heads, none when the first row is like the others, and rows; all of them equally long."""
+    """A table whose rows all have the same length. ``heads`` is empty without a header row."""
 
     heads: tuple[Cell, ...]
     rows: tuple[tuple[Cell, ...], ...]
-    amounts: frozenset[int]  # the columns that stand to the right
+    amounts: frozenset[int]  # indexes of the right-aligned columns
 
     @property
     def caption(self) -> str:
-        """Return what a screen reader calls the table."""
-        named = ", ".join(filter(None, map(words, self.heads)))
-        return f"Tabell: {named}" if named else "Tabell"
+        """The table's name for screen readers."""
+        labels = ", ".join(filter(None, map(words, self.heads)))
+        return f"Tabell: {labels}" if labels else "Tabell"
 
 
 def is_amount(cell: str) -> bool:
-    """Say whether a cell holds an amount."""
     return _AMOUNT.fullmatch(cell.strip("*")) is not None
 
 
 def words(cell: Cell) -> str:
-    """Return the text of a cell."""
-    return "".join(piece.text for piece in cell)
+    return "".join(span.text for span in cell)
 
 
 def table_of(block: Mapping[str, Any]) -> ProseTable:
-    """Return the table of a block; where a mask took a cell away there is an empty one."""
-    start, rows, looks = 0, [], block.get("utseende", ())
+    """Build the table of a block. Rows that masking has shortened are padded with empty cells."""
+    start, rows, formats = 0, [], block.get("utseende", ())
     for line in clean(block.get("stycke") or block.get("text", "")).split("\n"):
         row = []
         for text in line.split("\t"):
-            row.append(tuple(pieces(text, _within(looks, start, start + len(text)))))
+            row.append(tuple(pieces(text, _slice_formats(formats, start, start + len(text)))))
             start += len(text) + 1
         rows.append(row)
-    wide = max(map(len, rows))
-    whole = [tuple(row + [()] * (wide - len(row))) for row in rows]
-    heads = whole.pop(0) if block["tabell"]["rubrikrad"] else ()
-    columns = zip(*whole, strict=True)
-    amounts = frozenset(n for n, column in enumerate(columns) if _has_amounts(column, first=not n))
-    return ProseTable(heads, tuple(whole), amounts)
+    column_count = max(map(len, rows))
+    padded = [tuple(row + [()] * (column_count - len(row))) for row in rows]
+    heads = padded.pop(0) if block["tabell"]["rubrikrad"] else ()
+    columns = zip(*padded, strict=True)
+    amounts = frozenset(
+        index for index, column in enumerate(columns) if _has_amounts(column, first=not index)
+    )
+    return ProseTable(heads, tuple(padded), amounts)
 
 
-def _within(looks: Sequence[Mapping[str, Any]], start: int, end: int) -> list[Mapping[str, Any]]:
+def _slice_formats(
+    formats: Sequence[Mapping[str, Any]], start: int, end: int
+) -> list[Mapping[str, Any]]:
     return [
-        {**one, "fran": one["fran"] - start, "till": one["till"] - start}
-        for one in looks
-        if start <= one["fran"] and one["till"] <= end
+        {**fmt, "fran": fmt["fran"] - start, "till": fmt["till"] - start}
+        for fmt in formats
+        if start <= fmt["fran"] and fmt["till"] <= end
     ]
 
 
 def _has_amounts(column: Sequence[Cell], *, first: bool) -> bool:
-    filled = [text for cell in column if (text := words(cell)) not in _NOTHING]
-    if first and all(map(_YEAR.fullmatch, filled)):  # they name the rows
+    filled = [text for cell in column if (text := words(cell)) not in _EMPTY_CELLS]
+    if first and all(map(_YEAR.fullmatch, filled)):  # years are row labels
         return False
     return bool(filled) and all(map(is_amount, filled))
 
 
-DEEPEST = 3  # points inside points inside points
+DEEPEST = 3  # levels of nested lists
 _HEADING = re.compile(r"#{1,6}\s+")
 _NUMBER = re.compile(r"(\d{1,2})\.\s+")
 _LABEL = re.compile(r"(?:\d+(?:\.\d+)*|[a-zA-Z])[.)][ \t]+|\d+(?:\.\d+)+\t+")  # "1.", "a)", "1.1"
-_INSIDE = {"o": 4, "▪": 8, "§": 8, "\uf0a7": 8}  # how far in Word means the points that it marks so
-_TAB = 4
-_BETWEEN = re.compile(r"(?:^|\s)\|(?:\s|$)")
-_RULE = re.compile(r"[\s|:-]*--[\s|:-]*")  # |---|--:| below the heads of a table
+_BULLET_INDENTS = {
+    "o": 4,
+    "▪": 8,
+    "§": 8,
+    "\uf0a7": 8,
+}  # the indent that Word's nested bullets imply
+_TAB_SIZE = 4
+_PIPE = re.compile(r"(?:^|\s)\|(?:\s|$)")
+_HEADER_RULE = re.compile(r"[\s|:-]*--[\s|:-]*")  # |---|--:| below a table's header row
 _YEAR = re.compile(r"(?:19|20)\d\d")
-_FEWEST = 3  # cells of a table that has one row only, or heads that nothing else tells
+_MIN_CELLS = 3  # to count a single row as a table, or a plain first row as a header
 
 
-Words = Callable[[str], dict[str, Value]]  # the words of a line, and how they look
+Words = Callable[[str], dict[str, Value]]  # returns a line's text and formatting
 
 
 def prose(text: str, *, marked: bool = False, pasted: bool = False) -> list[Value]:
-    """Return the blocks of a text: one for each line, and one for each table.
+    """Parse text into blocks: one per line and one per table.
 
-    A line that begins with "- " is a point, one that begins with "# " a heading; blank lines only
-    part the others. In text whose signs are ``marked`` up there are tables, numbered points, points
-    inside points, **bold**, _italic_ and [links](https://…) as well. In text that people have
-    ``pasted`` into a plain field, tabs make tables and numbers make points, and no other sign means
-    anything.
+    A line starting with "- " is a list item and one starting with "# " a heading; blank lines are
+    only separators. ``marked`` also enables tables, numbered and nested lists, **bold**, _italic_
+    and [links](https://…). ``pasted`` is for text pasted into a plain field: tabs make tables and
+    numbers make list items, but no other markup is recognised.
     """
     lines = clean(text).split("\n")
     if marked:
-        return list(_marked_blocks(lines, marked_words, _between_cells))
+        return list(_parse_rich_blocks(lines, marked_words, _find_separator))
     if pasted:
-        return list(_marked_blocks(lines, _as_they_stand, _between_tabs))
-    return [_block(line) for line in map(str.strip, lines) if line]
+        return list(_parse_rich_blocks(lines, _parse_plain, _find_tab_separator))
+    return [_parse_block(line) for line in map(str.strip, lines) if line]
 
 
-def _as_they_stand(words: str) -> dict[str, Value]:
-    return {"text": words}
+def _parse_plain(text: str) -> dict[str, Value]:
+    return {"text": text}
 
 
 def prose_lines(text: str, *, marked: bool = False) -> list[Value]:
-    """Return a text for a list of lines, as templates of release 1 have them.
+    """Parse text into a list of lines, the format that release 1 templates use.
 
-    An ordinary line is a plain string. In text whose signs are ``marked`` up others are
-    ``{"text": …}`` with what else is known of them.
+    An ordinary line is a plain string. With ``marked``, any other line is ``{"text": …}`` plus its
+    formatting keys.
     """
     if not marked:
         return [line for line in map(str.strip, clean(text).split("\n")) if line]
-    return [_as_line(block) for block in prose(text, marked=True)]
+    return [_block_to_line(block) for block in prose(text, marked=True)]
 
 
-def _as_line(block: Any) -> Value:
-    (kind, words), *beside = block.items()
+def _block_to_line(block: Any) -> Value:
+    (kind, text), *extras = block.items()
     if kind == "mellanrubrik":
-        return {"text": words, "utseende": [{"fran": 0, "till": len(words), "fet": True}]}
+        return {"text": text, "utseende": [{"fran": 0, "till": len(text), "fet": True}]}
     if kind == "punkt":
-        return {"text": words, "niva": 0, **dict(beside)}
-    return {"text": words, **dict(beside)} if beside else words
+        return {"text": text, "niva": 0, **dict(extras)}
+    return {"text": text, **dict(extras)} if extras else text
 
 
 def as_block(line: Any) -> Mapping[str, Any]:
-    """Return a line of a list as the block that it was."""
+    """Convert a line from ``parse_prose_lines`` back to a block."""
     if not isinstance(line, Mapping):
         return {"stycke": line}
     if "text" not in line:
         return line
-    beside = {name: value for name, value in line.items() if name != "text"}
-    return {"punkt" if "niva" in line else "stycke": line["text"], **beside}
+    extras = {name: value for name, value in line.items() if name != "text"}
+    return {"punkt" if "niva" in line else "stycke": line["text"], **extras}
 
 
 def is_marked_up(text: str) -> bool:
-    """Say whether a text that somebody writes now has signs that mark something up.
+    """Check whether newly written text contains markup.
 
-    What was stored before there were any is not asked: it is read as it was.
+    Do not use it on text stored before markup was supported: that must be read as it always was.
     """
     return prose(text, marked=True) != prose(text)
 
 
-def _block(line: str) -> dict[str, Value]:
-    for kind, beginning in (("punkt", BULLET), ("mellanrubrik", _HEADING)):
-        match = beginning.match(line)
+def _parse_block(line: str) -> dict[str, Value]:
+    for kind, prefix in (("punkt", BULLET), ("mellanrubrik", _HEADING)):
+        match = prefix.match(line)
         if match:
             return {kind: line[match.end() :]}
     return {"stycke": line}
 
 
-def _marked_blocks(
-    lines: Sequence[str], read: Words, between: Callable[[str], str]
+def _parse_rich_blocks(
+    lines: Sequence[str], parse_text: Words, find_separator: Callable[[str], str]
 ) -> Iterator[dict[str, Value]]:
-    around: list[int] = []  # how far in the points are that the next one may lie inside
-    for sign, together in groupby(lines, between):
-        found = list(together)
-        if sign and (rows := _rows(found, sign)):
-            around.clear()
-            yield _table(rows, read, headed=sign == "|")
+    indents: list[int] = []  # of the list items that the next one may be nested in
+    for separator, group in groupby(lines, find_separator):
+        group_lines = list(group)
+        if separator and (rows := _split_rows(group_lines, separator)):
+            indents.clear()
+            yield _build_table_block(rows, parse_text, has_header=separator == "|")
             continue
-        for line in filter(str.strip, found):
-            block = _marked_block(line.strip(), read)
+        for line in filter(str.strip, group_lines):
+            block = _parse_rich_block(line.strip(), parse_text)
             if "punkt" in block:
-                level = _level(line, around)
+                level = _nesting_level(line, indents)
                 block |= {"niva": level} if level else {}
             else:
-                around.clear()
+                indents.clear()
             yield block
 
 
-def _marked_block(line: str, read: Words) -> dict[str, Value]:
+def _parse_rich_block(line: str, parse_text: Words) -> dict[str, Value]:
     number = _NUMBER.match(line)
-    block = {"punkt": line[number.end() :]} if number else _block(line)
-    (kind, words), *_ = block.items()
-    found = read(str(words))
-    return {kind: found.pop("text"), **found, **({"nummer": int(number[1])} if number else {})}
+    block = {"punkt": line[number.end() :]} if number else _parse_block(line)
+    (kind, text), *_ = block.items()
+    inline = parse_text(str(text))
+    return {kind: inline.pop("text"), **inline, **({"nummer": int(number[1])} if number else {})}
 
 
-def _level(line: str, around: list[int]) -> int:
-    """Return how many points a point lies inside, by how far in it begins and Word's own signs."""
-    blank = line[: len(line) - len(line.lstrip())]
-    inside = len(blank.expandtabs(_TAB)) + _INSIDE.get(line.strip()[0], 0)
-    while around and around[-1] >= inside:
-        around.pop()
-    around.append(inside)
-    return min(len(around), DEEPEST) - 1
+def _nesting_level(line: str, indents: list[int]) -> int:
+    """Return a list item's nesting level from its indent and bullet. Updates ``indents``."""
+    whitespace = line[: len(line) - len(line.lstrip())]
+    indent = len(whitespace.expandtabs(_TAB_SIZE)) + _BULLET_INDENTS.get(line.strip()[0], 0)
+    while indents and indents[-1] >= indent:
+        indents.pop()
+    indents.append(indent)
+    return min(len(indents), DEEPEST) - 1
 
 
-def _between_cells(line: str) -> str:
-    """Return the sign between the cells of what may be a row of a table."""
+def _find_separator(line: str) -> str:
+    """Return the cell separator if the line could be a table row, or an empty string."""
     if "\t" in line and not (BULLET.match(line) and line[0] not in "-–—" and line.count("\t") == 1):
         return "\t"
-    return "|" if _BETWEEN.search(line) or _RULE.fullmatch(line) else ""
+    return "|" if _PIPE.search(line) or _HEADER_RULE.fullmatch(line) else ""
 
 
-def _between_tabs(line: str) -> str:
-    return _between_cells(line).strip("|")
+def _find_tab_separator(line: str) -> str:
+    return _find_separator(line).strip("|")
 
 
-def _rows(lines: Sequence[str], sign: str) -> list[list[str]]:
-    """Return the rows of a table, or nothing when the lines are text with a sign in it."""
-    if sign == "\t" and not any("\t" in _unlabelled(line.strip()) for line in lines):
+def _split_rows(lines: Sequence[str], separator: str) -> list[list[str]]:
+    """Split lines into table rows, or return [] if they are just text containing the separator."""
+    if separator == "\t" and not any("\t" in _strip_label(line.strip()) for line in lines):
         return []
-    cells = [_cells(line, sign) for line in lines if not _RULE.fullmatch(line)]
-    return cells if len(cells) > 1 or any(len(row) >= _FEWEST for row in cells) else []
+    cells = [_split_cells(line, separator) for line in lines if not _HEADER_RULE.fullmatch(line)]
+    return cells if len(cells) > 1 or any(len(row) >= _MIN_CELLS for row in cells) else []
 
 
-def _unlabelled(line: str) -> str:
+def _strip_label(line: str) -> str:
     label = BULLET.match(line) or _LABEL.match(line)
     return line[label.end() :] if label else line
 
 
-def _cells(line: str, sign: str) -> list[str]:
-    if sign == "|":
+def _split_cells(line: str, separator: str) -> list[str]:
+    if separator == "|":
         line = line.strip().removeprefix("|").removesuffix("|")
-    return [" ".join(cell.split()) for cell in line.split(sign)]
+    return [" ".join(cell.split()) for cell in line.split(separator)]
 
 
-def _table(rows: list[list[str]], read: Words, *, headed: bool) -> dict[str, Value]:
-    """Return the block of a table: a tab between cells, every row with as many as the longest."""
-    wide = max(map(len, rows))
-    if len(rows[0]) == wide - 1:  # the empty corner went when the text was trimmed
+def _build_table_block(
+    rows: list[list[str]], parse_text: Words, *, has_header: bool
+) -> dict[str, Value]:
+    """Build a table block: tab-separated cells, with every row padded to the longest."""
+    column_count = max(map(len, rows))
+    if len(rows[0]) == column_count - 1:  # trimming the text removed the empty top-left cell
         rows[0].insert(0, "")
     filled = [column for column in zip_longest(*rows, fillvalue="") if any(column)]
     rows = [list(row) for row in zip(*filled, strict=True)]
-    words, looks = "", list[Value]()
-    for number, row in enumerate(rows):
-        words += "\n" if number else ""
-        for place, cell in enumerate(row):
-            words += "\t" if place else ""
-            found = read(cell)
-            looks += moved(found.get("utseende", ()), len(words))
-            words += str(found["text"])
+    text, formats = "", list[Value]()
+    for row_index, row in enumerate(rows):
+        text += "\n" if row_index else ""
+        for cell_index, cell in enumerate(row):
+            text += "\t" if cell_index else ""
+            inline = parse_text(cell)
+            formats += moved(inline.get("utseende", ()), len(text))
+            text += str(inline["text"])
     return {
-        "stycke": words,
-        **({"utseende": looks} if looks else {}),
-        "tabell": {"rubrikrad": headed or _heads(rows)},
+        "stycke": text,
+        **({"utseende": formats} if formats else {}),
+        "tabell": {"rubrikrad": has_header or _has_header_row(rows)},
     }
 
 
-def _heads(rows: Sequence[Sequence[str]]) -> bool:
-    """Say whether the first row heads the others: it is bold, or has words above amounts."""
+def _has_header_row(rows: Sequence[Sequence[str]]) -> bool:
+    """Guess whether the first row is a header: bold, wide enough, or text above amounts."""
     first, *others = rows
     if not others or any(is_amount(cell) and not _YEAR.fullmatch(cell) for cell in first):
         return False
     bold = all(cell.startswith("**") for cell in first if cell)
-    return bold or len(first) >= _FEWEST or any(is_amount(cell) for row in others for cell in row)
+    return (
+        bold or len(first) >= _MIN_CELLS or any(is_amount(cell) for row in others for cell in row)
+    )
 
 
 _GAP = escape("—")
@@ -377,7 +395,7 @@ _BREAK = re.compile(r"\s*\n\s*")
 
 @dataclass(slots=True)
 class Point:
-    """One point of a list, and the points inside it."""
+    """A list item and its nested items."""
 
     text: Markup
     number: int | None = None
@@ -388,161 +406,170 @@ PageBlock: TypeAlias = Mapping[str, Any]
 
 
 def laid_out(blocks: Sequence[Any] | None) -> list[PageBlock]:
-    """Return what a page lays out: ``heading``, ``text``, ``table``, or ``points`` of one list."""
+    """Group blocks for HTML: ``heading``, ``text``, ``table``, or the ``points`` of one list."""
     parts: list[PageBlock] = []
-    around: list[list[Point]] = []  # the lists that the next point may go on with
+    open_lists: list[list[Point]] = []  # the lists that the next item may continue
     for block in map(as_block, blocks or ()):
         if block.get("punkt"):
-            point = Point(_text(block, "punkt"), block.get("nummer"))
-            del around[block.get("niva", 0) + 1 :]
-            if not around or (len(around) == 1 and _other_kind(around[0], point)):
-                around = [[]]
-                parts.append({"points": around[0]})
-            around[-1].append(point)
-            around.append(point.inside)
+            list_item = Point(_block_html(block, "punkt"), block.get("nummer"))
+            del open_lists[block.get("niva", 0) + 1 :]
+            if not open_lists or (
+                len(open_lists) == 1 and _is_other_list_type(open_lists[0], list_item)
+            ):
+                open_lists = [[]]
+                parts.append({"points": open_lists[0]})
+            open_lists[-1].append(list_item)
+            open_lists.append(list_item.inside)
             continue
-        around = []
+        open_lists = []
         if block.get("tabell"):
-            parts.append({"table": _page_table(block)})
+            parts.append({"table": _table_context(block)})
         elif block.get("mellanrubrik"):
-            parts.append({"heading": _text(block, "mellanrubrik")})
+            parts.append({"heading": _block_html(block, "mellanrubrik")})
         elif block.get("stycke"):
-            parts.append({"text": _text(block, "stycke")})
+            parts.append({"text": _block_html(block, "stycke")})
     return parts
 
 
-def _other_kind(points: Sequence[Point], point: Point) -> bool:
-    return (points[0].number is None) != (point.number is None)
+def _is_other_list_type(siblings: Sequence[Point], list_item: Point) -> bool:
+    return (siblings[0].number is None) != (list_item.number is None)
 
 
-def _text(block: Mapping[str, Any], kind: str) -> Markup:
-    return _html(pieces(block[kind], block.get("utseende", ()))) or _GAP
+def _block_html(block: Mapping[str, Any], kind: str) -> Markup:
+    return _spans_html(pieces(block[kind], block.get("utseende", ()))) or _GAP
 
 
-def _html(cell: Iterable[Piece]) -> Markup:
-    return Markup("").join(map(_piece, cell))
+def _spans_html(spans: Iterable[Piece]) -> Markup:
+    return Markup("").join(map(_span_html, spans))
 
 
-def _piece(piece: Piece) -> Markup:
-    html = Markup("<br>").join(map(escape, _BREAK.split(piece.text)))
-    if piece.italic:
+def _span_html(span: Piece) -> Markup:
+    html = Markup("<br>").join(map(escape, _BREAK.split(span.text)))
+    if span.italic:
         html = Markup("<em>{}</em>").format(html)
-    if piece.bold:
+    if span.bold:
         html = Markup("<strong>{}</strong>").format(html)
-    return Markup('<a href="{}">{}</a>').format(piece.link, html) if piece.link else html
+    return Markup('<a href="{}">{}</a>').format(span.link, html) if span.link else html
 
 
-def _page_table(block: Mapping[str, Any]) -> PageBlock:
+def _table_context(block: Mapping[str, Any]) -> PageBlock:
     table = table_of(block)
     heads = table.heads or ((),) * len(table.rows[0])
     return {
         "caption": table.caption,
         "headed": bool(table.heads),
         "columns": [
-            {"label": words(head), "num": place in table.amounts}
-            for place, head in enumerate(heads)
+            {"label": words(head), "num": index in table.amounts}
+            for index, head in enumerate(heads)
         ],
-        "rows": [[_html(cell) for cell in row] for row in table.rows],
+        "rows": [[_spans_html(cell) for cell in row] for row in table.rows],
     }
 
 
-_RELATIONS = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+_RELS_NS = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 _CHILD = re.compile(r"<(\w+:\w+)(?:\s[^>]*)?(?:/>|(?<!/)>.*?</\1>)", re.DOTALL)
-_ORDER = (  # of what a run may say about itself, as the schema wants it
+_RUN_PROPS = (  # the order that the schema requires
     *("rStyle", "rFonts", "b", "bCs", "i", "iCs", "caps", "smallCaps", "strike", "dstrike"),
     *("outline", "shadow", "emboss", "imprint", "noProof", "snapToGrid", "vanish", "webHidden"),
     *("color", "spacing", "w", "kern", "position", "sz", "szCs", "highlight", "u"),
 )
-_PLACES = {f"w:{name}": place for place, name in enumerate(_ORDER)}
+_RUN_PROP_ORDER = {f"w:{name}": index for index, name in enumerate(_RUN_PROPS)}
 _BOLD = {"w:b": "<w:b/>", "w:bCs": "<w:bCs/>"}
 _ITALIC = {"w:i": "<w:i/>", "w:iCs": "<w:iCs/>"}
 _LINK = {"w:color": '<w:color w:val="1D4B5A"/>', "w:u": '<w:u w:val="single"/>'}
-_WIDTH = 9000  # what the columns share; the table is as wide as the place that it stands in
-_WIDEST = 40  # letters of a column that is not made wider
-_RULER = 'w:val="single" w:sz="4" w:space="0" w:color="B9C4C8"'
-_LINES = f"<w:tblBorders><w:top {_RULER}/><w:bottom {_RULER}/><w:insideH {_RULER}/></w:tblBorders>"
-# Word makes one table of two that meet, and a cell has to end with a paragraph.
-_AFTER = (
+_GRID_WIDTH = 9000  # shared among the columns; the table itself fills its container
+_MAX_COLUMN_CHARS = 40  # longer content does not widen a column
+_BORDER = 'w:val="single" w:sz="4" w:space="0" w:color="B9C4C8"'
+_BORDERS = (
+    f"<w:tblBorders><w:top {_BORDER}/><w:bottom {_BORDER}/><w:insideH {_BORDER}/></w:tblBorders>"
+)
+# Word merges adjacent tables, and a cell must end with a paragraph.
+_SPACER = (
     '<w:p><w:pPr><w:spacing w:before="0" w:after="0" w:line="120" w:lineRule="exact"/></w:pPr>'
     "</w:p>"
 )
 
 
-def inside_run(found: Iterable[Piece], look: str, run: Run) -> str:
-    """Return what goes on from a text element of a run that looks so, and ends inside another."""
+def inside_run(spans: Iterable[Piece], run_props: str, state: Run) -> str:
+    """Render spans inside an open ``<w:t>`` of a run with ``run_props``.
+
+    A formatted span closes that run and reopens it, so the XML also ends inside an open ``<w:t>``.
+    """
     xml = ""
-    for piece in found:
-        if piece.bold or piece.italic or piece.link:
-            xml += f"</w:t></w:r>{_wording_piece(piece, look, run)}<w:r>{look}{KEEP}"
+    for span in spans:
+        if span.bold or span.italic or span.link:
+            xml += f"</w:t></w:r>{_span_xml(span, run_props, state)}<w:r>{run_props}{KEEP}"
         else:
-            xml += xml_escape(piece.text)
+            xml += xml_escape(span.text)
     return xml
 
 
-def _wording_piece(piece: Piece, look: str, run: Run) -> str:
-    link = run.linked(piece.link) if piece.link else ""
-    own = changed(look, bold=piece.bold, italic=piece.italic, link=bool(link))
-    xml = f"<w:r>{own}{KEEP}{xml_escape(piece.text)}</w:t></w:r>"
-    if not link:
+def _span_xml(span: Piece, run_props: str, state: Run) -> str:
+    rel_id = state.linked(span.link) if span.link else ""
+    props = changed(run_props, bold=span.bold, italic=span.italic, link=bool(rel_id))
+    xml = f"<w:r>{props}{KEEP}{xml_escape(span.text)}</w:t></w:r>"
+    if not rel_id:
         return xml
-    return f'<w:hyperlink xmlns:r="{_RELATIONS}" r:id="{link}" w:history="1">{xml}</w:hyperlink>'
+    return f'<w:hyperlink xmlns:r="{_RELS_NS}" r:id="{rel_id}" w:history="1">{xml}</w:hyperlink>'
 
 
 @lru_cache(maxsize=256)
-def changed(look: str, *, bold: bool, italic: bool, link: bool) -> str:
-    """Return what a run says about itself, ``<w:rPr>…</w:rPr>`` or nothing, with more of it."""
-    inner = look.removeprefix("<w:rPr>").removesuffix("</w:rPr>")
-    own = {match[1]: match[0] for match in _CHILD.finditer(inner)}
-    own |= (_BOLD if bold else {}) | (_ITALIC if italic else {}) | (_LINK if link else {})
-    parts = sorted(own, key=lambda name: _PLACES.get(name, len(_PLACES)))
-    return f"<w:rPr>{''.join(own[name] for name in parts)}</w:rPr>" if own else ""
+def changed(run_props: str, *, bold: bool, italic: bool, link: bool) -> str:
+    """Add bold, italic or link formatting to ``run_props``, which is a ``<w:rPr>`` or empty."""
+    inner = run_props.removeprefix("<w:rPr>").removesuffix("</w:rPr>")
+    children = {match[1]: match[0] for match in _CHILD.finditer(inner)}
+    children |= (_BOLD if bold else {}) | (_ITALIC if italic else {}) | (_LINK if link else {})
+    tags = sorted(children, key=lambda name: _RUN_PROP_ORDER.get(name, len(_RUN_PROP_ORDER)))
+    return f"<w:rPr>{''.join(children[name] for name in tags)}</w:rPr>" if children else ""
 
 
-def table_xml(block: Mapping[str, Any], run: Run) -> str:
-    """Return a table as wide as its place, with heads that are repeated on every page."""
+def table_xml(block: Mapping[str, Any], state: Run) -> str:
+    """Render a full-width table whose header row repeats on every page."""
     table = table_of(block)
-    headed = bool(table.heads)
-    widths = _widths(table)
+    has_header = bool(table.heads)
+    widths = _column_widths(table)
     grid = "".join(f'<w:gridCol w:w="{width}"/>' for width in widths)
-    style = '<w:tblStyle w:val="Tabell"/>' if "Tabell" in run.look.identities.values() else ""
+    style = '<w:tblStyle w:val="Tabell"/>' if "Tabell" in state.look.identities.values() else ""
     rows = [(row, False) for row in table.rows]
-    if headed:
+    if has_header:
         rows.insert(0, (table.heads, True))
     return (
-        f'<w:tbl><w:tblPr>{style}<w:tblW w:w="5000" w:type="pct"/>{"" if style else _LINES}'
-        f'<w:tblLook w:val="{"0620" if headed else "0600"}" w:firstRow="{int(headed)}" '
+        f'<w:tbl><w:tblPr>{style}<w:tblW w:w="5000" w:type="pct"/>{"" if style else _BORDERS}'
+        f'<w:tblLook w:val="{"0620" if has_header else "0600"}" w:firstRow="{int(has_header)}" '
         'w:lastRow="0" w:firstColumn="0" w:lastColumn="0" w:noHBand="1" w:noVBand="1"/>'
         f"<w:tblCaption w:val={quoteattr(table.caption)}/></w:tblPr>"
         f"<w:tblGrid>{grid}</w:tblGrid>"
-        f"{''.join(_row(row, widths, table.amounts, run, head=head) for row, head in rows)}"
-        f"</w:tbl>{_AFTER}"
+        f"{''.join(_row_xml(row, widths, table.amounts, state, head=head) for row, head in rows)}"
+        f"</w:tbl>{_SPACER}"
     )
 
 
-def _row(
-    row: Sequence[Cell], widths: Sequence[int], amounts: Container[int], run: Run, *, head: bool
+def _row_xml(
+    row: Sequence[Cell], widths: Sequence[int], amounts: Container[int], state: Run, *, head: bool
 ) -> str:
-    own = "Tabellrubrik" if head else "Tabelltext"
-    style = f'<w:pStyle w:val="{own}"/>' if own in run.look.identities.values() else ""
-    look = "<w:rPr><w:b/><w:bCs/></w:rPr>" if head and not style else ""
-    keep = "<w:keepNext/>" if head else ""
-    near = "" if style else '<w:spacing w:before="40" w:after="40"/>'
+    style_id = "Tabellrubrik" if head else "Tabelltext"
+    style = f'<w:pStyle w:val="{style_id}"/>' if style_id in state.look.identities.values() else ""
+    props = "<w:rPr><w:b/><w:bCs/></w:rPr>" if head and not style else ""
+    keep_next = "<w:keepNext/>" if head else ""
+    spacing = "" if style else '<w:spacing w:before="40" w:after="40"/>'
     cells = ""
-    for place, (cell, width) in enumerate(zip(row, widths, strict=True)):
-        side = '<w:jc w:val="right"/>' if place in amounts else ""
-        inner = f"<w:r>{look}{KEEP}{inside_run(cell, look, run)}</w:t></w:r>" if words(cell) else ""
+    for index, (cell, width) in enumerate(zip(row, widths, strict=True)):
+        align = '<w:jc w:val="right"/>' if index in amounts else ""
+        inner = (
+            f"<w:r>{props}{KEEP}{inside_run(cell, props, state)}</w:t></w:r>" if words(cell) else ""
+        )
         cells += (
             f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/></w:tcPr>'
-            f"<w:p><w:pPr>{style}{keep}{near}{side}</w:pPr>{inner}</w:p></w:tc>"
+            f"<w:p><w:pPr>{style}{keep_next}{spacing}{align}</w:pPr>{inner}</w:p></w:tc>"
         )
     return f"<w:tr><w:trPr><w:cantSplit/>{'<w:tblHeader/>' if head else ''}</w:trPr>{cells}</w:tr>"
 
 
-def _widths(table: ProseTable) -> list[int]:
-    """Return the width of each column by what stands in it; heads may be broken between words."""
+def _column_widths(table: ProseTable) -> list[int]:
+    """Size each column by its content. Headers may wrap between words."""
     wanted = []
-    for place, column in enumerate(zip(*table.rows, strict=True)):
-        head = words(table.heads[place]) if table.heads else ""
+    for index, column in enumerate(zip(*table.rows, strict=True)):
+        head = words(table.heads[index]) if table.heads else ""
         longest = max(map(len, (*map(words, column), *(f"{word}  " for word in head.split()))))
-        wanted.append(min(longest, _WIDEST) + 3)
-    return [_WIDTH * one // sum(wanted) for one in wanted]
+        wanted.append(min(longest, _MAX_COLUMN_CHARS) + 3)
+    return [_GRID_WIDTH * chars // sum(wanted) for chars in wanted]

@@ -1,7 +1,7 @@
-"""The words that a template may use: a tree of text fields, groups, lists and flags.
+"""The schema of a template (a tree of text fields, groups, lists and flags) and render state.
 
-A template author writes a field by its whole path, ``{{paragrafer.beslut.text}}``. The vocabulary
-says which paths exist, and what the engine does where the data has nothing to say.
+A template author refers to a field by its full path, ``{{paragrafer.beslut.text}}``. The vocabulary
+defines which paths exist and what the engine does when a value is empty.
 """
 
 from __future__ import annotations
@@ -14,11 +14,11 @@ from functools import cached_property
 from typing import Any, NamedTuple, TypeAlias
 from xml.sax.saxutils import quoteattr
 
-POINTS, NUMBERS = -1, -2  # lists of the engine's own, for points that a template has no style for
+POINTS, NUMBERS = -1, -2  # built-in lists, for items that the template has no style for
 
 
 class NewList(NamedTuple):
-    """A list instance that is added: from which one of the template, and where it starts."""
+    """A list instance to add: the instance it is based on, and where its numbering starts."""
 
     instance: int
     level: int = 0
@@ -34,9 +34,9 @@ BESIDE = ("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "p
 class Empty(Enum):
     """What an empty value means for a field."""
 
-    GAP = "gap"  # something is missing: printed as a visible gap and reported
-    OPTIONAL = "optional"  # quite normal: the line that holds nothing else disappears
-    BY_HAND = "by_hand"  # filled in with a pen: the place stays, empty
+    GAP = "gap"  # the value is expected: printed as a visible gap and reported
+    OPTIONAL = "optional"  # normal: a line that contains nothing else is omitted
+    BY_HAND = "by_hand"  # filled in on paper: the space is left blank
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,7 @@ class Text:
 
 @dataclass(frozen=True, slots=True)
 class Flag:
-    """A yes or no that only opens a block: ``{{#beslut_forst}}`` or ``{{^beslut_forst}}``."""
+    """A boolean that only controls a block: ``{{#beslut_forst}}`` or ``{{^beslut_forst}}``."""
 
     help: str
 
@@ -66,7 +66,8 @@ class Group:
 class Rows:
     """A list. A plain string in it is read as ``{"text": "…"}``.
 
-    What is ``running`` may hold points, tables and words with a look (``prose_lines``).
+    With ``running``, items may be rich text: list items, tables and formatting (see
+    ``parse_prose_lines``).
     """
 
     help: str
@@ -80,37 +81,38 @@ Entry = Text | Flag | Group | Rows
 
 @dataclass(frozen=True, slots=True)
 class Shape:
-    """What the engine has to know of a vocabulary in order to lay out a template."""
+    """The parts of a vocabulary that are needed to compile a template."""
 
     lists: frozenset[str]
     optional: frozenset[str] = frozenset()  # empty is normal
-    by_hand: frozenset[str] = frozenset()  # a person may fill it in on paper
-    running: frozenset[str] = frozenset()  # the text of a list that holds running text
+    by_hand: frozenset[str] = frozenset()  # may be filled in on paper
+    running: frozenset[str] = frozenset()  # the ``text`` fields of rich text lists
 
 
 @dataclass(frozen=True, eq=False)
 class Vocabulary:
-    """All fields of one kind of document, looked up by whole path."""
+    """All fields of one kind of document."""
 
     entries: Mapping[str, Entry] = field(default_factory=dict)
 
     @cached_property
     def paths(self) -> Mapping[str, Entry]:
-        """Every entry by its whole path, in the order of declaration."""
+        """Every entry by its full path, in declaration order."""
         return dict(_walk("", self.entries))
 
     @cached_property
     def shape(self) -> Shape:
-        """Lists, and the paths whose emptiness is no gap."""
         lists = frozenset(path for path, entry in self.paths.items() if isinstance(entry, Rows))
         running = frozenset(
             f"{path}.text"
             for path, entry in self.paths.items()
             if isinstance(entry, Rows) and entry.running
         )
-        return Shape(lists, self._with(Empty.OPTIONAL), self._with(Empty.BY_HAND), running)
+        return Shape(
+            lists, self._paths_with(Empty.OPTIONAL), self._paths_with(Empty.BY_HAND), running
+        )
 
-    def _with(self, empty: Empty) -> frozenset[str]:
+    def _paths_with(self, empty: Empty) -> frozenset[str]:
         return frozenset(
             path
             for path, entry in self.paths.items()
@@ -127,13 +129,13 @@ def _walk(prefix: str, entries: Mapping[str, Entry]) -> Iterator[tuple[str, Entr
 
 
 GAP = "—"
-_NEW_LINE = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
-_ILLEGAL = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+_LINE_BREAK = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
+_ILLEGAL_XML_CHARS = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 KEEP = '<w:t xml:space="preserve">'
 
 
 class Missing:
-    """Stands for a value that the data does not hold at all."""
+    """Sentinel type for a key that is absent from the context, as opposed to empty."""
 
 
 MISSING = Missing()
@@ -141,7 +143,10 @@ MISSING = Missing()
 
 @dataclass(frozen=True, slots=True)
 class ValuePath:
-    """Where a value is found: below the present item of the list ``anchor``, or at the top."""
+    """A field's location: ``keys`` within the current item of the list ``anchor``.
+
+    An empty ``anchor`` means the top level of the context.
+    """
 
     path: str
     anchor: str
@@ -149,7 +154,7 @@ class ValuePath:
 
     @classmethod
     def of(cls, path: str, lists: frozenset[str]) -> ValuePath:
-        """Split a path at the nearest list around it."""
+        """Split a path at the innermost list that contains it."""
         parts = path.split(".")
         for n in range(len(parts) - 1, 0, -1):
             anchor = ".".join(parts[:n])
@@ -159,14 +164,14 @@ class ValuePath:
 
 
 def clean(text: str) -> str:
-    """Keep what XML can hold; every kind of line break becomes a newline."""
-    if text.isprintable():  # most text, and far cheaper to find out
+    """Remove characters that are illegal in XML and normalise line breaks to newlines."""
+    if text.isprintable():  # fast path for most text
         return text
-    return _ILLEGAL.sub("", _NEW_LINE.sub("\n", text))
+    return _ILLEGAL_XML_CHARS.sub("", _LINE_BREAK.sub("\n", text))
 
 
 def escape(text: str) -> str:
-    """Clean text as the content of a text element; line breaks and tabs become elements."""
+    """Escape text for a ``<w:t>`` element. Line breaks and tabs become elements."""
     xml = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
     if "\n" in xml or "\t" in xml:
         xml = xml.replace("\n", f"</w:t><w:br/>{KEEP}").replace("\t", f"</w:t><w:tab/>{KEEP}")
@@ -174,21 +179,21 @@ def escape(text: str) -> str:
 
 
 def empty(value: Value | Missing) -> bool:
-    """Nothing to say: absent, None, False, blank text, an empty list or mapping."""
+    """True for a missing value, None, False, blank text, or an empty list or mapping."""
     if isinstance(value, str):
         return not clean(value).strip()
     return value is None or value is False or value is MISSING or value in ([], {}, ())
 
 
 def as_text(value: Value | Missing) -> str:
-    """A value in words; lists and mappings have no text of their own."""
+    """Format a scalar for the document. Lists and mappings give ""."""
     if isinstance(value, bool):
         return "Ja" if value else "Nej"
     return clean(str(value)) if isinstance(value, (str, int)) else ""
 
 
 def items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
-    """The items of a list; a plain string is read as ``{"text": …}``, a mapping as one item."""
+    """Coerce a value to list items: a string item becomes ``{"text": …}``, a mapping one item."""
     if isinstance(value, Mapping):
         return [value]
     if not isinstance(value, Sequence) or isinstance(value, str):
@@ -201,108 +206,111 @@ def items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
 
 @dataclass(frozen=True, slots=True)
 class Look:
-    """What the engine has to know of a template to lay out a table or a chart in it."""
+    """The template's styling, as needed to generate tables and charts."""
 
-    identities: Mapping[str, str] = field(default_factory=dict)  # of styles, by name in lower case
-    colours: Mapping[str, str] = field(default_factory=dict)  # the same way; six digits
+    identities: Mapping[str, str] = field(default_factory=dict)  # style id by lower-case name
+    colours: Mapping[str, str] = field(default_factory=dict)  # hex RGB by lower-case style name
     font: str = "Arial"
     width: int = 9070  # of the text, in twips
 
     def style(self, name: str, tag: str = "pStyle") -> str:
-        """Return the element that names a style; a small one that is lacking gives the usual."""
-        known = self.identities
-        identity = known.get(name.lower()) or known.get(name.lower().removesuffix(" liten"))
-        return f"<w:{tag} w:val={quoteattr(identity)}/>" if identity else ""
+        """Return a style reference, or "". A missing "… liten" style falls back to its base."""
+        style_ids = self.identities
+        style_id = style_ids.get(name.lower()) or style_ids.get(name.lower().removesuffix(" liten"))
+        return f"<w:{tag} w:val={quoteattr(style_id)}/>" if style_id else ""
 
     def colour(self, name: str) -> str:
-        """Return the colour of a style's letters."""
+        """Return a style's text colour, or a near-black default."""
         return self.colours.get(name.lower(), "1B1F23")
 
 
 @dataclass(slots=True)
 class Run:
-    """The state of filling one document once."""
+    """Mutable state while one document is rendered."""
 
     context: Mapping[str, Value]
     shape: Shape
-    first_list: int  # the first free number for a list instance
+    first_list: int  # the first unused list instance id
     out: list[str] = field(default_factory=list)
     gaps: dict[str, None] = field(default_factory=dict)
     bound: dict[str, Mapping[str, Value] | None] = field(default_factory=dict)
     index: dict[str, int] = field(default_factory=dict)
-    line: str | None = None  # the present line of a text that became several paragraphs
-    kept: bool = False  # whether the table being written has got a row
+    line: str | None = None  # the current line of a text that is split into paragraphs
+    kept: bool = False  # whether the current table has a data row
     pictures: int = 0
     lists: dict[str, dict[int, int]] = field(default_factory=dict)
     new_lists: list[NewList] = field(default_factory=list)
     counted: dict[int, tuple[int, int]] = field(default_factory=dict)  # number, instance by level
-    has_lists: bool = True  # whether the template has a part for lists
-    links: dict[str, str] | None = None  # of the present part, if it can have any
+    has_lists: bool = True  # whether the template has a numbering part
+    links: dict[str, str] | None = None  # the current part's links; None if it has no .rels
     look: Look = field(default_factory=Look)
     charts: list[str] = field(default_factory=list)  # the XML of each
-    bookmarks: set[int] = field(default_factory=set)  # those that are written
+    bookmarks: set[int] = field(default_factory=set)  # already written
 
-    def get(self, place: ValuePath) -> Value | Missing:
-        """The value at a place, or ``MISSING``."""
+    def get(self, field_path: ValuePath) -> Value | Missing:
+        """Look up a field's value, or return ``MISSING``."""
         value: Value | Missing = self.context
-        if place.anchor:
-            value = self.bound.get(place.anchor, MISSING)
-        for key in place.keys:
+        if field_path.anchor:
+            value = self.bound.get(field_path.anchor, MISSING)
+        for key in field_path.keys:
             if type(value) is not dict and not isinstance(value, Mapping):
                 return None if value is None else MISSING
             value = value.get(key, MISSING)
         return value
 
-    def block(self, place: ValuePath) -> Mapping[str, Any]:
-        """The item of a list that a value belongs to, with what else it tells."""
-        return self.bound.get(place.anchor) or {}
+    def block(self, field_path: ValuePath) -> Mapping[str, Any]:
+        """Return the current list item that a field belongs to, or {}."""
+        return self.bound.get(field_path.anchor) or {}
 
-    def text(self, place: ValuePath) -> str:
-        """The escaped text of a field, or a visible gap."""
-        value = self.get(place)
-        return escape(self.gap(place, value) if empty(value) else as_text(value))
+    def text(self, field_path: ValuePath) -> str:
+        """Return a field's escaped text. An empty field may be recorded as a gap."""
+        value = self.get(field_path)
+        return escape(self.gap(field_path, value) if empty(value) else as_text(value))
 
-    def gap(self, place: ValuePath, value: Value | Missing = None) -> str:
-        """What is printed where there is nothing: remembered as a gap unless that is normal."""
-        if place.path in self.shape.optional or place.path in self.shape.by_hand:
+    def gap(self, field_path: ValuePath, value: Value | Missing = None) -> str:
+        """Record an empty field as a gap and return its placeholder; "" if it may be empty."""
+        if field_path.path in self.shape.optional or field_path.path in self.shape.by_hand:
             return ""
-        if self.bound.get(place.anchor, self.context) is not None:
-            self.gaps[self.named(place)] = None
-        return f"[saknas: {place.path}]" if value is MISSING else GAP
+        if self.bound.get(field_path.anchor, self.context) is not None:
+            self.gaps[self.named(field_path)] = None
+        return f"[saknas: {field_path.path}]" if value is MISSING else GAP
 
-    def named(self, place: ValuePath) -> str:
-        """A path with the number of each item: ``paragrafer[3].rubrik``."""
+    def named(self, field_path: ValuePath) -> str:
+        """Format a path with the current item numbers: ``paragrafer[3].rubrik``."""
         name = ""
-        for n, part in enumerate(parts := place.path.split("."), start=1):
-            number = self.index.get(".".join(parts[:n])) if n < len(parts) else None
+        for depth, part in enumerate(parts := field_path.path.split("."), start=1):
+            number = self.index.get(".".join(parts[:depth])) if depth < len(parts) else None
             name += ("." if name else "") + part + (f"[{number}]" if number else "")
         return name
 
     def list_number(self, path: str, instance: int) -> int:
-        """The list instance in force for the present repetition of ``path``."""
+        """Return the list instance for the current repetition of ``path``, adding it if new."""
         numbers = self.lists.setdefault(path, {})
         if instance not in numbers:
             numbers[instance] = self.new_list(NewList(instance))
         return numbers[instance]
 
-    def new_list(self, new: NewList) -> int:
-        """Start a list; returns its instance."""
-        self.new_lists.append(new)
+    def new_list(self, new_list: NewList) -> int:
+        """Add a list instance and return its id."""
+        self.new_lists.append(new_list)
         return self.first_list + len(self.new_lists) - 1
 
     def point(self, level: int, number: int | None) -> int:
-        """The list instance of a point that the template's own list has no place for."""
+        """Return the built-in list instance for an item that the template's list cannot show.
+
+        A number that does not follow the previous one at its level starts a new instance.
+        """
         if number is None:
             return self.list_number("", POINTS)
-        before, instance = self.counted.get(level, (0, 0))
-        if number != before + 1 or not instance:
+        previous, instance = self.counted.get(level, (0, 0))
+        if number != previous + 1 or not instance:
             instance = self.new_list(NewList(NUMBERS, level, number))
-        self.counted = {at: one for at, one in self.counted.items() if at < level}
+        self.counted = {depth: counter for depth, counter in self.counted.items() if depth < level}
         self.counted[level] = number, instance
         return instance
 
-    def linked(self, address: str) -> str:
-        """The name that the present part has for an address, or nothing where it can have none."""
+    def linked(self, url: str) -> str:
+        """Register a URL and return its relationship id, or "" if the part cannot have links."""
         if self.links is None:
             return ""
-        return self.links.setdefault(address, f"klubba{len(self.links) + 1}")
+        return self.links.setdefault(url, f"klubba{len(self.links) + 1}")

@@ -1,13 +1,13 @@
-"""The kinds of Word documents: which template, which fields, what a template must hold.
+"""The kinds of Word document: each one's template, fields and template requirements.
 
-Whoever builds a context follows the vocabulary below;
-``docs_templates/<capability>/<kind>.sample.json`` is a full example of each. A value is a string,
-a list, a mapping, a bool (flags only) or None. Field names are Swedish, since the people who
-restyle the templates are. A list of plain strings is read as ``[{"text": "…"}, …]``.
+A template context must follow the kind's vocabulary;
+``docs_templates/<package>/<kind>.sample.json`` is a full example of each. A value is a string, a
+list, a mapping, a bool (flags only) or None. Field names are Swedish because the people who
+customise the templates are. A list of plain strings is read as ``[{"text": "…"}, …]``.
 
-Three degrees of need, see :class:`~app.documents.engine.vocabulary.Empty`: ``need`` (empty is a
-visible gap and a warning), ``may`` (empty is normal and the line disappears) and ``pen`` (empty
-leaves a place to write in). The engine has to be told::
+An empty field is handled in one of three ways (see ``vocabulary.Empty``): ``expected`` prints a
+visible gap and gives a warning, ``optional`` omits the line, and ``handwritten`` leaves space to
+write in. The engine learns this from the vocabulary::
 
     render(template, context, properties=properties, vocabulary=PROTOKOLL.vocabulary)
 """

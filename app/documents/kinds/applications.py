@@ -1,4 +1,4 @@
-"""The documents of an application: as it was sent, completion, preparation, board, agreement."""
+"""Documents for an application, from submission through review and decision to agreement."""
 
 from collections.abc import Mapping
 
@@ -7,34 +7,38 @@ from app.documents.kinds.kind import STYLES, About, DocumentKind
 from app.documents.kinds.parts import HEAD, lines, may, need, pen, people, prose
 
 TEXT_COLUMNS = (2, 3, 4)
-"""How many columns a table of answers can have; more columns are written as cards."""
+"""Supported column counts for a table of answers. Wider tables are rendered as cards."""
 
 SUM_COLUMNS = (2, 3, 4, 5, 6)
-"""How many columns a table of amounts can have: what it is about, periods, their sum."""
+"""Supported column counts for a table of amounts: a label, the periods and their sum."""
 
 
-def columns(number: int, what: str) -> Mapping[str, Entry]:
+def columns(count: int, label: str) -> Mapping[str, Entry]:
     """Return the fields k1, k2, … of a row."""
-    return {f"k{n}": may(f"{what}, kolumn {n}.") for n in range(1, number + 1)}
+    return {f"k{n}": may(f"{label}, kolumn {n}.") for n in range(1, count + 1)}
 
 
-def _table(number: int) -> Rows:
+def _answer_table(column_count: int) -> Rows:
     return Rows(
-        f"En tabell med {number} kolumner, eller ingen.",
+        f"En tabell med {column_count} kolumner, eller ingen.",
         {
-            **columns(number, "Rubriken"),
-            "rader": Rows("Tabellens rader.", columns(number, "Svaret")),
+            **columns(column_count, "Rubriken"),
+            "rader": Rows("Tabellens rader.", columns(column_count, "Svaret")),
         },
     )
 
 
-def _amounts(number: int) -> Rows:
+def _amount_table(column_count: int) -> Rows:
     return Rows(
-        f"En tabell över belopp med {number} kolumner, eller ingen.",
+        f"En tabell över belopp med {column_count} kolumner, eller ingen.",
         {
-            **columns(number, "Rubriken"),
-            "rader": Rows("Tabellens rader.", columns(number, "Vad det gäller eller beloppet")),
-            "summor": Rows("Raderna med summor, sist.", columns(number, "Ordet eller summan")),
+            **columns(column_count, "Rubriken"),
+            "rader": Rows(
+                "Tabellens rader.", columns(column_count, "Vad det gäller eller beloppet")
+            ),
+            "summor": Rows(
+                "Raderna med summor, sist.", columns(column_count, "Ordet eller summan")
+            ),
         },
     )
 
@@ -66,12 +70,12 @@ ANSOKAN = DocumentKind(
                         "rubrik": may("Frågan, när svaret är en text eller en tabell."),
                         "uppgifter": FACTS,
                         "text": prose("Ett svar i löpande text."),
-                        **{f"tabell{n}": _table(n) for n in TEXT_COLUMNS},
+                        **{f"tabell{n}": _answer_table(n) for n in TEXT_COLUMNS},
                         "kort": Rows(
                             "Svar med många kolumner, som kort.",
                             {"rubrik": need("”Mål 1”."), "uppgifter": FACTS},
                         ),
-                        **{f"belopp{n}": _amounts(n) for n in SUM_COLUMNS},
+                        **{f"belopp{n}": _amount_table(n) for n in SUM_COLUMNS},
                         "anmarkning": may("En mening under tabellen."),
                     },
                 ),
@@ -123,11 +127,11 @@ _QUESTION: Mapping[str, Entry] = {
 }
 
 
-def _blank_table(number: int) -> Rows:
+def _blank_table(column_count: int) -> Rows:
     rows = Rows("Tomma rader.", {"svar": pen("Plats att skriva på.")})
     return Rows(
-        f"En tabell med {number} kolumner att fylla i, eller ingen.",
-        {**columns(number, "Rubriken"), "rader": rows},
+        f"En tabell med {column_count} kolumner att fylla i, eller ingen.",
+        {**columns(column_count, "Rubriken"), "rader": rows},
     )
 
 

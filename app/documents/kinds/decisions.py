@@ -1,4 +1,4 @@
-"""The documents around meetings: one §, decisions outside them, notices, the year's plan."""
+"""Documents related to meetings: single §§, decisions between meetings, notices, the schedule."""
 
 from collections.abc import Mapping
 
@@ -76,14 +76,14 @@ RATTELSE = DocumentKind(
 )
 
 
-_LEFT: Mapping[str, Entry] = {
+_OPEN_COMMISSION: Mapping[str, Entry] = {
     "uppdrag": need("Vad som ska göras."),
     "till": need("Vem som har uppdraget: ”Förbundschefen (Helena Rosvall)”."),
     "beslut": need("”§ 63, 2017-02-24”."),
     "senast": may("Sista dag att redovisa: ”2017-05-31”."),
     "lage": need("”Öppet” eller ”Försenat”."),
 }
-_REPORTED: Mapping[str, Entry] = {
+_REPORTED_COMMISSION: Mapping[str, Entry] = {
     "uppdrag": need("Vad som skulle göras."),
     "till": need("Vem som hade uppdraget."),
     "beslut": need("”§ 61, 2016-11-18”."),
@@ -98,8 +98,10 @@ UPPDRAGSLISTA = DocumentKind(
     fields={
         **HEAD,
         "inledning": need("Hur många uppdrag som är öppna och försenade, en mening."),
-        "oppna": Rows("De uppdrag som inte är redovisade, efter sista dag.", _LEFT),
-        "redovisade": Rows("De uppdrag som är redovisade, det senaste först.", _REPORTED),
+        "oppna": Rows("De uppdrag som inte är redovisade, efter sista dag.", _OPEN_COMMISSION),
+        "redovisade": Rows(
+            "De uppdrag som är redovisade, det senaste först.", _REPORTED_COMMISSION
+        ),
     },
     required=("forbund.namn", "dokumenttyp", "oppna.uppdrag", "oppna.till", "oppna.senast"),
     styles=("Heading 1", "Heading 2", "Body Text"),
@@ -230,13 +232,17 @@ ANSLAGSTID = DocumentKind(
 )
 
 
-_SIGNED = {"underskrifter", "signatarer"}
+_SIGNATURE_FIELDS = {"underskrifter", "signatarer"}
 
 PUBLICERAT_PROTOKOLL = DocumentKind(
     path="disclosure/publicerat_protokoll.docx",
     title="Publicerat protokoll",
     fields={
-        **{name: entry for name, entry in meetings.MEETING_HEAD.items() if name not in _SIGNED},
+        **{
+            name: entry
+            for name, entry in meetings.MEETING_HEAD.items()
+            if name not in _SIGNATURE_FIELDS
+        },
         "paragrafer": Rows(
             meetings.PARAGRAPHS.help,
             {**meetings.PARAGRAPHS.entries, "rattelser": lines("Rättelser av paragrafen.")},

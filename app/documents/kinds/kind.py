@@ -1,4 +1,4 @@
-"""A kind of document: its template, its fields, and what its files say about themselves."""
+"""The definition of a document kind: its template, fields and file metadata."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -23,7 +23,7 @@ STYLES = (
 
 @dataclass(frozen=True, slots=True)
 class About:
-    """What the files of a kind say about themselves; a name in braces is a field of the data."""
+    """Format strings for a file's core properties. Names in braces refer to the context."""
 
     keywords: tuple[str, ...] = ()
     title: str = "{rubrik}"
@@ -34,7 +34,7 @@ class About:
 
 @dataclass(frozen=True, eq=False)
 class DocumentKind:
-    """One kind of document and what its template must and may hold."""
+    """A kind of document, with the fields that its template must and may use."""
 
     path: str  # of its template in docs_templates
     title: str
@@ -51,12 +51,11 @@ class DocumentKind:
 
     @cached_property
     def name(self) -> str:
-        """What it is called in addresses, commands and stored rows: as its template."""
+        """The identifier in URLs, commands and stored rows: the template's file stem."""
         return self.template.stem
 
     @cached_property
     def vocabulary(self) -> Vocabulary:
-        """The fields, looked up by whole path."""
         return Vocabulary(self.fields)
 
     @property
@@ -65,7 +64,6 @@ class DocumentKind:
         return self.template.with_suffix(".sample.json")
 
     def properties(self, context: Mapping[str, Any], created: datetime) -> Properties:
-        """Return what a file that is made from this data says about itself."""
         fields = {name: value or "" for name, value in context.items()}
         keywords = (keyword.format_map(fields) for keyword in self.about.keywords)
         return Properties(

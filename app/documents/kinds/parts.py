@@ -1,4 +1,4 @@
-"""What vocabularies are put together from: fields, lists, the common head."""
+"""Building blocks for vocabularies: field and list constructors, and the common fields."""
 
 from collections.abc import Mapping
 from types import MappingProxyType
@@ -7,12 +7,12 @@ from app.documents.engine.vocabulary import Empty, Entry, Group, Rows, Text
 
 
 def need(help_text: str) -> Text:
-    """A field that is always expected."""
+    """A field that is reported as a gap when it is empty."""
     return Text(help_text)
 
 
 def may(help_text: str) -> Text:
-    """A field that is often empty."""
+    """A field whose line is omitted when it is empty."""
     return Text(help_text, Empty.OPTIONAL)
 
 
@@ -22,14 +22,14 @@ def pen(help_text: str) -> Text:
 
 
 def lines(help_text: str, empty: Empty = Empty.OPTIONAL, *, running: bool = False) -> Rows:
-    """A list of plain strings, or of running text."""
+    """A list of plain strings or, with ``running``, of rich text."""
     return Rows(help_text, {"text": need("Raden.")}, empty, running)
 
 
 def prose(help_text: str) -> Rows:
-    """Running text in blocks: ``{"stycke": …}``, ``{"punkt": …}`` or ``{"mellanrubrik": …}``.
+    """Rich text blocks: ``{"stycke": …}``, ``{"punkt": …}`` or ``{"mellanrubrik": …}``.
 
-    :func:`app.documents.engine.prose` makes them from what somebody wrote in a text field.
+    ``word.parse_prose`` builds them from the content of a text field.
     """
     return Rows(
         help_text,
@@ -44,7 +44,7 @@ def prose(help_text: str) -> Rows:
 def people(
     help_text: str, empty: Empty = Empty.OPTIONAL, more: Mapping[str, Entry] = MappingProxyType({})
 ) -> Rows:
-    """A list of persons; ``text`` is name and role on one line."""
+    """A list of people; ``text`` is the name and role on one line."""
     return Rows(
         help_text,
         {

@@ -1,21 +1,21 @@
-"""The documents of follow-up: an owner's report and request for money, and Läget i insatserna."""
+"""Follow-up documents: an owner's report, a payment request, and "Läget i insatserna"."""
 
 from app.documents.engine.vocabulary import Empty, Group, Rows
 from app.documents.kinds.kind import About, DocumentKind
 from app.documents.kinds.parts import HEAD, lines, may, need, prose
 
-_ROW = {"rad": need("Vad raden gäller.")}
+_ROW_LABEL = {"rad": need("Vad raden gäller.")}
 _GENDERS = {
     "kvinnor": need("Antal kvinnor."),
     "man": need("Antal män."),
     "annat": need("Antal med annat eller okänt kön."),
 }
-_ALL = {"alla": need("Antal sammanlagt.")}
-_USED = {"beviljat": need("Beviljat belopp."), "anvant": need("Använt enligt huvudmannen.")}
-_LINE = {**_ROW, **_USED, "kvar": need("Beviljat minus använt.")}
-_YEAR = {**_USED, "prognos": need("Prognos för hela året.")}
+_TOTAL = {"alla": need("Antal sammanlagt.")}
+_SPENDING = {"beviljat": need("Beviljat belopp."), "anvant": need("Använt enligt huvudmannen.")}
+_BUDGET_LINE = {**_ROW_LABEL, **_SPENDING, "kvar": need("Beviljat minus använt.")}
+_YEAR_AMOUNTS = {**_SPENDING, "prognos": need("Prognos för hela året.")}
 _PARTICIPANTS = {
-    **_ROW,
+    **_ROW_LABEL,
     "deltagare": need("Antal deltagare under året, eller ”dolt”."),
     **_GENDERS,
     "avslutade": need("Antal avslutade."),
@@ -38,10 +38,10 @@ INSATSRAPPORT = DocumentKind(
             "Deltagarna under perioden, i en slutrapport också under hela tiden.",
             {
                 "rubrik": need("Vilken tid det gäller."),
-                "flode": Rows("Pågående, nya och avslutade.", {**_ROW, **_GENDERS, **_ALL}),
+                "flode": Rows("Pågående, nya och avslutade.", {**_ROW_LABEL, **_GENDERS, **_TOTAL}),
                 "antal": may("En mening om dem som bara räknas som antal."),
-                "orsaker": Rows("Varför de slutade.", {**_ROW, **_GENDERS, **_ALL}),
-                "remittenter": Rows("Vem som remitterade.", {**_ROW, **_ALL}),
+                "orsaker": Rows("Varför de slutade.", {**_ROW_LABEL, **_GENDERS, **_TOTAL}),
+                "remittenter": Rows("Vem som remitterade.", {**_ROW_LABEL, **_TOTAL}),
             },
         ),
         "mal": Rows(
@@ -54,8 +54,8 @@ INSATSRAPPORT = DocumentKind(
                 "kommentar": may("Huvudmannens kommentar."),
             },
         ),
-        "pengar": Rows("En beviljad kostnad ett år per rad.", _LINE),
-        "summa": Group("Alla rader sammanlagt.", _LINE),
+        "pengar": Rows("En beviljad kostnad ett år per rad.", _BUDGET_LINE),
+        "summa": Group("Alla rader sammanlagt.", _BUDGET_LINE),
         "om_pengar": lines("Prognos och det som inte är använt."),
         "texter": Rows(
             "Huvudmannens egna ord.", {"rubrik": need("Frågan."), "text": prose("Svaret.")}
@@ -74,13 +74,13 @@ LAGET = DocumentKind(
         "insatser": Rows(
             "Årets insatser.",
             {
-                **_ROW,
+                **_ROW_LABEL,
                 "rapporterat": need("Hur långt rapporterna räcker."),
                 "mal": need("”3 av 5 uppnådda”."),
-                **_YEAR,
+                **_YEAR_AMOUNTS,
             },
         ),
-        "summa": Group("Alla insatsers pengar.", _YEAR),
+        "summa": Group("Alla insatsers pengar.", _YEAR_AMOUNTS),
         "deltagare": Rows("Deltagarna per insats.", _PARTICIPANTS),
         "alla": Group("Alla insatsers deltagare.", _PARTICIPANTS),
         "avvikelser": lines("Missade mål och överdrag."),
@@ -93,7 +93,7 @@ LAGET = DocumentKind(
                 "rader": Rows(
                     "Svaren.",
                     {
-                        **_ROW,
+                        **_ROW_LABEL,
                         "antal": need("Antal, eller ”dolt”."),
                         "stapel": may("Antalet som stapel."),
                     },

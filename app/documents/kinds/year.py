@@ -1,10 +1,10 @@
-"""The documents of the year: its reports, a member's contribution, a survey on paper."""
+"""Annual documents: reports, the request for a member's contribution, and paper surveys."""
 
 from app.documents.engine.vocabulary import Empty, Flag, Rows
 from app.documents.kinds.kind import About, DocumentKind
 from app.documents.kinds.parts import HEAD, lines, may, need, pen, prose
 
-_PARTS = {
+_CHAPTER_FIELDS = {
     "rubrik1": may("Rubriken till ett kapitel eller en bilaga."),
     "rubrik2": may("En rubrik på andra nivån."),
     "rubrik3": may("En rubrik på tredje nivån."),
@@ -29,7 +29,9 @@ RAPPORT = DocumentKind(
             "Innehållsförteckningen.",
             {"forteckning": may("Hela förteckningen sätts in i stället för stycket.")},
         ),
-        "kapitel": Rows("Dokumentets delar i ordning; var och en har ett av fälten.", _PARTS),
+        "kapitel": Rows(
+            "Dokumentets delar i ordning; var och en har ett av fälten.", _CHAPTER_FIELDS
+        ),
         "underskrift": may("Meningen ovanför underskrifterna."),
         "underskrifter": Rows(
             "De som undertecknar.",
@@ -39,11 +41,11 @@ RAPPORT = DocumentKind(
                 "undertecknat": pen("När och hur, eller plats för en namnteckning."),
             },
         ),
-        "bilagor": Rows("Bilagornas delar, som kapitlens.", _PARTS),
+        "bilagor": Rows("Bilagornas delar, som kapitlens.", _CHAPTER_FIELDS),
     },
     required=(
         *("rubrik", "lage", "underskrifter.namn", "underskrifter.funktion"),
-        *(f"{part}.{field}" for part in ("kapitel", "bilagor") for field in _PARTS),
+        *(f"{part}.{field}" for part in ("kapitel", "bilagor") for field in _CHAPTER_FIELDS),
     ),
     styles=(
         *("Heading 1", "Heading 2", "Heading 3", "Body Text", "List Bullet", "Diagram", "Tabell"),

@@ -1,9 +1,9 @@
-"""The office's own look in the Word templates: logotype, letterhead and restyled templates.
+"""Apply the office's logotype and letterhead to Word templates. Pure functions of bytes.
 
-Pure functions of bytes. What is uploaded is checked and cleaned once (``received``, ``letterhead``,
-``pictures``); ``dress`` then lays it over a template, and what comes out is one like any other.
-The letterhead's header stands above Klubba's own lines and its footer below them, so page numbers
-and the marks of attestation stay whatever the letterhead is like.
+Uploads are validated and cleaned once (``uploads``, ``cleaning``, ``images``). ``apply_branding``
+then merges them into a template, and the result is an ordinary template. The letterhead's header
+goes above Klubba's own lines and its footer below them, so page numbers and attestation marks
+survive any letterhead.
 """
 
 import hashlib
@@ -31,17 +31,17 @@ from app.documents.stationery.letterhead import SAYS_AN_ADDRESS, references, sho
 from app.documents.stationery.looks import Styles, bring_styles, narrow_columns, take_look, theme_of
 from app.documents.stationery.placing import Page, shows_logotype
 
-_WIDEST, _HIGHEST = 2_160_000, 648_000  # EMU of a logotype: 6 cm by 1.8
+_MAX_LOGO_WIDTH, _MAX_LOGO_HEIGHT = 2_160_000, 648_000  # EMU: 6 by 1.8 cm
 _GAP = 120  # twips between the letterhead's lines and Klubba's
-_TO_THE_TEXT = {"header": 280, "footer": 120}  # twips from one that has grown
+_BODY_GAP = {"header": 280, "footer": 120}  # twips, when a header or footer has grown
 _IGNORABLE = f"{{{NAMES['mc']}}}Ignorable"
-_FIRST_DRAWING = 9000  # each has a number of its own in the document
-_OWN_ADDRESSES = "./w:tbl[w:tblPr/w:tblCaption/@w:val = 'Förbundets adresser']"
+_FIRST_DRAWING_ID = 9000  # drawing ids must be unique in the document
+_ADDRESS_TABLE = "./w:tbl[w:tblPr/w:tblCaption/@w:val = 'Förbundets adresser']"
 
 
 @dataclass(frozen=True, slots=True)
 class Dress:
-    """What the office has uploaded, as it was cleaned; ``name`` is the association's."""
+    """The office's cleaned uploads. ``name`` is the association's name."""
 
     name: str
     logotype: bytes | None = None
@@ -49,190 +49,206 @@ class Dress:
 
 
 @lru_cache(maxsize=32)
-def dress(template: bytes, delivered: bytes, worn: Dress) -> bytes:
-    """Return a template with the office's look.
+def dress(template: bytes, default_template: bytes, branding: Dress) -> bytes:
+    """Return the template with the office's logotype and letterhead applied.
 
-    What the office has changed in the template itself, seen against the ``delivered`` one, stays:
-    a font, the margins, a header with a picture.
+    Anything the office has changed in the template itself, compared with the ``default_template``,
+    is preserved: a font, the margins, a header with an image.
     """
-    if worn.logotype is None and worn.letterhead is None:
+    if branding.logotype is None and branding.letterhead is None:
         return template
     document = received.opened(template)
-    _Dressing(document, worn).run(received.opened(delivered))
+    _BrandingApplier(document, branding).apply(received.opened(default_template))
     return received.saved(document)
 
 
 class _Letterhead:
-    """What the pages of a letterhead show: the first as its first section, others as its last."""
+    """An opened letterhead. The first page follows its first section, other pages its last."""
 
     def __init__(self, content: bytes) -> None:
         self.document = received.opened(content)
-        found = list(wordxml.sections(self.document))
-        self.page = Page.of(found[0][0])
+        sections = list(wordxml.sections(self.document))
+        self.page = Page.of(sections[0][0])
         self.styles = Styles(self.document)
-        self.stories = found[-1][1] | {
-            (side, "first"): found[0][1][side, "first"] for side in wordxml.SIDES
+        self.stories = sections[-1][1] | {
+            (side, "first"): sections[0][1][side, "first"] for side in wordxml.SIDES
         }
 
 
-class _Dressing:
-    def __init__(self, document: WordDocument, worn: Dress) -> None:
-        self.document, self.worn = document, worn
+class _BrandingApplier:
+    def __init__(self, document: WordDocument, branding: Dress) -> None:
+        self.document, self.branding = document, branding
         self.styles = Styles(document)
-        self.letterhead = _Letterhead(worn.letterhead) if worn.letterhead else None
-        self.pictures: dict[str, Part] = {}
-        self.numbers = count(_FIRST_DRAWING)
+        self.letterhead = _Letterhead(branding.letterhead) if branding.letterhead else None
+        self.images: dict[str, Part] = {}
+        self.drawing_ids = count(_FIRST_DRAWING_ID)
 
-    def run(self, delivered: WordDocument) -> None:
-        found = list(wordxml.sections(self.document))
+    def apply(self, default_template: WordDocument) -> None:
+        sections = list(wordxml.sections(self.document))
         if self.letterhead:
             wanted = self.letterhead.styles.as_written()
-            take_look(self.styles, wanted, Styles(delivered).look())
-            self._take_margins(self.letterhead.page, Page.of(next(wordxml.sections(delivered))[0]))
-        own = [part for _, shown in found for part in shown.values() if part]
-        if any(shows_logotype(part.element) for part in own):
+            take_look(self.styles, wanted, Styles(default_template).look())
+            self._apply_margins(
+                self.letterhead.page, Page.of(next(wordxml.sections(default_template))[0])
+            )
+        template_parts = [part for _, stories in sections for part in stories.values() if part]
+        if any(shows_logotype(part.element) for part in template_parts):
             return
         if self.letterhead:
-            ours, theirs = theme_of(self.document), theme_of(self.letterhead.document)
-            if ours and theirs and not theirs.rels:
-                ours._blob = theirs.blob  # noqa: SLF001 -- it has no setter
+            template_theme, letterhead_theme = (
+                theme_of(self.document),
+                theme_of(self.letterhead.document),
+            )
+            if template_theme and letterhead_theme and not letterhead_theme.rels:
+                template_theme._blob = letterhead_theme.blob  # noqa: SLF001 -- it has no setter
             if wordxml.has_even_pages(self.letterhead.document):
                 self.document.settings.odd_and_even_pages_header_footer = True
         rels = self.document.part.rels
         for key in [key for key, rel in rels.items() if rel.reltype in {RT.HEADER, RT.FOOTER}]:
             del rels[key]
-        for number, (section, shown) in enumerate(found):
-            self._section(section, shown, opens=number == 0)
+        for index, (section, stories) in enumerate(sections):
+            self._rebuild_section(section, stories, is_first=index == 0)
 
-    def _take_margins(self, wanted: Page, delivered: Page) -> None:
-        found = [section for section, _ in wordxml.sections(self.document)]
-        before = Page.of(found[0])
-        if not before.has_sides_of(delivered) or any(Page.of(one) != before for one in found):
+    def _apply_margins(self, wanted: Page, default: Page) -> None:
+        sections = [section for section, _ in wordxml.sections(self.document)]
+        before = Page.of(sections[0])
+        if not before.has_sides_of(default) or any(Page.of(other) != before for other in sections):
             return
         after = wanted.on(before)
         stories = {
-            part for _, shown in wordxml.sections(self.document) for part in shown.values() if part
+            part
+            for _, by_page in wordxml.sections(self.document)
+            for part in by_page.values()
+            if part
         }
         for root in (self.document.element, self.styles.root, *(part.element for part in stories)):
             placing.stretch(root, before, after)
         narrow_columns(self.styles, after.text / before.text)
-        for section in found:
+        for section in sections:
             after.write(section)
 
-    def _section(self, section: Any, own: wordxml.Stories, *, opens: bool) -> None:
-        """Give every kind of page in a section a new header and footer."""
-        for old in find(section, "./w:headerReference | ./w:footerReference"):
-            remove(old)
-        section.titlePg_val = opens or wordxml.is_on(section, "./w:titlePg")
+    def _rebuild_section(
+        self, section: Any, template_stories: wordxml.Stories, *, is_first: bool
+    ) -> None:
+        """Create a new header and footer for each page type that the section uses."""
+        for reference in find(section, "./w:headerReference | ./w:footerReference"):
+            remove(reference)
+        section.titlePg_val = is_first or wordxml.is_on(section, "./w:titlePg")
         used = {
             "default": True,
             "first": section.titlePg_val,
             "even": wordxml.has_even_pages(self.document),
         }
         for kind in (kind for kind in wordxml.PAGES if used[kind]):
-            theirs = kind if opens or kind != "first" else "default"
-            parts = {side: self._new_part(section, side, kind) for side in wordxml.SIDES}
+            source_kind = kind if is_first or kind != "first" else "default"
+            parts = {side: self._add_part(section, side, kind) for side in wordxml.SIDES}
             for side, part in parts.items():
-                self._letterheads(part, side, theirs, Page.of(section))
+                self._copy_letterhead(part, side, source_kind, Page.of(section))
             header, footer = parts["header"].element, parts["footer"].element
-            room = placing.room(header, footer, Page.of(section))
-            if theirs == "first" and self.worn.logotype and not shows_logotype(header):
-                self._add_logotype(parts["header"], self.worn.logotype, room["header"])
-                room["header"] = 0
+            clearance = placing.room(header, footer, Page.of(section))
+            if source_kind == "first" and self.branding.logotype and not shows_logotype(header):
+                self._add_logotype(parts["header"], self.branding.logotype, clearance["header"])
+                clearance["header"] = 0
             for side, part in parts.items():
-                self._describe(part.element, side)
-                self._add_own(part, side, own[side, kind], room[side])
+                self._label_drawings(part.element, side)
+                self._add_template_lines(part, side, template_stories[side, kind], clearance[side])
 
-    def _new_part(self, section: Element, side: str, kind: str) -> XmlPart:
+    def _add_part(self, section: Element, side: str, kind: str) -> XmlPart:
         part: XmlPart
-        part, key = getattr(self.document.part, f"add_{side}_part")()
-        section.insert(0, wordxml.made(f'<w:{side}Reference w:type="{kind}" r:id="{key}"/>'))
+        part, rel_id = getattr(self.document.part, f"add_{side}_part")()
+        section.insert(0, wordxml.made(f'<w:{side}Reference w:type="{kind}" r:id="{rel_id}"/>'))
         del part.element[:]
         return part
 
-    def _letterheads(self, part: XmlPart, side: str, kind: str, page: Page) -> None:
-        """Begin a header or footer with what the letterhead has there."""
+    def _copy_letterhead(self, part: XmlPart, side: str, kind: str, page: Page) -> None:
+        """Copy the letterhead's header or footer into a new part."""
         source = self.letterhead.stories[side, kind] if self.letterhead else None
         if self.letterhead is None or source is None or not shows_anything(source.element):
             return
-        copies = self._copied(source, part)
+        copies = self._copy_content(source, part)
         part.element.extend(copies)
-        brought = bring_styles(part.element, self.letterhead.styles, self.styles)
-        for root in (part.element, *brought):
+        new_styles = bring_styles(part.element, self.letterhead.styles, self.styles)
+        for root in (part.element, *new_styles):
             placing.stretch(root, self.letterhead.page, page)
         placing.move_floats(part.element, self.letterhead.page, page)
 
-    def _copied(self, source: XmlPart, part: XmlPart) -> list[Element]:
-        """Return copies of all in one part for another, with its pictures, links and prefixes."""
+    def _copy_content(self, source: XmlPart, part: XmlPart) -> list[Element]:
+        """Copy the content of ``source``, adding its images, links and namespaces to ``part``."""
         roots = (part.element, source.element)
-        wider = etree.Element(roots[0].tag, nsmap=roots[1].nsmap | roots[0].nsmap)
+        merged_root = etree.Element(roots[0].tag, nsmap=roots[1].nsmap | roots[0].nsmap)
         ignorable = {prefix for root in roots for prefix in root.get(_IGNORABLE, "").split()}
         if ignorable:
-            wider.set(_IGNORABLE, " ".join(sorted(ignorable)))
-        wider.extend(roots[0])
-        part._element = parse_xml(etree.tostring(wider))  # noqa: SLF001 -- it has no setter
+            merged_root.set(_IGNORABLE, " ".join(sorted(ignorable)))
+        merged_root.extend(roots[0])
+        part._element = parse_xml(etree.tostring(merged_root))  # noqa: SLF001 -- it has no setter
         copy = deepcopy(source.element)
-        for element, attribute, key in references(copy):
-            if (rel := source.rels.get(key)) is None:
+        for element, attribute, rel_id in references(copy):
+            if (rel := source.rels.get(rel_id)) is None:
                 continue
-            target = rel.target_ref if rel.is_external else self._picture(rel.target_part)
+            target = rel.target_ref if rel.is_external else self._get_or_add_image(rel.target_part)
             element.set(attribute, part.relate_to(target, rel.reltype, rel.is_external))
         return list(copy)
 
-    def _picture(self, found: Part) -> Part:
-        digest = hashlib.sha256(found.blob).hexdigest()[:16]
-        place = PackURI(f"/word/media/brevmall-{digest}.{found.partname.ext}")
-        return self.pictures.setdefault(digest, Part(place, found.content_type, found.blob))
+    def _get_or_add_image(self, image: Part) -> Part:
+        digest = hashlib.sha256(image.blob).hexdigest()[:16]
+        partname = PackURI(f"/word/media/brevmall-{digest}.{image.partname.ext}")
+        return self.images.setdefault(digest, Part(partname, image.content_type, image.blob))
 
-    def _add_logotype(self, header: XmlPart, content: bytes, room: int) -> None:
-        picture = Image.from_blob(content)
-        scale = min(_WIDEST / picture.px_width, _HIGHEST / picture.px_height)
-        wide, high = (Emu(int(dots * scale)) for dots in (picture.px_width, picture.px_height))
-        kept = self._picture(Part(PackURI("/logotyp.png"), CT.PNG, content))
-        key = header.relate_to(kept, RT.IMAGE)
-        line = wordxml.made("<w:p><w:r><w:drawing/></w:r></w:p>")
-        line[0][0].append(CT_Inline.new_pic_inline(1, key, "Logotyp", wide, high))
-        # Below what floats, which would else be moved or covered.
+    def _add_logotype(self, header: XmlPart, content: bytes, clearance: int) -> None:
+        image = Image.from_blob(content)
+        scale = min(_MAX_LOGO_WIDTH / image.px_width, _MAX_LOGO_HEIGHT / image.px_height)
+        width, height = (Emu(int(pixels * scale)) for pixels in (image.px_width, image.px_height))
+        image_part = self._get_or_add_image(Part(PackURI("/logotyp.png"), CT.PNG, content))
+        rel_id = header.relate_to(image_part, RT.IMAGE)
+        paragraph = wordxml.made("<w:p><w:r><w:drawing/></w:r></w:p>")
+        paragraph[0][0].append(CT_Inline.new_pic_inline(1, rel_id, "Logotyp", width, height))
+        # Insert it below any floating objects, which would otherwise be moved or covered.
         floats = find(header.element, ".//wp:anchor | .//w:pict | .//w:framePr")
-        place = len(header.element) if floats else 0
-        header.element[place:place] = [*([_space(room)] if room else []), line]
+        index = len(header.element) if floats else 0
+        header.element[index:index] = [*([_make_spacer(clearance)] if clearance else []), paragraph]
 
-    def _describe(self, root: Element, side: str) -> None:
-        """Give every picture and shape a number, and words for those who do not see it."""
-        called = clean(self.worn.name)
+    def _label_drawings(self, root: Element, side: str) -> None:
+        """Give every image and shape a unique id and alt text."""
+        association_name = clean(self.branding.name)
         for drawing in find(root, ".//wp:docPr"):
-            logotype = side == "header" and shows_logotype(find(drawing, "../../..")[0])
-            said = "" if logotype else drawing.get("descr", "")
-            drawing.set("descr", " ".join(said.replace("{", "").split()) or called)
-            drawing.set("id", str(next(self.numbers)))
+            is_logotype = side == "header" and shows_logotype(find(drawing, "../../..")[0])
+            alt_text = "" if is_logotype else drawing.get("descr", "")
+            drawing.set("descr", " ".join(alt_text.replace("{", "").split()) or association_name)
+            drawing.set("id", str(next(self.drawing_ids)))
             drawing.attrib.pop("title", "")
         boxes.steady_boxes(root)
         for shape in find(root, ".//w:pict/v:*[@style][not(@alt)]"):
-            shape.set("alt", called)
+            shape.set("alt", association_name)
 
-    def _add_own(self, part: XmlPart, side: str, own: XmlPart | None, room: int) -> None:
-        """Put the template's own lines between the letterhead's and the text."""
-        theirs = wordxml.words(part.element)
+    def _add_template_lines(
+        self, part: XmlPart, side: str, template_part: XmlPart | None, clearance: int
+    ) -> None:
+        """Insert the template's own lines between the letterhead's lines and the body text."""
+        letterhead_text = wordxml.words(part.element)
         lines = wordxml.made("<w:body/>")
-        lines.extend(self._copied(own, part) if own else [])
-        if SAYS_AN_ADDRESS.search(theirs) and side == "footer":
-            for table in find(lines, _OWN_ADDRESSES):
+        lines.extend(self._copy_content(template_part, part) if template_part else [])
+        if SAYS_AN_ADDRESS.search(letterhead_text) and side == "footer":
+            for table in find(lines, _ADDRESS_TABLE):
                 remove(table)
-        if self.worn.name and self.worn.name.casefold() in theirs.casefold() and side == "header":
+        if (
+            self.branding.name
+            and self.branding.name.casefold() in letterhead_text.casefold()
+            and side == "header"
+        ):
             for run in find(lines, "./w:p/w:r[count(w:t | w:tab) = 1][w:t = '{{forbund.namn}}']"):
                 remove(run)
         blocks = list(lines)
-        if len(part.element) or room:
-            kept = blocks if shows_anything(lines) else []
-            outer, inner = _space(room + _GAP), _space(_TO_THE_TEXT[side])
-            blocks = [outer, *kept, inner] if side == "header" else [inner, *kept, outer]
-        place = len(part.element) if side == "header" else 0
-        part.element[place:place] = blocks
+        if len(part.element) or clearance:
+            visible = blocks if shows_anything(lines) else []
+            outer, inner = _make_spacer(clearance + _GAP), _make_spacer(_BODY_GAP[side])
+            blocks = [outer, *visible, inner] if side == "header" else [inner, *visible, outer]
+        index = len(part.element) if side == "header" else 0
+        part.element[index:index] = blocks
         if not len(part.element) or part.element[-1].tag != name("w:p"):
-            part.element.append(_space(20))
+            part.element.append(_make_spacer(20))
 
 
-def _space(twips: int) -> Element:
+def _make_spacer(twips: int) -> Element:
     return wordxml.made(
         f'<w:p><w:pPr><w:spacing w:line="{twips}" w:lineRule="exact"/></w:pPr></w:p>'
     )

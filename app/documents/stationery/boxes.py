@@ -1,8 +1,8 @@
-"""Text boxes of a letterhead, written so that LibreOffice finds their place on the first page.
+"""Work around LibreOffice misplacing a letterhead's text boxes on the first page.
 
-It puts the text of Word's newer kind of box in the paper's corner when the first page has a header
-of its own. So the shape stays as it is drawn, and its text gets a clear box of the older kind (VML)
-on top, which both programs show alike.
+When the first page has its own header, LibreOffice puts the text of a DrawingML text box in the
+corner of the page. So the shape is kept as drawn, and its text is moved to a transparent VML box on
+top of it, which Word and LibreOffice render alike.
 """
 
 from typing import Any
@@ -12,50 +12,54 @@ from docx.shared import RGBColor
 from app.documents.engine.package import Element, find, remove, value
 from app.documents.stationery.wordxml import made, measure
 
-_POINT = 12700  # EMU
-_INSETS = {"lIns": 91440, "tIns": 45720, "rIns": 91440, "bIns": 45720}  # Word's own
-_STANDS = {"ctr": "middle", "b": "bottom"}
-_TURNED = {
+_EMU_PER_POINT = 12700  # EMU
+_DEFAULT_INSETS = {"lIns": 91440, "tIns": 45720, "rIns": 91440, "bIns": 45720}  # Word's defaults
+_TEXT_ANCHORS = {"ctr": "middle", "b": "bottom"}
+_FLOWS = {
     "vert": "layout-flow:vertical",
     "vert270": "layout-flow:vertical;mso-layout-flow-alt:bottom-to-top",
 }
-_ON_TOP = 251_700_000  # above the order that Word gives its shapes
+_Z_INDEX = 251_700_000  # above the z-indexes that Word assigns
 
 
 def steady_boxes(root: Element) -> None:
-    """Move the text of every floating box into one of the older kind, at the same place."""
+    """Move the text of each floating text box into a VML box at the same position."""
     for anchor in find(root, ".//wp:anchor[a:graphic/*/wps:wsp/wps:txbx/w:txbxContent]"):
         shape = find(anchor, "./a:graphic/*/wps:wsp")[0]
-        insets = (measure(value(shape, f"wps:bodyPr/@{at}"), own) for at, own in _INSETS.items())
+        insets = (
+            measure(value(shape, f"wps:bodyPr/@{side}"), default)
+            for side, default in _DEFAULT_INSETS.items()
+        )
         box = made(
-            f'<w:r><w:pict><v:rect filled="f" stroked="f" style="{_style(anchor, shape)}">'
-            f'<v:textbox inset="{",".join(map(_points, insets))}" '
-            f'style="{_TURNED.get(value(shape, "wps:bodyPr/@vert"), "")}"/></v:rect></w:pict></w:r>'
+            f'<w:r><w:pict><v:rect filled="f" stroked="f" style="{_vml_style(anchor, shape)}">'
+            f'<v:textbox inset="{",".join(map(_emu_to_pt, insets))}" '
+            f'style="{_FLOWS.get(value(shape, "wps:bodyPr/@vert"), "")}"/>'
+            "</v:rect></w:pict></w:r>"
         )
         if value(shape, "wps:style/a:fontRef/a:schemeClr/@val") == "lt1":  # on a filled shape
             runs: list[Any] = find(shape, ".//w:r[not(w:rPr/w:color)]")
             for run in runs:
                 run.get_or_add_rPr().get_or_add_color().val = RGBColor(255, 255, 255)
-        holder = find(shape, "./wps:txbx")[0]
-        find(box, ".//v:textbox")[0].extend(holder)
-        remove(holder)
+        text_box = find(shape, "./wps:txbx")[0]
+        find(box, ".//v:textbox")[0].extend(text_box)
+        remove(text_box)
         find(anchor, "ancestor::w:r[1]")[0].addnext(box)
 
 
-def _points(emu: int) -> str:
-    return f"{emu / _POINT:.1f}pt"
+def _emu_to_pt(emu: int) -> str:
+    return f"{emu / _EMU_PER_POINT:.1f}pt"
 
 
-def _style(anchor: Element, shape: Element) -> str:
+def _vml_style(anchor: Element, shape: Element) -> str:
     lengths = {
         "margin-left": "wp:positionH/wp:posOffset",
         "margin-top": "wp:positionV/wp:posOffset",
         "width": "wp:extent/@cx",
         "height": "wp:extent/@cy",
     }
-    said = {key: _points(measure(value(anchor, path))) for key, path in lengths.items()}
-    for way, word in (("H", "horizontal"), ("V", "vertical")):
-        on_paper = value(anchor, f"wp:position{way}/@relativeFrom") == "page"
-        said[f"mso-position-{word}-relative"] = "page" if on_paper else "text"
-    said["v-text-anchor"] = _STANDS.get(value(shape, "wps:bodyPr/@anchor"), "top")
-    return f"position:absolute;z-index:{_ON_TOP};" + ";".join(map(":".join, said.items()))
+    css = {key: _emu_to_pt(measure(value(anchor, path))) for key, path in lengths.items()}
+    for axis, direction in (("H", "horizontal"), ("V", "vertical")):
+        is_page_relative = value(anchor, f"wp:position{axis}/@relativeFrom") == "page"
+        css[f"mso-position-{direction}-relative"] = "page" if is_page_relative else "text"
+    css["v-text-anchor"] = _TEXT_ANCHORS.get(value(shape, "wps:bodyPr/@anchor"), "top")
+    return f"position:absolute;z-index:{_Z_INDEX};" + ";".join(map(":".join, css.items()))

@@ -1,7 +1,7 @@
-"""A letterhead as it is kept: its headers and footers with only what suits every document.
+"""Clean an uploaded letterhead so that its headers and footers suit any document.
 
-Klubba writes the kind of document, date, case number and page number itself, so what a letterhead
-says of those is taken out. So are all fields, links and objects.
+Klubba writes the document type, date, case number and page number itself, so these are removed
+from the letterhead, along with all fields, links and embedded objects.
 """
 
 import re
@@ -23,8 +23,8 @@ from app.documents.stationery.placing import Page, shows_logotype
 from app.documents.stationery.received import Unusable, field_word, opened, saved
 from app.documents.stationery.wordxml import is_on, made, sections, words
 
-_NARROWEST = 5670  # twips of text: 10 cm
-_PICTURES = {CT.PNG, CT.JPEG, CT.GIF, CT.BMP, CT.TIFF, CT.X_EMF, CT.X_WMF}
+_MIN_TEXT_WIDTH = 5670  # twips of text: 10 cm
+_IMAGE_TYPES = {CT.PNG, CT.JPEG, CT.GIF, CT.BMP, CT.TIFF, CT.X_EMF, CT.X_WMF}
 _DROPPED = (
     ".//mc:Fallback[../mc:Choice/*] | .//a:blip/a:extLst | .//a:hlinkClick | .//a:hlinkHover "
     "| .//o:OLEObject | .//w:control | .//w:altChunk | .//w:subDoc | .//w:numPr | .//w:sectPr "
@@ -32,10 +32,10 @@ _DROPPED = (
     "| .//w:footnoteReference | .//w:endnoteReference | .//w:customXmlPr | .//w:smartTagPr "
     "| .//w:pict[.//v:textpath[@string]]"  # a watermark: UTKAST
 )
-_COUNTS = {"PAGE", "NUMPAGES", "SECTIONPAGES"}
-_STANDING = {"HYPERLINK", "INCLUDEPICTURE", "INCLUDETEXT", "LINK", "DOCPROPERTY", "AUTOTEXT"}
-_COUNT = "\ue000"  # stands where a page number stood, until the words around it are gone too
-_KINDS = (
+_PAGE_FIELDS = {"PAGE", "NUMPAGES", "SECTIONPAGES"}
+_STATIC_FIELDS = {"HYPERLINK", "INCLUDEPICTURE", "INCLUDETEXT", "LINK", "DOCPROPERTY", "AUTOTEXT"}
+_PAGE_MARK = "\ue000"  # placeholder for a page number until the text around it is removed
+_DOC_TYPES = (
     r"(?:\w*protokoll\w*|\w*skrivelse|tjänsteutlåtande|kallelse|dagordning|föredragningslista"
     r"|\w*anteckningar|\w*beslut\w*|brev|brevmall|missiv|pm|promemoria|rapport|yttrande|ansökan)"
 )
@@ -44,11 +44,11 @@ _LABELS = (
     r"|(?:vår |er )?(?:beteckning|referens)|dokument(?:typ|namn)|sid(?:a|an|nr)?)"
 )
 _SAMPLE = r"(?:[\dxåmdyn]{2,4}[-/:.][-/:.\dxåmdn]+|\d{1,2} [a-z]+ \d{4})"
-_START, _END = r"(?<![^\t\n]) *", r" *(?![^\t\n])"  # of what stands between tabs, or on a line
-_OF_ONE_DOCUMENT = re.compile(
-    rf"(?:[·|–-] *)?(?:\b(?:sid(?:a|an)?|s|page)\b[.:]? *)?\(?{_COUNT}"
-    rf"(?: *(?:av|of|/|\() *(?:{_COUNT}|\d+))?\)?(?: *[–-]{_END})?"
-    rf"|{_START}{_KINDS}(?: (?:och|med|/) {_KINDS})?{_END}"
+_START, _END = r"(?<![^\t\n]) *", r" *(?![^\t\n])"  # bounded by tabs or line ends
+_DOCUMENT_SPECIFIC = re.compile(
+    rf"(?:[·|–-] *)?(?:\b(?:sid(?:a|an)?|s|page)\b[.:]? *)?\(?{_PAGE_MARK}"
+    rf"(?: *(?:av|of|/|\() *(?:{_PAGE_MARK}|\d+))?\)?(?: *[–-]{_END})?"
+    rf"|{_START}{_DOC_TYPES}(?: (?:och|med|/) {_DOC_TYPES})?{_END}"
     rf"|{_START}{_LABELS}[.:]? *(?:{_SAMPLE}|\[[^\]\t\n]*\])?{_END}"
     rf"|{_START}(?:dnr|diarien(?:umme)?r|handläggare(?=:))\b[^\t\n]*"
     rf"|{_START}sid(?:a|an)?[.:]? *\d+(?: *(?:av |/|\()\d+\)?)?{_END}"
@@ -56,7 +56,7 @@ _OF_ONE_DOCUMENT = re.compile(
     r"|\[[^\]\t\n]*\]",
     re.IGNORECASE,
 )
-_ADDRESSES = {
+_CONTACT_FIELDS = {
     "postadress": "postadress",
     "adress": "postadress",
     "besöksadress": "besoksadress",
@@ -75,76 +75,80 @@ SAYS_AN_ADDRESS = re.compile(r"\d{3}|@|www\.|\{\{forbund\.")
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """What the office is told about its letterhead."""
+    """A summary of an uploaded letterhead, shown to the office."""
 
     font: str
     has_logotype: bool
-    has_margin_text: bool  # something in a header or a footer
+    has_margin_text: bool  # a header or footer has visible content
     left_out: list[str]
 
 
 def cleaned_letterhead(content: bytes) -> tuple[bytes, Found]:
-    """Return a .docx or .dotx as a letterhead that any document can have.
+    """Turn a .docx or .dotx into a letterhead that can be applied to any document.
 
     Raises:
-        Unusable: it is no Word file without macros, or leaves no room for text.
+        UnusableFileError: if it is not a macro-free Word file, or leaves too little room for text.
     """
     document = opened(content)
-    section, first = next(sections(document))
-    if Page.of(section).on(Page()).text < _NARROWEST:
+    section, first_stories = next(sections(document))
+    if Page.of(section).on(Page()).text < _MIN_TEXT_WIDTH:
         raise Unusable("marginalerna lämnar mindre än 10 cm åt texten – minska dem i Word")
-    header = first["header", "first"]
+    header = first_stories["header", "first"]
     if header is None or not shows_logotype(header.element):
-        _lift_logotype(document, section, header)
-    parts = {part: None for _, shown in sections(document) for part in shown.values() if part}
-    left_out = [text for part in parts for text in _clean(part)]
+        _move_logotype_to_header(document, section, header)
+    parts = {part: None for _, stories in sections(document) for part in stories.values() if part}
+    removed = [text for part in parts for text in _clean_part(part)]
     header = next(sections(document))[1]["header", "first"]
     return saved(document), Found(
         font=Styles(document).as_written()["normal", "font"],
         has_logotype=header is not None and shows_logotype(header.element),
         has_margin_text=any(shows_anything(part.element) for part in parts),
-        left_out=list(dict.fromkeys(left_out)),
+        left_out=list(dict.fromkeys(removed)),
     )
 
 
 def shows_anything(root: Element) -> bool:
-    """Say whether a header or footer is more than empty lines."""
-    drawn = find(root, ".//w:drawing | .//w:pict | .//w:pBdr | .//w:shd[@w:fill != 'auto']")
-    return bool(drawn or words(root).strip())
+    """True if a header or footer contains more than blank lines."""
+    graphics = find(root, ".//w:drawing | .//w:pict | .//w:pBdr | .//w:shd[@w:fill != 'auto']")
+    return bool(graphics or words(root).strip())
 
 
-def _lift_logotype(document: WordDocument, section: Element, header: XmlPart | None) -> None:
-    """Move a picture that stands above all text on the page into the header of the first page."""
+def _move_logotype_to_header(
+    document: WordDocument, section: Element, header: XmlPart | None
+) -> None:
+    """Move an image that comes before all body text into the first page's header."""
     paragraphs = document.element.body.iter(name("w:p"))
-    empty = list(takewhile(lambda one: not words(one).strip(), paragraphs))
-    top = find(document.element.body, ".//w:p")[: len(empty) + 1]
-    found = next((one for one in top if shows_logotype(one)), None)
-    if found is None:
+    empty = list(takewhile(lambda paragraph: not words(paragraph).strip(), paragraphs))
+    candidates = find(document.element.body, ".//w:p")[: len(empty) + 1]
+    logo_paragraph = next(
+        (paragraph for paragraph in candidates if shows_logotype(paragraph)), None
+    )
+    if logo_paragraph is None:
         return
-    for text in find(found, ".//w:t"):
+    for text in find(logo_paragraph, ".//w:t"):
         remove(text)
     if header is None:
         kind = "first" if is_on(section, "./w:titlePg") else "default"
-        header, key = document.part.add_header_part()  # type: ignore[no-untyped-call]
-        section.insert(0, made(f'<w:headerReference w:type="{kind}" r:id="{key}"/>'))
-    for element, attribute, key in references(found):
-        part = document.part.related_parts.get(key)
+        header, rel_id = document.part.add_header_part()  # type: ignore[no-untyped-call]
+        section.insert(0, made(f'<w:headerReference w:type="{kind}" r:id="{rel_id}"/>'))
+    for element, attribute, rel_id in references(logo_paragraph):
+        part = document.part.related_parts.get(rel_id)
         element.set(attribute, header.relate_to(part, RT.IMAGE) if part else "")
-    header.element.insert(0, found)
+    header.element.insert(0, logo_paragraph)
 
 
 def references(root: Element) -> list[tuple[Element, str, str]]:
-    """Return each element that names something outside its part, by which attribute, and what."""
+    """Return (element, attribute, relationship id) for each reference out of the part."""
     return [
-        (element, str(attribute), str(key))
+        (element, str(attribute), str(rel_id))
         for element in find(root, ".//*")
-        for attribute, key in element.attrib.items()
+        for attribute, rel_id in element.attrib.items()
         if str(attribute).startswith((f"{{{NAMES['r']}}}", f"{{{NAMES['o']}}}relid"))
     ]
 
 
-def _clean(part: XmlPart) -> Iterator[str]:
-    """Clean a header or footer, and yield what people will miss in it."""
+def _clean_part(part: XmlPart) -> Iterator[str]:
+    """Clean a header or footer in place, yielding Swedish descriptions of what was removed."""
     root = part.element
     package.settle(root)
     for element in find(root, _DROPPED):
@@ -158,62 +162,62 @@ def _clean(part: XmlPart) -> Iterator[str]:
     for run in find(root, ".//w:r"):
         if is_on(run, "./w:rPr/w:vanish"):
             remove(run)
-    _without_fields(root)
-    yield from _only_pictures(part)
+    _flatten_fields(root)
+    yield from _remove_non_images(part)
     for paragraph in find(root, ".//w:p"):
-        yield from _without_one_documents(paragraph)
+        yield from _remove_document_specific(paragraph)
     if not SAYS_AN_ADDRESS.search(words(root)):
         for paragraph in find(root, ".//w:p"):
-            _fill_address(paragraph)
+            _add_contact_fields(paragraph)
 
 
-def _without_fields(root: Element) -> None:
-    """Leave of each field the text that it shows, if that is the same in every document."""
+def _flatten_fields(root: Element) -> None:
+    """Replace each field with its displayed text, if that is the same in every document."""
     for simple in reversed(find(root, ".//w:fldSimple")):
-        _settle_field(simple.get(name("w:instr"), ""), find(simple, ".//w:t"))
-        simple.append(made(f"<w:r>{_count_mark(simple.get(name('w:instr'), ''))}</w:r>"))
+        _clear_unless_static(simple.get(name("w:instr"), ""), find(simple, ".//w:t"))
+        simple.append(made(f"<w:r>{_page_mark_xml(simple.get(name('w:instr'), ''))}</w:r>"))
         package.unwrap(simple)
-    begun: list[tuple[list[str], list[Element]]] = []
+    open_fields: list[tuple[list[str], list[Element]]] = []
     for element in find(root, ".//w:fldChar | .//w:instrText | .//w:t"):
         kind = element.get(name("w:fldCharType"))
         if element.tag == name("w:t"):
-            for _, shown in begun:
-                shown.append(element)
+            for _, texts in open_fields:
+                texts.append(element)
             continue
         if kind == "begin":
-            begun.append(([], []))
-        elif begun and kind == "end":
-            code, shown = begun.pop()
-            _settle_field("".join(code), shown)
-            element.addprevious(made(_count_mark("".join(code))))
-        elif begun:
-            begun[-1][0].append(element.text or "")
+            open_fields.append(([], []))
+        elif open_fields and kind == "end":
+            code, texts = open_fields.pop()
+            _clear_unless_static("".join(code), texts)
+            element.addprevious(made(_page_mark_xml("".join(code))))
+        elif open_fields:
+            open_fields[-1][0].append(element.text or "")
         remove(element)
 
 
-def _settle_field(code: str, shown: list[Element]) -> None:
-    for text in () if field_word(code) in _STANDING else shown:
+def _clear_unless_static(code: str, texts: list[Element]) -> None:
+    for text in () if field_word(code) in _STATIC_FIELDS else texts:
         text.text = ""
 
 
-def _count_mark(code: str) -> str:
-    return f"<w:t>{_COUNT if field_word(code) in _COUNTS else ''}</w:t>"
+def _page_mark_xml(code: str) -> str:
+    return f"<w:t>{_PAGE_MARK if field_word(code) in _PAGE_FIELDS else ''}</w:t>"
 
 
-def _only_pictures(part: XmlPart) -> Iterator[str]:
-    """Take out all that names something else than a picture inside the file."""
+def _remove_non_images(part: XmlPart) -> Iterator[str]:
+    """Remove every reference except to embedded images, yielding what was removed."""
     root = part.element
-    for embedded in find(root, ".//w:object"):  # its picture stays
+    for embedded in find(root, ".//w:object"):  # keep its preview image
         embedded.tag = name("w:pict")
         embedded.attrib.clear()
     for shape in find(root, ".//v:*"):
         for attribute in ("src", "href", f"{{{NAMES['o']}}}href", f"{{{NAMES['o']}}}althref"):
             shape.attrib.pop(attribute, "")
-    for element, attribute, key in references(root):
-        picture = part.related_parts.get(key)
-        if picture is not None and picture.content_type in _PICTURES:
-            if picture.content_type in {CT.PNG, CT.JPEG}:
-                picture._blob = pictures.for_documents(picture.blob, picture.content_type)  # noqa: SLF001 -- it has no setter
+    for element, attribute, rel_id in references(root):
+        image = part.related_parts.get(rel_id)
+        if image is not None and image.content_type in _IMAGE_TYPES:
+            if image.content_type in {CT.PNG, CT.JPEG}:
+                image._blob = pictures.for_documents(image.blob, image.content_type)  # noqa: SLF001 -- it has no setter
             continue
         del element.attrib[attribute]
         if not value(element, "@r:embed | @r:id"):
@@ -222,43 +226,51 @@ def _only_pictures(part: XmlPart) -> Iterator[str]:
             yield "en länkad bild eller ett objekt"
 
 
-def _pieces(paragraph: Element) -> list[tuple[Element, str]]:
-    """Return the texts, tabs and breaks of a paragraph itself, each as it reads."""
-    signs = {name("w:tab"): "\t", name("w:ptab"): "\t", name("w:br"): "\n"}
-    found = find(paragraph, ".//w:r/*[self::w:t or self::w:tab or self::w:ptab or self::w:br]")
-    return [(one, signs.get(one.tag, one.text or "")) for one in found if around(one) is paragraph]
+def _text_segments(paragraph: Element) -> list[tuple[Element, str]]:
+    """Return the paragraph's own text, tab and break elements, each with its text."""
+    chars = {name("w:tab"): "\t", name("w:ptab"): "\t", name("w:br"): "\n"}
+    elements = find(paragraph, ".//w:r/*[self::w:t or self::w:tab or self::w:ptab or self::w:br]")
+    return [
+        (element, chars.get(element.tag, element.text or ""))
+        for element in elements
+        if around(element) is paragraph
+    ]
 
 
-def _without_one_documents(paragraph: Element) -> Iterator[str]:
-    pieces = _pieces(paragraph)
-    whole = "".join(text for _, text in pieces).replace("\xa0", " ")
-    found = list(_OF_ONE_DOCUMENT.finditer(whole))
-    gone = {place for match in found for place in range(*match.span())}
+def _remove_document_specific(paragraph: Element) -> Iterator[str]:
+    pieces = _text_segments(paragraph)
+    full_text = "".join(text for _, text in pieces).replace("\xa0", " ")
+    matches = list(_DOCUMENT_SPECIFIC.finditer(full_text))
+    removed = {index for match in matches for index in range(*match.span())}
     start = 0
-    for element, text in pieces if found else ():
+    for element, text in pieces if matches else ():
         if element.tag == name("w:t"):
-            element.text = "".join(c for at, c in enumerate(text, start) if at not in gone)
+            element.text = "".join(
+                char for offset, char in enumerate(text, start) if offset not in removed
+            )
             element.set("{http://www.w3.org/XML/1998/namespace}space", "preserve")
         start += len(text)
-    if found and not shows_anything(paragraph):
+    if matches and not shows_anything(paragraph):
         for element, _ in pieces:
             remove(element)
-    yield from ("sidnummer" if _COUNT in one[0] else f"”{one[0].strip()}”" for one in found)
+    yield from (
+        "sidnummer" if _PAGE_MARK in match[0] else f"”{match[0].strip()}”" for match in matches
+    )
 
 
-def _fill_address(paragraph: Element) -> None:
-    """Put the association's own facts under labels that stand alone: Postadress, Telefon."""
-    labels = "".join(text for _, text in _pieces(paragraph)).replace("\t", "\n").split("\n")
+def _add_contact_fields(paragraph: Element) -> None:
+    """Add the association's contact fields below bare labels such as Postadress, Telefon."""
+    labels = "".join(text for _, text in _text_segments(paragraph)).replace("\t", "\n").split("\n")
     labels = [label.strip(" :") for label in labels if label.strip()]
-    if not labels or any(label.lower() not in _ADDRESSES for label in labels):
+    if not labels or any(label.lower() not in _CONTACT_FIELDS for label in labels):
         return
     row = made("<w:tr/>")
     for label in labels:
         row.append(cell := made("<w:tc/>"))
-        for text in (label, f"{{{{forbund.{_ADDRESSES[label.lower()]}}}}}"):
+        for text in (label, f"{{{{forbund.{_CONTACT_FIELDS[label.lower()]}}}}}"):
             cell.append(line := made(f"<w:p><w:r>{_SMALL}<w:t>{text}</w:t></w:r></w:p>"))
-            for look in find(paragraph, "./w:pPr"):
-                line.insert(0, deepcopy(look))
+            for properties in find(paragraph, "./w:pPr"):
+                line.insert(0, deepcopy(properties))
     columns = f'<w:gridCol w:w="{Page().text // len(labels)}"/>' * len(labels)
     table = made(
         '<w:tbl><w:tblPr><w:tblW w:w="5000" w:type="pct"/><w:tblCellMar>'
@@ -267,5 +279,5 @@ def _fill_address(paragraph: Element) -> None:
     )
     table.append(row)
     paragraph.addprevious(table)
-    for element, _ in _pieces(paragraph):
+    for element, _ in _text_segments(paragraph):
         remove(element)

@@ -1,4 +1,4 @@
-"""Pictures as Word, LibreOffice and PDF/A all show them alike: upright, in RGB, not too large."""
+"""Normalise images so that Word, LibreOffice and PDF/A agree: upright, RGB and not too large."""
 
 from __future__ import annotations
 
@@ -11,92 +11,99 @@ if TYPE_CHECKING:
     from PIL.Image import Image
 
 _FORMATS = ("PNG", "JPEG", "GIF", "TIFF", "BMP", "WEBP")
-_MOST_DOTS = 50_000_000
-_LOGOTYPE = (1200, 600)  # dots; 500 to the inch at its widest
-_PAGE = (2480, 2480)  # an A4 is as wide at 300 to the inch
-_HEAVY = 500_000  # bytes; every document carries the picture
-_PAPER = 245  # lighter than this is not seen on paper
-_HEAD = 4096  # bytes in which a file says what it is
-_DRAWINGS = {b"<svg": "en SVG-fil", b"%PDF-": "en PDF-fil", b"%!PS": "en EPS-fil"}
+_MAX_PIXELS = 50_000_000
+_LOGOTYPE_SIZE = (1200, 600)  # pixels; 500 dpi at the largest printed width
+_PAGE_SIZE = (2480, 2480)  # pixels; the width of A4 at 300 dpi
+_MAX_UNSCALED_BYTES = 500_000  # the image is embedded in every document
+_WHITE_THRESHOLD = 245  # anything lighter is invisible on paper
+_SNIFF_SIZE = 4096  # bytes searched for a file signature
+_VECTOR_FORMATS = {b"<svg": "en SVG-fil", b"%PDF-": "en PDF-fil", b"%!PS": "en EPS-fil"}
 
 
 def logotype(content: bytes) -> bytes:
-    """Return a logotype as PNG, without the empty paper around it.
+    """Convert a logotype to PNG and crop its blank margins.
 
     Raises:
-        Unusable: it is no picture of dots, or nothing of it would be seen.
+        UnusableFileError: if it is not a raster image, or would be invisible on white paper.
     """
-    from PIL import Image  # noqa: PLC0415 -- only whoever uploads pays for the library
+    from PIL import Image  # noqa: PLC0415 -- slow to import, and only uploads need it
 
-    picture = _in_rgb(_opened(content)).convert("RGBA")
-    on_paper = Image.alpha_composite(Image.new("RGBA", picture.size, "white"), picture)
-    seen = on_paper.convert("L").point(lambda light: 255 * (light < _PAPER)).getbbox()
-    if seen is None:
+    image = _to_rgb(_open_image(content)).convert("RGBA")
+    on_paper = Image.alpha_composite(Image.new("RGBA", image.size, "white"), image)
+    bbox = on_paper.convert("L").point(lambda level: 255 * (level < _WHITE_THRESHOLD)).getbbox()
+    if bbox is None:
         raise Unusable("bilden syns inte på vitt papper – välj logotypen i färg eller svart")
-    return _written(picture.crop(seen), _LOGOTYPE, "PNG")
+    return _encode(image.crop(bbox), _LOGOTYPE_SIZE, "PNG")
 
 
 def for_documents(content: bytes, media_type: str) -> bytes:
-    """Return a PNG or JPEG of a letterhead in RGB and no larger than a page needs.
+    """Convert a letterhead's PNG or JPEG to RGB at page size, if it is CMYK or large.
 
     Raises:
-        Unusable: it cannot be read.
+        UnusableFileError: if it cannot be read.
     """
-    picture = _opened(content)
-    if picture.mode != "CMYK" and len(content) <= _HEAVY:
+    image = _open_image(content)
+    if image.mode != "CMYK" and len(content) <= _MAX_UNSCALED_BYTES:
         return content
-    jpeg = media_type.endswith("jpeg")
-    shown = _in_rgb(picture).convert("RGB" if jpeg else "RGBA")
-    return _written(shown, _PAGE, "JPEG" if jpeg else "PNG")
+    is_jpeg = media_type.endswith("jpeg")
+    converted = _to_rgb(image).convert("RGB" if is_jpeg else "RGBA")
+    return _encode(converted, _PAGE_SIZE, "JPEG" if is_jpeg else "PNG")
 
 
-def _opened(content: bytes) -> Image:
+def _open_image(content: bytes) -> Image:
     from PIL import Image  # noqa: PLC0415
 
-    large = Unusable("bilden har för många bildpunkter – spara den högst 5 000 punkter bred")
+    too_large = Unusable("bilden har för många bildpunkter – spara den högst 5 000 punkter bred")
     try:
-        picture = Image.open(BytesIO(content), formats=_FORMATS)
-        if picture.width * picture.height > _MOST_DOTS:
-            raise large
-        picture.load()
+        image = Image.open(BytesIO(content), formats=_FORMATS)
+        if image.width * image.height > _MAX_PIXELS:
+            raise too_large
+        image.load()
     except (Image.DecompressionBombError, Image.DecompressionBombWarning):
-        raise large from None
+        raise too_large from None
     except (OSError, ValueError, SyntaxError, EOFError):
-        what = next((said for mark, said in _DRAWINGS.items() if mark in content[:_HEAD]), "")
+        what = next(
+            (
+                label
+                for signature, label in _VECTOR_FORMATS.items()
+                if signature in content[:_SNIFF_SIZE]
+            ),
+            "",
+        )
         if not what:
             raise Unusable("bilden går inte att läsa – spara den som PNG eller JPEG") from None
         raise Unusable(
             f"det är {what}, som inte kan visas i alla dokument – spara logotypen som PNG eller "
             "JPEG, eller be den som har gjort den om en sådan"
         ) from None
-    return picture
+    return image
 
 
-def _in_rgb(picture: Image) -> Image:
+def _to_rgb(image: Image) -> Image:
     from PIL import ImageChops, ImageCms, ImageOps  # noqa: PLC0415
 
-    profile = picture.info.get("icc_profile")
-    # Adobe's programs write the inks of a JPEG backwards, and the library takes all to do so.
-    backwards = picture.format == "JPEG" and "adobe" not in picture.info
-    picture = ImageOps.exif_transpose(picture)
-    if picture.mode.startswith("I"):  # sixteen bits of grey
-        return picture.point(lambda light: light / 256).convert("L")
-    if picture.mode != "CMYK":
-        return picture
-    picture = ImageChops.invert(picture) if backwards else picture
+    profile = image.info.get("icc_profile")
+    # Adobe software writes CMYK JPEGs inverted, and Pillow assumes that all of them are.
+    is_inverted = image.format == "JPEG" and "adobe" not in image.info
+    image = ImageOps.exif_transpose(image)
+    if image.mode.startswith("I"):  # 16-bit greyscale
+        return image.point(lambda level: level / 256).convert("L")
+    if image.mode != "CMYK":
+        return image
+    image = ImageChops.invert(image) if is_inverted else image
     try:
-        screen = ImageCms.createProfile("sRGB")
-        shown = ImageCms.profileToProfile(
-            picture, BytesIO(profile or b""), screen, outputMode="RGB"
+        srgb = ImageCms.createProfile("sRGB")
+        converted = ImageCms.profileToProfile(
+            image, BytesIO(profile or b""), srgb, outputMode="RGB"
         )
-    except ImageCms.PyCMSError:  # it does not say how it is printed
-        shown = None
-    return shown or picture.convert("RGB")
+    except ImageCms.PyCMSError:  # no usable ICC profile
+        converted = None
+    return converted or image.convert("RGB")
 
 
-def _written(picture: Image, largest: tuple[int, int], kind: str) -> bytes:
-    picture.thumbnail(largest)
-    picture.info.clear()  # who made it and where, and a profile that no longer suits
+def _encode(image: Image, max_size: tuple[int, int], image_format: str) -> bytes:
+    image.thumbnail(max_size)
+    image.info.clear()  # drop author and location metadata, and the now stale ICC profile
     stream = BytesIO()
-    picture.save(stream, kind, quality=90)
+    image.save(stream, image_format, quality=90)
     return stream.getvalue()

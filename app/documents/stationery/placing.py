@@ -1,4 +1,4 @@
-"""Where things stand on a page: margins, widths, and room for what floats in a letterhead."""
+"""Page geometry: margins, widths, and clearance for a letterhead's floating objects."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ from app.documents.engine.package import Element, find, name, remove, value
 from app.documents.stationery.wordxml import EMU, made, measure
 
 _MARGINS = ("top", "right", "bottom", "left", "header", "footer")
-_LINE = 230  # twips that a line takes at the least
-_AIR = 120  # twips between what floats and Klubba's own lines
-_ROUNDING = 10  # twips
-_STRIPE = 12  # a picture so many times as wide as high is a line, and no logotype
-_VML = ".//w:pict/v:*[contains(@style, 'absolute')]"
+_MIN_LINE_HEIGHT = 230  # twips
+_FLOAT_GAP = 120  # twips between floating objects and Klubba's own lines
+_TOLERANCE = 10  # twips
+_MAX_LOGO_RATIO = 12  # width to height; a flatter image is a rule, not a logotype
+_VML_FLOATS = ".//w:pict/v:*[contains(@style, 'absolute')]"
 
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """A section's paper and margins in twips; an A4 where it says nothing."""
+    """A section's paper size and margins in twips. Defaults to A4."""
 
     width: int = 11906
     height: int = 16838
@@ -31,134 +31,140 @@ class Page:
 
     @classmethod
     def of(cls, section: Element) -> Page:
-        """Read a section."""
         paths = {"width": "w:pgSz/@w:w", "height": "w:pgSz/@w:h"}
         paths |= {side: f"w:pgMar/@w:{side}" for side in _MARGINS}
-        plain = cls()
-        found = {key: measure(value(section, at), getattr(plain, key)) for key, at in paths.items()}
-        found["left"] += measure(value(section, "w:pgMar/@w:gutter"))
-        return cls(**{key: abs(length) for key, length in found.items()})
+        default = cls()
+        lengths = {
+            key: measure(value(section, path), getattr(default, key)) for key, path in paths.items()
+        }
+        lengths["left"] += measure(value(section, "w:pgMar/@w:gutter"))
+        return cls(**{key: abs(length) for key, length in lengths.items()})
 
     @property
     def text(self) -> int:
-        """How wide the text is."""
         return max(1, self.width - self.left - self.right)
 
     def on(self, paper: Page) -> Page:
-        """Return these margins on another's paper."""
+        """Return these margins with the paper size of another page."""
         return replace(self, width=paper.width, height=paper.height)
 
     def has_sides_of(self, other: Page) -> bool:
-        """Say whether left and right margins are another's, but for how programs round them."""
-        return abs(self.left - other.left) + abs(self.right - other.right) < _ROUNDING
+        """Compare left and right margins, allowing for rounding by word processors."""
+        return abs(self.left - other.left) + abs(self.right - other.right) < _TOLERANCE
 
     def write(self, section: Element) -> None:
-        """Give a section these margins."""
         for margins in find(section, "./w:pgMar"):
             for side in _MARGINS:
                 margins.set(name(f"w:{side}"), str(getattr(self, side)))
 
 
 def stretch(root: Element, before: Page, after: Page) -> None:
-    """Let tables and tab stops take the same share of a text that has another width."""
+    """Scale table widths and tab stops in proportion to a new text width."""
     widths = ".//w:gridCol | .//w:tcW[@w:type = 'dxa'] | .//w:tblW[@w:type = 'dxa']"
     for path, attribute in ((widths, name("w:w")), (".//w:tabs/w:tab", name("w:pos"))):
         for element in find(root, path):
             element.set(attribute, str(measure(element.get(attribute)) * after.text // before.text))
 
 
-def _size(drawing: Element) -> tuple[int, int]:
-    wide, high = (measure(value(drawing, f"wp:extent/@{side}")) // EMU for side in ("cx", "cy"))
-    return wide, high
+def _drawing_size(drawing: Element) -> tuple[int, int]:
+    width, height = (measure(value(drawing, f"wp:extent/@{side}")) // EMU for side in ("cx", "cy"))
+    return width, height
 
 
 def shows_logotype(root: Element) -> bool:
-    """Say whether there is a picture that is more than a line."""
-    sizes = [_size(one) for one in find(root, ".//w:drawing/*[.//a:blip]")]
-    old = find(root, ".//v:imagedata")
-    return bool(old) or any(wide < _STRIPE * high for wide, high in sizes)
+    """True if there is an image that is more than a horizontal rule."""
+    sizes = [_drawing_size(drawing) for drawing in find(root, ".//w:drawing/*[.//a:blip]")]
+    vml_images = find(root, ".//v:imagedata")
+    return bool(vml_images) or any(width < _MAX_LOGO_RATIO * height for width, height in sizes)
 
 
-def _place(anchor: Element, way: str, page: Page, *, line: int = 0) -> int:
-    """Return how far from the paper's left ("H") or upper ("V") edge something floats."""
-    wide, high = _size(anchor)
-    size, whole, near, far = (
-        (wide, page.width, page.left, page.right)
-        if way == "H"
-        else (high, page.height, page.top, page.bottom)
+def _page_offset(anchor: Element, axis: str, page: Page, *, line: int = 0) -> int:
+    """Return a floating object's distance from the left ("H") or top ("V") edge of the page."""
+    width, height = _drawing_size(anchor)
+    size, page_size, start_margin, end_margin = (
+        (width, page.width, page.left, page.right)
+        if axis == "H"
+        else (height, page.height, page.top, page.bottom)
     )
     start, end = {
-        "page": (0, whole),
-        **dict.fromkeys(("leftMargin", "topMargin", "insideMargin"), (0, near)),
-        **dict.fromkeys(("rightMargin", "bottomMargin", "outsideMargin"), (whole - far, whole)),
+        "page": (0, page_size),
+        **dict.fromkeys(("leftMargin", "topMargin", "insideMargin"), (0, start_margin)),
+        **dict.fromkeys(
+            ("rightMargin", "bottomMargin", "outsideMargin"), (page_size - end_margin, page_size)
+        ),
         **dict.fromkeys(("paragraph", "line"), (line, line + size)),
-    }.get(value(anchor, f"wp:position{way}/@relativeFrom"), (near, whole - far))
+    }.get(value(anchor, f"wp:position{axis}/@relativeFrom"), (start_margin, page_size - end_margin))
     aligned = {"center": (start + end - size) // 2, "right": end - size, "bottom": end - size}
-    offset = measure(value(anchor, f"wp:position{way}/wp:posOffset")) // EMU
-    return aligned.get(value(anchor, f"wp:position{way}/wp:align"), start + offset)
+    offset = measure(value(anchor, f"wp:position{axis}/wp:posOffset")) // EMU
+    return aligned.get(value(anchor, f"wp:position{axis}/wp:align"), start + offset)
 
 
 def move_floats(root: Element, before: Page, after: Page) -> None:
-    """Keep what floats as far from its nearest edges on another paper.
+    """Keep floating objects at the same distance from their nearest edges on a new paper size.
 
-    The place is counted from the paper, since the margins move when a header grows.
+    Positions are made relative to the page, because the margins move when a header grows.
     """
     for anchor in find(root, ".//wp:anchor[not(ancestor::w:tc)]"):
-        wide, high = _size(anchor)
-        ways = (("H", wide, before.width, after.width), ("V", high, before.height, after.height))
-        for way, size, was, becomes in ways:
-            for position in find(anchor, f"./wp:position{way}"):
+        width, height = _drawing_size(anchor)
+        axes = (("H", width, before.width, after.width), ("V", height, before.height, after.height))
+        for axis, size, old_length, new_length in axes:
+            for position in find(anchor, f"./wp:position{axis}"):
                 if position.get("relativeFrom") in {"paragraph", "line", "character"}:
                     continue
-                place = _place(anchor, way, before)
-                third = min(2, max(0, 3 * (place + size // 2) // max(1, was)))
-                place += (becomes - was) * third // 2
-                for old in list(position):
-                    remove(old)
+                offset = _page_offset(anchor, axis, before)
+                third = min(2, max(0, 3 * (offset + size // 2) // max(1, old_length)))
+                offset += (new_length - old_length) * third // 2
+                for child in list(position):
+                    remove(child)
                 position.set("relativeFrom", "page")
-                position.append(made(f"<wp:posOffset>{place * EMU}</wp:posOffset>"))
+                position.append(made(f"<wp:posOffset>{offset * EMU}</wp:posOffset>"))
 
 
-def _height(block: Element) -> int:
-    """Return how high a header, a cell or a part of one is at the least."""
+def _min_height(block: Element) -> int:
+    """Estimate the minimum height of a header, cell, row or paragraph."""
     if block.tag == name("w:p"):
-        pictures = [_size(one)[1] for one in find(block, "./w:r/w:drawing/wp:inline")]
-        return max([_LINE * (1 + len(find(block, "./w:r/w:br"))), *pictures])
+        image_heights = [
+            _drawing_size(drawing)[1] for drawing in find(block, "./w:r/w:drawing/wp:inline")
+        ]
+        return max([_MIN_LINE_HEIGHT * (1 + len(find(block, "./w:r/w:br"))), *image_heights])
     if block.tag == name("w:tr"):
-        return max(map(_height, find(block, "./w:tc")), default=0)
+        return max(map(_min_height, find(block, "./w:tc")), default=0)
     flowing = "./w:p[not(w:pPr/w:framePr)] | ./w:tbl[not(w:tblPr/w:tblpPr)]/w:tr"
-    return sum(map(_height, find(block, flowing)))
+    return sum(map(_min_height, find(block, flowing)))
 
 
-def _floats(root: Element, page: Page, line: int) -> Iterator[tuple[int, int]]:
-    """Yield the upper and lower edge of all that floats where text may come."""
+def _iter_float_extents(root: Element, page: Page, line: int) -> Iterator[tuple[int, int]]:
+    """Yield the top and bottom edge of each floating object that text could collide with."""
     for anchor in find(root, ".//wp:anchor[not(wp:wrapTopAndBottom)]"):
-        (wide, high), left = _size(anchor), _place(anchor, "H", page)
-        before = find(anchor, "ancestor::*[last() - 1]/preceding-sibling::w:p")
-        top = _place(anchor, "V", page, line=line + sum(map(_height, before)))
-        if page.left - wide < left < page.width - page.right:
-            yield top, top + high
-    for shape in find(root, _VML):
-        style = dict(one.strip().partition(":")[::2] for one in shape.get("style", "").split(";"))
+        (width, height), left = _drawing_size(anchor), _page_offset(anchor, "H", page)
+        preceding = find(anchor, "ancestor::*[last() - 1]/preceding-sibling::w:p")
+        top = _page_offset(anchor, "V", page, line=line + sum(map(_min_height, preceding)))
+        if page.left - width < left < page.width - page.right:
+            yield top, top + height
+    for shape in find(root, _VML_FLOATS):
+        style = dict(rule.strip().partition(":")[::2] for rule in shape.get("style", "").split(";"))
         origin = {"page": 0, "margin": page.top}
         top = origin.get(style.get("mso-position-vertical-relative", ""), line)
         top += measure(style.get("margin-top"))
         yield top, top + measure(style.get("height"))
-    if find(root, ".//w:framePr | .//w:tblpPr"):  # as high as what stands in them
+    if find(root, ".//w:framePr | .//w:tblpPr"):  # their height depends on their content
         yield (0, page.top) if line == page.header else (page.height - page.bottom, page.height)
 
 
 def room(header: Element, footer: Element, page: Page) -> dict[str, int]:
-    """Return how much Klubba's lines have to leave free below the header and above the footer."""
-    head_ends = page.header + _height(header)
-    foot_begins = page.height - page.footer - _height(footer)
+    """Return the space that Klubba's lines must leave below the header and above the footer."""
+    header_end = page.header + _min_height(header)
+    footer_start = page.height - page.footer - _min_height(footer)
     below, above = [0], [0]
-    for top, bottom in (*_floats(header, page, page.header), *_floats(footer, page, foot_begins)):
-        if bottom - top > page.height // 3:  # a picture of the whole paper
-            below.append(page.top - head_ends)
-            above.append(foot_begins - (page.height - page.bottom))
+    for top, bottom in (
+        *_iter_float_extents(header, page, page.header),
+        *_iter_float_extents(footer, page, footer_start),
+    ):
+        if bottom - top > page.height // 3:  # a full-page background
+            below.append(page.top - header_end)
+            above.append(footer_start - (page.height - page.bottom))
         elif bottom < page.height // 3:
-            below.append(bottom + _AIR - head_ends)
+            below.append(bottom + _FLOAT_GAP - header_end)
         elif top > page.height * 2 // 3:
-            above.append(foot_begins - top + _AIR)
+            above.append(footer_start - top + _FLOAT_GAP)
     return {"header": max(below), "footer": max(above)}

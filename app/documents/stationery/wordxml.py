@@ -1,4 +1,4 @@
-"""Small ways about the XML of a Word file: making, measuring, and whose header a page has."""
+"""WordprocessingML helpers: create elements, parse lengths, resolve headers and footers."""
 
 import re
 from collections.abc import Iterator
@@ -9,36 +9,36 @@ from docx.opc.part import XmlPart
 
 from app.documents.engine.package import NAMES, Element, find, name, parsed
 
-_DECLARED = " ".join(f'xmlns:{prefix}="{address}"' for prefix, address in NAMES.items())
-EMU = 635  # to a twip, the twentieth of a point that pages are measured in
+_XMLNS = " ".join(f'xmlns:{prefix}="{uri}"' for prefix, uri in NAMES.items())
+EMU = 635  # a twip is a twentieth of a point, the unit of page measurements
 SIDES, PAGES = ("header", "footer"), ("default", "first", "even")
 
 Stories: TypeAlias = dict[tuple[str, str], XmlPart | None]
 """The header and the footer that each kind of page shows: ``stories["header", "first"]``."""
 
-_TWIPS = {"": 1.0, "pt": 20.0, "in": 1440.0, "cm": 567.0, "mm": 56.7, "px": 15.0}
-_MEASURE = re.compile(r"\s*(-?\d{0,12}\.?\d{1,20})(pt|in|cm|mm|px|)\s*")
+_TWIPS_PER_UNIT = {"": 1.0, "pt": 20.0, "in": 1440.0, "cm": 567.0, "mm": 56.7, "px": 15.0}
+_LENGTH = re.compile(r"\s*(-?\d{0,12}\.?\d{1,20})(pt|in|cm|mm|px|)\s*")
 
 
 def made(xml: str) -> Element:
-    """Return an element from XML that names its prefixes without declaring them."""
-    return parsed(f"<all {_DECLARED}>{xml}</all>".encode())[0]
+    """Parse an XML fragment that uses the standard prefixes without declaring them."""
+    return parsed(f"<all {_XMLNS}>{xml}</all>".encode())[0]
 
 
-def measure(text: str | None, otherwise: int = 0) -> int:
-    """Return a number, and a length with a unit as twips."""
-    found = _MEASURE.fullmatch(text or "")
-    return round(float(found[1]) * _TWIPS[found[2]]) if found else otherwise
+def measure(text: str | None, default: int = 0) -> int:
+    """Parse a number. A length with a unit is converted to twips."""
+    match = _LENGTH.fullmatch(text or "")
+    return round(float(match[1]) * _TWIPS_PER_UNIT[match[2]]) if match else default
 
 
 def is_on(element: Element, path: str) -> bool:
-    """Say whether a switch such as ``w:titlePg`` is there and not turned off."""
-    found = find(element, path)
-    return bool(found) and found[0].get(name("w:val")) not in {"0", "false", "off"}
+    """True if a toggle such as ``w:titlePg`` is present and not switched off."""
+    toggles = find(element, path)
+    return bool(toggles) and toggles[0].get(name("w:val")) not in {"0", "false", "off"}
 
 
 def words(root: Element) -> str:
-    """Return the text, a line for each paragraph."""
+    """Return the text with one line per paragraph."""
     return "\n".join(
         "".join(text.text or "" for text in find(paragraph, ".//w:t"))
         for paragraph in root.iter(name("w:p"))
@@ -46,19 +46,22 @@ def words(root: Element) -> str:
 
 
 def has_even_pages(document: WordDocument) -> bool:
-    """Say whether even pages have a header and a footer of their own."""
+    """True if even pages have their own header and footer."""
     return is_on(document.settings.element, "./w:evenAndOddHeaders")
 
 
 def sections(document: WordDocument) -> Iterator[tuple[Element, Stories]]:
-    """Yield each section with what its pages show; what it lacks it has from the one before."""
-    named: Stories = {}
+    """Yield each section with its headers and footers, inheriting any that it does not define."""
+    defined: Stories = {}
     for section in document.element.sectPr_lst:
         for side in SIDES:
-            for one in find(section, f"./w:{side}Reference"):
-                part = document.part.related_parts.get(one.get(name("r:id")))
-                page = one.get(name("w:type"), "default")
-                named[side, page] = part if isinstance(part, XmlPart) else None
-        apart = {"first": is_on(section, "./w:titlePg"), "even": has_even_pages(document)}
-        shown = {page: page if apart.get(page) else "default" for page in PAGES}
-        yield section, {(s, page): named.get((s, shown[page])) for s in SIDES for page in PAGES}
+            for reference in find(section, f"./w:{side}Reference"):
+                part = document.part.related_parts.get(reference.get(name("r:id")))
+                page = reference.get(name("w:type"), "default")
+                defined[side, page] = part if isinstance(part, XmlPart) else None
+        is_distinct = {"first": is_on(section, "./w:titlePg"), "even": has_even_pages(document)}
+        effective = {page: page if is_distinct.get(page) else "default" for page in PAGES}
+        yield (
+            section,
+            {(s, page): defined.get((s, effective[page])) for s in SIDES for page in PAGES},
+        )
