@@ -44,7 +44,8 @@ def bookmarked(number: int, xml: str) -> str:
     """Bookmark a run's text as a link target for the table of contents or a note number."""
     id_attr = f'w:id="{9000 + number}"'
     start = f'<w:bookmarkStart {id_attr} w:name="{_bookmark_name(number)}"/>'
-    return f"</w:t></w:r>{start}<w:r>{KEEP}{xml}</w:t></w:r><w:bookmarkEnd {id_attr}/><w:r>{KEEP}"
+    end = f"<w:bookmarkEnd {id_attr}/>"
+    return f"</w:t></w:r>{start}<w:r>{KEEP}{xml}</w:t></w:r>{end}<w:r>{KEEP}"
 
 
 def _begin_field(code: str, attributes: str = "") -> str:
