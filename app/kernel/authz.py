@@ -1,4 +1,4 @@
-"""Deny by default: views without a permission, unchecked objects, other sites' forms."""
+"""Authorization, deny by default: view permissions, per-object checks and CSRF protection."""
 
 from collections.abc import Callable
 from enum import Enum, auto
@@ -18,41 +18,45 @@ from app.kernel.settings import settings
 
 
 class Sender(Enum):
-    """Whose page sent the request."""
+    """Which site the page that sent the request belongs to."""
 
     OURS = auto()
-    INSECURE = auto()  # ours, by http where the login's cookie needs https
+    INSECURE = auto()  # our site over http, while the session cookie requires https
     OTHERS = auto()
-    UNKNOWN = auto()  # no header tells; browsers do, other programs need not
+    UNKNOWN = auto()  # no header says; browsers send one, other clients need not
 
 
 def sender() -> Sender:
-    """Return whose page sent the request.
+    """Classify the request by ``Sec-Fetch-Site``, falling back on ``Origin`` or ``Referer``.
 
-    ``Sec-Fetch-Site`` is worked out from the address that the visitor sees, so it is right also
-    when a proxy in front does not pass that address on. Browsers leave it out on plain http.
+    The browser derives ``Sec-Fetch-Site`` from the URL that the visitor sees, so it is right even
+    behind a proxy that does not forward that URL. Browsers omit it on plain http.
     """
-    site = request.headers.get("Sec-Fetch-Site", "none")  # "none": a page that was loaded again
+    site = request.headers.get("Sec-Fetch-Site", "none")  # "none": the page was reloaded
     if site != "none":
         return Sender.OURS if site == "same-origin" else Sender.OTHERS
-    named = request.headers.get("Origin") or request.headers.get("Referer")
-    if not named:
+    source_url = request.headers.get("Origin") or request.headers.get("Referer")
+    if not source_url:
         return Sender.UNKNOWN
-    theirs = _site(named)
-    ours = [_site(settings().base_url), _site(request.host_url)]
-    if theirs is None:
+    source = _parse_origin(source_url)
+    own_origins = [_parse_origin(settings().base_url), _parse_origin(request.host_url)]
+    if source is None:
         return Sender.OTHERS
-    by_http = theirs.scheme == "http" and current_app.config["SESSION_COOKIE_SECURE"]
-    if by_http and theirs.hostname in {one.hostname for one in ours if one}:
+    is_insecure = source.scheme == "http" and current_app.config["SESSION_COOKIE_SECURE"]
+    if is_insecure and source.hostname in {own.hostname for own in own_origins if own}:
         return Sender.INSECURE
-    # A proxy may hide from us that the visitor came with https.
-    return Sender.OURS if theirs.netloc in {one.netloc for one in ours if one} else Sender.OTHERS
+    # Ignore the scheme: a proxy may hide that the visitor used https.
+    return (
+        Sender.OURS
+        if source.netloc in {own.netloc for own in own_origins if own}
+        else Sender.OTHERS
+    )
 
 
-def _site(address: str) -> SplitResult | None:
-    """Return scheme, host and port of an address; what follows may hold anything."""
-    found = origin("/".join(address.split("/", 3)[:3]))
-    return urlsplit(found) if found else None
+def _parse_origin(url: str) -> SplitResult | None:
+    """Parse the scheme, host and port of a URL, ignoring the rest, which may be malformed."""
+    normalized = origin("/".join(url.split("/", 3)[:3]))
+    return urlsplit(normalized) if normalized else None
 
 
 V = TypeVar("V", bound=Callable[..., Any])
@@ -64,25 +68,23 @@ csrf = CSRFProtect()
 
 
 class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login is not typed
-    """The signed-in person of this request, as Flask-Login wants it; the id is a session token."""
+    """Flask-Login's user object. Its id is a session token, not a person's id."""
 
     def __init__(self, token: str, actor: Actor) -> None:
         self.token = token
         self.actor = actor
 
     def get_id(self) -> str:
-        """Return the token that Flask-Login keeps in the cookie."""
         return self.token
 
 
 def current_actor() -> Actor | None:
-    """Return who is signed in, or None."""
-    user = current_user._get_current_object()  # noqa: SLF001 -- asking the proxy twice costs twice
+    user = current_user._get_current_object()  # noqa: SLF001 -- resolve the proxy only once
     return user.actor if isinstance(user, SignedIn) else None
 
 
 def acting() -> Actor:
-    """Return who is signed in, in a view whose permission demands that somebody is."""
+    """Return the signed-in actor, or abort with 401. For views that require a login."""
     actor = current_actor()
     if actor is None:
         abort(401)
@@ -90,81 +92,81 @@ def acting() -> Actor:
 
 
 def csrf_token() -> str:
-    """Return the token of this session's forms, signed once and not anew for every page."""
+    """Return the session's CSRF token, cached so that it is not signed again for every page."""
     raw = session.get("csrf_token")
-    return _signed(current_app.secret_key, raw) if raw else generate_csrf()
+    return _signed_csrf_token(current_app.secret_key, raw) if raw else generate_csrf()
 
 
 @lru_cache(maxsize=4096)
-def _signed(_secret: str | bytes | None, _raw: str) -> str:
-    g.pop("csrf_token", None)  # of a session that has been cleared
+def _signed_csrf_token(_secret: str | bytes | None, _raw: str) -> str:
+    g.pop("csrf_token", None)  # may belong to a session that has been cleared
     return cast("str", generate_csrf())
 
 
-def requires(needed: Permission) -> Callable[[V], V]:
-    """Mark a view with the permission it needs."""
+def requires(required: Permission) -> Callable[[V], V]:
+    """Declare the permission that a view needs. A view without one answers 403."""
 
-    def mark(view: V) -> V:
-        view.permission = needed  # type: ignore[attr-defined]
+    def decorator(view: V) -> V:
+        view.permission = required  # type: ignore[attr-defined]
         return view
 
-    return mark
+    return decorator
 
 
 def from_outside(view: V) -> V:
-    """Mark a view that another site's form is sent to; it must prove itself in another way."""
+    """Exempt a view from the CSRF check; it must authenticate the request in another way."""
     view.from_outside = True  # type: ignore[attr-defined]
     return view
 
 
 def nameless(view: V) -> V:
-    """Mark a view that never learns who asks: a login is neither read nor noted as used.
+    """Make a view anonymous: the login is neither read nor recorded as used.
 
-    Its forms need no CSRF token, and so no cookie, since they act in nobody's name.
+    Its forms act on nobody's behalf, so they need no CSRF token and therefore no cookie.
     """
     view.nameless = True  # type: ignore[attr-defined]
     return from_outside(view)
 
 
-def authorize(needed: Permission, obj: object) -> None:
-    """Refuse with 403 unless the signed-in person may do this to this very object."""
+def authorize(required: Permission, obj: object) -> None:
+    """Abort with 403 unless the current actor has the permission for this object."""
     g.authorized = True
-    if not needed.allows(current_actor(), obj):
+    if not required.allows(current_actor(), obj):
         abort(403)
 
 
 def way(endpoint: str, obj: object | None = None, **values: Any) -> str:
-    """Return the address of a page, or nothing for one who may not open it.
+    """Return the endpoint's URL, or "" if it does not exist or the actor may not open it.
 
-    Pages of other capabilities are known by name only; ``obj`` is what the page is about.
+    Lets a package link to another by endpoint name only. The permission is checked against ``obj``.
     """
-    needed = getattr(current_app.view_functions.get(endpoint), "permission", None)
-    if needed is None or not needed.allows(current_actor(), obj):
+    required = getattr(current_app.view_functions.get(endpoint), "permission", None)
+    if required is None or not required.allows(current_actor(), obj):
         return ""
     return url_for(endpoint, **values)
 
 
 def init_app(app: Flask) -> None:
-    """Put the gate in front of every view; a lapsed login is met before a lapsed CSRF token."""
+    """Check access before every view. An expired login is reported before a bad CSRF token."""
     app.config["WTF_CSRF_CHECK_DEFAULT"] = False
     app.config["WTF_CSRF_TIME_LIMIT"] = None
-    app.config["WTF_CSRF_SSL_STRICT"] = False  # asks for our own host, which proxies may hide
+    app.config["WTF_CSRF_SSL_STRICT"] = False  # it compares our host, which proxies may hide
     csrf.init_app(app)
-    app.before_request(_gate)
+    app.before_request(_check_access)
 
 
-def _gate() -> Response | tuple[str, int] | None:
+def _check_access() -> Response | tuple[str, int] | None:
     if request.endpoint is None or request.endpoint == "static":
         return None
     view = current_app.view_functions[request.endpoint]
-    needed = getattr(view, "permission", None)
-    if needed is None:
+    required = getattr(view, "permission", None)
+    if required is None:
         abort(403)
     if getattr(view, "nameless", False):
         g._login_user = AnonymousUserMixin()  # noqa: SLF001 -- where Flask-Login looks first
     actor = current_actor()
-    if not needed.allows(actor, None):
-        return _not_allowed(actor)
+    if not required.allows(actor, None):
+        return _deny(actor)
     if request.method not in SAFE_METHODS and not getattr(view, "from_outside", False):
         csrf.protect()
         if request.is_secure and sender() in {Sender.OTHERS, Sender.INSECURE}:
@@ -172,7 +174,7 @@ def _gate() -> Response | tuple[str, int] | None:
     return None
 
 
-def _not_allowed(actor: Actor | None) -> Response | tuple[str, int]:
+def _deny(actor: Actor | None) -> Response | tuple[str, int]:
     if actor is not None:
         abort(403)
     if request.method in {"GET", "HEAD"}:

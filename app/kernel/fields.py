@@ -1,4 +1,4 @@
-"""The fields of forms: each reads a value as people type it, and shows it again."""
+"""WTForms fields that parse values the way people type them and format them for display."""
 
 import datetime as dt
 import re
@@ -24,22 +24,22 @@ from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget, TextInput
 from app.kernel import money, reading, texts
 
 _CONTROL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff\ud800-\udfff]")
-_PICTURES = re.compile("[\u2400-\u2421]")
+_CONTROL_PICTURES = re.compile("[\u2400-\u2421]")
 LONG_TEXT = 100_000
 LONG_PASSWORD = 200  # characters; hashing more would only cost time
-_NOT_EMAIL = "Mejl kan inte skickas till den adressen. Kontrollera den."
+_INVALID_EMAIL = "Mejl kan inte skickas till den adressen. Kontrollera den."
 
 
 def clean(text: str | None) -> str | None:
-    """Return text as it is kept; a field that was not sent has none."""
+    """Normalize text for storage; None (the field was not submitted) stays None."""
     return None if text is None else texts.clean(text)
 
 
 def no_control_characters(_form: Any, field: Field) -> None:
-    """Refuse control characters, and show them as visible signs so that they can be erased."""
-    data = field.data or ""
-    visible = _CONTROL.sub(lambda m: chr(0x2400 + ord(m[0])) if ord(m[0]) < 0x20 else "␡", data)  # noqa: PLR2004
-    if visible != data or _PICTURES.search(data):
+    """Reject control characters, replacing them with visible symbols that can be deleted."""
+    text = field.data or ""
+    visible = _CONTROL.sub(lambda m: chr(0x2400 + ord(m[0])) if ord(m[0]) < 0x20 else "␡", text)  # noqa: PLR2004
+    if visible != text or _CONTROL_PICTURES.search(text):
         field.data = visible
         raise StopValidation(
             "Texten innehåller osynliga styrtecken. De visas nu som små tecken, till exempel ␇. "
@@ -47,10 +47,10 @@ def no_control_characters(_form: Any, field: Field) -> None:
         )
 
 
-class _Written(StringField):
-    """Text that is cleaned on its way in; only spaces count as nothing."""
+class _CleanedTextField(StringField):
+    """Text that is normalized on input. Whitespace alone counts as empty."""
 
-    longest: int  # characters, unless a field has a limit of its own
+    longest: int  # characters; ``limit`` overrides it
     cleaned: Callable[[str], str]
 
     def __init__(
@@ -63,30 +63,30 @@ class _Written(StringField):
         **kwargs: Any,
     ) -> None:
         limit = limit or self.longest
-        first = DataRequired(required) if required else Optional(strip_whitespace=True)
-        short = Length(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
-        rules = [no_control_characters, first, short, *validators]
-        super().__init__(label, rules, filters=[lambda text: text and self.cleaned(text)], **kwargs)
+        presence = DataRequired(required) if required else Optional(strip_whitespace=True)
+        max_length = Length(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
+        chain = [no_control_characters, presence, max_length, *validators]
+        super().__init__(label, chain, filters=[lambda text: text and self.cleaned(text)], **kwargs)
 
 
-class Text(_Written):
+class Text(_CleanedTextField):
     """One line of text."""
 
     longest, cleaned = 300, staticmethod(texts.one_line)
 
 
-class LongText(_Written, TextAreaField):
+class LongText(_CleanedTextField, TextAreaField):
     """Text of several lines."""
 
     longest, cleaned = LONG_TEXT, staticmethod(texts.clean)
 
 
 class ReleaseReason(LongText):
-    """Why something that ``kernel.finding`` has pointed out may go out all the same."""
+    """The reason for sending out something that ``sensitive`` has flagged."""
 
     def __init__(self, **kwargs: Any) -> None:
-        told = "Gäller allt som räknas upp här, och står i loggen. Lämna tomt annars."
-        super().__init__("Varför det får gå ut ändå", limit=500, description=told, **kwargs)
+        help_text = "Gäller allt som räknas upp här, och står i loggen. Lämna tomt annars."
+        super().__init__("Varför det får gå ut ändå", limit=500, description=help_text, **kwargs)
 
 
 class RunningText(LongText):
@@ -94,34 +94,36 @@ class RunningText(LongText):
 
 
 class Ticks(SelectMultipleField):
-    """Several of some choices, as checkboxes."""
+    """Multiple choice, rendered as checkboxes."""
 
     widget = ListWidget(prefix_label=False)
     option_widget = CheckboxInput()
 
 
 class OneOf(RadioField):
-    """One value of an enum, of those that have ``words``."""
+    """Radio buttons for the enum members in ``labels``."""
 
     def __init__(
-        self, label: str, words: Mapping[Any, str], required: str | None = None, **kwargs: Any
+        self, label: str, labels: Mapping[Any, str], required: str | None = None, **kwargs: Any
     ) -> None:
-        rules = [InputRequired(required)] if required else []
-        choices = {str(value): word for value, word in words.items()}
-        super().__init__(label, rules, choices=choices, coerce=type(next(iter(words))), **kwargs)
+        validators = [InputRequired(required)] if required else []
+        choices = {str(value): text for value, text in labels.items()}
+        super().__init__(
+            label, validators, choices=choices, coerce=type(next(iter(labels))), **kwargs
+        )
 
 
 class EmailAddress(Text):
-    """An e-mail address that mail can be sent to, also when it was copied with a name around it."""
+    """A deliverable e-mail address. Also accepts a pasted "Name <address>"."""
 
-    widget = TextInput()  # a native field would throw away what is around the address
+    widget = TextInput()  # type="email" would discard the text around the address
 
     def __init__(self, label: str, required: str | None = None, **kwargs: Any) -> None:
-        check = Email(message=_NOT_EMAIL, allow_smtputf8=True)
-        super().__init__(label, required, validators=[_read_address, check], **kwargs)
+        check = Email(message=_INVALID_EMAIL, allow_smtputf8=True)
+        super().__init__(label, required, validators=[_parse_email, check], **kwargs)
 
 
-def _read_address(_form: Any, field: Field) -> None:
+def _parse_email(_form: Any, field: Field) -> None:
     try:
         field.data = reading.email(field.data)
     except reading.UnreadableError as error:
@@ -129,35 +131,35 @@ def _read_address(_form: Any, field: Field) -> None:
 
 
 class Password(PasswordField):
-    """A password; it is neither shown again nor changed in any way."""
+    """A required password. It is never rendered back or normalized."""
 
     def __init__(self, label: str, required: str, **kwargs: Any) -> None:
         too_long = f"Lösenordet är för långt. Skriv högst {LONG_PASSWORD} tecken."
-        rules = [InputRequired(required), Length(max=LONG_PASSWORD, message=too_long)]
-        super().__init__(label, rules, **kwargs)
+        validators = [InputRequired(required), Length(max=LONG_PASSWORD, message=too_long)]
+        super().__init__(label, validators, **kwargs)
 
 
-class _Typed(Field):
-    """What a field is typed as: read into a value, and shown again as typed when it cannot be."""
+class _ParsedField(Field):
+    """A text input that is parsed into a value. Invalid input is shown again as typed."""
 
-    widget = TextInput()  # the native fields of browsers send nothing when they are half filled
+    widget = TextInput()  # native date and number inputs submit nothing when half filled
 
     def read(self, text: str) -> Any:
-        """Return the value; raises UnreadableError with a sentence on what to write."""
+        """Parse the input, or raise the parser's error with a message for the user."""
         raise NotImplementedError
 
     def show(self, value: Any) -> str:
-        """Return a stored value as a person would type it."""
+        """Format a value the way a user would type it."""
         return str(value)
 
     def process_formdata(self, valuelist: list[Any]) -> None:
-        """Read what was typed; nothing typed is no value."""
+        """Parse the input; blank input gives None."""
         text = str(valuelist[0]).strip() if valuelist else ""
         self.data = None
         if text:
             self.data = self.read(text)
         else:
-            self.raw_data = [""] * len(valuelist)  # or spaces would pass for what is required
+            self.raw_data = [""] * len(valuelist)  # or whitespace would satisfy InputRequired
 
     def _value(self) -> str:
         if self.raw_data:
@@ -165,54 +167,48 @@ class _Typed(Field):
         return "" if self.data is None else self.show(self.data)
 
 
-class _Plain(_Typed):
-    """Typed, and ``required`` when there is a sentence that says so."""
+class _SimpleParsedField(_ParsedField):
+    """A parsed field that is required if ``required`` gives the error message."""
 
     def __init__(self, label: str, required: str | None = None, **kwargs: Any) -> None:
         super().__init__(label, [InputRequired(required) if required else Optional()], **kwargs)
 
 
-class Day(_Plain):
+class Day(_SimpleParsedField):
     """A date."""
 
     def read(self, text: str) -> dt.date:
-        """Read the date, or say what is wrong with it."""
         return reading.day(text)
 
 
-class Clock(_Plain):
+class Clock(_SimpleParsedField):
     """A time of day."""
 
     def read(self, text: str) -> dt.time:
-        """Read the time, or say how to write it."""
         return reading.clock(text)
 
     def show(self, value: dt.time) -> str:
-        """Write "09.00"."""
         return value.strftime("%H.%M")
 
 
-class Money(_Typed):
+class Money(_ParsedField):
     """An amount in kronor; ``data`` is whole öre."""
 
     data: int | None
 
     def read(self, text: str) -> int:
-        """Read the amount as öre."""
         return reading.ore(text)
 
     def show(self, value: int) -> str:
-        """Write the amount with spaces."""
         return money.kronor(value, unit=False)
 
 
-class Whole(_Typed):
+class Whole(_ParsedField):
     """A whole number."""
 
     data: int | None
 
     def read(self, text: str) -> int:
-        """Read the number, or say what to write."""
         return reading.whole(text)
 
 
@@ -223,40 +219,43 @@ class Version(Field):
     data: int | None
 
     def process_formdata(self, valuelist: list[Any]) -> None:
-        """Read the number; a missing or broken one counts as the oldest."""
+        """Parse the number. A missing or malformed one becomes 0, which is always stale."""
         number = str(valuelist[0] if valuelist else "").partition(" ")[0]
         self.data = int(number) if re.fullmatch(r"[0-9]{1,18}", number) else 0
 
     def _value(self) -> str:
-        """Write the number."""
         return str(self.data or 0)
 
 
 def chosen_id(value: Any) -> int:
-    """Read the chosen id; a broken one counts as nothing chosen."""
+    """Coerce a select value to an id. A malformed one becomes 0, meaning no choice."""
     return int(value) if re.fullmatch(r"[0-9]{1,9}", str(value)) else 0
 
 
 def in_words(field: Field, value: Any) -> str:
-    """Return a value as a field would show it; of a list, one row on each line."""
+    """Format a value as the field would display it; a list gets one line per row."""
     if isinstance(field, FieldList):
         rows = (in_words(first, row) for first in field.entries[:1] for row in value or ())
         return "\n".join(filter(None, rows))
     if isinstance(field, FormField):
-        return _row_in_words(field, value)
+        return _format_row(field, value)
     if isinstance(field, BooleanField):
         return "Ja" if value else "Nej"
     if isinstance(field, SelectFieldBase) and value:
         chosen = set(map(str, value if isinstance(value, list | tuple) else [value]))
-        return ", ".join(str(one[1]) for one in field.iter_choices() if str(one[0]) in chosen)
-    if isinstance(field, _Typed) and value is not None:
+        return ", ".join(
+            str(choice[1]) for choice in field.iter_choices() if str(choice[0]) in chosen
+        )
+    if isinstance(field, _ParsedField) and value is not None:
         return field.show(value)
     return str(value or "")
 
 
-def _row_in_words(row: Any, values: Mapping[str, Any]) -> str:
-    """Return the cells that hold something; a row where a list is all that does is empty."""
-    cells = [(one, values[one.short_name]) for one in row if values.get(one.short_name)]
-    if all(isinstance(one, SelectField) for one, _ in cells):
+def _format_row(row: Any, values: Mapping[str, Any]) -> str:
+    """Join the non-empty cells. A row with values only in its selects counts as empty."""
+    cells = [(cell, values[cell.short_name]) for cell in row if values.get(cell.short_name)]
+    if all(isinstance(cell, SelectField) for cell, _ in cells):
         return ""
-    return ", ".join(one.label.text if own is True else in_words(one, own) for one, own in cells)
+    return ", ".join(
+        cell.label.text if value is True else in_words(cell, value) for cell, value in cells
+    )

@@ -1,4 +1,4 @@
-"""The doors of the site: what each leads to, and what a page shows of them."""
+"""The navigation menu: top-level sections ("doors") and their pages ("places")."""
 
 from dataclasses import dataclass
 from functools import cache, lru_cache
@@ -12,23 +12,25 @@ from app.kernel.authz import current_actor
 
 @dataclass(frozen=True, slots=True)
 class MenuPlace:
-    """A page that a door leads to; shown to those who may see something behind it."""
+    """A page in a menu section, shown to those who have its permission."""
 
     door: str
     order: int
     label: str
     endpoint: str
     permission: Permission
-    lists: tuple[str, ...]  # the endpoints that show the door's row of places
-    covers: tuple[str, ...]  # the endpoints, or beginnings of them, that lie behind it
+    lists: tuple[str, ...]  # endpoints that show the section's submenu
+    covers: tuple[str, ...]  # endpoints, or endpoint prefixes, that highlight this item
 
     def covered(self, endpoint: str) -> int:
-        """Return how closely it covers an endpoint: the longest beginning, 0 for none."""
-        return max((len(one) for one in self.covers if endpoint.startswith(one)), default=0)
+        """Return the length of the longest prefix that matches the endpoint, or 0."""
+        return max(
+            (len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0
+        )
 
 
 class MenuLink(NamedTuple):
-    """A door or a place as a page shows it."""
+    """A section or an item, ready to render."""
 
     label: str
     href: str
@@ -36,21 +38,21 @@ class MenuLink(NamedTuple):
 
 
 class Menu(NamedTuple):
-    """The doors that somebody sees, the places behind the present one, and what is one's own."""
+    """One user's menu: the sections, the current section's submenu and the user menu."""
 
     doors: tuple[MenuLink, ...]
-    places: tuple[MenuLink, ...]  # only on the lists themselves
+    places: tuple[MenuLink, ...]  # empty except on an item's own list pages
     own: tuple[MenuLink, ...]
 
 
 DOORS = ("Översikt", "Möten", "Insatser", "Ekonomi", "Året", "Diarium")
-OWN = "Under namnet"  # what one reaches by one's own initials
+OWN = "Under namnet"  # opened from the user's initials
 PUBLIC_PAGES = "Publika sidor"
 
 
 def add_place(
     app: Flask,
-    door: str,
+    section: str,
     label: str,
     endpoint: str,
     *,
@@ -59,59 +61,62 @@ def add_place(
     lists: tuple[str, ...] = (),
     covers: tuple[str, ...] = (),
 ) -> None:
-    """Put a page behind a door; the first that somebody may see is where the door leads.
+    """Add a page to a menu section. The section links to the first page that the user may see.
 
-    ``lists`` are further endpoints of the same page, of other years say, and ``covers`` the
-    endpoints that lie behind it, or beginnings of them.
+    ``lists`` are further endpoints of the same page, such as for other years. ``covers`` are the
+    endpoints, or endpoint prefixes, below it.
     """
     lists = (endpoint, *lists)
-    place = MenuPlace(door, order, label, endpoint, needed, lists, (*lists, *covers))
-    places: list[MenuPlace] = app.extensions.setdefault("menu", [])
-    places.append(place)
-    places.sort(key=lambda one: one.order)
+    item = MenuPlace(section, order, label, endpoint, needed, lists, (*lists, *covers))
+    items: list[MenuPlace] = app.extensions.setdefault("menu", [])
+    items.append(item)
+    items.sort(key=lambda entry: entry.order)
 
 
 def init_app(app: Flask) -> None:
-    """Let every template name the menu."""
+    """Register the template globals ``menu`` and ``public_menu``."""
 
     @cache
     def href(endpoint: str) -> str:
         return url_for(endpoint)
 
     @lru_cache(maxsize=1024)
-    def menu_of(actor: Actor | None, endpoint: str) -> Menu:
-        seen = [one for one in app.extensions.get("menu", []) if one.permission.allows(actor)]
-        closest = max(seen, key=lambda one: one.covered(endpoint), default=None)
-        here = closest if closest and closest.covered(endpoint) else None
-        behind = {
-            door: tuple(
-                MenuLink(one.label, href(one.endpoint), one is here)
-                for one in seen
-                if one.door == door
+    def build_menu(actor: Actor | None, endpoint: str) -> Menu:
+        visible = [
+            entry for entry in app.extensions.get("menu", []) if entry.permission.allows(actor)
+        ]
+        best_match = max(visible, key=lambda entry: entry.covered(endpoint), default=None)
+        current = best_match if best_match and best_match.covered(endpoint) else None
+        by_section = {
+            section: tuple(
+                MenuLink(entry.label, href(entry.endpoint), entry is current)
+                for entry in visible
+                if entry.door == section
             )
-            for door in (*DOORS, OWN)
+            for section in (*DOORS, OWN)
         }
-        own = behind.pop(OWN)
-        doors = tuple(
-            MenuLink(door, places[0].href, any(one.current for one in places))
-            for door, places in behind.items()
-            if places
+        user_links = by_section.pop(OWN)
+        sections = tuple(
+            MenuLink(section, links[0].href, any(entry.current for entry in links))
+            for section, links in by_section.items()
+            if links
         )
-        places = behind.get(here.door, ()) if here and endpoint in here.lists else ()
-        return Menu(doors, places if len(places) > 1 else (), own)
+        links = by_section.get(current.door, ()) if current and endpoint in current.lists else ()
+        return Menu(sections, links if len(links) > 1 else (), user_links)
 
     def menu() -> Menu:
-        return menu_of(current_actor(), request.endpoint or "")
+        return build_menu(current_actor(), request.endpoint or "")
 
     @lru_cache(maxsize=1024)
-    def public_menu_at(endpoint: str) -> Menu:
-        places = [one for one in app.extensions.get("menu", []) if one.door == PUBLIC_PAGES]
+    def build_public_menu(endpoint: str) -> Menu:
+        entries = [entry for entry in app.extensions.get("menu", []) if entry.door == PUBLIC_PAGES]
         links = (
-            MenuLink(one.label, href(one.endpoint), one.covered(endpoint) > 0) for one in places
+            MenuLink(entry.label, href(entry.endpoint), entry.covered(endpoint) > 0)
+            for entry in entries
         )
         return Menu(tuple(links), (), ())
 
     def public_menu() -> Menu:
-        return public_menu_at(request.endpoint or "")
+        return build_public_menu(request.endpoint or "")
 
     app.jinja_env.globals.update(menu=menu, public_menu=public_menu)

@@ -1,7 +1,7 @@
-"""Who changed which field: a page carries a mark of each value that it began from (ADR 50).
+"""Three-way merge of forms: a page carries a hash of each value it started from (ADR 50).
 
-What is compared is a part: a field, or a cell of a list whose rows have stayed where they
-were. The mark of a list is those of its cells, and the mark of ticks those of what is ticked.
+The unit of comparison is a "part": a field, or one cell of a list whose rows have not moved. A
+list's hash is made of its cells' hashes, and a checkbox group's of those of the checked values.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -13,89 +13,94 @@ from wtforms.widgets import HiddenInput
 from app.kernel.editing import mark
 from app.kernel.partly import every
 
-Marks = dict[str, str]  # by the names of the fields, or of the parts; empty for nothing
-Table = list[list[str]]  # the marks of a list's cells, row by row
+Marks = dict[str, str]  # by field or part name; "" for an empty value
+Table = list[list[str]]  # the hashes of a list's cells, row by row
 
 
 class Held:
-    """What the fields that people see hold just now."""
+    """The hashes of a form's visible fields at one point in time."""
 
     def __init__(self, form: Iterable[Any]) -> None:
-        self.fields = {one.name: one for one in form if not _hidden(one)}
-        self.marks: Marks = {name: _mark(one) for name, one in self.fields.items()}
-        self.rows = {name: _rows(one) for name, one in self.fields.items()}
+        self.fields = {field.name: field for field in form if not _is_hidden(field)}
+        self.marks: Marks = {name: _hash_field(field) for name, field in self.fields.items()}
+        self.rows = {name: _filled_rows(field) for name, field in self.fields.items()}
 
 
 class Sides:
-    """The marks of a form's parts: as its page began, as sent, and as stored."""
+    """The hashes of a form's parts: when the page was rendered, as submitted, and as stored."""
 
     def __init__(
-        self, began: Marks, sent: Held, stored: Held, together: tuple[str, ...] = ()
+        self, base: Marks, submitted: Held, stored: Held, linked_prefixes: tuple[str, ...] = ()
     ) -> None:
-        self._together = [name for name in sent.fields if name.startswith(together)]
-        self.parts: dict[str, Any] = dict(sent.fields)
-        self.began: Marks = dict(began)
-        self.sent: Marks = dict(sent.marks)
+        self._linked = [name for name in submitted.fields if name.startswith(linked_prefixes)]
+        self.parts: dict[str, Any] = dict(submitted.fields)
+        self.began: Marks = dict(base)
+        self.sent: Marks = dict(submitted.marks)
         self.stored: Marks = dict(stored.marks)
-        self._cells: dict[str, list[list[str]]] = {}  # of the lists that are parted
-        for name, rows in sent.rows.items():
+        self._cells: dict[str, list[list[str]]] = {}  # cell names of the lists that were split
+        for name, rows in submitted.rows.items():
             if rows and name in self.disputed and self._has_same_rows(name, rows):
-                self._part(name, rows, stored.rows[name])
+                self._split_into_cells(name, rows, stored.rows[name])
 
     def _tables(self, name: str) -> list[Table]:
-        return [_table(side[name]) for side in (self.began, self.sent, self.stored)]
+        return [_split_table(side[name]) for side in (self.began, self.sent, self.stored)]
 
     def _has_same_rows(self, name: str, rows: list[list[Any]]) -> bool:
-        """Say whether no row has been removed or moved, and only one has added rows, at the end."""
+        """Tell whether no row was removed or moved, and at most one side appended rows."""
         field, tables = self.parts[name], self._tables(name)
-        began, *since = map(len, tables)
-        grows = isinstance(field, FieldList) and not (field.max_entries or has_ids(field))
-        if began != min(since) or (began != max(since) and not grows):
+        base_count, *later_counts = map(len, tables)
+        can_grow = isinstance(field, FieldList) and not (field.max_entries or has_ids(field))
+        if base_count != min(later_counts) or (base_count != max(later_counts) and not can_grow):
             return False
-        if {len(row) for row in _flat(tables)} != {len(rows[0])}:
+        if {len(row) for row in _flatten(tables)} != {len(rows[0])}:
             return False
-        first, *later = _padded(tables)
-        return not any(_moved(rows[0], first, table) for table in later)
+        first, *later = _pad_tables(tables)
+        return not any(_has_moved_rows(rows[0], first, table) for table in later)
 
-    def _part(self, name: str, rows: list[list[Any]], stored: list[list[Any]]) -> None:
-        field, tables = self.parts.pop(name), _padded(self._tables(name))
+    def _split_into_cells(self, name: str, rows: list[list[Any]], stored: list[list[Any]]) -> None:
+        """Replace a list by its cells, so that they are merged one by one."""
+        field, tables = self.parts.pop(name), _pad_tables(self._tables(name))
         rows = [*rows, *(_cells(field.append_entry()) for _ in stored[len(rows) :])]
-        self._cells[name] = [[one.name for one in row] for row in rows]
-        self.parts |= {one.name: one for one in _flat(rows)}
-        for one, theirs in zip(_flat(rows), _flat(stored), strict=False):
-            one.object_data = theirs.object_data
+        self._cells[name] = [[cell.name for cell in row] for row in rows]
+        self.parts |= {cell.name: cell for cell in _flatten(rows)}
+        for cell, stored_cell in zip(_flatten(rows), _flatten(stored), strict=False):
+            cell.object_data = stored_cell.object_data
         for side, table in zip((self.began, self.sent, self.stored), tables, strict=True):
             del side[name]
-            side.update(zip(_flat(self._cells[name]), _flat(table), strict=True))
+            side.update(zip(_flatten(self._cells[name]), _flatten(table), strict=True))
 
     @property
     def theirs(self) -> set[str]:
-        """The parts where what somebody else has saved is to be taken."""
-        return {name for name in self._saved_since if self._goes_with_theirs(name)}
+        """The parts that take the value another user has saved."""
+        return {name for name in self._changed_by_others if self._can_take_theirs(name)}
 
     @property
     def mine(self) -> set[str]:
-        """The parts where the sender has changed something that nobody disputes."""
-        same = {name for name, one in self.sent.items() if one in self._known(name)}
-        return self.sent.keys() - same - self.disputed
+        """The parts that this user changed without conflict."""
+        unchanged = {
+            name for name, digest in self.sent.items() if digest in self._known_hashes(name)
+        }
+        return self.sent.keys() - unchanged - self.disputed
 
     @property
     def disputed(self) -> set[str]:
-        """The parts that both have changed, and not to the same."""
-        return self._saved_since - self.theirs
+        """The parts that both sides changed, to different values."""
+        return self._changed_by_others - self.theirs
 
     @property
-    def _saved_since(self) -> set[str]:
+    def _changed_by_others(self) -> set[str]:
         stored = self.stored.items()
-        return {name for name, one in stored if one not in {self.began[name], self.sent[name]}}
+        return {
+            name for name, digest in stored if digest not in {self.began[name], self.sent[name]}
+        }
 
-    def _known(self, name: str) -> set[str]:
+    def _known_hashes(self, name: str) -> set[str]:
         return {self.began[name], self.stored[name]}
 
-    def _goes_with_theirs(self, name: str) -> bool:
-        """Say whether the sender left a part untouched, or changed other ticks in it."""
-        if name in self._together:
-            return all(self.sent[one] == self.began[one] for one in self._together)
+    def _can_take_theirs(self, name: str) -> bool:
+        """Tell whether this user left the part alone, or only toggled other checkboxes in it."""
+        if name in self._linked:
+            return all(self.sent[linked] == self.began[linked] for linked in self._linked)
         if isinstance(self.parts[name], SelectMultipleField):
             return self._toggled(name, self.sent).isdisjoint(self._toggled(name, self.stored))
         return self.sent[name] == self.began[name]
@@ -104,136 +109,139 @@ class Sides:
         return (set(self.began[name].split("+")) ^ set(side[name].split("+"))) - {""}
 
     def take_other_rows(self) -> None:
-        """Give the disputed lists of people or things their stored rows, which are others now."""
+        """Reset conflicting lists with row ids to the stored rows, which may be other ones now."""
         for field in (self.parts[name] for name in self.disputed):
             if has_ids(field):
-                _take(field, field.object_data)
+                _set_value(field, field.object_data)
 
     def take_theirs(self) -> None:
-        """Give the fields what somebody else has saved, as if that had been sent."""
+        """Put the other user's changes into the fields, as if they had been submitted."""
         for name in self.theirs:
             field = self.parts[name]
             value = stored = field.object_data
             if self.sent[name] != self.began[name]:
-                mine = self._toggled(name, self.sent)
-                value = [one for one in stored or () if _short(str(one)) not in mine]
-                value += [one for one in field.data or () if _short(str(one)) in mine]
-            _take(field, value)
+                my_toggles = self._toggled(name, self.sent)
+                value = [choice for choice in stored or () if _hash(str(choice)) not in my_toggles]
+                value += [choice for choice in field.data or () if _hash(str(choice)) in my_toggles]
+            _set_value(field, value)
             field.object_data = stored
 
     def having_seen(self, names: Iterable[str]) -> Marks:
-        """Return what a page begins from that shows what is stored in these parts."""
+        """Return the base hashes for a page that shows the stored values of these parts."""
         return self.whole(self.began | {name: self.stored[name] for name in names})
 
     def giving_way(self) -> Marks:
-        """Return what a page begins from that counts the disputed parts as untouched."""
+        """Return base hashes that make the conflicting parts look untouched, so theirs win."""
         return self.whole(self.began | {name: self.sent[name] for name in self.disputed})
 
     def whole(self, parts: Marks) -> Marks:
-        """Return the marks of parts as those of their fields."""
-        found = dict(parts)
+        """Combine per-part hashes into per-field hashes."""
+        hashes = dict(parts)
         for name, rows in self._cells.items():
-            found[name] = _joined(filter(any, ([found.pop(one) for one in row] for row in rows)))
-        return found
+            hashes[name] = _join_table(
+                filter(any, ([hashes.pop(cell) for cell in row] for row in rows))
+            )
+        return hashes
 
 
-def _hidden(field: Any) -> bool:
+def _is_hidden(field: Any) -> bool:
     return isinstance(field.widget, HiddenInput)
 
 
 def has_ids(field: Any) -> bool:
-    """Say whether the rows of a list are of people or things that the page knows by their ids."""
-    return any(map(_hidden, _flat(_rows(field))))
+    """Tell whether a list's rows are identified by hidden id fields."""
+    return any(map(_is_hidden, _flatten(_filled_rows(field))))
 
 
-def _short(value: object) -> str:
+def _hash(value: object) -> str:
     return f"{mark(value):x}"
 
 
-def _mark(field: Any) -> str:
-    """Return a mark that is the same whether the value was stored or sent back."""
+def _hash_field(field: Any) -> str:
+    """Hash a field's value, with the same result whether it was stored or submitted."""
     if isinstance(field, FieldList | FormField):
-        return _joined(map(_mark, row) for row in _rows(field))
+        return _join_table(map(_hash_field, row) for row in _filled_rows(field))
     if field.process_errors and field.raw_data:
-        return _short(field.raw_data)
+        return _hash(field.raw_data)
     if isinstance(field.data, list | tuple | set):
-        return "+".join(sorted(_short(str(one)) for one in field.data))
-    nothing = ("", "0") if isinstance(field, SelectFieldBase) else ("",)
-    unticked = isinstance(field, BooleanField) and not field.data
-    empty = unticked or field.data is None or str(field.data) in nothing
-    return "" if empty else _short(str(field.data))
+        return "+".join(sorted(_hash(str(choice)) for choice in field.data))
+    empty_values = ("", "0") if isinstance(field, SelectFieldBase) else ("",)
+    is_unchecked = isinstance(field, BooleanField) and not field.data
+    is_empty = is_unchecked or field.data is None or str(field.data) in empty_values
+    return "" if is_empty else _hash(str(field.data))
 
 
-def _rows(field: Any) -> list[list[Any]]:
-    """Return the cells of each row that holds something; its lists show a choice anyhow."""
+def _filled_rows(field: Any) -> list[list[Any]]:
+    """Return the cells of each non-empty row. Selects do not count: they always have a value."""
     if not isinstance(field, FieldList | FormField):
         return []
     rows = []
     for entry in field if isinstance(field, FieldList) else [field]:
         cells = _cells(entry)
-        typed = [one for one in cells if not isinstance(one, SelectFieldBase)]
-        if any(map(_mark, typed or cells)):
+        typed = [cell for cell in cells if not isinstance(cell, SelectFieldBase)]
+        if any(map(_hash_field, typed or cells)):
             rows.append(cells)
     return rows
 
 
 def _cells(row: Any) -> list[Any]:
-    return [one for _, one in every([row]) if not isinstance(one, FieldList | FormField)]
+    return [field for _, field in every([row]) if not isinstance(field, FieldList | FormField)]
 
 
-def _padded(tables: list[Table]) -> list[Table]:
-    """Return the tables with empty rows at their ends, so that all are as long."""
+def _pad_tables(tables: list[Table]) -> list[Table]:
+    """Pad the tables with empty rows to the same length."""
     longest = max(tables, key=len)
     return [table + [[""] * len(row) for row in longest[len(table) :]] for table in tables]
 
 
-def _joined(rows: Iterable[Iterable[str]]) -> str:
+def _join_table(rows: Iterable[Iterable[str]]) -> str:
     return "/".join(",".join(row) for row in rows)
 
 
-def _table(marks: str) -> Table:
-    return [row.split(",") for row in marks.split("/") if marks]
+def _split_table(hashes: str) -> Table:
+    return [row.split(",") for row in hashes.split("/") if hashes]
 
 
-def _flat(rows: Iterable[Iterable[Any]]) -> Iterator[Any]:
-    return (one for row in rows for one in row)
+def _flatten(rows: Iterable[Iterable[Any]]) -> Iterator[Any]:
+    return (element for row in rows for element in row)
 
 
-def _moved(columns: list[Any], began: Table, now: Table) -> bool:
-    """Say whether a row may be another one now: it has another's id, or what another one held."""
+def _has_moved_rows(columns: list[Any], base: Table, current: Table) -> bool:
+    """Tell whether rows may have moved: an id changed, or a value turned up in another row."""
     changed = [
         (column, cell, old, new)
-        for row in zip(began, now, strict=True)
+        for row in zip(base, current, strict=True)
         for column, (cell, old, new) in enumerate(zip(columns, *row, strict=True))
         if old != new
     ]
-    if any(map(_hidden, columns)):
-        return any(_hidden(cell) for _, cell, _, _ in changed)
-    left = {(column, old) for column, _, old, _ in changed if old}
-    return any((column, new) in left for column, _, _, new in changed)
+    if any(map(_is_hidden, columns)):
+        return any(_is_hidden(cell) for _, cell, _, _ in changed)
+    replaced = {(column, old) for column, _, old, _ in changed if old}
+    return any((column, new) in replaced for column, _, _, new in changed)
 
 
-def _take(field: Any, value: object) -> None:
+def _set_value(field: Any, value: object) -> None:
+    """Set a field's value, and its raw data as if that value had been submitted."""
     field.process(None, value)
-    for _, one in every([field]):
-        if isinstance(one, SelectFieldBase):
-            chosen = one.data if isinstance(one.data, list) else [one.data]
-            one.raw_data = [str(choice) for choice in chosen if choice is not None]
-        elif not isinstance(one, FieldList | FormField):
-            one.raw_data = None  # or the text that was sent is what it shows
-            one.raw_data = [one._value()]  # noqa: SLF001 -- what WTForms calls it
+    for _, subfield in every([field]):
+        if isinstance(subfield, SelectFieldBase):
+            chosen = subfield.data if isinstance(subfield.data, list) else [subfield.data]
+            subfield.raw_data = [str(choice) for choice in chosen if choice is not None]
+        elif not isinstance(subfield, FieldList | FormField):
+            subfield.raw_data = None  # or _value() returns the submitted text
+            subfield.raw_data = [subfield._value()]  # noqa: SLF001 -- WTForms' own name
 
 
-def packed(found: Mapping[str, str]) -> str:
-    """Return marks as a page carries them, each after a mark of its field's name."""
-    return ".".join(f"{_short(name)}:{one}" for name, one in found.items())
+def packed(hashes: Mapping[str, str]) -> str:
+    """Serialize hashes for the hidden version field, keyed by a hash of each field name."""
+    return ".".join(f"{_hash(name)}:{digest}" for name, digest in hashes.items())
 
 
 def unpacked(text: str, names: Iterable[str]) -> Marks | None:
-    """Return the marks that a page carried; None when it had a field that is gone.
+    """Parse the output of ``serialize``; None if it names a field that no longer exists.
 
-    A field that has come since was empty on that page.
+    A field that was added since then counts as empty.
     """
-    carried = dict(one.partition(":")[::2] for one in text.split("."))
-    found = {name: carried.pop(_short(name), "") for name in names}
-    return None if carried else found
+    by_name_hash = dict(pair.partition(":")[::2] for pair in text.split("."))
+    hashes = {name: by_name_hash.pop(_hash(name), "") for name in names}
+    return None if by_name_hash else hashes

@@ -1,7 +1,7 @@
-"""The public address of an installation that was never told it: the one where its office works.
+"""Detects the public base URL from the office's requests when KLUBBA_URL is not set.
 
-Release 1 started without KLUBBA_URL, and its letters then led to the reader's own machine. The
-address is kept beside the stored files, where the worker finds it too.
+Release 1 could run without KLUBBA_URL, and links in its e-mails then pointed at localhost. The
+detected URL is saved next to the file storage, where the worker can read it too.
 """
 
 import logging
@@ -22,53 +22,53 @@ from app.kernel.settings import settings
 
 log = logging.getLogger(__name__)
 
-_NAME = "public-address"
+_FILENAME = "public-address"
 
 
 def heed_flask_run(env: MutableMapping[str, str]) -> None:
-    """Let links lead to the port that ``flask run`` was given, unless an address is configured."""
-    running = click.get_current_context(silent=True)
-    if running is not None and running.command is run_command:
-        env["PORT"] = str(running.params["port"])
+    """Make links use the port given to ``flask run``, unless a base URL is configured."""
+    context = click.get_current_context(silent=True)
+    if context is not None and context.command is run_command:
+        env["PORT"] = str(context.params["port"])
 
 
 def init_app(app: Flask) -> None:
-    """Find out the address, unless it is configured or the program runs for a developer."""
-    given: Settings = app.extensions["settings"]
-    if not given.production or given.given is None or "KLUBBA_URL" in given.given:
+    """Enable detection, but only in production and without KLUBBA_URL."""
+    config: Settings = app.extensions["settings"]
+    if not config.production or config.given is None or "KLUBBA_URL" in config.given:
         return
     app.extensions["unknown_address"] = True
     with app.app_context():
         recall()
     app.before_request(recall)
-    app.after_request(_learn)
+    app.after_request(_save_origin)
     worker.long_work.subscribe(recall)
 
 
 def recall() -> None:
-    """Use what has been learnt; until then links hold no host rather than a wrong one."""
+    """Load the saved URL into the settings. Until there is one, links have no host at all."""
     if not current_app.extensions.get("unknown_address"):
         return
     try:
-        known = environment.origin(_file().read_text("utf-8"))
+        saved_url = environment.origin(_saved_url_path().read_text("utf-8"))
     except OSError:
-        known = ""
-    if settings().base_url != known:
-        current_app.extensions["settings"] = replace(settings(), base_url=known)
+        saved_url = ""
+    if settings().base_url != saved_url:
+        current_app.extensions["settings"] = replace(settings(), base_url=saved_url)
 
 
-def _file() -> Path:
-    return settings().storage_dir.parent / _NAME
+def _saved_url_path() -> Path:
+    return settings().storage_dir.parent / _FILENAME
 
 
-def _learn(response: Response) -> Response:
-    """Keep the address that the browser of somebody at the office says that it is at."""
+def _save_origin(response: Response) -> Response:
+    """Save the ``Origin`` of a verified same-origin https POST by an office user."""
     if g.get("csrf_valid") and request.headers.get("Sec-Fetch-Site") == "same-origin":
-        seen = environment.origin(request.headers.get("Origin", ""))
-        public = seen.startswith("https:") and not environment.is_local(seen)
-        if public and seen != settings().base_url and office(current_actor(), None):
+        origin = environment.origin(request.headers.get("Origin", ""))
+        is_public = origin.startswith("https:") and not environment.is_local(origin)
+        if is_public and origin != settings().base_url and office(current_actor(), None):
             try:
-                storage.write_file(_file(), seen.encode())
+                storage.write_file(_saved_url_path(), origin.encode())
             except OSError as error:
                 log.warning("Den publika adressen gick inte att spara: %s", error)
     return response

@@ -1,4 +1,4 @@
-"""What every page has: Swedish dates and money, versioned assets."""
+"""Jinja setup: Swedish date and money filters, template globals and versioned static assets."""
 
 import hashlib
 import re
@@ -18,48 +18,48 @@ from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
 from app.kernel.words import capfirst, day_words
 
-# Markup and what is typed or chosen are passed over; the group is a date in text.
+# Skips tags and the contents of textarea and select; group 1 is a date in running text.
 _DATE = re.compile(
     r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL
 )
 
 
 association_of_page: Hook[[], Any] = Hook("ui.association")
-"""Answers with the association that the page header names; subscribed by ``association``."""
+"""Returns the association shown in the page header; ``association`` subscribes."""
 
 
-def _named(value: date | datetime, pattern: str) -> str:
-    """Write a day, and which of its meetings is meant when it is not the first."""
-    return day_words(_day(value), pattern) + occasion.number_in_day(value)
+def _format_day(value: date | datetime, pattern: str) -> str:
+    """Format a date, adding the meeting's number if it is not the first of that day."""
+    return day_words(_to_date(value), pattern) + occasion.number_in_day(value)
 
 
 def swedish_date(value: date | datetime | None) -> str:
-    """Write "fredag 24 februari 2017"."""
-    return _named(value, "EEEE d MMMM y") if value else "—"
+    """Format as "fredag 24 februari 2017"."""
+    return _format_day(value, "EEEE d MMMM y") if value else "—"
 
 
 def long_date(value: date | datetime | None) -> str:
-    """Write "24 februari 2017", for running text."""
-    return _named(value, "d MMMM y") if value else "—"
+    """Format as "24 februari 2017", for running text."""
+    return _format_day(value, "d MMMM y") if value else "—"
 
 
 def short_date(value: date | datetime | None) -> str:
-    """Write "fre 24 feb 2017"."""
-    return _named(value, "EEE d MMM y").replace(".", "") if value else "—"
+    """Format as "fre 24 feb 2017"."""
+    return _format_day(value, "EEE d MMM y").replace(".", "") if value else "—"
 
 
 def day_and_month(value: date | None) -> str:
-    """Write "24 feb", for the steps of something; nothing when there is no day."""
+    """Format as "24 feb", for steppers. None gives "", not a dash."""
     return day_words(value, "d MMM").replace(".", "") if value else ""
 
 
 def iso(value: date | datetime | None) -> str:
-    """Write "2017-02-24"."""
-    return _day(value).isoformat() if value else "—"
+    """Format as "2017-02-24"."""
+    return _to_date(value).isoformat() if value else "—"
 
 
 def clock_time(value: time | datetime | None) -> str:
-    """Write "09.00"."""
+    """Format as "09.00"; a datetime is converted to Stockholm time."""
     if value is None:
         return "—"
     local = value.astimezone(clock.STOCKHOLM).time() if isinstance(value, datetime) else value
@@ -67,43 +67,43 @@ def clock_time(value: time | datetime | None) -> str:
 
 
 def moment(value: datetime | None) -> str:
-    """Write "fre 24 feb 2017 kl. 14.02"."""
+    """Format as "fre 24 feb 2017 kl. 14.02"."""
     return f"{short_date(value)} kl. {clock_time(value)}" if value else "—"
 
 
 def lines(text: str | None) -> Markup:
-    """Write lines of plain text, an address for instance, with breaks between them."""
+    """Escape plain text, such as an address, and join its lines with ``<br>``."""
     return Markup("<br>").join((text or "").splitlines())
 
 
 def whole_dates(text: object) -> Markup:
-    """Keep each "2017-02-24" on one line: a browser breaks lines at hyphens."""
-    if "-" not in (safe := escape(text)):
-        return safe
-    kept = _DATE.sub(lambda m: f'<span class="nowrap">{m[1]}</span>' if m[1] else m[0], safe)
-    return Markup(kept)  # noqa: S704 -- escaped above
+    """Keep each "2017-02-24" on one line; browsers otherwise break at the hyphens."""
+    if "-" not in (escaped := escape(text)):
+        return escaped
+    html = _DATE.sub(lambda m: f'<span class="nowrap">{m[1]}</span>' if m[1] else m[0], escaped)
+    return Markup(html)  # noqa: S704 -- escaped above
 
 
 def events(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
-    """Return log rows as the component ``event_list`` wants them, with the texts they replaced."""
+    """Convert audit log entries for the ``event_list`` macro, with the texts they replaced."""
     return [
         {
-            "when": moment(e.at),
-            "iso": e.at.isoformat(),
-            "who": e.actor_name,
-            "text": e.sentence,
-            "replaced": e.details.get("replaced", ()),
+            "when": moment(entry.at),
+            "iso": entry.at.isoformat(),
+            "who": entry.actor_name,
+            "text": entry.sentence,
+            "replaced": entry.details.get("replaced", ()),
         }
-        for e in entries
+        for entry in entries
     ]
 
 
-def _day(value: date | datetime) -> date:
+def _to_date(value: date | datetime) -> date:
     return clock.day_of(value) if isinstance(value, datetime) else value
 
 
 def short_name(association: str) -> str:
-    """Write an association as people call it: "Samordningsförbundet Älvbygden" is "Älvbygden"."""
+    """Shorten an association's name: "Samordningsförbundet Älvbygden" becomes "Älvbygden"."""
     return re.sub(r"^Samordningsförbundet (i )?(?=\S)", "", association)
 
 
@@ -124,25 +124,25 @@ FILTERS: dict[str, Callable[..., Any]] = {
 }
 
 
-def part(name: str, /, **facts: Any) -> Markup:
-    """Return a part of a page, rendered from these facts alone."""
-    return Markup(current_app.jinja_env.get_template(name).render(facts))  # noqa: S704 -- it escapes
+def part(template: str, /, **context: Any) -> Markup:
+    """Render a template fragment from ``context`` alone, without context processors."""
+    return Markup(current_app.jinja_env.get_template(template).render(context))  # noqa: S704 -- it escapes
 
 
 def init_app(app: Flask) -> None:
-    """Register filters and what every template can name."""
+    """Register filters, extensions, template globals and the static file view."""
     app.jinja_env.filters.update(FILTERS)
     app.jinja_env.add_extension(Components)
     app.jinja_env.add_extension("jinja2.ext.do")
     app.jinja_env.trim_blocks = True
     app.jinja_env.lstrip_blocks = True
-    # Jinja's own ChainMap is gone through at every import of a macro, a tenth of a page's time.
+    # Jinja iterates its ChainMap of globals at every macro import: a tenth of the render time.
     shared = app.jinja_env.globals
     app.jinja_env.make_globals = lambda d: {**shared, **d} if d else shared  # type: ignore[method-assign]
     _serve_assets(app)
 
     @app.context_processor
-    def page() -> dict[str, Any]:
+    def inject_page_context() -> dict[str, Any]:
         return {
             "actor": current_actor(),
             "association": next(iter(association_of_page()), None),
@@ -152,11 +152,11 @@ def init_app(app: Flask) -> None:
     app.jinja_env.globals.update(csrf_token=csrf_token, way=way)
 
 
-_FOR_EVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"
-_SCRIPTS = re.compile(r"^js(-\w+)?/")
-_JOINED = "css/klubba.css"
-# In the order in which they apply.
-_SHEETS = (
+_CACHE_FOREVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"
+_SCRIPT_DIR = re.compile(r"^js(-\w+)?/")
+_CSS_BUNDLE = "css/klubba.css"
+# In cascade order.
+_STYLESHEETS = (
     "tokens",
     "base",
     "layout",
@@ -174,53 +174,53 @@ _SHEETS = (
 
 
 def _serve_assets(app: Flask) -> None:
-    """Give templates ``asset(name)``, and serve the addresses that it returns.
+    """Add the template global ``asset(name)`` and serve the URLs that it returns.
 
-    They change with the files, so that browsers may keep them for ever. Scripts import each other
-    by relative addresses, which lose a query: their fingerprint is one for all, in the folder name.
-    The style sheets that every page has are sent as one, since it waits for the last of them.
+    The URLs carry a content hash, so browsers may cache them forever. Scripts import each other by
+    relative URLs, which drop a query string, so they share one hash in the directory name. The
+    common stylesheets are served as one bundle, since rendering waits for the last of them.
     """
     folder = Path(app.static_folder or "")
-    scripts = f"js-{_fingerprint(*sorted(folder.glob('js/*.js')))}/"
-    sheets = [folder / f"css/{sheet}.css" for sheet in _SHEETS]
+    scripts_dir = f"js-{_fingerprint(*sorted(folder.glob('js/*.js')))}/"
+    sheets = [folder / f"css/{sheet}.css" for sheet in _STYLESHEETS]
 
-    # An installation lies at one address, so these never change while it runs.
+    # Safe to cache: an installation has a single base URL.
     @cache
     def asset(name: str) -> str:
-        if _SCRIPTS.match(name):
-            return url_for("static", filename=_SCRIPTS.sub(scripts, name))
-        files = sheets if name == _JOINED else [folder / name]
+        if _SCRIPT_DIR.match(name):
+            return url_for("static", filename=_SCRIPT_DIR.sub(scripts_dir, name))
+        files = sheets if name == _CSS_BUNDLE else [folder / name]
         return url_for("static", filename=name, v=_fingerprint(*files))
 
     def static(filename: str) -> Response:
-        if filename == _JOINED:
-            response = Response(_joined(*sheets), mimetype="text/css")
+        if filename == _CSS_BUNDLE:
+            response = Response(_concatenate(*sheets), mimetype="text/css")
         else:
-            # A page that was opened before an upgrade asks in the old folder, and is answered too.
-            response = app.send_static_file(_SCRIPTS.sub("js/", filename))
-        if "v" in request.args or filename.startswith(scripts):
-            response.headers["Cache-Control"] = _FOR_EVER
+            # Accept any hash: a page opened before an upgrade still requests the old directory.
+            response = app.send_static_file(_SCRIPT_DIR.sub("js/", filename))
+        if "v" in request.args or filename.startswith(scripts_dir):
+            response.headers["Cache-Control"] = _CACHE_FOREVER
         return response
 
     app.view_functions["static"] = static
     app.jinja_env.globals.update(asset=asset)
 
 
-def _joined(*files: Path) -> bytes:
+def _concatenate(*files: Path) -> bytes:
     return b"".join(file.read_bytes() for file in files)
 
 
 def _fingerprint(*files: Path) -> str:
-    return hashlib.sha256(_joined(*files)).hexdigest()[:10]
+    return hashlib.sha256(_concatenate(*files)).hexdigest()[:10]
 
 
 def stepper(dates: Mapping[str, str], now: int) -> list[dict[str, str]]:
-    """Return steps, given as their dates by label, of which the one at ``now`` is the present."""
+    """Build the steps of a progress indicator from {label: date}; ``now`` is the current index."""
     return [
         {
             "label": label,
             "date": day,
-            "state": "done" if at < now else "current" if at == now else "coming",
+            "state": "done" if index < now else "current" if index == now else "coming",
         }
-        for at, (label, day) in enumerate(dates.items())
+        for index, (label, day) in enumerate(dates.items())
     ]

@@ -1,4 +1,4 @@
-"""One place for what every answer shares: headers, error pages, conflicts, autosave answers."""
+"""Shared response handling: security headers, error pages, redirects, downloads, autosave."""
 
 import logging
 import re
@@ -35,7 +35,7 @@ Answer = Response | str | tuple[str | Response, int]
 View = Callable[..., Answer]
 BOTH = ("GET", "POST")  # the methods of a page with a form
 
-_YEAR = 365 * 24 * 3600
+_YEAR_SECONDS = 365 * 24 * 3600
 _CSP = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "
     "font-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; "
@@ -51,23 +51,23 @@ _HEADERS = {
     "Permissions-Policy": "camera=(), geolocation=(), microphone=()",
 }
 _PAGE_HEADERS = {**_HEADERS, "Cache-Control": "no-store"}
-_SECURE_HEADERS = {"Strict-Transport-Security": f"max-age={_YEAR}"}
-_OWN_PAGES = {400, 403, 404, 409, 413, 429, 500, 503}
-# These must show when nobody can be asked who is signed in.
-_STANDING_ALONE = {500, 503}
-# Pages that somebody may lose the right to while writing on them.
-_REFUSED = {403, 404}
-_VERSION = frozenset({"version"})
-_NEVER_SHOWN = frozenset({"version", "seen", "do", "copy", "code", "assertion"})
-_CHOSEN = re.compile(r"[a-z0-9_:.-]*")  # the value of a choice, not somebody's words
-_DRAIN = 200 * 1024 * 1024
+_SECURE_HEADERS = {"Strict-Transport-Security": f"max-age={_YEAR_SECONDS}"}
+_CODES_WITH_TEMPLATE = {400, 403, 404, 409, 413, 429, 500, 503}
+# These must render without context processors, since the current user may be impossible to load.
+_STANDALONE_CODES = {500, 503}
+# A user can lose access to a page while typing on it, so these pages echo the submitted text.
+_ACCESS_DENIED_CODES = {403, 404}
+_VERSION_FIELD = frozenset({"version"})
+_NEVER_ECHOED = frozenset({"version", "seen", "do", "copy", "code", "assertion"})
+_CHOICE_VALUE = re.compile(r"[a-z0-9_:.-]*")  # a choice value rather than typed text
+_MAX_DRAIN = 200 * 1024 * 1024  # bytes
 
 
 class NumberConverter(IntegerConverter):
-    """A number in an address; one that no database can hold belongs to no page."""
+    """URL integer converter that gives 404 for values too large for an integer column."""
 
-    def __init__(self, *args: Any, **given: Any) -> None:
-        super().__init__(*args, **{"max": 2**31 - 1, **given})
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **{"max": 2**31 - 1, **kwargs})
 
 
 class LazyRule(Rule):
@@ -78,13 +78,12 @@ class LazyRule(Rule):
         return lambda rule, /, **values: builder()(rule, **values)
 
 
-class _Cookies(SecureCookieSessionInterface):
-    """Signed cookies as Flask makes them; what signs them is made once, not at every request."""
+class _SessionInterface(SecureCookieSessionInterface):
+    """Flask's cookie sessions, with the serializer built once instead of on every request."""
 
     _signer: URLSafeTimedSerializer | None = None
 
     def get_signing_serializer(self, app: Flask) -> URLSafeTimedSerializer | None:
-        """Return what signs and reads the cookie."""
         if self._signer is None:
             self._signer = super().get_signing_serializer(app)
         return self._signer
@@ -92,184 +91,188 @@ class _Cookies(SecureCookieSessionInterface):
 
 def init_app(app: Flask) -> None:
     """Register cookies, headers, error handlers and the health page."""
-    app.session_interface = _Cookies()
-    app.after_request(_headers)
-    app.register_error_handler(HTTPException, _http_error)
-    app.register_error_handler(CSRFError, _csrf)
-    app.register_error_handler(RequestEntityTooLarge, _too_large)
-    app.register_error_handler(NotFound, lambda e: _page(404, why=str(e)))
-    app.register_error_handler(EditConflict, _conflict)
-    app.register_error_handler(StaleDataError, lambda _e: _page(409))
-    app.register_error_handler(DomainError, _refusal)
-    app.register_error_handler(Exception, _crash)
+    app.session_interface = _SessionInterface()
+    app.after_request(_add_security_headers)
+    app.register_error_handler(HTTPException, _handle_http_error)
+    app.register_error_handler(CSRFError, _handle_csrf_error)
+    app.register_error_handler(RequestEntityTooLarge, _handle_too_large)
+    app.register_error_handler(NotFound, lambda e: _render_error(404, why=str(e)))
+    app.register_error_handler(EditConflict, _handle_conflict)
+    app.register_error_handler(StaleDataError, lambda _e: _render_error(409))
+    app.register_error_handler(DomainError, _handle_domain_error)
+    app.register_error_handler(Exception, _handle_exception)
     app.add_url_rule("/halsa", "health", health)
 
 
 @requires(PUBLIC)
 def health() -> Response:
-    """Answer ok when people can work; a second line tells when the worker has fallen silent."""
-    if fault := schema.look(current_app.extensions["reading_engine"]):
-        log.error("%s", fault)
+    """Return "ok" if the schema matches the code; a second line reports a stopped worker."""
+    if schema_error := schema.look(current_app.extensions["reading_engine"]):
+        log.error("%s", schema_error)
         return Response("databasen passar inte programmet\n", 503, mimetype="text/plain")
-    lines = ["ok", *(row.sentence for row in stopped(signs.worker()))]
-    # What the program takes its own address for, so that a faulty proxy can be told.
-    seen = {"Link": f'<{request.base_url}>; rel="self"'}
-    return Response("".join(f"{line}\n" for line in lines), headers=seen, mimetype="text/plain")
+    lines = ["ok", *(condition.sentence for condition in stopped(signs.worker()))]
+    # Expose the URL as the application sees it, to help diagnose a misconfigured proxy.
+    headers = {"Link": f'<{request.base_url}>; rel="self"'}
+    return Response("".join(f"{line}\n" for line in lines), headers=headers, mimetype="text/plain")
 
 
 def see_other(endpoint: str, **values: Any) -> Response:
-    """Send the browser on after a POST (303)."""
+    """Redirect with 303 See Other, as after a POST."""
     return cast("Response", flask.redirect(url_for(endpoint, **values), HTTPStatus.SEE_OTHER))
 
 
-def see_done(sentence: str, endpoint: str, /, **values: Any) -> Response:
-    """Send the browser on after a POST, where the sentence stands above the page."""
-    flask.flash(sentence, "success")
+def see_done(message: str, endpoint: str, /, **values: Any) -> Response:
+    """Flash a success message and redirect with 303."""
+    flask.flash(message, "success")
     return see_other(endpoint, **values)
 
 
 def year_tabs(
-    years: Iterable[int], shown: int, endpoint: str, by: str = "year", /, **values: Any
+    years: Iterable[int], current_year: int, endpoint: str, url_arg: str = "year", /, **values: Any
 ) -> list[dict[str, Any]]:
-    """Return one page of several years, as ``section_nav`` wants; ``by`` is the address's name."""
+    """Build one ``section_nav`` tab per year; ``url_arg`` is the URL argument for the year."""
     return [
-        {"label": one, "href": url_for(endpoint, **values | {by: one}), "current": one == shown}
-        for one in years
+        {
+            "label": year,
+            "href": url_for(endpoint, **values | {url_arg: year}),
+            "current": year == current_year,
+        }
+        for year in years
     ]
 
 
 def wants_json() -> bool:
-    """Say whether autosave asks, rather than a person."""
+    """Tell whether the client prefers JSON, as autosave does."""
     return request.accept_mimetypes.best == "application/json"
 
 
-def saved(form: Any = None, *, version: int, **more: Any) -> Response:
-    """Answer autosave: when it was saved, the version that the next save builds on, what was not.
+def saved(form: Any = None, *, version: int, **extra: Any) -> Response:
+    """Return the JSON for a successful autosave: time, next version and any skipped fields.
 
-    ``hidden`` are new values of the form's other hidden fields, ``address`` is where what has just
-    been made is written from now on.
+    ``extra`` may include ``hidden`` (new values for the form's other hidden fields) and
+    ``address`` (the URL to post to from now on, when this save created the object).
     """
     if form and form.left:
-        more["wrong"] = form.left
-    builds_on = form.next_version(version) if form else version
-    return jsonify(saved_at=ui.clock_time(clock.now()), version=builds_on, **more)
+        extra["wrong"] = form.left
+    next_version = form.next_version(version) if form else version
+    return jsonify(saved_at=ui.clock_time(clock.now()), version=next_version, **extra)
 
 
 def unsaved(form: Any) -> Answer:
-    """Answer autosave that nothing could be saved, and why."""
-    wrong = {one["name"]: one for one in (*form.left, *partly.wrong_in(form))}
-    told = [text for _, text in form.summary_errors]
-    return jsonify(error=422, sentences=told, wrong=list(wrong.values())), 422
+    """Return the JSON (422) for an autosave that stored nothing, with the errors."""
+    invalid = {field["name"]: field for field in (*form.left, *partly.wrong_in(form))}
+    messages = [text for _, text in form.summary_errors]
+    return jsonify(error=422, sentences=messages, wrong=list(invalid.values())), 422
 
 
 class Stored(Protocol):
-    """A file that is kept under its SHA-256, above all a file version."""
+    """A file stored under its SHA-256, typically a ``FileVersion``."""
 
     @property
     def sha256(self) -> str:
-        """The SHA-256 of the bytes."""
+        """Hex digest of the content."""
 
     @property
     def filename(self) -> str:
-        """What it is called."""
+        """Name offered to the browser."""
 
     @property
     def media_type(self) -> str:
-        """What kind of file it is."""
+        """Value of the Content-Type header."""
 
 
 def download_stored(file: Stored) -> Response:
-    """Answer with a stored file, byte by byte and under its own name."""
+    """Send a stored file unchanged, as an attachment under its own name."""
     return download(storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
 
 
 def download_large(file: Stored) -> Response:
-    """Answer with a stored file a little at a time, so that it never lies whole in memory."""
-    answer = download(b"", filename=file.filename, media_type=file.media_type)
-    opened = storage().open(file.sha256)
-    answer.response = wrap_file(request.environ, opened)
-    answer.content_length = fstat(opened.fileno()).st_size
-    answer.direct_passthrough = True
-    return answer
+    """Stream a stored file as an attachment without loading it into memory."""
+    response = download(b"", filename=file.filename, media_type=file.media_type)
+    stream = storage().open(file.sha256)
+    response.response = wrap_file(request.environ, stream)
+    response.content_length = fstat(stream.fileno()).st_size
+    response.direct_passthrough = True
+    return response
 
 
 def download_xlsx(content: bytes, name: str) -> Response:
-    """Answer with a workbook; the name gets its ending here."""
+    """Send a workbook as an attachment; ``name`` has no extension."""
     return download(content, filename=f"{name}.xlsx", media_type=XLSX)
 
 
 def download(content: bytes, *, filename: str, media_type: str) -> Response:
-    """Answer with a file to save; its name survives å, ä and ö in every browser (RFC 5987)."""
-    # As content type rather than mimetype, or a text file would be given a charset that it lacks.
+    """Send an attachment whose filename keeps å, ä and ö in every browser (RFC 5987)."""
+    # Not mimetype=, which would add a charset that a text file may not be encoded in.
     response = Response(content, content_type=media_type)
     ascii_name = unicodedata.normalize("NFKD", filename).encode("ascii", "ignore").decode()
     ascii_name = re.sub(r'["\\\x00-\x1f]', "", ascii_name).strip() or "fil"
-    star = quote(filename, safe="!#$&+-.^_`|~", errors="replace")
+    encoded_name = quote(filename, safe="!#$&+-.^_`|~", errors="replace")
     response.headers["Content-Disposition"] = (
-        f"attachment; filename=\"{ascii_name}\"; filename*=UTF-8''{star}"
+        f"attachment; filename=\"{ascii_name}\"; filename*=UTF-8''{encoded_name}"
     )
     response.headers["X-Content-Type-Options"] = "nosniff"
     return response
 
 
-# The browser's own viewers lay out their page with styles of their own; nothing else is let in.
-_VIEWER = (
+# Built-in browser viewers need inline styles; everything else stays blocked.
+_VIEWER_CSP = (
     "default-src 'none'; img-src 'self'; media-src 'self'; object-src 'self'; "
     "style-src 'unsafe-inline'; frame-ancestors 'none'"
 )
 
 
-def in_place(answer: Response) -> Response:
-    """Let the browser show a file itself, without running anything of it."""
-    as_file = answer.headers["Content-Disposition"]
-    answer.headers["Content-Disposition"] = as_file.replace("attachment", "inline", 1)
-    answer.headers["Content-Security-Policy"] = _VIEWER
-    return answer
-
-
-def _headers(response: Response) -> Response:
-    wanted = _HEADERS if request.endpoint == "static" else _PAGE_HEADERS
-    if request.is_secure:
-        wanted = wanted | _SECURE_HEADERS
-    # Set one by one, each would look through all the others.
-    present = {name.lower() for name, _ in response.headers}
-    response.headers.extend([(n, v) for n, v in wanted.items() if n.lower() not in present])
+def in_place(response: Response) -> Response:
+    """Turn a download into an inline response, with a CSP that lets nothing in it run."""
+    disposition = response.headers["Content-Disposition"]
+    response.headers["Content-Disposition"] = disposition.replace("attachment", "inline", 1)
+    response.headers["Content-Security-Policy"] = _VIEWER_CSP
     return response
 
 
-def _page(code: int, *, status: int | None = None, **values: Any) -> Answer:
+def _add_security_headers(response: Response) -> Response:
+    headers = _HEADERS if request.endpoint == "static" else _PAGE_HEADERS
+    if request.is_secure:
+        headers = headers | _SECURE_HEADERS
+    # Extend once: setting headers one at a time scans the whole list for each.
+    present = {name.lower() for name, _ in response.headers}
+    response.headers.extend([(n, v) for n, v in headers.items() if n.lower() not in present])
+    return response
+
+
+def _render_error(code: int, *, status: int | None = None, **values: Any) -> Answer:
     status = status or code
     if wants_json():
-        told = {"sentences": [values["why"]]} if values.get("why") else {}
-        return jsonify(error=status, **told), status
-    values["reader"] = _reader()
-    if code in _REFUSED:
-        values["written"] = _written() if values["reader"] else ""
-    if code in _STANDING_ALONE:
+        details = {"sentences": [values["why"]]} if values.get("why") else {}
+        return jsonify(error=status, **details), status
+    values["reader"] = _viewer_role()
+    if code in _ACCESS_DENIED_CODES:
+        values["written"] = _typed_text() if values["reader"] else ""
+    if code in _STANDALONE_CODES:
         return current_app.jinja_env.get_template(f"errors/{code}.html").render(values), status
     return render_template(f"errors/{code}.html", **values), status
 
 
-def _http_error(error: HTTPException) -> Answer:
+def _handle_http_error(error: HTTPException) -> Answer:
     code = error.code or 500
     if code == HTTPStatus.UNAUTHORIZED:
-        return _lapsed()
+        return _handle_expired_login()
     if code < HTTPStatus.BAD_REQUEST:
         return cast("Response", error.get_response())
-    if code == HTTPStatus.NOT_FOUND and (meant := _meant()):
-        return cast("Response", flask.redirect(meant, HTTPStatus.MOVED_PERMANENTLY))
-    if code in _OWN_PAGES:
-        return _page(code)
-    # The library's own pages are in English. An address that only takes what a form sends (405)
-    # is no page; everything else that a browser gets wrong reads as a bad request.
+    if code == HTTPStatus.NOT_FOUND and (canonical_url := _find_canonical_url()):
+        return cast("Response", flask.redirect(canonical_url, HTTPStatus.MOVED_PERMANENTLY))
+    if code in _CODES_WITH_TEMPLATE:
+        return _render_error(code)
+    # Werkzeug's own error pages are in English. A POST-only URL (405) is shown as "not found",
+    # and any other error as "bad request".
     template = 404 if code == HTTPStatus.METHOD_NOT_ALLOWED else 400
-    return _page(template, status=code)
+    return _render_error(template, status=code)
 
 
-def _meant() -> str | None:
-    """Return the page that is meant by an address with a slash at its end, or a large first letter.
+def _find_canonical_url() -> str | None:
+    """Return the working URL for a path with a trailing slash or a capitalised first segment.
 
-    So people write what stands on paper, and so other sites write their links.
+    People type printed URLs that way, and other sites link that way.
     """
     first, slash, rest = request.path.strip("/").partition("/")
     path = f"/{first.lower()}{slash}{rest}"
@@ -280,55 +283,55 @@ def _meant() -> str | None:
     return f"{quote(path)}?{query}" if query else quote(path)
 
 
-def _csrf(_error: CSRFError) -> Answer:
-    """Let an honest person send the text again."""
-    if refused := _from_elsewhere():
-        return refused
+def _handle_csrf_error(_error: CSRFError) -> Answer:
+    """Offer to resubmit the form with a fresh token, unless it came from another site."""
+    if rejection := _reject_cross_site():
+        return rejection
     action = request.full_path.rstrip("?")
-    return _page(400, hidden=_posted(), action=action, cookies=bool(request.cookies))
+    return _render_error(400, hidden=_posted_values(), action=action, cookies=bool(request.cookies))
 
 
-def _from_elsewhere() -> Answer | None:
-    """Refuse what another site began: no page of ours may offer to complete it."""
-    sent_by = sender()
-    if wants_json() or sent_by in {Sender.OURS, Sender.UNKNOWN}:
+def _reject_cross_site() -> Answer | None:
+    """Return an error page for a cross-site POST, which we must never offer to resubmit."""
+    origin = sender()
+    if wants_json() or origin in {Sender.OURS, Sender.UNKNOWN}:
         return None
-    address = settings().base_url
+    base_url = settings().base_url
     log.warning(
         "Ett formulär skickades från %s, inte från %s. Är KLUBBA_URL rätt?",
         request.headers.get("Origin"),
-        address,
+        base_url,
     )
-    insecure = sent_by is Sender.INSECURE
-    return render_template("errors/400_elsewhere.html", insecure=insecure, address=address), 400
+    insecure = origin is Sender.INSECURE
+    return render_template("errors/400_elsewhere.html", insecure=insecure, address=base_url), 400
 
 
-def _posted(skip: frozenset[str] = frozenset()) -> list[tuple[str, str]]:
-    """Return the posted values, so that a page can send them again."""
-    left_out = skip | {"csrf_token"}
-    return [(k, v) for k, v in request.form.items(multi=True) if k not in left_out]
+def _posted_values(skip: frozenset[str] = frozenset()) -> list[tuple[str, str]]:
+    """Return the posted name/value pairs, without the CSRF token, for resubmission."""
+    excluded = skip | {"csrf_token"}
+    return [(k, v) for k, v in request.form.items(multi=True) if k not in excluded]
 
 
-def _written() -> str:
-    """Return the words that were sent with a form, to be copied from a page that refuses it."""
+def _typed_text() -> str:
+    """Return the free text of the POST, so that the user can copy it from an error page."""
     try:
-        posted = _posted(_NEVER_SHOWN)
+        posted = _posted_values(_NEVER_ECHOED)
     except RequestEntityTooLarge:
         return ""
     texts = [(name, value.strip()) for name, value in posted if "password" not in name]
-    return "\n\n".join(text for _, text in texts if not _CHOSEN.fullmatch(text))
+    return "\n\n".join(text for _, text in texts if not _CHOICE_VALUE.fullmatch(text))
 
 
-def _lapsed() -> Answer:
-    """Keep what was written while the login lapsed, and ask for the password again."""
+def _handle_expired_login() -> Answer:
+    """Ask the user to log in again after the session expired, keeping the posted values."""
     if wants_json():
         return jsonify(error=401), 401
-    if refused := _from_elsewhere():
-        return refused
+    if rejection := _reject_cross_site():
+        return rejection
     try:
-        hidden = _posted()
+        hidden = _posted_values()
     except RequestEntityTooLarge as error:
-        return _too_large(error)
+        return _handle_too_large(error)
     values = {
         "hidden": hidden,
         "target": request.full_path.rstrip("?"),
@@ -338,40 +341,41 @@ def _lapsed() -> Answer:
     return render_template("errors/401_lapsed.html", **values), 401
 
 
-def too_large_words(sentence: str) -> Callable[[V], V]:
-    """Give a view its own words for a file that is refused before the view sees it."""
+def too_large_words(message: str) -> Callable[[V], V]:
+    """Set a view's message for an oversized upload (413), rejected before the view runs."""
 
-    def marked(view: V) -> V:
-        vars(view)["too_large"] = sentence
+    def decorator(view: V) -> V:
+        vars(view)["too_large"] = message
         return view
 
-    return marked
+    return decorator
 
 
-def _too_large(_error: RequestEntityTooLarge) -> Answer:
-    # Read on to the end, or the browser shows a broken connection instead of our page.
+def _handle_too_large(_error: RequestEntityTooLarge) -> Answer:
+    # Drain the request body, or the browser shows a broken connection instead of our page.
     stream = request.environ["wsgi.input"]
-    left = min(request.content_length or 0, _DRAIN)
-    while left > 0 and (chunk := stream.read(min(left, 1 << 20))):
-        left -= len(chunk)
+    remaining = min(request.content_length or 0, _MAX_DRAIN)
+    while remaining > 0 and (chunk := stream.read(min(remaining, 1 << 20))):
+        remaining -= len(chunk)
     view = current_app.view_functions.get(request.endpoint or "")
-    return _page(413, why=getattr(view, "too_large", ""))
+    return _render_error(413, why=getattr(view, "too_large", ""))
 
 
-def _conflict(error: EditConflict) -> Answer:
+def _handle_conflict(error: EditConflict) -> Answer:
     if wants_json():
         return jsonify(error=409, version=error.version), 409
-    names = frozenset({name for name, *_ in error.fields}) | _VERSION
+    names = frozenset({name for name, *_ in error.fields}) | _VERSION_FIELD
     conflict = {
         "fields": [
             {"name": name, "label": label, "yours": mine, "theirs": theirs}
             for name, label, mine, theirs in error.fields
         ],
-        "hidden": _posted(names),
+        "hidden": _posted_values(names),
         "action": request.full_path.rstrip("?"),
         "version_name": "version",
         "version_value": error.version,
-        "giving_way": error.giving_way and [*_posted(_VERSION), ("version", error.giving_way)],
+        "giving_way": error.giving_way
+        and [*_posted_values(_VERSION_FIELD), ("version", error.giving_way)],
         "other_person": error.other_person,
         "other_time": error.other_time,
         "back_href": request.referrer or "/",
@@ -379,28 +383,28 @@ def _conflict(error: EditConflict) -> Answer:
     return render_template("errors/409_conflict.html", conflict=conflict), 409
 
 
-def _refusal(error: DomainError) -> Answer:
-    """Answer a refusal that no form caught with a page of its own."""
+def _handle_domain_error(error: DomainError) -> Answer:
+    """Render a ``DomainError`` that no form caught as a 422 page."""
     if wants_json():
         return jsonify(error=422, sentences=sentences(error)), 422
     values = {"sentences": sentences(error), "back_href": request.referrer or "/"}
-    return render_template("errors/422.html", written=_written(), **values), 422
+    return render_template("errors/422.html", written=_typed_text(), **values), 422
 
 
-def _crash(error: Exception) -> Answer:
-    """Say why nothing could be read or saved; what we did not foresee goes to the log whole."""
+def _handle_exception(error: Exception) -> Answer:
+    """Explain a known outage (503); log anything else with its traceback (500)."""
     cause = causes.cause_of(error, settings())
     if cause is None:
         log.error("Ett fel i programmet", exc_info=error)
-        return _page(500)
+        return _render_error(500)
     log.error("%s", causes.in_a_line(cause, error))
     if wants_json():
         return jsonify(error=503, sentence=cause.words), 503
-    return _page(503, cause=cause, posted=request.method == "POST")
+    return _render_error(503, cause=cause, posted=request.method == "POST")
 
 
-def _reader() -> str:
-    """Say who reads a page that may ask no database: the office, somebody else, or "" unknown."""
+def _viewer_role() -> str:
+    """Return "office", "other" or "" (unknown) for the user, without querying the database."""
     actor = current_actor() if "_login_user" in flask.g else None
     if actor is None:
         return ""

@@ -1,4 +1,4 @@
-"""What may leave by the web or by plain mail although something was found in it."""
+"""Screening of what goes out on the web or by e-mail for sensitive content, with approvals."""
 
 from flask import Flask
 
@@ -10,14 +10,13 @@ SENTENCES = {
 
 
 def init_app(_app: Flask) -> None:
-    """Register the capability with the application."""
     errors.add_sentences(SENTENCES)
     worker.long_work.subscribe(look_through)
 
 
 def look_through() -> None:
-    """Look through the newest file that nobody has looked through."""
-    # Only the worker reads files; the libraries take memory that pages do without.
+    """Worker step: scan the newest upload that has not been scanned."""
+    # Imported lazily: only the worker needs the file parsers, and they use a lot of memory.
     from app.release.services.files import look_at_next  # noqa: PLC0415
 
     look_at_next()

@@ -1,4 +1,4 @@
-"""Rows about what was found in files, and what a person has let out all the same."""
+"""Scan results for files, and users' approvals of findings."""
 
 from datetime import datetime
 from typing import Any
@@ -12,7 +12,7 @@ from app.kernel.finding import What
 
 
 class Release(Base):
-    """A person's decision that a find may go out; it says where, never what stood there."""
+    """A user's approval to send out a finding. Records where it was, never its text."""
 
     __tablename__ = "release"
     __table_args__ = (
@@ -21,7 +21,7 @@ class Release(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    key: Mapped[str] = mapped_column(unique=True)  # of the find
+    key: Mapped[str] = mapped_column(unique=True)  # of the finding
     what: Mapped[What]
     found_in: Mapped[str]  # "Ärende 6"
     reason: Mapped[str]
@@ -30,7 +30,7 @@ class Release(Base):
 
 
 class FileLook(Base):
-    """What was found in a file, by its bytes: the same file is looked through once."""
+    """The scan result for a file, keyed by content so that identical files are scanned once."""
 
     __tablename__ = "file_look"
 

@@ -1,4 +1,4 @@
-"""What was found in files, and which finds somebody has decided about."""
+"""Queries for findings in files and for their approvals."""
 
 from collections.abc import Iterable, Mapping
 from datetime import datetime
@@ -12,52 +12,54 @@ from app.kernel.settings import settings
 from app.release.models import FileLook, Release
 
 
-def key_of(find: Find) -> str:
-    """Return what a find is known by from one time to the next."""
-    return find.key(settings().secret_key)
+def key_of(finding: Find) -> str:
+    """Return a stable identifier for a finding, derived with the secret key."""
+    return finding.key(settings().secret_key)
 
 
-def undecided(session: Session, finds: Iterable[Find]) -> list[Find]:
-    """Return the finds that nobody has let out, each once and in their order."""
-    every = {key_of(one): one for one in finds}
-    if not every:
+def undecided(session: Session, findings: Iterable[Find]) -> list[Find]:
+    """Return the findings that have not been approved, in order and without duplicates."""
+    by_key = {key_of(finding): finding for finding in findings}
+    if not by_key:
         return []
-    decided = set(session.scalars(select(Release.key).where(Release.key.in_(every))))
-    return [one for key, one in every.items() if key not in decided]
+    approved_keys = set(session.scalars(select(Release.key).where(Release.key.in_(by_key))))
+    return [finding for key, finding in by_key.items() if key not in approved_keys]
 
 
 def in_files(session: Session, files: dict[str, str]) -> list[Find]:
-    """Return what was found in files: their SHA-256 and what people call them."""
-    rows = session.scalars(select(FileLook).where(FileLook.sha256.in_(files)))
-    looks = {row.sha256: row.finds for row in rows}
+    """Return the stored findings for files, given as {SHA-256: display name}."""
+    scans = session.scalars(select(FileLook).where(FileLook.sha256.in_(files)))
+    by_sha256 = {scan.sha256: scan.finds for scan in scans}
     return [
         Find(What(what), f"file:{sha256}:{place}", f"{name}, {place}" if place else name, text)
         for sha256, name in files.items()
-        for what, place, text in looks.get(sha256, ())
+        for what, place, text in by_sha256.get(sha256, ())
     ]
 
 
 def in_generated(
     session: Session, attachments: Iterable[Mapping[str, str]], *, place: str
 ) -> list[Find]:
-    """Return what stands in documents that the program has made, from their data."""
-    files = [one["sha256"] for one in attachments]
-    made = session.scalars(select(FileVersion.data).where(FileVersion.sha256.in_(files)))
-    return [find for data in made for find in in_data(data, place=place, where="Brevet")]
+    """Scan generated documents, using the data that they were rendered from."""
+    checksums = [attachment["sha256"] for attachment in attachments]
+    contexts = session.scalars(select(FileVersion.data).where(FileVersion.sha256.in_(checksums)))
+    return [
+        finding for context in contexts for finding in in_data(context, place=place, where="Brevet")
+    ]
 
 
 def not_looked_at(
     session: Session, media_types: Iterable[str], *, since: datetime
 ) -> FileVersion | None:
-    """Return the newest uploaded file that nobody has looked through."""
-    seen = select(FileLook.sha256).where(FileLook.sha256 == FileVersion.sha256).exists()
+    """Return the newest uploaded attachment that has not been scanned."""
+    is_scanned = select(FileLook.sha256).where(FileLook.sha256 == FileVersion.sha256).exists()
     return session.scalar(
         select(FileVersion)
         .where(
             FileVersion.document.has(kind="bilaga"),
             FileVersion.media_type.in_(list(media_types)),
             FileVersion.created_at >= since,
-            ~seen,
+            ~is_scanned,
         )
         .order_by(FileVersion.id.desc())
         .limit(1)

@@ -1,4 +1,4 @@
-"""Documents as archival PDF, sealed by the association."""
+"""Archival PDFs of documents, optionally with the association's electronic seal."""
 
 from flask import Flask
 
@@ -7,7 +7,6 @@ from app.sealing import cli, domain, routes, services
 
 
 def init_app(app: Flask) -> None:
-    """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
@@ -18,8 +17,8 @@ def init_app(app: Flask) -> None:
 
 
 def make_pdfs() -> None:
-    """Make the PDF that has waited longest, if any waits."""
-    # Only the worker makes PDFs and seals them; the libraries take memory that pages do without.
+    """Worker step: generate the oldest queued PDF, if any."""
+    # Imported lazily: only the worker needs the PDF libraries, and they use a lot of memory.
     from app.sealing.services.making import make_next  # noqa: PLC0415
 
     make_next()

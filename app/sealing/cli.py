@@ -1,4 +1,4 @@
-"""Commands: make the association's own seal, check a file."""
+"""CLI commands: create the association's own seal, and verify a file."""
 
 from pathlib import Path
 
@@ -27,9 +27,9 @@ def init() -> None:
 def check(file: Path) -> None:
     """Say whether a PDF has the association's seal and is unchanged; exit 1 when not."""
     try:
-        found = services.check_seal(file.read_bytes())
+        seal = services.check_seal(file.read_bytes())
     except DomainError as error:
         raise click.ClickException(sentence(error)) from error
-    if not found.valid:
-        raise click.ClickException(found.fault)
-    click.echo(f"Förseglad av {found.signer} {ui.moment(found.at)} och oförändrad.")
+    if not seal.valid:
+        raise click.ClickException(seal.fault)
+    click.echo(f"Förseglad av {seal.signer} {ui.moment(seal.at)} och oförändrad.")

@@ -1,4 +1,4 @@
-"""The life of one making of an archival PDF. Pure."""
+"""State labels, error messages and permissions for archival PDFs. No I/O."""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -22,10 +22,10 @@ STATE_MARKS = {
 
 @dataclass(frozen=True, slots=True)
 class SealCheck:
-    """What a check of a PDF found; ``fault`` is a Swedish sentence, empty when it is valid.
+    """The result of verifying a PDF's seal. ``fault`` is a Swedish message, empty if valid.
 
-    ``at`` is the sealing time (UTC): the timestamp authority's when there is one, else the
-    sealing server's own; None without a readable seal. ``whole`` when the seal covers every byte.
+    ``at`` is the sealing time (UTC), from the timestamp authority if there is one, else from the
+    sealing server; None without a readable seal. ``whole`` is true if the seal covers every byte.
     """
 
     valid: bool

@@ -1,4 +1,4 @@
-"""Rows about archival PDFs: each is made of one stored Word document, at most once sealed."""
+"""Archival PDF jobs. A stored Word file has at most one sealed and one unsealed PDF."""
 
 from datetime import datetime
 
@@ -12,7 +12,7 @@ from app.sealing.domain import STATE_MARKS, STATE_WORDS
 
 
 class PdfExport(Base):
-    """The making of a PDF/A of one file version, with or without the association's seal."""
+    """A job that converts one file version to PDF/A, with or without the association's seal."""
 
     __tablename__ = "pdf_export"
     __table_args__ = (
@@ -28,22 +28,22 @@ class PdfExport(Base):
     sealed: Mapped[bool]
     state: Mapped[JobState] = mapped_column(default=JobState.QUEUED)
     asked_at: Mapped[datetime]
-    tries: Mapped[int] = mapped_column(default=0)  # also tells a worker that another took over
+    tries: Mapped[int] = mapped_column(default=0)  # also shows a worker that it lost its lease
     claimed_until: Mapped[datetime]
     finished_at: Mapped[datetime | None]
     failed_because: Mapped[str] = mapped_column(default="")
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
-    trouble: Mapped[str | None]  # what it waits for on the server, a sentence
+    trouble: Mapped[str | None]  # message about the server problem that blocks the job
 
     source: Mapped[FileVersion] = relationship(foreign_keys=[source_id])
     file_version: Mapped[FileVersion | None] = relationship(foreign_keys=[file_version_id])
 
     @property
     def state_word(self) -> str:
-        """Return the state as it is told on a page: "Görs nu"."""
+        """The state's Swedish label, such as "Görs nu"."""
         return STATE_WORDS[self.state]
 
     @property
     def state_mark(self) -> str:
-        """Return the mark that goes with the word."""
+        """The style of the state's status tag."""
         return STATE_MARKS[self.state]

@@ -1,4 +1,4 @@
-"""Every question about archival PDFs, with a deterministic order."""
+"""Queries for archival PDFs, all with a deterministic order."""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -13,7 +13,7 @@ from app.sealing.models import PdfExport
 
 
 class FinishedPdf(NamedTuple):
-    """A PDF that has been made, and what it was made of."""
+    """A generated PDF (``stored``) and the file that it was generated from."""
 
     id: int
     sealed: bool
@@ -22,7 +22,7 @@ class FinishedPdf(NamedTuple):
 
 
 def export_of(session: Session, source_id: int, *, sealed: bool) -> PdfExport | None:
-    """Return the making of a file version's PDF, finished or not; None when nobody asked."""
+    """Return a file version's export, finished or not; None if none was requested."""
     return session.scalar(
         select(PdfExport)
         .where(PdfExport.source_id == source_id, PdfExport.sealed.is_(sealed))
@@ -31,7 +31,7 @@ def export_of(session: Session, source_id: int, *, sealed: bool) -> PdfExport | 
 
 
 def export_of_bytes(session: Session, sha256: str) -> PdfExport | None:
-    """Return the making of an unsealed PDF of a file with these bytes; None when nobody asked."""
+    """Return the oldest unsealed export of any file with this SHA-256, or None."""
     return session.scalar(
         select(PdfExport)
         .join(PdfExport.source)
@@ -42,30 +42,30 @@ def export_of_bytes(session: Session, sha256: str) -> PdfExport | None:
 
 
 def export(session: Session, export_id: int) -> PdfExport:
-    """Return one making with its document and its PDF; raises NotFound."""
+    """Load an export with its source document and PDF; raises ``NotFound``."""
     source = joinedload(PdfExport.source).joinedload(FileVersion.document)
     options = source, joinedload(PdfExport.file_version)
     return db.required(session.get(PdfExport, export_id, options=options))
 
 
 def export_for_update(session: Session, export_id: int) -> PdfExport:
-    """Return one making, locked until the commit; raises NotFound."""
+    """Lock an export until the commit; raises ``NotFound``."""
     return db.required(session.get(PdfExport, export_id, with_for_update=True))
 
 
 def troubled(session: Session) -> Sequence[PdfExport]:
-    """Return those that were given up or that the server stands in the way of, oldest first."""
-    held_up = (PdfExport.state == JobState.QUEUED) & PdfExport.trouble.is_not(None)
+    """Return the exports that failed or are blocked by a server problem, oldest first."""
+    is_blocked = (PdfExport.state == JobState.QUEUED) & PdfExport.trouble.is_not(None)
     return session.scalars(
         select(PdfExport)
-        .where((PdfExport.state == JobState.FAILED) | held_up)
+        .where((PdfExport.state == JobState.FAILED) | is_blocked)
         .order_by(PdfExport.id)
         .options(joinedload(PdfExport.source).joinedload(FileVersion.document))
     ).all()
 
 
 def finished(session: Session) -> list[FinishedPdf]:
-    """Return every PDF that has been made, the oldest first."""
+    """Return all generated PDFs, oldest first."""
     source, stored = aliased(FileVersion, name="source"), aliased(FileVersion, name="stored")
     statement = (
         select(PdfExport.id, PdfExport.sealed, source, stored)

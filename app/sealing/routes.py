@@ -1,4 +1,4 @@
-"""Pages: how far a PDF has come and the PDF itself; the public check of a seal."""
+"""Views for a PDF's progress and download, and the public seal check."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -25,7 +25,7 @@ from app.sealing.models import PdfExport
 
 
 class CheckForm(Form):
-    """A PDF whose seal somebody wants checked."""
+    """Upload of a PDF whose seal is to be verified."""
 
     file = FileField(
         "PDF-filen",
@@ -36,56 +36,58 @@ class CheckForm(Form):
 
 
 pages = Blueprint("sealing", __name__)
-_PDF = "/pdf/<int:export_id>"
-_WARNED_BEFORE = timedelta(days=60)
+_PDF_URL = "/pdf/<int:export_id>"
+_EXPIRY_WARNING = timedelta(days=60)
 
 
-def _export(export_id: int) -> PdfExport:
-    """Return a PDF to the office and to those who may read it; to others it is not there."""
+def _load_export(export_id: int) -> PdfExport:
+    """Load an export for the office or a reader of its document; others get 404."""
     session = db.session()
-    found = queries.export(session, export_id)
-    authorize(FOLLOW_PDF, found)
-    if not acting().may(MAKE_PDF_AGAIN, found) and not services.may_read(session, acting(), found):
+    export = queries.export(session, export_id)
+    authorize(FOLLOW_PDF, export)
+    if not acting().may(MAKE_PDF_AGAIN, export) and not services.may_read(
+        session, acting(), export
+    ):
         raise NotFound
-    return found
+    return export
 
 
-@pages.get(_PDF)
+@pages.get(_PDF_URL)
 @requires(FOLLOW_PDF)
 def pdf(export_id: int) -> Answer:
-    """Show how far the PDF has come, and where it is when it is done."""
-    found = _export(export_id)
+    """Show the export's progress, with a link to the PDF when it is done."""
+    export = _load_export(export_id)
     return render_template(
         "sealing/pdf.html",
-        export=found,
-        under_way=found.state in machine.UNDER_WAY,
-        office=acting().may(MAKE_PDF_AGAIN, found),
-        readable=services.may_read(db.session(), acting(), found),
-        size=domain.size_words(found.file_version.size) if found.file_version else "",
+        export=export,
+        under_way=export.state in machine.UNDER_WAY,
+        office=acting().may(MAKE_PDF_AGAIN, export),
+        readable=services.may_read(db.session(), acting(), export),
+        size=domain.size_words(export.file_version.size) if export.file_version else "",
     )
 
 
-@pages.post(_PDF)
+@pages.post(_PDF_URL)
 @requires(MAKE_PDF_AGAIN)
 def again(export_id: int) -> Answer:
-    """Put a PDF that was given up back in the queue; one that is not is followed instead."""
-    found = _export(export_id)
-    authorize(MAKE_PDF_AGAIN, found)
-    with suppress(DomainError), db.transaction() as session:  # somebody else may have been first
-        services.ask_again(session, actor=acting(), export=found)
+    """Requeue a failed export. In any other state, just redirect to its progress page."""
+    export = _load_export(export_id)
+    authorize(MAKE_PDF_AGAIN, export)
+    with suppress(DomainError), db.transaction() as session:  # another user may have been first
+        services.ask_again(session, actor=acting(), export=export)
     return see_other("sealing.pdf", export_id=export_id)
 
 
-@pages.get(f"{_PDF}/fil.pdf")
+@pages.get(f"{_PDF_URL}/fil.pdf")
 @requires(FOLLOW_PDF)
 def pdf_file(export_id: int) -> Answer:
-    """Give the PDF to those who may read its document, the very bytes that were sealed."""
+    """Send the exact bytes that were sealed to a user who may read the source document."""
     session = db.session()
-    found = queries.export(session, export_id)
-    authorize(FOLLOW_PDF, found)
-    if found.file_version is None or not services.may_read(session, acting(), found):
+    export = queries.export(session, export_id)
+    authorize(FOLLOW_PDF, export)
+    if export.file_version is None or not services.may_read(session, acting(), export):
         raise NotFound
-    return download_large(found.file_version)
+    return download_large(export.file_version)
 
 
 @pages.route("/kontrollera", methods=BOTH)
@@ -95,55 +97,55 @@ def pdf_file(export_id: int) -> Answer:
     "sönder. Hör av dig till förbundet, så kontrollerar kansliet den."
 )
 def check() -> Answer:
-    """Tell anybody whether a PDF has the association's seal and is unchanged; nothing is kept."""
+    """Let anyone verify that a PDF has the association's seal and is unchanged. Stores nothing."""
     form = CheckForm()
-    found = _checked(form.file.data.read()) if form.validate_on_submit() else None
-    name = form.file.data.filename if found else ""
-    return form.rendered("sealing/check.html", check=found, name=name)
+    seal = _check_upload(form.file.data.read()) if form.validate_on_submit() else None
+    filename = form.file.data.filename if seal else ""
+    return form.rendered("sealing/check.html", check=seal, name=filename)
 
 
-def _checked(content: bytes) -> SealCheck:
+def _check_upload(content: bytes) -> SealCheck:
     try:
         return services.check_seal(content)
-    except DomainError:  # the office has it among its tasks
+    except DomainError:  # the office is told through its task list
         fault = "Dokument kan inte kontrolleras just nu. Hör av dig till förbundet."
         return SealCheck(valid=False, fault=fault)
 
 
 def sealing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what the office has to see to: PDFs that were given up, a certificate that ends."""
+    """Return the office's tasks: blocked or failed exports, and an expiring certificate."""
     if not actor.may(MAKE_PDF_AGAIN):
         return []
-    troubled = queries.troubled(session)
-    waiting = [one for one in troubled if one.state is machine.JobState.QUEUED]
-    given_up = [
+    exports = queries.troubled(session)
+    blocked = [export for export in exports if export.state is machine.JobState.QUEUED]
+    failed_tasks = [
         Task(
             text=f"Gör om PDF:en av {export.source.document.title}, som misslyckades",
             href=url_for("sealing.pdf", export_id=export.id),
         )
-        for export in troubled
+        for export in exports
         if export.state is machine.JobState.FAILED
     ]
-    return [*_waiting(waiting), *given_up, *_renewal(today)]
+    return [*_blocked_tasks(blocked), *failed_tasks, *_certificate_tasks(today)]
 
 
-def _waiting(waiting: list[PdfExport]) -> Iterator[Task]:
-    """Tell once for each thing that stands in the way, however many PDFs wait for it."""
-    for trouble, number in Counter(one.trouble or "" for one in waiting).items():
-        first = next(one.id for one in waiting if one.trouble == trouble)
-        text = counted(number, "En PDF väntar på servern", "PDF:er väntar på servern")
-        yield Task(text=text, href=url_for("sealing.pdf", export_id=first), rule=trouble)
+def _blocked_tasks(blocked: list[PdfExport]) -> Iterator[Task]:
+    """Yield one task per server problem, however many exports it blocks."""
+    for trouble, count in Counter(export.trouble or "" for export in blocked).items():
+        first_id = next(export.id for export in blocked if export.trouble == trouble)
+        text = counted(count, "En PDF väntar på servern", "PDF:er väntar på servern")
+        yield Task(text=text, href=url_for("sealing.pdf", export_id=first_id), rule=trouble)
 
 
-def _renewal(today: date) -> list[Task]:
+def _certificate_tasks(today: date) -> list[Task]:
     if settings().seal.key_file is None:
         return []
-    ends = services.expires_on()
-    if ends is None:
+    expires_at = services.expires_on()
+    if expires_at is None:
         text = "Be den som sköter servern rätta nyckeln till förbundets sigill"
         return [Task(text=text, href=url_for("sealing.check"))]
-    day = clock.day_of(ends)
-    if day > today + _WARNED_BEFORE:
+    day = clock.day_of(expires_at)
+    if day > today + _EXPIRY_WARNING:
         return []
     text = "Skaffa ett nytt certifikat till förbundets sigill"
     return [Task(text, url_for("sealing.check"), day, "den dag då certifikatet slutar gälla")]

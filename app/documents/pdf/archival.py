@@ -1,9 +1,9 @@
-"""Word files as PDF/A-2b and PDF/UA-1, with what LibreOffice leaves out of them.
+"""Converts Word files to PDF/A-2b and PDF/UA-1, adding what LibreOffice leaves out.
 
-The same file, LibreOffice and fonts give the same bytes: what the program takes from its clock
-and from chance (dates, identifiers, the date of the colour profile) is taken from the file.
-It marks all of a header as decoration, and drops the words of its pictures and of charts: those
-who have the document read to them get these back.
+The output is reproducible for the same file, LibreOffice and fonts: values that LibreOffice takes
+from the clock or at random (dates, identifiers, the colour profile's date) are derived from the
+file instead. LibreOffice also marks whole headers as artifacts and drops the alt text of header
+images and charts; that text is restored for screen readers.
 """
 
 from __future__ import annotations
@@ -33,29 +33,29 @@ OPTIONS = json.dumps(
         "UseTaggedPDF": {"type": "boolean", "value": "true"},
         "PDFUACompliance": {"type": "boolean", "value": "true"},
         "ExportBookmarks": {"type": "boolean", "value": "true"},
-        # The pages as they are read: what is filled in is text, and no comment goes along.
+        # Export form fields as plain text, and leave comments out.
         "ExportFormFields": {"type": "boolean", "value": "false"},
         "ExportNotes": {"type": "boolean", "value": "false"},
     }
 )
 _W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 _WP = "{http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing}"
-_EMU = 12700  # to the point
-_ROUNDING = 2  # points
-_STRIPE = 12  # a picture so many times as wide as high is a line, and no logotype
+_EMU_PER_POINT = 12700  # English Metric Units
+_SIZE_TOLERANCE = 2  # points
+_MAX_LOGO_ASPECT = 12  # an image with this aspect ratio or more is a rule, not a logo
 _CREATED = "{http://purl.org/dc/terms/}created"
 _TITLE = "{http://purl.org/dc/elements/1.1/}title"
-_CORE = "docProps/core.xml"
-_HEADER = re.compile(r"word/header\w*\.xml")
-_UA = "http://www.aiim.org/pdfua/ns/id/"
-_EXTENSIONS = "http://www.aiim.org/pdfa/ns/extension/"
-_MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
+_CORE_PART = "docProps/core.xml"
+_HEADER_PART = re.compile(r"word/header\w*\.xml")
+_UA_NAMESPACE = "http://www.aiim.org/pdfua/ns/id/"
+_EXTENSION_NAMESPACE = "http://www.aiim.org/pdfa/ns/extension/"
+_TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
 _ICC_DATE = slice(24, 36)  # ICC.1, 7.2.8: six numbers of 16 bits
-_LONG_ENOUGH = 40  # letters of the beginning that must be found again
+_PREFIX_LENGTH = 40  # leading characters of the source that must appear in the PDF
 
-# LibreOffice 7.4 names the PDF/UA schema without describing it, which PDF/A-2 demands
+# LibreOffice 7.4 uses the PDF/UA schema without the description that PDF/A-2 requires
 # (ISO 19005-2, 6.6.2.3); later releases describe it themselves.
-_DESCRIBED = """<rdf:Description rdf:about=""
+_UA_SCHEMA_XMP = """<rdf:Description rdf:about=""
    xmlns:pdfaExtension="http://www.aiim.org/pdfa/ns/extension/"
    xmlns:pdfaSchema="http://www.aiim.org/pdfa/ns/schema#"
    xmlns:pdfaProperty="http://www.aiim.org/pdfa/ns/property#">
@@ -76,126 +76,131 @@ _DESCRIBED = """<rdf:Description rdf:about=""
 
 @dataclass(frozen=True, slots=True)
 class _Source:
-    """What a Word file says about itself; empty where it says nothing."""
+    """What is read from the Word file; a value that it lacks is empty."""
 
     title: str
     created: str  # "2016-11-18T09:00:00Z"
     beginning: str  # the first words, without spaces
     headers: tuple[etree._Element, ...]
-    charts: tuple[str, ...]  # the words of each
+    charts: tuple[str, ...]  # the alt text of each
 
 
 def to_archival_pdf(
     content: bytes, *, suffix: str = ".docx", title: str = "", timeout: float = 120
 ) -> bytes:
-    """Return a Word file as PDF/A-2b and PDF/UA-1, with title, language and bookmarks.
+    """Convert a Word file to PDF/A-2b and PDF/UA-1, with title, language and bookmarks.
 
-    ``title`` is for a file that has none of its own; ``timeout`` is in seconds. The program's word
-    is not taken for it: the PDF must hold the file's title and its first words.
+    ``title`` is used if the file has none; ``timeout`` is in seconds. LibreOffice's output is
+    checked: it must contain the file's title and first words.
 
     Raises:
-        PdfUnavailable: as :func:`to_pdf`, and ``documents.pdf_not_whole`` when the PDF does not
-            hold what the file does.
+        PdfUnavailable: as :func:`to_pdf`, and ``documents.pdf_not_whole`` if that check fails.
     """
-    source, given = _read(content), content
+    source, docx = _read(content), content
     if title and not source.title:
-        given = _titled(content, title)
-        source = _read(given)
-    made = finish(to_pdf(given, suffix=suffix, timeout=timeout, options=OPTIONS), content)
-    if not _is_whole(made, source):
+        docx = _set_docx_title(content, title)
+        source = _read(docx)
+    pdf = finish(to_pdf(docx, suffix=suffix, timeout=timeout, options=OPTIONS), content)
+    if not _matches_source(pdf, source):
         raise PdfUnavailable("documents.pdf_not_whole")
-    return made
+    return pdf
 
 
-def _titled(content: bytes, title: str) -> bytes:
-    """Return the file with a title in its properties; PDF/UA wants every document to have one."""
+def _set_docx_title(content: bytes, title: str) -> bytes:
+    """Set the title in a Word file's properties; PDF/UA requires one."""
     stream = BytesIO()
     with zipfile.ZipFile(BytesIO(content)) as before, zipfile.ZipFile(stream, "w") as after:
         for entry in before.infolist():
             part = before.read(entry)
-            after.writestr(entry, _with_title(part, title) if entry.filename == _CORE else part)
+            after.writestr(
+                entry, _set_core_title(part, title) if entry.filename == _CORE_PART else part
+            )
     return stream.getvalue()
 
 
-def _with_title(core: bytes, title: str) -> bytes:
-    properties = _parsed(core)
-    found = properties.find(_TITLE)
-    if found is None:
-        found = etree.SubElement(properties, _TITLE)
-    found.text = title
+def _set_core_title(core: bytes, title: str) -> bytes:
+    properties = _parse_xml(core)
+    element = properties.find(_TITLE)
+    if element is None:
+        element = etree.SubElement(properties, _TITLE)
+    element.text = title
     return etree.tostring(properties, xml_declaration=True, encoding="UTF-8", standalone=True)
 
 
 def _read(content: bytes) -> _Source:
-    """Read the title, the date and the beginning; a file that is no Word file is refused."""
+    """Read the title, date, first words, headers and charts; raises if it is not a Word file."""
     try:
         with zipfile.ZipFile(BytesIO(content)) as archive:
             names = archive.namelist()
-            core = archive.read(_CORE) if _CORE in names else b"<no/>"
+            core = archive.read(_CORE_PART) if _CORE_PART in names else b"<no/>"
             body = archive.read(_main_part(archive))
-            headers = [archive.read(name) for name in names if _HEADER.fullmatch(name)]
+            headers = [archive.read(name) for name in names if _HEADER_PART.fullmatch(name)]
     except (zipfile.BadZipFile, KeyError, RuntimeError, OSError, EOFError) as error:
         raise PdfUnavailable("documents.pdf_failed") from error
-    properties, document = _parsed(core), _parsed(body)
+    properties, document = _parse_xml(core), _parse_xml(body)
     created = properties.findtext(_CREATED) or ""
     return _Source(
         title=" ".join((properties.findtext(_TITLE) or "").split()),
-        created=created if _MOMENT.fullmatch(created) else "",
-        beginning=_beginning(document),
-        headers=tuple(map(_parsed, headers)),
-        charts=_charts_in(document),
+        created=created if _TIMESTAMP.fullmatch(created) else "",
+        beginning=_first_words(document),
+        headers=tuple(map(_parse_xml, headers)),
+        charts=_chart_alt_texts(document),
     )
 
 
 def _main_part(archive: zipfile.ZipFile) -> str:
-    """Return the name of the part with the text; Word on the web calls it document2.xml."""
-    relations = _parsed(archive.read("_rels/.rels"))
-    found = (one for one in relations if (one.get("Type") or "").endswith("/officeDocument"))
-    target = next(found, relations).get("Target") or "word/document.xml"
+    """Return the name of the main document part; Word for the web calls it document2.xml."""
+    relations = _parse_xml(archive.read("_rels/.rels"))
+    matches = (
+        relation
+        for relation in relations
+        if (relation.get("Type") or "").endswith("/officeDocument")
+    )
+    target = next(matches, relations).get("Target") or "word/document.xml"
     return target.removeprefix("/")
 
 
-def _parsed(xml: bytes) -> etree._Element:
+def _parse_xml(xml: bytes) -> etree._Element:
     try:
         return strangers_xml(xml)
     except etree.XMLSyntaxError as error:
         raise PdfUnavailable("documents.pdf_failed") from error
 
 
-def _beginning(document: etree._Element) -> str:
-    """Return the first paragraph with text, as far as it is to be found again."""
+def _first_words(document: etree._Element) -> str:
+    """Return the normalized start of the first paragraph that has text."""
     for paragraph in document.iter(f"{_W}p"):
-        text = _plain("".join(part.text or "" for part in paragraph.iter(f"{_W}t")))
+        text = _normalize("".join(part.text or "" for part in paragraph.iter(f"{_W}t")))
         if text:
-            return text[:_LONG_ENOUGH]
+            return text[:_PREFIX_LENGTH]
     return ""
 
 
-def _plain(text: str) -> str:
-    """Return letters and digits only: hyphens, spaces and ligatures are the program's own."""
+def _normalize(text: str) -> str:
+    """Keep only letters and digits, since LibreOffice changes hyphens, spaces and ligatures."""
     return "".join(c for c in unicodedata.normalize("NFKC", text).casefold() if c.isalnum())
 
 
-def finish(made: bytes, content: bytes) -> bytes:
-    """Return LibreOffice's PDF with dates and identifiers taken from the Word file.
+def finish(raw_pdf: bytes, content: bytes) -> bytes:
+    """Make LibreOffice's PDF reproducible and accessible, using the Word file ``content``.
 
-    The first half of the identifier is the beginning of the Word file's SHA-256. The schema of
-    PDF/UA is described in the metadata when LibreOffice has not done it.
+    The first half of the identifier is the start of the Word file's SHA-256. The PDF/UA schema is
+    described in the metadata if LibreOffice has not done so.
     """
     import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
 
-    source, identity = _read(content), hashlib.sha256(content).digest()[:16]
-    with pikepdf.open(BytesIO(made)) as pdf:
+    source, identifier = _read(content), hashlib.sha256(content).digest()[:16]
+    with pikepdf.open(BytesIO(raw_pdf)) as pdf:
         _set_metadata(pdf, source)
-        _name_logotype(pdf, source.headers)
-        _name_charts(pdf, source.charts)
-        for page in (one for one in pdf.pages if "/Annots" in one.obj):
-            page.obj.Tabs = pikepdf.Name.S  # links as they are read; LibreOffice 7.4 misspells it
+        _tag_logo(pdf, source.headers)
+        _set_chart_alt_texts(pdf, source.charts)
+        for page in (candidate for candidate in pdf.pages if "/Annots" in candidate.obj):
+            page.obj.Tabs = pikepdf.Name.S  # tab in reading order; LibreOffice 7.4 misspells it
         if source.created:
             _set_dates(pdf, source.created)
-        if "/DocChecksum" in pdf.trailer:  # the program's own, of the bytes before these changes
+        if "/DocChecksum" in pdf.trailer:  # LibreOffice's own, outdated by these changes
             del pdf.trailer["/DocChecksum"]
-        pdf.trailer.ID = pikepdf.Array([pikepdf.String(identity)] * 2)
+        pdf.trailer.ID = pikepdf.Array([pikepdf.String(identifier)] * 2)
         stream = BytesIO()
         pdf.save(
             stream,
@@ -203,37 +208,37 @@ def finish(made: bytes, content: bytes) -> bytes:
             fix_metadata_version=False,
             object_stream_mode=pikepdf.ObjectStreamMode.preserve,
         )
-    return _with_plain_ends(stream.getvalue())
+    return _fix_stream_endings(stream.getvalue())
 
 
-def _with_plain_ends(content: bytes) -> bytes:
-    """Write data anew that ends with half a line break, so that its length is read in one way only.
+def _fix_stream_endings(content: bytes) -> bytes:
+    """Re-encode streams that end with a carriage return, so that their length is unambiguous.
 
-    The line break that follows would be taken for the other half by whoever checks the length.
+    A validator would read that CR and the LF after the stream as a single line break.
     """
     import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
 
     with pikepdf.open(BytesIO(content)) as pdf:
-        found = [one for one in pdf.objects if isinstance(one, pikepdf.Stream)]
-        unclear = [one for one in found if one.read_raw_bytes().endswith(b"\r")]
-        for one in unclear:
-            letters = base64.a85encode(one.read_raw_bytes()) + b"~>"
-            before: Any = one.get("/Filter", [])
-            given = [before] if isinstance(before, pikepdf.Name) else list(before)
-            ways: Any = one.get("/DecodeParms", [])
-            how = [ways] if isinstance(ways, pikepdf.Dictionary) else list(ways)
-            one.write(
-                letters,
-                filter=pikepdf.Array([pikepdf.Name.ASCII85Decode, *given]),
-                decode_parms=pikepdf.Array([None, *how]) if how else None,
+        streams = [stream for stream in pdf.objects if isinstance(stream, pikepdf.Stream)]
+        ambiguous = [stream for stream in streams if stream.read_raw_bytes().endswith(b"\r")]
+        for stream in ambiguous:
+            encoded = base64.a85encode(stream.read_raw_bytes()) + b"~>"
+            old_filter: Any = stream.get("/Filter", [])
+            filters = [old_filter] if isinstance(old_filter, pikepdf.Name) else list(old_filter)
+            old_parms: Any = stream.get("/DecodeParms", [])
+            parms = [old_parms] if isinstance(old_parms, pikepdf.Dictionary) else list(old_parms)
+            stream.write(
+                encoded,
+                filter=pikepdf.Array([pikepdf.Name.ASCII85Decode, *filters]),
+                decode_parms=pikepdf.Array([None, *parms]) if parms else None,
             )
-        if not unclear:
+        if not ambiguous:
             return content
         return saved_as_packed(pdf)
 
 
 def saved_as_packed(pdf: pikepdf.Pdf) -> bytes:
-    """Return the file; packed anew, data could end with half a line break, which spoils PDF/A."""
+    """Serialize without recompressing, which could end a stream with a CR and break PDF/A."""
     import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
 
     stream = BytesIO()
@@ -249,23 +254,23 @@ def saved_as_packed(pdf: pikepdf.Pdf) -> bytes:
 
 
 def _set_metadata(pdf: pikepdf.Pdf, source: _Source) -> None:
-    found = pdf.Root.Metadata.read_bytes().decode()
-    changed = found
-    if _UA in found and _EXTENSIONS not in found:
-        changed = changed.replace("</rdf:RDF>", _DESCRIBED, 1)
+    original = pdf.Root.Metadata.read_bytes().decode()
+    xmp = original
+    if _UA_NAMESPACE in original and _EXTENSION_NAMESPACE not in original:
+        xmp = xmp.replace("</rdf:RDF>", _UA_SCHEMA_XMP, 1)
     if source.created:
-        changed = _MOMENT.sub(source.created, changed)
-    if changed != found:
-        pdf.Root.Metadata.write(changed.encode())
+        xmp = _TIMESTAMP.sub(source.created, xmp)
+    if xmp != original:
+        pdf.Root.Metadata.write(xmp.encode())
 
 
 def _set_dates(pdf: pikepdf.Pdf, created: str) -> None:
-    """Set the date of the file and of its colour profile."""
+    """Set the dates of the PDF and of its colour profile."""
     digits = re.sub(r"\D", "", created)
     for name in ("/CreationDate", "/ModDate"):
         if name in pdf.docinfo:
             pdf.docinfo[name] = f"D:{digits}Z"
-    numbers = (digits[:4], *(digits[at : at + 2] for at in range(4, 14, 2)))
+    numbers = (digits[:4], *(digits[index : index + 2] for index in range(4, 14, 2)))
     stamp = b"".join(int(number).to_bytes(2, "big") for number in numbers)
     for intent in pdf.Root.get("/OutputIntents", ()):
         profile = bytearray(intent.DestOutputProfile.read_bytes())
@@ -273,91 +278,100 @@ def _set_dates(pdf: pikepdf.Pdf, created: str) -> None:
         intent.DestOutputProfile.write(bytes(profile))
 
 
-def _is_whole(made: bytes, source: _Source) -> bool:
-    """Say whether the PDF holds the title and the first words of the file."""
+def _matches_source(pdf: bytes, source: _Source) -> bool:
+    """Tell whether the PDF contains the source's title and first words."""
     import pypdf  # noqa: PLC0415 -- only the worker reads PDFs
 
-    reader = pypdf.PdfReader(BytesIO(made))
-    titled = _plain(reader.metadata.title or "") if reader.metadata else ""
-    first = _plain(reader.pages[0].extract_text()) if reader.pages else ""
-    return titled == _plain(source.title) and source.beginning in first
+    reader = pypdf.PdfReader(BytesIO(pdf))
+    title = _normalize(reader.metadata.title or "") if reader.metadata else ""
+    first_page = _normalize(reader.pages[0].extract_text()) if reader.pages else ""
+    return title == _normalize(source.title) and source.beginning in first_page
 
 
-def _described(headers: Iterable[etree._Element]) -> Iterator[tuple[float, float, str]]:
-    """Yield width and height in points, and the words, of each picture that has any."""
+def _header_images(headers: Iterable[etree._Element]) -> Iterator[tuple[float, float, str]]:
+    """Yield (width, height, alt text) for header images with alt text; sizes are in points."""
     for header in headers:
         for size in header.iter(f"{_WP}extent"):
-            about = next(size.itersiblings(f"{_WP}docPr"), size)
+            properties = next(size.itersiblings(f"{_WP}docPr"), size)
             sides = (size.get(side, "") for side in ("cx", "cy"))
-            wide, high = (int(side) / _EMU if side.isdecimal() else 0 for side in sides)
-            if (words := about.get("descr")) and wide < _STRIPE * high:
-                yield wide, high, words
+            width, height = (
+                int(side) / _EMU_PER_POINT if side.isdecimal() else 0 for side in sides
+            )
+            if (alt_text := properties.get("descr")) and width < _MAX_LOGO_ASPECT * height:
+                yield width, height, alt_text
 
 
-def _decorations(steps: list[Any]) -> Iterator[tuple[int, float, float]]:
-    """Yield where each decoration begins that is one picture and no text, and how large it is."""
-    operators = [str(step.operator) for step in steps]
-    for at, operator in enumerate(operators):
-        if operator == "BMC" and steps[at].operands[0] == "/Artifact":
-            inside = operators[at + 1 : operators.index("EMC", at)]
+def _image_artifacts(instructions: list[Any]) -> Iterator[tuple[int, float, float]]:
+    """Yield (instruction index, width, height) for each artifact that is one image, no text."""
+    operators = [str(instruction.operator) for instruction in instructions]
+    for index, operator in enumerate(operators):
+        if operator == "BMC" and instructions[index].operands[0] == "/Artifact":
+            inside = operators[index + 1 : operators.index("EMC", index)]
             if inside.count("Do") == 1 and "cm" in inside and not {"BT", "BMC", "BDC"} & {*inside}:
-                wide, _, _, high, _, _ = steps[at + 1 + inside.index("cm")].operands
-                yield at, float(wide), float(high)
+                width, _, _, height, _, _ = instructions[index + 1 + inside.index("cm")].operands
+                yield index, float(width), float(height)
 
 
-def _name_logotype(pdf: pikepdf.Pdf, headers: Iterable[etree._Element]) -> None:
-    """Make the picture at the head of page one the first thing that is read, by its words."""
+def _tag_logo(pdf: pikepdf.Pdf, headers: Iterable[etree._Element]) -> None:
+    """Tag the logo in the first page's header as a figure with alt text, to be read first."""
     import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
 
-    described, page = list(_described(headers)), pdf.pages[0]
-    if not described or page.obj.get("/StructParents") != 0:
+    images, page = list(_header_images(headers)), pdf.pages[0]
+    if not images or page.obj.get("/StructParents") != 0:
         return
-    steps: list[Any] = list(pikepdf.parse_content_stream(page))
-    found = (
-        (at, words)
-        for at, wide, high in _decorations(steps)
-        for as_wide, as_high, words in described
-        if abs(wide - as_wide) + abs(high - as_high) < _ROUNDING
+    instructions: list[Any] = list(pikepdf.parse_content_stream(page))
+    matches = (
+        (index, alt_text)
+        for index, width, height in _image_artifacts(instructions)
+        for image_width, image_height, alt_text in images
+        if abs(width - image_width) + abs(height - image_height) < _SIZE_TOLERANCE
     )
-    at, words = next(found, (0, ""))
-    if not words:
+    index, alt_text = next(matches, (0, ""))
+    if not alt_text:
         return
     tree: Any = pdf.Root.StructTreeRoot
-    document, owners = tree.K[0], tree.ParentTree.Nums[1]  # of the page's marks, by their numbers
-    figure, number = pikepdf.Name.Figure, len(owners)
+    document, parents = tree.K[0], tree.ParentTree.Nums[1]  # the page's elements, by MCID
+    figure, mcid = pikepdf.Name.Figure, len(parents)
     element = pikepdf.Dictionary(
-        Type=pikepdf.Name.StructElem, S=figure, P=document, Pg=page.obj, K=number, Alt=words
+        Type=pikepdf.Name.StructElem, S=figure, P=document, Pg=page.obj, K=mcid, Alt=alt_text
     )
-    owners.append(pdf.make_indirect(element))
-    document.K = pikepdf.Array([owners[number], *document.K])
-    steps[at] = ([figure, pikepdf.Dictionary(MCID=number)], pikepdf.Operator("BDC"))
-    page.obj.Contents = pdf.make_stream(pikepdf.unparse_content_stream(steps))
+    parents.append(pdf.make_indirect(element))
+    document.K = pikepdf.Array([parents[mcid], *document.K])
+    instructions[index] = ([figure, pikepdf.Dictionary(MCID=mcid)], pikepdf.Operator("BDC"))
+    page.obj.Contents = pdf.make_stream(pikepdf.unparse_content_stream(instructions))
 
 
-def _charts_in(body: etree._Element) -> tuple[str, ...]:
-    """Return the words of each chart of a Word file, in order."""
+def _chart_alt_texts(body: etree._Element) -> tuple[str, ...]:
+    """Return the alt text of each chart in a Word document, in order."""
     return tuple(
-        about.get("descr", "")
-        for about in body.iter(f"{_WP}docPr")
-        if any(next(one.iter("{*}chart"), None) is not None for one in about.itersiblings())
+        properties.get("descr", "")
+        for properties in body.iter(f"{_WP}docPr")
+        if any(
+            next(sibling.iter("{*}chart"), None) is not None
+            for sibling in properties.itersiblings()
+        )
     )
 
 
-def _elements(element: Any) -> Iterator[Any]:
-    """Yield everything inside an element of the structure, as it is read."""
+def _descendants(element: Any) -> Iterator[Any]:
+    """Yield all descendants of a structure element, in reading order."""
     import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
 
-    inside = element.get("/K", ())
-    for child in inside if isinstance(inside, pikepdf.Array) else [inside]:
+    kids = element.get("/K", ())
+    for child in kids if isinstance(kids, pikepdf.Array) else [kids]:
         if isinstance(child, pikepdf.Dictionary) and "/S" in child:
             yield child
-            yield from _elements(child)
+            yield from _descendants(child)
 
 
-def _name_charts(pdf: pikepdf.Pdf, charts: Sequence[str]) -> None:
-    """Give the charts their words, if they are the figures that have none."""
-    every = _elements(pdf.Root.StructTreeRoot) if charts else ()
-    mute = [one for one in every if one.S == "/Figure" and not str(one.get("/Alt", ""))]
-    if len(mute) == len(charts):
-        for figure, words in zip(mute, charts, strict=True):
-            figure.Alt = words
+def _set_chart_alt_texts(pdf: pikepdf.Pdf, charts: Sequence[str]) -> None:
+    """Set the charts' alt text, if there are exactly as many figures without one."""
+    elements = _descendants(pdf.Root.StructTreeRoot) if charts else ()
+    unlabelled = [
+        element
+        for element in elements
+        if element.S == "/Figure" and not str(element.get("/Alt", ""))
+    ]
+    if len(unlabelled) == len(charts):
+        for figure, alt_text in zip(unlabelled, charts, strict=True):
+            figure.Alt = alt_text

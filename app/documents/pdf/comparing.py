@@ -1,4 +1,4 @@
-"""Two PDFs held against each other page by page: what is lost of the first, and what is added."""
+"""Page-by-page comparison of two PDFs: what the second one has lost or added."""
 
 from __future__ import annotations
 
@@ -13,21 +13,21 @@ if TYPE_CHECKING:
     from PIL import Image
     from pypdfium2 import PdfDocument, PdfPage
 
-_SCALE = 1.5  # 108 dots to the inch: a full stop is some four dots
-_SHADE = 96  # of 255; what differs less is how an edge was drawn
-_DOTS = 4
+_SCALE = 1.5  # 108 dpi, at which a full stop is about four pixels
+_MIN_CONTRAST = 96  # out of 255; smaller differences are anti-aliasing
+_MIN_PIXELS = 4
 
 
-class UnreadablePdf(Exception):  # noqa: N818 -- an answer: it is no PDF that can be read
-    """The bytes are no PDF, or a locked one."""
+class UnreadablePdf(Exception):  # noqa: N818 -- an expected outcome
+    """The content is not a PDF, or is password-protected."""
 
 
 @dataclass(frozen=True, slots=True)
 class PageCompared:
-    """What became of one page: the words that are gone and those that have come, and its look.
+    """One page's differences: words removed (``gone``) and added (``come``), and appearance.
 
-    ``same`` when everything that was on the page is still seen there; ``more`` when there is
-    something besides.
+    ``same`` is true if everything on the original page is still visible, and ``more`` if something
+    was drawn in addition.
     """
 
     number: int
@@ -39,76 +39,85 @@ class PageCompared:
 
 @dataclass(frozen=True, slots=True)
 class PdfComparison:
-    """Every page of the first PDF, as it is in the second, and the text of the pages after them."""
+    """The differences on each page of the first PDF, and the text of any appended pages."""
 
     pages: tuple[PageCompared, ...]
     added: tuple[str, ...]
 
 
 def compare(first: bytes, second: bytes) -> PdfComparison:
-    """Hold every page of one PDF against the page with the same number in another.
+    """Compare each page of ``first`` with the page that has the same number in ``second``.
 
     Raises:
-        UnreadablePdf: when one of them cannot be read, or the second has fewer pages.
+        UnreadablePdf: if either cannot be read, or the second has fewer pages.
     """
-    # Only whoever compares pays for the library.
+    # Imported lazily, so that only processes that compare load the library.
     from pypdfium2 import PdfiumError  # noqa: PLC0415
 
     try:
         with ONE_AT_A_TIME:
-            one, other = opened(first), opened(second)
-            if len(other) < len(one):
-                raise UnreadablePdf(f"{len(other)} pages instead of {len(one)}")
-            added = (" ".join(_words(other[at])) for at in range(len(one), len(other)))
-            return PdfComparison(tuple(_pages(one, other)), tuple(added))
+            original, changed = opened(first), opened(second)
+            if len(changed) < len(original):
+                raise UnreadablePdf(f"{len(changed)} pages instead of {len(original)}")
+            added = (
+                " ".join(_extract_words(changed[index]))
+                for index in range(len(original), len(changed))
+            )
+            return PdfComparison(tuple(_compare_pages(original, changed)), tuple(added))
     except PdfiumError as error:
         raise UnreadablePdf(str(error)) from error
 
 
-def _pages(one: PdfDocument, other: PdfDocument) -> Iterator[PageCompared]:
-    for at in range(len(one)):
-        before, after = _words(one[at]), _words(other[at])
-        lost = new = _DOTS
-        if _size(one[at]) == _size(other[at]):
-            earlier, later = _drawn(one[at]), _drawn(other[at])
-            lost, new = _darker(earlier, later), _darker(later, earlier)
+def _compare_pages(original: PdfDocument, changed: PdfDocument) -> Iterator[PageCompared]:
+    for index in range(len(original)):
+        before, after = _extract_words(original[index]), _extract_words(changed[index])
+        lost_pixels = new_pixels = _MIN_PIXELS
+        if _page_size(original[index]) == _page_size(changed[index]):
+            old_image, new_image = (
+                _render_grayscale(original[index]),
+                _render_grayscale(changed[index]),
+            )
+            lost_pixels, new_pixels = (
+                _count_darker_pixels(old_image, new_image),
+                _count_darker_pixels(new_image, old_image),
+            )
         yield PageCompared(
-            number=at + 1,
-            gone=_besides(before, after),
-            come=_besides(after, before),
-            same=lost < _DOTS,
-            more=new >= _DOTS,
+            number=index + 1,
+            gone=_subtract_words(before, after),
+            come=_subtract_words(after, before),
+            same=lost_pixels < _MIN_PIXELS,
+            more=new_pixels >= _MIN_PIXELS,
         )
 
 
-def _size(page: PdfPage) -> tuple[int, int]:
+def _page_size(page: PdfPage) -> tuple[int, int]:
     width, height = page.get_size()
     return round(width), round(height)
 
 
-def _words(page: PdfPage) -> list[str]:
+def _extract_words(page: PdfPage) -> list[str]:
     return str(page.get_textpage().get_text_bounded()).split()
 
 
-def _besides(words: list[str], others: list[str]) -> tuple[str, ...]:
-    """Return the words that the others lack, in their order."""
-    left = Counter(others)
-    found = []
+def _subtract_words(words: list[str], others: list[str]) -> tuple[str, ...]:
+    """Return the words that are not in ``others``, in order and counting repeats."""
+    unmatched = Counter(others)
+    missing = []
     for word in words:
-        if left[word]:
-            left[word] -= 1
+        if unmatched[word]:
+            unmatched[word] -= 1
         else:
-            found.append(word)
-    return tuple(found)
+            missing.append(word)
+    return tuple(missing)
 
 
-def _drawn(page: PdfPage) -> Image.Image:
-    drawn: Image.Image = page.render(scale=_SCALE, grayscale=True).to_pil()
-    return drawn.convert("L")
+def _render_grayscale(page: PdfPage) -> Image.Image:
+    image: Image.Image = page.render(scale=_SCALE, grayscale=True).to_pil()
+    return image.convert("L")
 
 
-def _darker(one: Image.Image, other: Image.Image) -> int:
-    """Return how many dots are dark on one page and light on the other."""
+def _count_darker_pixels(image: Image.Image, other: Image.Image) -> int:
+    """Count the pixels that are dark in ``image`` and light in ``other``."""
     from PIL import ImageChops  # noqa: PLC0415
 
-    return sum(ImageChops.subtract(other, one).histogram()[_SHADE:])
+    return sum(ImageChops.subtract(other, image).histogram()[_MIN_CONTRAST:])

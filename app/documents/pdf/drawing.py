@@ -1,4 +1,4 @@
-"""The pages of a PDF as pictures, for reading them where they are listed."""
+"""Renders PDF pages as images, for reading them inline."""
 
 from __future__ import annotations
 
@@ -9,18 +9,18 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from pypdfium2 import PdfDocument
 
-ONE_AT_A_TIME = Lock()  # PDFium stands no two threads at once
+ONE_AT_A_TIME = Lock()  # PDFium is not thread-safe
 
 Sizes = tuple[tuple[int, int], ...]
-"""Width and height of each page as a picture, in dots."""
+"""Width and height of each page's image, in pixels."""
 
-_WIDTH, _HIGHEST = 1240, 5000  # dots; an A4 at 150 to the inch, and what is no page but a roll
+_WIDTH, _MAX_HEIGHT = 1240, 5000  # pixels: A4 at 150 dpi, and a cap for very long pages
 _QUALITY = 75
 
 
 def sizes(content: bytes) -> Sizes:
-    """Return how large the picture of each page is; nothing for a file that cannot be drawn."""
-    from pypdfium2 import PdfiumError  # noqa: PLC0415 -- only whoever draws pays for the library
+    """Return the image size of each page; empty if the file cannot be rendered."""
+    from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
 
     with ONE_AT_A_TIME:
         try:
@@ -31,29 +31,29 @@ def sizes(content: bytes) -> Sizes:
 
 
 def picture(content: bytes, number: int) -> bytes | None:
-    """Return a page as WebP, counted from 1, or None when the file has no such page."""
+    """Render a page (numbered from 1) as WebP; None if there is no such page."""
     with ONE_AT_A_TIME:
         document = opened(content)
         if not 1 <= number <= len(document):
             return None
         page = document[number - 1]
         width, _ = _size(*page.get_size())
-        drawn = page.render(scale=width / page.get_width()).to_pil().convert("RGB")
-    file = BytesIO()
-    drawn.save(file, "WEBP", quality=_QUALITY)
-    return file.getvalue()
+        image = page.render(scale=width / page.get_width()).to_pil().convert("RGB")
+    stream = BytesIO()
+    image.save(stream, "WEBP", quality=_QUALITY)
+    return stream.getvalue()
 
 
 def opened(content: bytes) -> PdfDocument:
-    """Open a PDF to be drawn; whoever asks holds :data:`ONE_AT_A_TIME`."""
+    """Open a PDF for rendering. The caller must hold ``PDFIUM_LOCK``."""
     from pypdfium2 import PdfDocument  # noqa: PLC0415
 
     document = PdfDocument(content)
     if document.get_formtype():
-        document.init_forms()  # what is filled in is drawn with the forms
+        document.init_forms()  # or filled-in field values are not rendered
     return document
 
 
 def _size(width: float, height: float) -> tuple[int, int]:
-    scale = min(_WIDTH / width, _HIGHEST / height)
+    scale = min(_WIDTH / width, _MAX_HEIGHT / height)
     return max(1, round(width * scale)), max(1, round(height * scale))

@@ -1,4 +1,4 @@
-"""Office files to PDF by LibreOffice, and whether the server has what that takes."""
+"""Converts Office files to PDF with LibreOffice, and checks that the server is able to."""
 
 import os
 import re
@@ -18,22 +18,22 @@ from app.kernel.errors import DomainError
 from app.kernel.health import Condition, HealthState
 from app.kernel.machine import Passing, Uncertain
 
-# A stranger's file may ask the program to fetch things or to run them; the profile says no.
-_SETTINGS = (
+# An untrusted file may try to fetch links or run macros; the profile forbids both.
+_PROFILE_SETTINGS = (
     ("/org.openoffice.Office.Common/Security/Scripting", "MacroSecurityLevel", "3"),
     ("/org.openoffice.Office.Common/Security/Scripting", "DisableMacrosExecution", "true"),
     ("/org.openoffice.Office.Common/Security/Scripting", "BlockUntrustedRefererLinks", "true"),
     ("/org.openoffice.Office.Writer/Content/Update", "Link", "0"),
     ("/org.openoffice.Office.Calc/Content/Update", "Link", "2"),
-    # What takes itself for newly upgraded tests its graphics first: two thirds of the time.
+    # Skip the graphics self-test that follows an upgrade; it takes two thirds of the run time.
     ("/org.openoffice.Setup/Product", "ooSetupLastVersion", "999.9"),
     ("/org.openoffice.Office.Common/Font/Substitution", "Replacement", "true"),
 )
-_ITEM = (
+_SETTING_XML = (
     '<item oor:path="{path}"><prop oor:name="{name}" oor:op="fuse">'
     "<value>{value}</value></prop></item>"
 )
-_ALIKE = {  # fonts of letterheads that servers seldom have
+_FONT_SUBSTITUTES = {  # substitutes for letterhead fonts that servers seldom have
     "Liberation Serif": (
         *("Garamond", "Adobe Garamond Pro", "Book Antiqua", "Palatino Linotype", "Georgia"),
         *("Baskerville Old Face", "Constantia", "Minion Pro"),
@@ -43,7 +43,7 @@ _ALIKE = {  # fonts of letterheads that servers seldom have
         *("Century Gothic", "Franklin Gothic Book", "Gill Sans MT", "Trebuchet MS", "Open Sans"),
     ),
 }
-_PAIR = (
+_FONT_PAIR_XML = (
     '<item oor:path="/org.openoffice.Office.Common/Font/Substitution/FontPairs">'
     '<node oor:name="_{0}" oor:op="replace">'
     '<prop oor:name="Always"><value>true</value></prop>'
@@ -51,154 +51,169 @@ _PAIR = (
     '<prop oor:name="ReplaceFont"><value>{1}</value></prop>'
     '<prop oor:name="SubstituteFont"><value>{2}</value></prop></node></item>'
 )
-_LOOKING = Lock()
-_PROFILE = (
+_PREVIEW_LOCK = Lock()
+_PROFILE_XML = (
     '<?xml version="1.0" encoding="UTF-8"?>\n'
     '<oor:items xmlns:oor="http://openoffice.org/2001/registry">{items}</oor:items>\n'
 )
-# Each part of the program is a package of its own in Debian and Ubuntu.
-_PARTS = {"writer": (".docx", ".odt"), "calc": (".xlsx", ".ods"), "impress": (".pptx", ".odp")}
-_EMPTY = b"Klubba"  # what any program that works makes a PDF of
-_SHORT = 60  # seconds for that
+# Each LibreOffice component is a separate package in Debian and Ubuntu.
+_COMPONENT_SUFFIXES = {
+    "writer": (".docx", ".odt"),
+    "calc": (".xlsx", ".ods"),
+    "impress": (".pptx", ".odp"),
+}
+_PROBE_CONTENT = b"Klubba"  # any working installation can convert this
+_SHORT = 60  # seconds, for the probe and for previews
 
 
-class PdfUnavailable(DomainError):  # noqa: N818 -- an answer, like NotFound
-    """The file did not become a PDF; the code names the Swedish sentence that says why."""
+class PdfUnavailable(DomainError):  # noqa: N818 -- an expected outcome, like NotFound
+    """The conversion failed; the error code selects the message that says why."""
 
 
 class PdfLater(PdfUnavailable, Passing):
-    """The machine is at fault, not the file: it becomes a PDF once that is mended."""
+    """The server is at fault, not the file, so a retry works once the server is fixed."""
 
 
 class PdfSlow(PdfUnavailable, Uncertain):
-    """The file took longer than the program was given."""
+    """The conversion timed out."""
 
 
-class _TooSlow(Exception):  # noqa: N818 -- an answer
-    """The program did not end in time, and was ended."""
+class _ConversionTimeoutError(Exception):
+    """LibreOffice did not finish in time and was killed."""
 
 
 def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = "") -> bytes:
-    """Return the file as PDF, made by LibreOffice; ``suffix`` is the file's own, ".docx".
+    """Convert a file to PDF with LibreOffice. ``suffix`` is its extension, such as ".docx".
 
-    ``timeout`` is in seconds; ``options`` are the program's own for what it writes, as JSON.
+    ``timeout`` is in seconds, and ``options`` are LibreOffice's PDF export options as JSON.
     Safe to call from several threads and processes at once.
 
     Raises:
-        PdfLater: ``documents.pdf_no_program`` when LibreOffice is not installed,
-            ``documents.pdf_no_part`` without its part for such files,
-            ``documents.pdf_program_down`` when it cannot make a PDF of anything.
-        PdfSlow: ``documents.pdf_too_slow`` after the time.
-        PdfUnavailable: ``documents.pdf_failed`` when a program that works cannot read the file.
+        PdfLater: ``documents.pdf_no_program`` if LibreOffice is not installed,
+            ``documents.pdf_no_part`` if its component for this file type is not,
+            ``documents.pdf_program_down`` if it cannot convert anything.
+        PdfSlow: ``documents.pdf_too_slow`` on timeout.
+        PdfUnavailable: ``documents.pdf_failed`` if LibreOffice works but cannot read the file.
     """
     program = found_program()
     if program is None:
         raise PdfLater("documents.pdf_no_program")
-    for part in missing_parts(program):
-        if suffix.lower() in _PARTS[part]:
-            raise PdfLater("documents.pdf_no_part", package=f"libreoffice-{part}-nogui")
+    for component in missing_parts(program):
+        if suffix.lower() in _COMPONENT_SUFFIXES[component]:
+            raise PdfLater("documents.pdf_no_part", package=f"libreoffice-{component}-nogui")
     try:
-        # The first may have been ended from outside, by a restart.
-        made = _made(program, content, suffix, timeout, options) or _made(
+        # Try twice: the first run may have been killed by a restart.
+        pdf = _try_convert(program, content, suffix, timeout, options) or _try_convert(
             program, content, suffix, timeout, options
         )
-        if made:
-            return made
-        fault: PdfUnavailable = PdfUnavailable("documents.pdf_failed")
-    except _TooSlow:
-        fault = PdfSlow("documents.pdf_too_slow")
-    raise fault if _works(program) else PdfLater("documents.pdf_program_down")
+        if pdf:
+            return pdf
+        error: PdfUnavailable = PdfUnavailable("documents.pdf_failed")
+    except _ConversionTimeoutError:
+        error = PdfSlow("documents.pdf_too_slow")
+    raise error if _is_working(program) else PdfLater("documents.pdf_program_down")
 
 
-def _works(program: str) -> bool:
-    """Say whether the program makes a PDF of a file that nothing is wrong with."""
+def _is_working(program: str) -> bool:
+    """Tell whether LibreOffice can convert a file that is known to be good."""
     try:
-        return bool(_made(program, _EMPTY, ".txt", _SHORT))
-    except _TooSlow:
+        return bool(_try_convert(program, _PROBE_CONTENT, ".txt", _SHORT))
+    except _ConversionTimeoutError:
         return False
 
 
 def found_program() -> str | None:
-    """Return where LibreOffice is, if it is installed."""
+    """Return the path of the LibreOffice executable, or None."""
     return shutil.which("soffice") or shutil.which("libreoffice")
 
 
 def missing_parts(program: str) -> list[str]:
     """Return which of "writer", "calc" and "impress" are not installed.
 
-    Each has its list of file types in a file; to ask the program itself would take seconds.
+    Looks for each component's registry file, since asking LibreOffice would take seconds.
     """
     registry = Path(program).resolve().parent.parent / "share" / "registry"
-    if not (registry / "main.xcd").exists():  # put together in another way: the files will tell
+    if not (registry / "main.xcd").exists():  # unknown layout: let the conversion find out
         return []
-    return [one for one in _PARTS if not (registry / f"{one}.xcd").exists()]
+    return [
+        component
+        for component in _COMPONENT_SUFFIXES
+        if not (registry / f"{component}.xcd").exists()
+    ]
 
 
-def _made(program: str, content: bytes, suffix: str, timeout: float, options: str = "") -> bytes:
-    """Return the PDF that the program makes, or nothing."""
+def _try_convert(
+    program: str, content: bytes, suffix: str, timeout: float, options: str = ""
+) -> bytes:
+    """Run one conversion in a temporary directory; b"" if it produced no PDF."""
     with storage.folder("pdf") as folder:
         source = folder / f"fil{suffix}"
         source.write_bytes(content)
         _write_profile(folder / "profile")
-        _convert(program, folder, source, timeout, options)
-        made = folder / "ut" / "fil.pdf"
-        found = made.read_bytes() if made.exists() else b""
-    return found if found.startswith(b"%PDF-") else b""
+        _run_libreoffice(program, folder, source, timeout, options)
+        output = folder / "ut" / "fil.pdf"
+        pdf = output.read_bytes() if output.exists() else b""
+    return pdf if pdf.startswith(b"%PDF-") else b""
 
 
-def _stand_ins() -> str:
-    """Name a font of about the same width for those that are not here; its own choice is wide."""
-    here = _families()
+def _font_substitutions() -> str:
+    """Return profile XML that replaces missing fonts with ones of similar width.
+
+    LibreOffice's own fallback font is too wide.
+    """
+    installed = _installed_fonts()
     pairs = [
-        (name, instead)
-        for instead, names in _ALIKE.items()
+        (name, substitute)
+        for substitute, names in _FONT_SUBSTITUTES.items()
         for name in names
-        if instead in here and name not in here
+        if substitute in installed and name not in installed
     ]
-    return "".join(_PAIR.format(at, *pair) for at, pair in enumerate(pairs))
+    return "".join(_FONT_PAIR_XML.format(index, *pair) for index, pair in enumerate(pairs))
 
 
-def _families() -> set[str]:
+def _installed_fonts() -> set[str]:
     if not shutil.which("fc-list"):
         return set()
-    asked = ["fc-list", "-f", "%{family[0]}\n"]
+    command = ["fc-list", "-f", "%{family[0]}\n"]
     with suppress(OSError, subprocess.TimeoutExpired):
-        done = subprocess.run(asked, capture_output=True, text=True, timeout=5, check=False)  # noqa: S603
-        return set(done.stdout.splitlines())
+        process = subprocess.run(command, capture_output=True, text=True, timeout=5, check=False)  # noqa: S603
+        return set(process.stdout.splitlines())
     return set()
 
 
 def has_font(name: str) -> bool:
-    """Say whether PDFs get this font, or another as wide."""
-    return bool(({name} | _SAME_WIDTHS.get(name, ("", set()))[1]) & _families())
+    """Tell whether this font, or a metric-compatible one, is installed."""
+    return bool(({name} | _SAME_WIDTHS.get(name, ("", set()))[1]) & _installed_fonts())
 
 
 def to_look_at(content: bytes) -> bytes:
-    """Return a small Word file as PDF while somebody waits; the last few are kept.
+    """Convert a small Word file during a request. The last few results are cached.
 
     Raises:
         PdfUnavailable: as :func:`to_pdf`.
     """
-    with _LOOKING:  # the pages of one document are asked for all at once
-        return _looked_at(content)
+    with _PREVIEW_LOCK:  # a document's pages are requested concurrently; convert it once
+        return _cached_preview(content)
 
 
 @lru_cache(maxsize=8)
-def _looked_at(content: bytes) -> bytes:
+def _cached_preview(content: bytes) -> bytes:
     return to_pdf(content, suffix=".docx", timeout=_SHORT)
 
 
 def _write_profile(profile: Path) -> None:
-    items = "".join(_ITEM.format(path=p, name=n, value=v) for p, n, v in _SETTINGS)
-    items += _stand_ins()
+    items = "".join(_SETTING_XML.format(path=p, name=n, value=v) for p, n, v in _PROFILE_SETTINGS)
+    items += _font_substitutions()
     (profile / "user").mkdir(parents=True)
     (profile / "user" / "registrymodifications.xcu").write_text(
-        _PROFILE.format(items=items), encoding="utf-8"
+        _PROFILE_XML.format(items=items), encoding="utf-8"
     )
 
 
-def _convert(program: str, folder: Path, source: Path, timeout: float, options: str) -> None:
-    """Run the program in a group of its own, so that a late one is stopped with its children."""
+def _run_libreoffice(
+    program: str, folder: Path, source: Path, timeout: float, options: str
+) -> None:
+    """Run LibreOffice in its own process group, so that a timeout also kills its children."""
     arguments = [
         program,
         "--headless",
@@ -219,23 +234,23 @@ def _convert(program: str, folder: Path, source: Path, timeout: float, options: 
             stderr=subprocess.DEVNULL,
             start_new_session=True,
         )
-    except OSError as error:  # being replaced by an upgrade, or no memory
+    except OSError as error:  # being upgraded, or out of memory
         raise PdfLater("documents.pdf_program_down") from error
     with process:
         try:
             process.wait(timeout)
         except subprocess.TimeoutExpired:
-            raise _TooSlow from None
+            raise _ConversionTimeoutError from None
         finally:
-            with suppress(ProcessLookupError):  # also what it has left behind
+            with suppress(ProcessLookupError):  # also kills leftover children
                 os.killpg(process.pid, signal.SIGKILL)
 
 
 PROGRAM, FONTS = "LibreOffice", "Teckensnitt"
 _MODULES = {"writer": "Word", "calc": "Excel", "impress": "PowerPoint"}
-_NAMED = re.compile(r'w:(?:ascii|hAnsi)="([^"]+)"')
-# What annexes are mostly written with, and letters of the same widths, so that lines and pages
-# break where they do in Word.
+_FONT_NAME = re.compile(r'w:(?:ascii|hAnsi)="([^"]+)"')
+# The fonts most annexes use: (Debian package, metric-compatible families). With these, lines and
+# pages break as they do in Word.
 _SAME_WIDTHS = {
     "Arial": ("fonts-liberation", {"Liberation Sans", "Arimo"}),
     "Times New Roman": ("fonts-liberation", {"Liberation Serif", "Tinos"}),
@@ -246,62 +261,64 @@ _SAME_WIDTHS = {
 
 @health.part(PROGRAM)
 def libreoffice() -> Iterator[Condition]:
-    """Say which kinds of files can become PDFs."""
+    """Health check: which file types can be converted to PDF."""
     program = found_program()
     missing = missing_parts(program) if program else list(_MODULES)
     packages = " ".join(f"libreoffice-{name}-nogui" for name in missing)
     advice = f"Installera {packages}. Det som väntar görs sedan av sig själv."
     if program is None:
-        sentence = "LibreOffice saknas: inga PDF:er kan göras."
-        yield Condition(PROGRAM, HealthState.STOPPED, sentence, advice)
+        message = "LibreOffice saknas: inga PDF:er kan göras."
+        yield Condition(PROGRAM, HealthState.STOPPED, message, advice)
     elif missing:
-        files = " och ".join(_MODULES[name] for name in missing)
+        applications = " och ".join(_MODULES[name] for name in missing)
         state = HealthState.STOPPED if "writer" in missing else HealthState.WARNING
-        sentence = f"LibreOffice kan inte göra PDF:er av filer från {files}."
-        yield Condition(PROGRAM, state, sentence, advice)
+        message = f"LibreOffice kan inte göra PDF:er av filer från {applications}."
+        yield Condition(PROGRAM, state, message, advice)
     else:
-        sentence = "LibreOffice kan läsa filer från Word, Excel och PowerPoint."
-        yield Condition(PROGRAM, HealthState.RIGHT, sentence)
+        message = "LibreOffice kan läsa filer från Word, Excel och PowerPoint."
+        yield Condition(PROGRAM, HealthState.RIGHT, message)
 
 
 @health.part(FONTS)
 def fonts() -> Iterator[Condition]:
-    """Say whether the letters of Word and of the templates are here, or others as wide."""
+    """Health check: Word's and the templates' fonts, or metric-compatible ones, are installed."""
     if not shutil.which("fc-match"):
-        sentence = "Det gick inte att se vilka teckensnitt som finns."
-        yield Condition(FONTS, HealthState.WARNING, sentence, "Installera fontconfig.")
+        message = "Det gick inte att se vilka teckensnitt som finns."
+        yield Condition(FONTS, HealthState.WARNING, message, "Installera fontconfig.")
         return
-    named = _named((ROOT / "docs_templates").glob("*/*.docx")) | set(_SAME_WIDTHS)
-    taken = {name: _match(name) for name in sorted(named)}
-    missing = {name: found for name, found in taken.items() if not _as_wide(name, found)}
+    wanted = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(_SAME_WIDTHS)
+    matches = {name: _match_font(name) for name in sorted(wanted)}
+    missing = {
+        name: family for name, family in matches.items() if not _is_metric_compatible(name, family)
+    }
     if not missing:
-        sentence = "De vanliga teckensnitten i Word och mallarna finns, eller andra lika breda."
-        yield Condition(FONTS, HealthState.RIGHT, sentence)
+        message = "De vanliga teckensnitten i Word och mallarna finns, eller andra lika breda."
+        yield Condition(FONTS, HealthState.RIGHT, message)
         return
-    words = ", ".join(f"{name} blir {found}" for name, found in missing.items())
+    substitutions = ", ".join(f"{name} blir {family}" for name, family in missing.items())
     packages = {_SAME_WIDTHS.get(name, (f"teckensnittet {name}",))[0] for name in missing}
-    sentence = f"Rader och sidor bryts inte i PDF som i Word: {words}."
+    message = f"Rader och sidor bryts inte i PDF som i Word: {substitutions}."
     yield Condition(
-        FONTS, HealthState.WARNING, sentence, f"Installera {' '.join(sorted(packages))}."
+        FONTS, HealthState.WARNING, message, f"Installera {' '.join(sorted(packages))}."
     )
 
 
-def _named(templates: Iterable[Path]) -> set[str]:
-    found: set[str] = set()
+def _fonts_used_in(templates: Iterable[Path]) -> set[str]:
+    names: set[str] = set()
     for path in templates:
         with zipfile.ZipFile(path) as template:
             for part in template.namelist():
                 if part.startswith("word/") and part.endswith(".xml"):
-                    found.update(_NAMED.findall(template.read(part).decode("utf-8", "replace")))
-    return found
+                    names.update(_FONT_NAME.findall(template.read(part).decode("utf-8", "replace")))
+    return names
 
 
-def _match(name: str) -> str:
-    """Return the family that is taken for one of this name."""
-    asked = ["fc-match", "-f", "%{family[0]}", name]
-    done = subprocess.run(asked, capture_output=True, text=True, timeout=5, check=False)  # noqa: S603
-    return done.stdout.strip()
+def _match_font(name: str) -> str:
+    """Return the font family that fontconfig picks for this name."""
+    command = ["fc-match", "-f", "%{family[0]}", name]
+    process = subprocess.run(command, capture_output=True, text=True, timeout=5, check=False)  # noqa: S603
+    return process.stdout.strip()
 
 
-def _as_wide(name: str, found: str) -> bool:
-    return found == name or (name in _SAME_WIDTHS and found in _SAME_WIDTHS[name][1])
+def _is_metric_compatible(name: str, family: str) -> bool:
+    return family == name or (name in _SAME_WIDTHS and family in _SAME_WIDTHS[name][1])

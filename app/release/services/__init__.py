@@ -1,4 +1,4 @@
-"""Deciding what may go out; looking through files is the worker's."""
+"""Approving findings. Files are scanned by the worker, in ``scanning``."""
 
 from collections.abc import Iterable
 
@@ -20,33 +20,36 @@ def still_inside(
     reason: str = "",
     is_none: bool = False,
 ) -> list[Find]:
-    """Return what may not go out; with a reason all of it is let out, and is not asked about again.
+    """Approve all findings if a reason is given; return those that remain unapproved.
 
-    ``is_none`` when the reason tells that it is something else than it looks like.
+    Approvals are stored, so the user is not asked again. Set ``is_false_positive`` when the reason
+    says that the finding is not what it looks like.
 
     Raises:
         DomainError: ``release.holds_number`` on ``release_reason``.
     """
-    left = queries.undecided(session, finds)
-    if not left or not reason.strip():
-        return left
+    unapproved = queries.undecided(session, finds)
+    if not unapproved or not reason.strip():
+        return unapproved
     if personal_number_spans(reason):
         raise DomainError("release.holds_number", field="release_reason")
-    for one in left:
-        what = WHAT_WORDS[one.what]
-        sentence = (
-            f"angav att det som ser ut som {what} i {one.where} är något annat"
+    for finding in unapproved:
+        label = WHAT_WORDS[finding.what]
+        message = (
+            f"angav att det som ser ut som {label} i {finding.where} är något annat"
             if is_none
-            else f"lät {what} i {one.where} gå ut"
+            else f"lät {label} i {finding.where} gå ut"
         )
-        made = Release(
-            key=queries.key_of(one),
-            what=one.what,
-            found_in=one.where,
+        approval = Release(
+            key=queries.key_of(finding),
+            what=finding.what,
+            found_in=finding.where,
             reason=reason.strip(),
             decided_at=clock.now(),
             decided_by=actor.name if actor else history.SYSTEM,
         )
-        session.add(made)
-        history.Noting("release")(session, actor, made, "let_out", f"{sentence}: {made.reason}")
+        session.add(approval)
+        history.Noting("release")(
+            session, actor, approval, "let_out", f"{message}: {approval.reason}"
+        )
     return []

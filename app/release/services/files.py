@@ -1,4 +1,4 @@
-"""What may have to stay inside in files of every kind, looked for in the background."""
+"""Background scan of uploaded files for personal data and hidden content."""
 
 import re
 import zipfile
@@ -22,35 +22,35 @@ from app.kernel.finding import What, in_text
 from app.release import queries
 from app.release.models import FileLook
 
-Seen = tuple[What, str, str]  # what, where in the file, which one
+Seen = tuple[What, str, str]  # kind, location in the file, detail
 
-_MOST_PAGES = 500
-_LARGEST_PART = 50 * 1024 * 1024  # bytes
-_NOTES = {"/Text", "/Highlight", "/Underline", "/StrikeOut", "/Squiggly", "/Caret"}
-_PARAGRAPHS = {"p", "si", "is", "v"}  # of Word, PowerPoint and OpenDocument; then of Excel
-_COMMENTS = {"comment", "threadedComment", "cm", "annotation"}
-_CHANGES = {"ins", "del", "moveFrom", "moveTo", "changed-region"}
-_TEXTS = re.compile(
+_MAX_PAGES = 500
+_MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
+_NOTE_SUBTYPES = {"/Text", "/Highlight", "/Underline", "/StrikeOut", "/Squiggly", "/Caret"}
+_TEXT_TAGS = {"p", "si", "is", "v"}  # "p": Word, PowerPoint, OpenDocument; the rest: Excel
+_COMMENT_TAGS = {"comment", "threadedComment", "cm", "annotation"}
+_TRACKED_CHANGE_TAGS = {"ins", "del", "moveFrom", "moveTo", "changed-region"}
+_TEXT_PARTS = re.compile(
     r"word/[\w-]+\.xml|xl/(sharedStrings|workbook|comments.*|threadedComments/.*|worksheets/.*)\.xml"
     r"|ppt/(slides|notesSlides|comments)/.*\.xml|content\.xml"
 )
 
 
 def finds_in(content: bytes, media_type: str) -> list[Seen]:
-    """Return what a person should decide about before the file goes out, each once."""
-    reader = _READERS.get(media_type)
+    """Return, without duplicates, the findings that need approval before the file is sent."""
+    reader = _SCANNERS.get(media_type)
     try:
         return list(dict.fromkeys(reader(content))) if reader else []
-    except Exception:  # noqa: BLE001 -- a broken file breaks its readers in any way
+    except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
         return [(What.UNREAD, "", "")]
 
 
-def _numbers(text: str, place: str = "") -> Iterator[Seen]:
-    for one in in_text(text, place="", where=""):
-        yield one.what, place, one.text
+def _scan_text(text: str, place: str = "") -> Iterator[Seen]:
+    for finding in in_text(text, place="", where=""):
+        yield finding.what, place, finding.text
 
 
-def _pdf(content: bytes) -> Iterator[Seen]:
+def _scan_pdf(content: bytes) -> Iterator[Seen]:
     with pikepdf.open(BytesIO(content)) as pdf:
         for name in names_of_unseen(pdf):
             yield What.HIDDEN, "", f"lagret {name}"
@@ -58,98 +58,104 @@ def _pdf(content: bytes) -> Iterator[Seen]:
             if any(map(_is_note, page.get("/Annots", ()))):
                 yield What.COMMENT, f"sidan {number}", ""
     pages = pypdf.PdfReader(BytesIO(as_shown(content))).pages
-    for number, text in enumerate((page.extract_text() for page in pages[:_MOST_PAGES]), start=1):
-        yield from _numbers(text, f"sidan {number}")
-    if len(pages) > _MOST_PAGES:
-        yield What.UNREAD, f"från sidan {_MOST_PAGES + 1}", ""
+    for number, text in enumerate((page.extract_text() for page in pages[:_MAX_PAGES]), start=1):
+        yield from _scan_text(text, f"sidan {number}")
+    if len(pages) > _MAX_PAGES:
+        yield What.UNREAD, f"från sidan {_MAX_PAGES + 1}", ""
 
 
 def _is_note(annotation: Any) -> bool:
-    return str(annotation.get("/Subtype")) in _NOTES and str(annotation.get("/Contents", "")) != ""
+    return (
+        str(annotation.get("/Subtype")) in _NOTE_SUBTYPES
+        and str(annotation.get("/Contents", "")) != ""
+    )
 
 
-def _office(content: bytes) -> Iterator[Seen]:
+def _scan_office(content: bytes) -> Iterator[Seen]:
     with zipfile.ZipFile(BytesIO(content)) as archive:
         for part in archive.infolist():
-            if not _TEXTS.fullmatch(part.filename):
+            if not _TEXT_PARTS.fullmatch(part.filename):
                 continue
-            if part.file_size > _LARGEST_PART:
+            if part.file_size > _MAX_PART_SIZE:
                 yield What.UNREAD, "", ""
                 continue
-            yield from _part(part.filename, domain.strangers_xml(archive.read(part)))
+            yield from _scan_xml_part(part.filename, domain.strangers_xml(archive.read(part)))
 
 
-def _part(name: str, root: etree._Element) -> Iterator[Seen]:
-    found = list(root.iter("*"))
-    names = [etree.QName(one).localname for one in found]
-    if number := sum(kind in _COMMENTS for kind in names):
-        yield What.COMMENT, "", f"{number} st."
-    if _CHANGES.intersection(names) and not name.startswith("xl/"):
+def _scan_xml_part(name: str, root: etree._Element) -> Iterator[Seen]:
+    elements = list(root.iter("*"))
+    tags = [etree.QName(element).localname for element in elements]
+    if count := sum(tag in _COMMENT_TAGS for tag in tags):
+        yield What.COMMENT, "", f"{count} st."
+    if _TRACKED_CHANGE_TAGS.intersection(tags) and not name.startswith("xl/"):
         yield What.TRACKED, "", ""
-    yield from _hidden(name, root, found)
-    for one in found:
-        # In Excel a text stands once, in a list of its own, and the cell has its number there.
-        if etree.QName(one).localname in _PARAGRAPHS and not _is_shared(one):
-            yield from _numbers("".join(map(str, one.itertext())))
+    yield from _scan_hidden(name, root, elements)
+    for element in elements:
+        # Excel keeps text in a shared string table; such a cell's value is only an index.
+        if etree.QName(element).localname in _TEXT_TAGS and not _is_shared_string_index(element):
+            yield from _scan_text("".join(map(str, element.itertext())))
 
 
-def _is_shared(one: etree._Element) -> bool:
-    above = one.getparent()
-    return etree.QName(one).localname == "v" and above is not None and above.get("t") == "s"
+def _is_shared_string_index(element: etree._Element) -> bool:
+    parent = element.getparent()
+    return etree.QName(element).localname == "v" and parent is not None and parent.get("t") == "s"
 
 
-def _hidden(name: str, root: etree._Element, found: list[etree._Element]) -> Iterator[Seen]:
-    """Yield what does not show: text, sheets, rows, columns, pictures and a speaker's notes."""
+def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]) -> Iterator[Seen]:
+    """Yield hidden text, sheets, rows, columns and slides, and speaker notes."""
     if root.get("show") == "0":
         yield What.HIDDEN, "", "en bild som inte visas"
     if name.startswith("ppt/notesSlides/"):
-        words = "".join(map(str, root.itertext())).strip()
-        if words and not words.isdecimal():
+        notes = "".join(map(str, root.itertext())).strip()
+        if notes and not notes.isdecimal():
             yield What.HIDDEN, "", "anteckningar till en bild"
-    for one in found:
-        kind = etree.QName(one).localname
-        if kind == "sheet" and one.get("state") in {"hidden", "veryHidden"}:
-            yield What.HIDDEN, "", f"bladet {one.get('name')}"
-        elif kind in {"row", "col"} and one.get("hidden") in {"1", "true"}:
+    for element in elements:
+        tag = etree.QName(element).localname
+        if tag == "sheet" and element.get("state") in {"hidden", "veryHidden"}:
+            yield What.HIDDEN, "", f"bladet {element.get('name')}"
+        elif tag in {"row", "col"} and element.get("hidden") in {"1", "true"}:
             yield What.HIDDEN, "", "rader eller kolumner"
-        elif kind == "vanish" and name.startswith("word/") and _hides_text(one):
+        elif tag == "vanish" and name.startswith("word/") and _hides_text(element):
             yield What.HIDDEN, "", "text"
 
 
 def _hides_text(vanish: etree._Element) -> bool:
-    run = next((one for one in vanish.iterancestors() if etree.QName(one).localname == "r"), None)
+    run = next(
+        (ancestor for ancestor in vanish.iterancestors() if etree.QName(ancestor).localname == "r"),
+        None,
+    )
     return run is not None and bool("".join(map(str, run.itertext())).strip())
 
 
-def _plain(content: bytes) -> Iterator[Seen]:
-    yield from _numbers(domain.decoded(content) or content.decode("cp1252", "replace"))
+def _scan_plain_text(content: bytes) -> Iterator[Seen]:
+    yield from _scan_text(domain.decoded(content) or content.decode("cp1252", "replace"))
 
 
-_READERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
-    PDF: _pdf,
+_SCANNERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
+    PDF: _scan_pdf,
     **dict.fromkeys(
-        (domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _office
+        (domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _scan_office
     ),
-    **dict.fromkeys((domain.TXT, CSV), _plain),
+    **dict.fromkeys((domain.TXT, CSV), _scan_plain_text),
 }
 
 
-_NEW = timedelta(days=60)  # older ones have gone out already
+_MAX_AGE = timedelta(days=60)  # older files have already been sent
 
 
 def look_at_next() -> bool:
-    """Look through the newest file that nobody has looked through; False when there was none."""
+    """Scan the newest upload that has not been scanned; False if there is none."""
     with db.new_session(read_only=True) as session:
-        file = queries.not_looked_at(session, _READERS, since=clock.now() - _NEW)
+        file = queries.not_looked_at(session, _SCANNERS, since=clock.now() - _MAX_AGE)
         if file is None:
             return False
         sha256, media_type = file.sha256, file.media_type
         try:
             content = documents.content(file)
-        except (OSError, ValueError):  # gone from the disk, which the backup tells of
+        except (OSError, ValueError):  # missing or changed on disk; the backup reports that
             content = b""
-    found = finds_in(content, media_type) if content else [(What.UNREAD, "", "")]
+    findings = finds_in(content, media_type) if content else [(What.UNREAD, "", "")]
     with suppress(IntegrityError), db.own_transaction() as session:  # another worker may be first
-        finds = [list(one) for one in found]
-        session.add(FileLook(sha256=sha256, looked_at=clock.now(), finds=finds))
+        rows = [list(finding) for finding in findings]
+        session.add(FileLook(sha256=sha256, looked_at=clock.now(), finds=rows))
     return True

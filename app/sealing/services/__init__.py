@@ -1,4 +1,4 @@
-"""Archival PDFs as pages know them: asked for, read, verified, possible to seal (rule O4)."""
+"""Requesting, authorizing and verifying archival PDFs, and the seal's health check (rule O4)."""
 
 from __future__ import annotations
 
@@ -30,39 +30,39 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 sealed_now: Hook[[Session, PdfExport], None] = Hook("sealing.sealed_now")
-"""Called when a PDF that was asked for is stored, sealed or not, in the commit that makes it done.
+"""Called when a requested PDF is stored, sealed or not, in the transaction that finishes the job.
 
-The owner of the document tells itself from ``export.source_id``; it may write but not commit.
+Subscribers recognise their documents by ``export.source_id``. They may write but not commit.
 """
 
 may_read_pdf: Hook[[Session, Actor | None, PdfExport], bool] = Hook("sealing.may_read_pdf")
-"""Answers True when the actor may read the document that the PDF is made of.
+"""Returns True if the actor may read the PDF's source document.
 
-Whoever asked for the PDF subscribes; a PDF that nobody answers for is read by nobody.
+The package that requested the PDF subscribes. If no subscriber returns True, access is denied.
 """
 
 sealing_name: Hook[[Session], str] = Hook("sealing.sealing_name")
-"""Answers with the association's name, for a certificate that is made here."""
+"""Returns the association's name, for a self-issued certificate."""
 
 
 def ask(session: Session, *, source: FileVersion, sealed: bool) -> PdfExport:
-    """Ask the worker for a PDF/A of a file version; asking again returns the same row."""
+    """Queue a PDF/A export of a file version. Idempotent: an existing export is returned."""
     session.flush()
-    found = queries.export_of(session, source.id, sealed=sealed)
-    if found is not None:
-        return found
+    existing = queries.export_of(session, source.id, sealed=sealed)
+    if existing is not None:
+        return existing
     now = clock.now()
-    made = PdfExport(source_id=source.id, sealed=sealed, asked_at=now, claimed_until=now)
-    session.add(made)
+    export = PdfExport(source_id=source.id, sealed=sealed, asked_at=now, claimed_until=now)
+    session.add(export)
     session.flush()
-    return made
+    return export
 
 
 def ask_again(session: Session, *, actor: Actor | None, export: PdfExport) -> None:
-    """Put a PDF that was given up back in the queue.
+    """Requeue a failed export.
 
     Raises:
-        DomainError: ``sealing.not_failed`` when it is under way or done.
+        DomainError: ``sealing.not_failed`` if it is in progress or done.
     """
     export = queries.export_for_update(session, export.id)
     if export.state is not JobState.FAILED:
@@ -72,39 +72,39 @@ def ask_again(session: Session, *, actor: Actor | None, export: PdfExport) -> No
     export.tries = from_the_start(export.tries)
     export.finished_at = None
     export.claimed_until = clock.now()
-    sentence = f"bad om PDF av {export.source.filename} på nytt"
-    history.Noting("sealing")(session, actor, export, "asked_again", sentence)
+    message = f"bad om PDF av {export.source.filename} på nytt"
+    history.Noting("sealing")(session, actor, export, "asked_again", message)
 
 
 def may_read(session: Session, actor: Actor | None, export: PdfExport) -> bool:
-    """Say whether somebody may read the PDF: only when the owner of its document says so."""
+    """Tell whether the package that owns the source document lets the actor read the PDF."""
     return any(may_read_pdf(session, actor, export))
 
 
 def name_of_association(session: Session) -> str:
-    """Return what the association is called in a certificate that is made here."""
+    """Return the name to put in a self-issued certificate."""
     return next((name for name in sealing_name(session) if name), "Klubba")
 
 
 def prepare_key(session: Session) -> str:
-    """Make a key unless one is configured, and return in Swedish what seals from now on.
+    """Create a key unless one is configured, and describe the key in use, in Swedish.
 
     Raises:
-        DomainError: as :func:`app.sealing.services.keys.seal_key`.
+        DomainError: as ``keys.get_seal_key``.
     """
-    from app.sealing.services import keys  # noqa: PLC0415 -- pages do without the libraries
+    from app.sealing.services import keys  # noqa: PLC0415 -- keeps web processes small
 
     key = keys.seal_key(name_of_association(session))
     return f"Sigill av {key.holder}, giltigt till {key.expires_at.date()}."
 
 
 def expires_on() -> datetime | None:
-    """Return when the configured certificate stops being valid (UTC).
+    """Return when the configured certificate expires (UTC).
 
-    None when the association's own is used, which is renewed by itself, and when the key file
-    cannot be read.
+    None for a self-issued certificate, which is renewed automatically, and for an unreadable key
+    file.
     """
-    from app.sealing.services import keys  # noqa: PLC0415 -- pages do without the libraries
+    from app.sealing.services import keys  # noqa: PLC0415 -- keeps web processes small
 
     try:
         return keys.expires_on()
@@ -113,87 +113,89 @@ def expires_on() -> datetime | None:
 
 
 PART = "Sigill"
-_SOON = timedelta(days=60)
+_EXPIRY_WARNING = timedelta(days=60)
 _TIMEOUT = 5.0  # seconds
 
 
 @health.part(PART)
 def seal() -> Iterator[Condition]:
-    """Say whether the key can be read, how long it is valid, and whether the timestamps answer."""
-    configured = settings().seal
-    if configured.key_file:
-        yield _key(configured.key_file)
-    elif settings().production and not configured.self_made:
-        said = "Ingen nyckel är inställd: det som ska förseglas blir ingen PDF."
-        yield Condition(PART, HealthState.STOPPED, said, "Ange KLUBBA_SEAL_KEY.")
+    """Health check: the key is readable and valid, and the timestamp authority is reachable."""
+    config = settings().seal
+    if config.key_file:
+        yield _check_key_file(config.key_file)
+    elif settings().production and not config.self_made:
+        message = "Ingen nyckel är inställd: det som ska förseglas blir ingen PDF."
+        yield Condition(PART, HealthState.STOPPED, message, "Ange KLUBBA_SEAL_KEY.")
     else:
         yield Condition(PART, HealthState.RIGHT, "Förbundets egen nyckel används.")
-    if configured.timestamp_url:
-        yield from _timestamps(configured.timestamp_url)
+    if config.timestamp_url:
+        yield from _check_timestamp_authority(config.timestamp_url)
 
 
-def _key(file: Path) -> Condition:
-    from app.sealing.services import keys  # noqa: PLC0415 -- pages do without the libraries
+def _check_key_file(file: Path) -> Condition:
+    from app.sealing.services import keys  # noqa: PLC0415 -- keeps web processes small
 
     try:
-        ends = keys.read(file).expires_at
+        expires_at = keys.read(file).expires_at
     except DomainError as error:
         return Condition(PART, HealthState.STOPPED, sentence(error))
-    day = clock.day_of(ends)
-    if ends <= clock.now():
-        said = f"Certifikatet slutade gälla {day}: inget kan förseglas."
-        return Condition(PART, HealthState.STOPPED, said, "Skaffa ett nytt certifikat.")
-    said = f"Certifikatet gäller till och med {day}."
-    if ends - clock.now() < _SOON:
+    day = clock.day_of(expires_at)
+    if expires_at <= clock.now():
+        message = f"Certifikatet slutade gälla {day}: inget kan förseglas."
+        return Condition(PART, HealthState.STOPPED, message, "Skaffa ett nytt certifikat.")
+    message = f"Certifikatet gäller till och med {day}."
+    if expires_at - clock.now() < _EXPIRY_WARNING:
         return Condition(
-            PART, HealthState.WARNING, said, "Skaffa ett nytt certifikat före den dagen."
+            PART, HealthState.WARNING, message, "Skaffa ett nytt certifikat före den dagen."
         )
-    return Condition(PART, HealthState.RIGHT, said)
+    return Condition(PART, HealthState.RIGHT, message)
 
 
-def _timestamps(address: str) -> Iterator[Condition]:
-    """Tell when nobody answers there; any answer will do, since we ask for no timestamp."""
+def _check_timestamp_authority(url: str) -> Iterator[Condition]:
+    """Report an unreachable timestamp authority. We request no timestamp, so any reply will do."""
     try:
-        urlopen(address, timeout=_TIMEOUT).close()  # noqa: S310 -- the settings take http(s) only
+        urlopen(url, timeout=_TIMEOUT).close()  # noqa: S310 -- the settings take http(s) only
     except HTTPError as error:
         error.close()
     except OSError as error:
-        found = conditions.trouble(error, host=urlsplit(address).hostname or address)
-        said = f"Tjänsten för tidsstämplar kan inte nås. {found.sentence}"
-        yield Condition(PART, HealthState.STOPPED, said, found.advice)
+        diagnosis = conditions.trouble(error, host=urlsplit(url).hostname or url)
+        message = f"Tjänsten för tidsstämplar kan inte nås. {diagnosis.sentence}"
+        yield Condition(PART, HealthState.STOPPED, message, diagnosis.advice)
 
 
-_MARK = b"/ByteRange"
+_SIGNATURE_MARKER = b"/ByteRange"
 
 
 def check_seal(content: bytes) -> SealCheck:
-    """Return what the seal of a PDF says: valid, by whom, when, and whether it covers the whole.
+    """Verify a PDF's seal: whether it is valid, by whom, when, and if it covers the whole file.
 
-    Never raises for a faulty file: ``fault`` says in Swedish what is wrong.
+    A bad file never raises; ``fault`` describes the problem in Swedish.
 
     Raises:
-        DomainError: ``sealing.key_unreadable`` when the installation's own key file is wrong.
+        DomainError: ``sealing.key_unreadable`` if the installation's own key file is broken.
     """
     if not content.startswith(b"%PDF-"):
         return SealCheck(valid=False, fault="Filen är inte en PDF.")
-    if _MARK not in content and b"%%EOF" not in content[-1024:]:
+    if _SIGNATURE_MARKER not in content and b"%%EOF" not in content[-1024:]:
         return SealCheck(valid=False, fault="Filen är inte hel. Hämta den på nytt.")
-    if _MARK not in content:
+    if _SIGNATURE_MARKER not in content:
         return SealCheck(valid=False, fault="Filen har inget sigill.")
-    # The libraries take tens of megabytes that pages do without.
+    # Imported lazily: the libraries would add tens of megabytes to every web process.
     from app.sealing.services import keys, pades  # noqa: PLC0415
 
     return pades.examine(content, roots=keys.trusted(), holder=keys.known_holder())
 
 
 def verify_pdfs(session: Session) -> list[Verified]:
-    """Return what is wrong with the PDFs: their bytes, their seals, what they are made of."""
-    found = queries.finished(session)
-    sealed = sum(pdf.sealed for pdf in found)
+    """Audit all generated PDFs: their bytes, their seals and their source documents."""
+    pdfs = queries.finished(session)
+    sealed_count = sum(pdf.sealed for pdf in pdfs)
     findings = tuple(
-        Finding(f"pdf_export {pdf.id}", sentence) for pdf in found for sentence in _faults(pdf)
+        Finding(f"pdf_export {pdf.id}", message) for pdf in pdfs for message in _faults(pdf)
     )
-    return [Verified(f"{len(found)} PDF-filer för arkivet, varav {sealed} med sigill", findings)]
+    return [
+        Verified(f"{len(pdfs)} PDF-filer för arkivet, varav {sealed_count} med sigill", findings)
+    ]
 
 
 def _faults(pdf: queries.FinishedPdf) -> Iterator[str]:
@@ -215,10 +217,9 @@ def _faults(pdf: queries.FinishedPdf) -> Iterator[str]:
 
 
 def made_of(content: bytes, source_sha256: str) -> bool:
-    """Say whether a PDF names the document that it was made of; the seal covers the name.
+    """Tell whether the PDF's identifier, which the seal covers, names this source document.
 
-    The first half of the file's identifier is the beginning of the document's SHA-256
-    (``documents.pdf.to_archival_pdf``).
+    The first half of the identifier is the start of the source's SHA-256 (see ``to_archival_pdf``).
     """
     import pikepdf  # noqa: PLC0415 -- only the worker and commands read PDFs
 

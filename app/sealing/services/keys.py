@@ -1,4 +1,4 @@
-"""The key that seals, the roots that seals are checked against, and an authority of our own."""
+"""The seal key, the trust roots for verification, and a self-issued certificate authority."""
 
 import os
 import tempfile
@@ -20,18 +20,18 @@ from app.kernel.errors import DomainError
 from app.kernel.settings import settings
 
 _CURVE = ec.SECP256R1()
-_VALID = timedelta(days=2 * 365)
-# The authority is older than any clock that a test or a demonstration stops at.
-_SINCE, _UNTIL = datetime(2000, 1, 1, tzinfo=UTC), datetime(2080, 1, 1, tzinfo=UTC)
-_MOST_NAME = 64  # letters of an organisation's or a common name (X.520)
-_AUTHORITY = "authority.pem"
-_SEAL = "seal.pem"
-_Pair = tuple[ec.EllipticCurvePrivateKey, x509.Certificate]
+_SEAL_VALIDITY = timedelta(days=2 * 365)
+# The CA must be valid at any time that a test or the demo freezes the clock at.
+_CA_VALID_FROM, _CA_VALID_UNTIL = datetime(2000, 1, 1, tzinfo=UTC), datetime(2080, 1, 1, tzinfo=UTC)
+_MAX_NAME_BYTES = 64  # for an organisation name or common name (X.520)
+_CA_FILENAME = "authority.pem"
+_SEAL_FILENAME = "seal.pem"
+_KeyPair = tuple[ec.EllipticCurvePrivateKey, x509.Certificate]
 
 
 @dataclass(frozen=True, slots=True)
 class SealKey:
-    """What seals: the private key, its certificate and those that vouch for it."""
+    """A private key, its certificate and the rest of the chain (``others``)."""
 
     key: PrivateKeyTypes
     certificate: x509.Certificate
@@ -39,73 +39,75 @@ class SealKey:
 
     @property
     def holder(self) -> str:
-        """Return whose seal it is: the organisation, or the name when there is none."""
+        """The certificate's organisation, or its common name if it has none."""
         return holder_of(self.certificate)
 
     @property
     def expires_at(self) -> datetime:
-        """Return when the certificate stops being valid (UTC)."""
+        """In UTC."""
         return self.certificate.not_valid_after_utc
 
 
 def existing(folder: Path) -> x509.Certificate | None:
-    """Return the authority that has been made, if one has."""
-    file = folder / _AUTHORITY
+    """Return the self-issued CA's certificate, or None if it has not been created."""
+    file = folder / _CA_FILENAME
     return _load(file)[1] if file.exists() else None
 
 
 def seal_of(folder: Path, name: str, now: datetime, ahead: timedelta) -> SealKey:
-    """Return the seal; makes the authority, and a new seal when the last one is not valid.
+    """Return the self-issued seal key, creating the CA and issuing a certificate as needed.
 
-    A new one is made ``ahead`` of the last day of the old one. Two processes may do it at once.
+    The certificate is renewed ``ahead`` of its expiry. Safe to call from two processes at once.
     """
     storage.make_directory(folder)
-    authority_key, authority = _kept(folder / _AUTHORITY, lambda: _new_authority(name))
-    file = folder / _SEAL
+    authority_key, authority = _load_or_create(folder / _CA_FILENAME, lambda: _new_authority(name))
+    file = folder / _SEAL_FILENAME
 
-    def issue() -> _Pair:
+    def issue() -> _KeyPair:
         return _new_seal(name, authority_key, authority, now)
 
-    key, certificate = _kept(file, issue)
+    key, certificate = _load_or_create(file, issue)
     if not certificate.not_valid_before_utc <= now < certificate.not_valid_after_utc - ahead:
         key, certificate = issue()
-        _write(file, key, certificate).replace(file)
+        _write_temp_file(file, key, certificate).replace(file)
         storage.flush_names(folder)
     return SealKey(key, certificate, (authority,))
 
 
-def _kept(file: Path, make: Callable[[], _Pair]) -> _Pair:
-    """Return what the file holds; the first process that makes it decides for all."""
+def _load_or_create(file: Path, create: Callable[[], _KeyPair]) -> _KeyPair:
+    """Load the key pair, creating the file if it is missing. In a race the first process wins."""
     if not file.exists():
-        made = _write(file, *make())
+        temp_file = _write_temp_file(file, *create())
         try:
-            os.link(made, file)
+            os.link(temp_file, file)
         except FileExistsError:
             pass
         finally:
-            made.unlink()
+            temp_file.unlink()
         storage.flush_names(file.parent)
     return _load(file)
 
 
-def _write(file: Path, key: ec.EllipticCurvePrivateKey, certificate: x509.Certificate) -> Path:
-    """Write a key and its certificate to a new file beside, readable by the owner only."""
+def _write_temp_file(
+    file: Path, key: ec.EllipticCurvePrivateKey, certificate: x509.Certificate
+) -> Path:
+    """Write a key and certificate to an owner-only temporary file next to ``file``."""
     handle, name = tempfile.mkstemp(dir=file.parent)
-    with os.fdopen(handle, "wb") as kept:
-        kept.write(
+    with os.fdopen(handle, "wb") as stream:
+        stream.write(
             key.private_bytes(
                 serialization.Encoding.PEM,
                 serialization.PrivateFormat.PKCS8,
                 serialization.NoEncryption(),
             )
         )
-        kept.write(certificate.public_bytes(serialization.Encoding.PEM))
-        kept.flush()
-        os.fsync(kept.fileno())
+        stream.write(certificate.public_bytes(serialization.Encoding.PEM))
+        stream.flush()
+        os.fsync(stream.fileno())
     return Path(name)
 
 
-def _load(file: Path) -> _Pair:
+def _load(file: Path) -> _KeyPair:
     content = file.read_bytes()
     key = serialization.load_pem_private_key(content, None)
     if not isinstance(key, ec.EllipticCurvePrivateKey):
@@ -113,25 +115,25 @@ def _load(file: Path) -> _Pair:
     return key, x509.load_pem_x509_certificate(content)
 
 
-def _named(organisation: str, common: str) -> x509.Name:
+def _named(organisation: str, common_name: str) -> x509.Name:
     return x509.Name(
         [
             x509.NameAttribute(NameOID.COUNTRY_NAME, "SE"),
-            x509.NameAttribute(NameOID.ORGANIZATION_NAME, _cut(organisation)),
-            x509.NameAttribute(NameOID.COMMON_NAME, _cut(common)),
+            x509.NameAttribute(NameOID.ORGANIZATION_NAME, _truncate(organisation)),
+            x509.NameAttribute(NameOID.COMMON_NAME, _truncate(common_name)),
         ]
     )
 
 
-def _cut(name: str) -> str:
-    return name.encode()[:_MOST_NAME].decode(errors="ignore")  # the limit counts bytes
+def _truncate(name: str) -> str:
+    return name.encode()[:_MAX_NAME_BYTES].decode(errors="ignore")  # the limit counts bytes
 
 
-def _new_authority(name: str) -> _Pair:
+def _new_authority(name: str) -> _KeyPair:
     key = ec.generate_private_key(_CURVE)
     subject = _named(name, f"Egen utfärdare för {name}")
     certificate = (
-        _begun(subject, subject, key, _SINCE, _UNTIL)
+        _begun(subject, subject, key, _CA_VALID_FROM, _CA_VALID_UNTIL)
         .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
         .add_extension(_usage(authority=True), critical=True)
         .sign(key, hashes.SHA256())
@@ -141,12 +143,18 @@ def _new_authority(name: str) -> _Pair:
 
 def _new_seal(
     name: str, authority_key: ec.EllipticCurvePrivateKey, authority: x509.Certificate, now: datetime
-) -> _Pair:
+) -> _KeyPair:
     key = ec.generate_private_key(_CURVE)
     issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(authority_key.public_key())
-    begins = now - timedelta(days=1)  # clocks of those who check may be a little slow
+    valid_from = now - timedelta(days=1)  # clocks of those who check may be a little slow
     certificate = (
-        _begun(_named(name, f"{name}, sigill"), authority.subject, key, begins, begins + _VALID)
+        _begun(
+            _named(name, f"{name}, sigill"),
+            authority.subject,
+            key,
+            valid_from,
+            valid_from + _SEAL_VALIDITY,
+        )
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
         .add_extension(_usage(authority=False), critical=True)
         .add_extension(issuer, critical=False)
@@ -192,76 +200,76 @@ RENEWED_BEFORE = timedelta(days=60)
 
 
 def holder_of(certificate: x509.Certificate) -> str:
-    """Return the organisation that a certificate names, else its common name."""
-    for kind in (NameOID.ORGANIZATION_NAME, NameOID.COMMON_NAME):
-        found = certificate.subject.get_attributes_for_oid(kind)
-        if found:
-            return str(found[0].value)
+    """Return the certificate's organisation, else its common name, else ""."""
+    for oid in (NameOID.ORGANIZATION_NAME, NameOID.COMMON_NAME):
+        attributes = certificate.subject.get_attributes_for_oid(oid)
+        if attributes:
+            return str(attributes[0].value)
     return ""
 
 
 def seal_key(name: str) -> SealKey:
-    """Return the configured key, or one made here for the association called ``name``.
+    """Return the configured key, or a self-issued one for the association called ``name``.
 
     Raises:
         DomainError: ``sealing.no_key`` in production without a key, ``sealing.key_unreadable``
-            when the file or its password is wrong, ``sealing.key_expired`` outside its validity.
+            if the file or its password is wrong, ``sealing.key_expired`` outside its validity.
     """
     file = settings().seal.key_file
-    found = read(file) if file else _made_here(name)
-    if not found.certificate.not_valid_before_utc <= clock.now() < found.expires_at:
+    key = read(file) if file else _self_issued_key(name)
+    if not key.certificate.not_valid_before_utc <= clock.now() < key.expires_at:
         raise DomainError("sealing.key_expired")
-    return found
+    return key
 
 
 def expires_on() -> datetime | None:
-    """Return when the configured certificate stops being valid; None for one made here."""
+    """Return when the configured certificate expires; None for a self-issued one."""
     file = settings().seal.key_file
     return read(file).expires_at if file else None
 
 
 def trusted() -> tuple[x509.Certificate, ...]:
-    """Return the certificates that a seal of the association leads back to.
+    """Return the root certificates that the association's seals must chain to.
 
-    They are those of the trust file, else the last of the key file's chain, else the authority
-    made here, if it has been made.
+    These are the trust file's certificates, else the top of the key file's chain, else the
+    self-issued CA if it exists.
     """
-    found = settings().seal
-    if found.trust_file:
-        return tuple(x509.load_pem_x509_certificates(found.trust_file.read_bytes()))
-    if found.key_file:
-        return (_root_of(read(found.key_file)),)
-    authority = existing(_folder())
+    config = settings().seal
+    if config.trust_file:
+        return tuple(x509.load_pem_x509_certificates(config.trust_file.read_bytes()))
+    if config.key_file:
+        return (_root_of(read(config.key_file)),)
+    authority = existing(_key_dir())
     return (authority,) if authority else ()
 
 
 def known_holder() -> str:
-    """Return whose seals are the association's own; empty when all that is trusted is."""
+    """Return the signer name that seals must have; "" if any trusted signer is accepted."""
     file = settings().seal.key_file
     return read(file).holder if file else ""
 
 
-def _made_here(name: str) -> SealKey:
-    found = settings()
-    if found.production and not found.seal.self_made:
+def _self_issued_key(name: str) -> SealKey:
+    config = settings()
+    if config.production and not config.seal.self_made:
         raise DomainError("sealing.no_key")
-    return seal_of(_folder(), name, clock.now(), RENEWED_BEFORE)
+    return seal_of(_key_dir(), name, clock.now(), RENEWED_BEFORE)
 
 
-def _folder() -> Path:
+def _key_dir() -> Path:
     return settings().storage_dir.parent / "seal"
 
 
 def read(file: Path) -> SealKey:
-    """Return the key of a file; read again only when the file has changed."""
+    """Load a PEM or PKCS #12 key file, cached until the file changes."""
     try:
-        return _parsed(file, file.stat().st_mtime_ns, settings().seal.password)
+        return _parse_key_file(file, file.stat().st_mtime_ns, settings().seal.password)
     except (OSError, ValueError, TypeError) as error:
         raise DomainError("sealing.key_unreadable") from error
 
 
 @lru_cache(maxsize=1)
-def _parsed(file: Path, _changed: int, password: str) -> SealKey:
+def _parse_key_file(file: Path, _mtime_ns: int, password: str) -> SealKey:
     content = file.read_bytes()
     parse = _from_pem if b"-----BEGIN" in content else _from_p12
     return parse(content, password.encode() or None)
@@ -269,7 +277,7 @@ def _parsed(file: Path, _changed: int, password: str) -> SealKey:
 
 def _from_pem(content: bytes, password: bytes | None) -> SealKey:
     key = serialization.load_pem_private_key(content, password)
-    return _sorted_out(key, x509.load_pem_x509_certificates(content))
+    return _split_chain(key, x509.load_pem_x509_certificates(content))
 
 
 def _from_p12(content: bytes, password: bytes | None) -> SealKey:
@@ -279,19 +287,19 @@ def _from_p12(content: bytes, password: bytes | None) -> SealKey:
     return SealKey(key, certificate, tuple(others))
 
 
-def _sorted_out(key: PrivateKeyTypes, certificates: list[x509.Certificate]) -> SealKey:
-    """Tell the key's own certificate from the others; raises ValueError when it is not there."""
-    own = [found for found in certificates if found.public_key() == key.public_key()]
+def _split_chain(key: PrivateKeyTypes, certificates: list[x509.Certificate]) -> SealKey:
+    """Separate the key's own certificate from the chain; ``ValueError`` if it is missing."""
+    own = [cert for cert in certificates if cert.public_key() == key.public_key()]
     if not own:
         raise ValueError("no certificate belongs to the key")
-    return SealKey(key, own[0], tuple(found for found in certificates if found != own[0]))
+    return SealKey(key, own[0], tuple(cert for cert in certificates if cert != own[0]))
 
 
 def _root_of(key: SealKey) -> x509.Certificate:
-    """Follow the issuers as far as the file holds them."""
-    found = key.certificate
+    """Follow the issuer chain as far as the key file has it."""
+    current = key.certificate
     for _ in key.others:
-        if found.issuer == found.subject:
+        if current.issuer == current.subject:
             break
-        found = next((other for other in key.others if other.subject == found.issuer), found)
-    return found
+        current = next((other for other in key.others if other.subject == current.issuer), current)
+    return current

@@ -1,6 +1,6 @@
-"""Making archival PDFs in the background: made, sealed, checked, stored.
+"""The background job for archival PDFs: convert, seal, verify and store.
 
-What is stored is stored in the commit that makes it done.
+The PDF is stored in the same transaction that marks the job as done.
 """
 
 import logging
@@ -24,55 +24,55 @@ from app.sealing.services.keys import SealKey, seal_key
 log = logging.getLogger(__name__)
 
 
-class _Exports(Jobs[PdfExport]):
+class _ExportQueue(Jobs[PdfExport]):
     def alike(self, error: Passing) -> ColumnElement[bool]:
-        """Return all when no PDF can be made, and those to seal when none can be sealed."""
-        every_one = isinstance(error, PdfUnavailable)
-        return super().alike(error) if every_one else PdfExport.sealed.is_(True)
+        """Select the jobs that the error also blocks: all for conversion, else the sealed ones."""
+        blocks_all = isinstance(error, PdfUnavailable)
+        return super().alike(error) if blocks_all else PdfExport.sealed.is_(True)
 
 
-exports = _Exports(PdfExport)
+exports = _ExportQueue(PdfExport)
 
 
 def make_next() -> bool:
-    """Make the PDF that has waited longest; returns False when none was due."""
+    """Generate the oldest queued PDF; False if none was due."""
     return exports.work_on_next(_make)
 
 
-def _make(turn: Turn) -> None:
+def _make(lease: Turn) -> None:
     with db.new_session(read_only=True) as session:
-        export = queries.export(session, turn.row_id)
-        name = name_of_association(session)
+        export = queries.export(session, lease.row_id)
+        association_name = name_of_association(session)
         sealed, suffix = export.sealed, PurePath(export.source.filename).suffix
         content, title = documents.content(export.source), export.source.document.title
-    key = _key(name) if sealed else None
-    made = to_archival_pdf(content, suffix=suffix or ".docx", title=title)
-    _finish(turn, _sealed(made, key) if key else made, key.holder if key else "")
+    key = _load_key(association_name) if sealed else None
+    pdf = to_archival_pdf(content, suffix=suffix or ".docx", title=title)
+    _finish(lease, _seal_and_verify(pdf, key) if key else pdf, key.holder if key else "")
 
 
-def _key(name: str) -> SealKey:
-    """Return what seals; one that is missing or old is put right on the server."""
+def _load_key(name: str) -> SealKey:
+    """Load the seal key. A missing or expired key is a server problem, so the job is retried."""
     try:
         return seal_key(name)
     except DomainError as error:
         raise Passing(error.code) from error
 
 
-def _sealed(content: bytes, key: SealKey) -> bytes:
-    """Seal the PDF and look at it as anybody else would, before it is kept."""
-    found = pades.seal(
+def _seal_and_verify(content: bytes, key: SealKey) -> bytes:
+    """Seal the PDF, then verify it as a recipient would before it is stored."""
+    sealed_pdf = pades.seal(
         content, key=key, moment=clock.now(), timestamp_url=settings().seal.timestamp_url
     )
-    check = check_seal(found)
+    check = check_seal(sealed_pdf)
     if not check.valid:
         log.error("Ett nytt sigill höll inte: %s", check.fault)
         raise DomainError("sealing.not_sealed")
-    return found
+    return sealed_pdf
 
 
-def _finish(turn: Turn, content: bytes, sealed_by: str) -> None:
-    """Store the PDF and tell those who wait, in the same commit as DONE."""
-    with exports.locked(turn) as (session, export):
+def _finish(lease: Turn, content: bytes, sealed_by: str) -> None:
+    """Store the PDF and notify subscribers, in the transaction that sets the state to DONE."""
+    with exports.locked(lease) as (session, export):
         source = export.source
         stored = documents.store(
             session,
@@ -89,8 +89,8 @@ def _finish(turn: Turn, content: bytes, sealed_by: str) -> None:
         export.file_version = stored
         export.finished_at = clock.now()
         if sealed_by:
-            sentence = f"förseglade {stored.filename} med sigill av {sealed_by}"
-            sums = {"sha256": stored.sha256, "source_sha256": source.sha256}
-            history.Noting("sealing")(session, None, export, "sealed", sentence, **sums)
+            message = f"förseglade {stored.filename} med sigill av {sealed_by}"
+            checksums = {"sha256": stored.sha256, "source_sha256": source.sha256}
+            history.Noting("sealing")(session, None, export, "sealed", message, **checksums)
         session.flush()
         sealed_now(session, export)

@@ -1,7 +1,7 @@
-"""One PAdES seal on a PDF, the field that it is put in, and the check of it, by pyHanko.
+"""Applying and verifying a single PAdES seal with pyHanko.
 
-Baseline B-B; B-T when a timestamp authority is configured. What long-term validation needs
-(B-LT, B-LTA: revocation lists and renewed timestamps in the file) is left out.
+Baseline B-B, or B-T when a timestamp authority is configured. Long-term validation (B-LT, B-LTA:
+revocation lists and renewed timestamps in the file) is not supported.
 """
 
 import logging
@@ -41,32 +41,32 @@ from app.sealing.domain import SealCheck
 from app.sealing.services.keys import SealKey, holder_of
 
 FIELD = "Sigill"
-_SPOKEN = "Förbundets elektroniska sigill"
-_HIDDEN_AND_PRINTED = 132  # locked, printed: what PDF/A asks of annotations
+_ACCESSIBLE_NAME = "Förbundets elektroniska sigill"
+_ANNOTATION_FLAGS = 132  # Locked | Print, as PDF/A requires of annotations
 
 
 def with_field(content: bytes) -> bytes:
-    """Return a tagged PDF with an empty, invisible signature field on its first page.
+    """Add an empty, invisible signature field to the first page of a tagged PDF.
 
-    PDF/UA-1 (ISO 14289-1, 7.18) wants every form field in the structure of the document and a tab
-    order on its page; signing libraries write neither.
+    PDF/UA-1 (ISO 14289-1, 7.18) requires every form field to be in the structure tree and its page
+    to have a tab order. Signing libraries write neither.
 
     Raises:
-        ValueError: when the file is not tagged, or has a form or a seal already.
+        ValueError: if the file is not tagged, or already has a form or a seal.
     """
     with pikepdf.open(BytesIO(content)) as pdf:
         if "/StructTreeRoot" not in pdf.Root or "/AcroForm" in pdf.Root:
             raise ValueError("the file cannot take a seal")
         page = pdf.pages[0].obj
-        key = _next_key(pdf)
+        key = _allocate_parent_key(pdf)
         field = pdf.make_indirect(
             pikepdf.Dictionary(
                 FT=pikepdf.Name.Sig,
                 T=pikepdf.String(FIELD),
-                TU=pikepdf.String(_SPOKEN),
+                TU=pikepdf.String(_ACCESSIBLE_NAME),
                 Type=pikepdf.Name.Annot,
                 Subtype=pikepdf.Name.Widget,
-                F=_HIDDEN_AND_PRINTED,
+                F=_ANNOTATION_FLAGS,
                 Rect=pikepdf.Array([0, 0, 0, 0]),
                 P=page,
                 StructParent=key,
@@ -75,24 +75,24 @@ def with_field(content: bytes) -> bytes:
         page.Annots = pikepdf.Array([*page.get("/Annots", ()), field])
         page.Tabs = pikepdf.Name.S
         pdf.Root.AcroForm = pikepdf.Dictionary(Fields=pikepdf.Array([field]), SigFlags=3)
-        _tag(pdf, field, page, key)
+        _tag_field(pdf, field, page, key)
         return saved_as_packed(pdf)
 
 
-def _next_key(pdf: pikepdf.Pdf) -> int:
-    """Return the next key of the tree that leads from content to structure, and count it up."""
+def _allocate_parent_key(pdf: pikepdf.Pdf) -> int:
+    """Allocate the next key in the parent tree, which maps content to structure elements."""
     root = pdf.Root.StructTreeRoot
-    taken = pikepdf.NumberTree(root.ParentTree)
-    key = max((*taken.keys(), -1)) + 1
+    parent_tree = pikepdf.NumberTree(root.ParentTree)
+    key = max((*parent_tree.keys(), -1)) + 1
     key = max(key, int(root.get("/ParentTreeNextKey", 0)))
     root.ParentTreeNextKey = key + 1
     return key
 
 
-def _tag(pdf: pikepdf.Pdf, field: pikepdf.Object, page: pikepdf.Object, key: int) -> None:
-    """Put the field last in the structure of the document, as a form element."""
+def _tag_field(pdf: pikepdf.Pdf, field: pikepdf.Object, page: pikepdf.Object, key: int) -> None:
+    """Append the field to the document's structure tree as a Form element."""
     root = pdf.Root.StructTreeRoot
-    document = _listed(root.K)[0]
+    document = _as_list(root.K)[0]
     reference = pikepdf.Dictionary(Type=pikepdf.Name.OBJR, Obj=field, Pg=page)
     element = pdf.make_indirect(
         pikepdf.Dictionary(
@@ -100,34 +100,34 @@ def _tag(pdf: pikepdf.Pdf, field: pikepdf.Object, page: pikepdf.Object, key: int
         )
     )
     kids = document.get("/K", pikepdf.Array())
-    document.K = pikepdf.Array([*_listed(kids), element])
+    document.K = pikepdf.Array([*_as_list(kids), element])
     pikepdf.NumberTree(root.ParentTree)[key] = element
 
 
-def _listed(kids: pikepdf.Object) -> list[pikepdf.Object]:
+def _as_list(kids: pikepdf.Object) -> list[pikepdf.Object]:
     return list(kids) if isinstance(kids, pikepdf.Array) else [kids]
 
 
 R = TypeVar("R")
 
-# A file from outside may have any fault: the answer tells which, and nobody needs the traceback.
+# Uploaded files can be broken in any way. The result says how, so tracebacks are only noise.
 logging.getLogger("pyhanko.sign.validation").setLevel(logging.CRITICAL)
 
-# A seal is made by an organisation; some issuers mark such keys for one use, some for the other.
-_USAGE = KeyUsageConstraints(
+# Issuers differ in which of these two usages they give an organisation's seal key.
+_KEY_USAGE = KeyUsageConstraints(
     key_usage={"digital_signature", "non_repudiation"}, match_all_key_usages=False
 )
 
 
-class _AsItIs(IncrementalPdfFileWriter):
-    """Adds to a file without writing its metadata anew, which PDF/A would no longer hold for."""
+class _MetadataPreservingWriter(IncrementalPdfFileWriter):
+    """Incremental writer that leaves the metadata alone; rewriting it would break PDF/A."""
 
     def _update_meta(self) -> None:
         pass
 
 
 class _Sealer(PdfSigner):
-    """Seals at a moment of the application's clock."""
+    """Signer that takes the signing time from the application's clock."""
 
     moment: datetime
 
@@ -142,11 +142,11 @@ class _Sealer(PdfSigner):
 
 
 def seal(content: bytes, *, key: SealKey, moment: datetime, timestamp_url: str = "") -> bytes:
-    """Return the PDF with an invisible seal over all of it; nothing may be added afterwards.
+    """Apply an invisible certifying seal to the whole PDF; no later changes are permitted.
 
     Raises:
-        Passing: ``sealing.no_timestamp`` when the timestamp authority does not answer.
-        DomainError: ``sealing.not_sealed`` when the file is not tagged or has a seal already.
+        Passing: ``sealing.no_timestamp`` if the timestamp authority does not respond.
+        DomainError: ``sealing.not_sealed`` if the file is not tagged or is already sealed.
     """
     sealer = _Sealer(
         PdfSignatureMetadata(
@@ -162,7 +162,7 @@ def seal(content: bytes, *, key: SealKey, moment: datetime, timestamp_url: str =
     )
     sealer.moment = moment
     try:
-        writer = _AsItIs(BytesIO(with_field(content)))
+        writer = _MetadataPreservingWriter(BytesIO(with_field(content)))
         sealed = _apart(lambda: sealer.sign_pdf(writer, existing_fields_only=True))
     except (TimestampRequestError, OSError) as error:
         raise Passing("sealing.no_timestamp") from error
@@ -172,96 +172,100 @@ def seal(content: bytes, *, key: SealKey, moment: datetime, timestamp_url: str =
 
 
 def signer_of(key: SealKey) -> SimpleSigner:
-    """Return the key as pyHanko uses it."""
+    """Convert the key to a pyHanko signer."""
     store = SimpleCertificateStore()  # type: ignore[no-untyped-call]
-    store.register_multiple([asn1(other) for other in key.others])
-    private = key.key.private_bytes(
+    store.register_multiple([asn1(certificate) for certificate in key.others])
+    private_der = key.key.private_bytes(
         serialization.Encoding.DER,
         serialization.PrivateFormat.PKCS8,
         serialization.NoEncryption(),
     )
     return SimpleSigner(
         signing_cert=asn1(key.certificate),
-        signing_key=asn1_keys.PrivateKeyInfo.load(private),
+        signing_key=asn1_keys.PrivateKeyInfo.load(private_der),
         cert_registry=store,
-        embed_roots=False,  # whoever trusts them has them, and nothing in the seal hangs loose
+        embed_roots=False,  # verifiers already have the roots they trust; embed nothing unused
     )
 
 
 def asn1(certificate: x509.Certificate) -> asn1_x509.Certificate:
-    """Return a certificate as pyHanko reads it."""
+    """Convert a certificate to the asn1crypto type that pyHanko uses."""
     return asn1_x509.Certificate.load(certificate.public_bytes(serialization.Encoding.DER))
 
 
 def examine(content: bytes, *, roots: tuple[x509.Certificate, ...], holder: str = "") -> SealCheck:
-    """Return what the seal of a PDF says; ``holder`` is whose seals count, empty for anyone's.
+    """Verify a PDF's seal. ``holder`` is the only signer accepted; "" accepts any trusted one.
 
-    The certificate has to be valid when the file was sealed; that is the timestamp's moment, or
-    without one the moment that the sealer gave. Whether it has been revoked since is not asked.
+    The certificate must have been valid at the sealing time: the timestamp's, or without one the
+    time that the signer reported. Revocation is not checked.
     """
     try:
-        found = PdfFileReader(BytesIO(content)).embedded_regular_signatures
-        if not found:
+        signatures = PdfFileReader(BytesIO(content)).embedded_regular_signatures
+        if not signatures:
             return SealCheck(valid=False, fault="Filen har inget sigill.")
-        if len(found) > 1:
+        if len(signatures) > 1:
             return SealCheck(valid=False, fault="Filen har mer än ett sigill eller underskrift.")
-        return _examine(found[0], roots, holder)
-    # A file from outside may be wrong in ways that the library does not foresee.
+        return _verify_signature(signatures[0], roots, holder)
+    # An uploaded file can be malformed in ways that pyHanko does not expect.
     except Exception:  # noqa: BLE001
         return SealCheck(valid=False, fault="Filen går inte att läsa som en hel PDF.")
 
 
-def _examine(
-    found: EmbeddedPdfSignature, roots: tuple[x509.Certificate, ...], holder: str
+def _verify_signature(
+    signature: EmbeddedPdfSignature, roots: tuple[x509.Certificate, ...], holder: str
 ) -> SealCheck:
-    found.compute_integrity_info(skip_diff=True)  # type: ignore[no-untyped-call]
-    whole = found.coverage is SignatureCoverageLevel.ENTIRE_FILE
-    signer = holder_of(x509.load_der_x509_certificate(found.signer_cert.dump()))
-    at = _moment(found)
+    signature.compute_integrity_info(skip_diff=True)  # type: ignore[no-untyped-call]
+    covers_file = signature.coverage is SignatureCoverageLevel.ENTIRE_FILE
+    signer = holder_of(x509.load_der_x509_certificate(signature.signer_cert.dump()))
+    sealed_at = _moment(signature)
 
-    def answer(fault: str) -> SealCheck:
-        return SealCheck(valid=not fault, signer=signer, at=at, whole=whole, fault=fault)
+    def verdict(fault: str) -> SealCheck:
+        return SealCheck(
+            valid=not fault, signer=signer, at=sealed_at, whole=covers_file, fault=fault
+        )
 
-    if any(found.pkcs7_content[peek(found.pkcs7_content) :]):
-        return answer("Något har lagts till i sigillet efter att filen förseglades.")
-    if at is None:
-        return answer("Sigillet säger inte när filen förseglades.")
+    if any(signature.pkcs7_content[peek(signature.pkcs7_content) :]):
+        return verdict("Något har lagts till i sigillet efter att filen förseglades.")
+    if sealed_at is None:
+        return verdict("Sigillet säger inte när filen förseglades.")
     try:
-        status = _validated(found, roots, at)
+        status = _validated(signature, roots, sealed_at)
     except (SignatureValidationError, ValueError):
-        return answer("Sigillet är skadat.")
-    return answer(_fault(status, whole=whole, own=holder in {"", signer}))
+        return verdict("Sigillet är skadat.")
+    return verdict(_fault(status, whole=covers_file, own=holder in {"", signer}))
 
 
-def _moment(found: EmbeddedPdfSignature) -> datetime | None:
-    """Return the timestamp's moment, else the sealer's own; without both there is none."""
-    stamp = next(extract_tst_data_iter(found.signer_info, signed=False), None)
-    if stamp is not None:
-        given = stamp["encap_content_info"]["content"].parsed["gen_time"].native
+def _moment(signature: EmbeddedPdfSignature) -> datetime | None:
+    """Return the timestamp's time, else the signer's self-reported time, else None."""
+    token = next(extract_tst_data_iter(signature.signer_info, signed=False), None)
+    if token is not None:
+        signed_at = token["encap_content_info"]["content"].parsed["gen_time"].native
     else:
-        given = found.self_reported_timestamp
-    return given.astimezone(UTC) if isinstance(given, datetime) else None
+        signed_at = signature.self_reported_timestamp
+    return signed_at.astimezone(UTC) if isinstance(signed_at, datetime) else None
 
 
 def _validated(
-    found: EmbeddedPdfSignature, roots: tuple[x509.Certificate, ...], at: datetime
+    signature: EmbeddedPdfSignature, roots: tuple[x509.Certificate, ...], at: datetime
 ) -> PdfSignatureStatus:
     context = ValidationContext(
         trust_roots=[asn1(root) for root in roots], allow_fetching=False, moment=at
     )
     return _apart(
-        lambda: validate_pdf_signature(found, context, key_usage_settings=_USAGE, skip_diff=True)
+        lambda: validate_pdf_signature(
+            signature, context, key_usage_settings=_KEY_USAGE, skip_diff=True
+        )
     )
 
 
-def _apart(work: Callable[[], R]) -> R:
-    """Do something in a thread of its own: pyHanko runs an event loop, and a thread has one."""
+def _apart(function: Callable[[], R]) -> R:
+    """Run in a separate thread: pyHanko starts an event loop, and a thread can have only one."""
     with ThreadPoolExecutor(1) as pool:
-        return pool.submit(work).result()
+        return pool.submit(function).result()
 
 
 def _fault(status: PdfSignatureStatus, *, whole: bool, own: bool) -> str:
-    """Return in Swedish the worst that is wrong, or nothing."""
+    """Return the most serious problem as a Swedish message, or ""."""
     if not status.intact:
         return "Filen har ändrats efter att den förseglades."
     if not status.valid:
