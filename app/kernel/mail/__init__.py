@@ -1,4 +1,4 @@
-"""Sending mail: by SMTP or as files, and whether letters can leave, asked of the server itself."""
+"""Choose the mail transport (SMTP, files or none) and check that the server accepts e-mail."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -22,7 +22,7 @@ NO_SERVER = "Ingen e-postserver är inställd. Ange den i SMTP_HOST och starta o
 
 
 class FolderMailer(Mailer):
-    """Keep letters as .eml files, named by Message-ID so that a repeated sending is one file."""
+    """Write messages as .eml files, named by Message-ID so that a resend overwrites the file."""
 
     keeps = True
 
@@ -30,73 +30,74 @@ class FolderMailer(Mailer):
         self._folder = folder
 
     def send(self, message: EmailMessage) -> None:
-        """Write the letter to the folder."""
         self._folder.mkdir(parents=True, exist_ok=True)
-        name = str(message["Message-ID"]).strip("<>").partition("@")[0]
-        beyond = any(not one.addr_spec.isascii() for one in message["To"].addresses)
-        content = message.as_bytes(policy=WholeHeadings(utf8=beyond))
-        (self._folder / f"{name}.eml").write_bytes(content)
+        file_stem = str(message["Message-ID"]).strip("<>").partition("@")[0]
+        needs_utf8 = any(not address.addr_spec.isascii() for address in message["To"].addresses)
+        content = message.as_bytes(policy=WholeHeadings(utf8=needs_utf8))
+        (self._folder / f"{file_stem}.eml").write_bytes(content)
 
 
 class WaitingMailer(Mailer):
-    """Let every letter wait until there is a server: nobody reads files in a server's folder."""
+    """Leave all messages queued until an SMTP server is configured.
+
+    Used in production instead of ``FolderMailer``, because nobody reads files on a server.
+    """
 
     def open(self) -> None:
-        """Say that there is no server."""
         raise HaltedError(NO_SERVER, rest=timedelta(minutes=1))
 
 
 def mail_folder(settings: Settings) -> Path:
-    """Return where letters are kept as files when one develops without a server."""
+    """Return the folder that receives e-mail in development when there is no SMTP server."""
     return settings.storage_dir.parent / "mail"
 
 
 def mailer_for(settings: Settings) -> Mailer:
-    """Return the mailer that the settings ask for."""
     if settings.smtp_host:
         return SmtpMailer(settings)
     return WaitingMailer() if settings.production else FolderMailer(mail_folder(settings))
 
 
 PART = "E-post"
-_SECONDS = 3.0  # for each answer of the server
-_WAITING = "Breven väntar, och skickas av sig själva när det är åtgärdat."
+_CHECK_TIMEOUT = 3.0  # seconds, per server reply
+_QUEUED_ADVICE = "Breven väntar, och skickas av sig själva när det är åtgärdat."
 
 
 @health.part(PART)
 def condition() -> Iterator[Condition]:
-    """Connect, log in, ask whether the server takes letters from our address, and leave."""
-    wanted = settings()
-    if not wanted.smtp_host:
-        if wanted.production:
-            yield Condition(PART, HealthState.STOPPED, NO_SERVER, _WAITING)
+    """Connect, log in and check that the server accepts our sender address. Sends nothing."""
+    config = settings()
+    if not config.smtp_host:
+        if config.production:
+            yield Condition(PART, HealthState.STOPPED, NO_SERVER, _QUEUED_ADVICE)
         else:
-            sentence = f"Brev skickas inte, utan sparas som filer i {mail_folder(wanted)}."
-            yield Condition(
-                PART, HealthState.WARNING, sentence, "Ange en e-postserver i SMTP_HOST."
-            )
+            summary = f"Brev skickas inte, utan sparas som filer i {mail_folder(config)}."
+            yield Condition(PART, HealthState.WARNING, summary, "Ange en e-postserver i SMTP_HOST.")
         return
-    mailer = SmtpMailer(wanted, Patience.brief(_SECONDS))
+    mailer = SmtpMailer(config, Patience.brief(_CHECK_TIMEOUT))
     try:
-        mailer.try_sender(parseaddr(ascii_domain(wanted.mail_from))[1])
+        mailer.try_sender(parseaddr(ascii_domain(config.mail_from))[1])
     except MailError as error:
-        yield Condition(PART, HealthState.STOPPED, str(error), _WAITING)
+        yield Condition(PART, HealthState.STOPPED, str(error), _QUEUED_ADVICE)
     else:
-        yield _taken(f"{wanted.smtp_host} tar emot brev från {wanted.mail_from}")
+        yield _outbox_condition(f"{config.smtp_host} tar emot brev från {config.mail_from}")
     finally:
         mailer.close()
 
 
-def _taken(sentence: str) -> Condition:
-    """Tell also of letters that wait: the worker may have other settings than whoever asks."""
-    resting = None
-    with suppress(SQLAlchemyError), reading() as session:  # told of the database itself
-        resting = outbox.at_rest(session)
-    if resting is None:
-        return Condition(PART, HealthState.RIGHT, f"{sentence}.")
-    why, until = resting
+def _outbox_condition(summary: str) -> Condition:
+    """Report a working server, with a warning if the outbox is postponed all the same.
+
+    The worker may be running with other settings than the process that runs this check.
+    """
+    outage = None
+    with suppress(SQLAlchemyError), reading() as session:  # the database has its own check
+        outage = outbox.at_rest(session)
+    if outage is None:
+        return Condition(PART, HealthState.RIGHT, f"{summary}.")
+    reason, retry_at = outage
     advice = (
-        f"Nästa försök är kl. {until.astimezone(clock.STOCKHOLM):%H.%M}. Har inställningarna "
+        f"Nästa försök är kl. {retry_at.astimezone(clock.STOCKHOLM):%H.%M}. Har inställningarna "
         "ändrats? Starta om worker, så skickas breven genast."
     )
-    return Condition(PART, HealthState.WARNING, f"{sentence}, men brev väntar: {why}", advice)
+    return Condition(PART, HealthState.WARNING, f"{summary}, men brev väntar: {reason}", advice)

@@ -1,4 +1,4 @@
-"""The finished letter of a row in the outbox: from whom, to whom, as a server wants it written."""
+"""Build the MIME message and SMTP envelope for an outbox row, and define the mailer interface."""
 
 from dataclasses import dataclass
 from email.header import Header
@@ -15,7 +15,7 @@ from app.kernel.storage import Storage
 
 @dataclass(frozen=True, slots=True)
 class Envelope:
-    """The addresses of one letter; ``utf8`` when one of them has letters beyond ASCII before @."""
+    """SMTP sender and recipients. ``utf8`` is set if an address has a non-ASCII local part."""
 
     sender: str
     recipients: tuple[str, ...]
@@ -23,76 +23,85 @@ class Envelope:
 
 
 def envelope(message: EmailMessage, *, utf8: bool, host: str) -> Envelope:
-    """Return the envelope of a letter; ``utf8`` says whether the server takes such addresses.
+    """Extract and validate the addresses. ``utf8`` says whether the server supports SMTPUTF8.
 
     Raises:
-        RefusedError: when an address cannot be written to.
-        HaltedError: when the sender's own cannot.
+        RefusedError: if a recipient is invalid, or an address needs SMTPUTF8 and the server
+            lacks it.
+        HaltedError: if the sender address is invalid.
     """
-    senders = _addresses(message["From"])
-    if len(senders) != 1 or not _whole(senders[0]):
+    senders = _parse_addresses(message["From"])
+    if len(senders) != 1 or not _is_valid_address(senders[0]):
         raise HaltedError("MAIL_FROM är ingen e-postadress. Skriv den som klubba@forbundet.se.")
-    recipients = _addresses(message["To"])
+    recipients = _parse_addresses(message["To"])
     for address in recipients or ("",):
-        if not _whole(address):
+        if not _is_valid_address(address):
             raise RefusedError(f"{address or 'Den'} är ingen e-postadress.")
-    beyond = [one for one in (*senders, *recipients) if not one.isascii()]
-    if beyond and not utf8:
+    non_ascii = [address for address in (*senders, *recipients) if not address.isascii()]
+    if non_ascii and not utf8:
         raise RefusedError(
-            f"Adressen {beyond[0]} har å, ä, ö eller något annat tecken före @ som {host} inte kan "
-            "skicka till."
+            f"Adressen {non_ascii[0]} har å, ä, ö eller något annat tecken före @ som {host} "
+            "inte kan skicka till."
         )
-    return Envelope(senders[0], recipients, bool(beyond))
+    return Envelope(senders[0], recipients, bool(non_ascii))
 
 
-def _addresses(header: Any) -> tuple[str, ...]:
-    return tuple(one.addr_spec for one in getattr(header, "addresses", ()))
+def _parse_addresses(header: Any) -> tuple[str, ...]:
+    return tuple(address.addr_spec for address in getattr(header, "addresses", ()))
 
 
-def _whole(address: str) -> bool:
-    name, _, domain = address.rpartition("@")
-    return bool(name and domain) and not any(sign.isspace() for sign in address)
+def _is_valid_address(address: str) -> bool:
+    local_part, _, domain = address.rpartition("@")
+    return bool(local_part and domain) and not any(char.isspace() for char in address)
 
 
 def for_header(addresses: str) -> str:
-    """Return addresses with their domains in ASCII: å in a domain has a form that all servers take.
+    """Format addresses for a header, with IDNA-encoded domains, which every server accepts.
 
-    Several may be parted by semicolons, as people write them.
+    The input may be separated by commas or, as people often write it, by semicolons.
     """
-    return ", ".join(ascii_domain(one.strip()) for one in addresses.replace(";", ",").split(","))
+    return ", ".join(
+        ascii_domain(address.strip()) for address in addresses.replace(";", ",").split(",")
+    )
 
 
 def ascii_domain(address: str) -> str:
-    """Return one address, maybe with a name before it, with its domain in ASCII."""
-    name, at, domain = address.rpartition("@")
-    closing = ">" if domain.endswith(">") else ""
+    """IDNA-encode the domain of an address, which may have a display name.
+
+    The address is returned unchanged if its domain cannot be encoded.
+    """
+    prefix, at, domain = address.rpartition("@")
+    closing_bracket = ">" if domain.endswith(">") else ""
     try:
-        return f"{name}{at}{domain.removesuffix('>').encode('idna').decode()}{closing}"
+        return f"{prefix}{at}{domain.removesuffix('>').encode('idna').decode()}{closing_bracket}"
     except UnicodeError:
         return address
 
 
-# Some programs act on the calendar part and never show it; others show attached files only.
-_CALENDAR_FILE = "kalender.ics"
+# An event is sent both as a calendar part and as a file: some mail clients act on the part without
+# showing it, and others show only attachments.
+_CALENDAR_FILENAME = "kalender.ics"
 
 
 class WholeHeadings(EmailPolicy):
-    """Python's own policy loses the space where a line ends between two words with å, ä or ö."""
+    """Encode a non-ASCII Subject as a single string.
+
+    Python's default policy drops the space when it folds a line between two words with å, ä or ö.
+    """
 
     def fold(self, name: str, value: Any) -> str:
-        """Return a header as it is sent: a heading beyond ASCII is encoded as one text."""
         if name.lower() != "subject" or self.utf8 or value.isascii():
             return str(super().fold(name, value))
-        heading = Header(value, "utf-8", header_name=name).encode(linesep=self.linesep)
-        return f"{name}: {heading}{self.linesep}"
+        subject = Header(value, "utf-8", header_name=name).encode(linesep=self.linesep)
+        return f"{name}: {subject}{self.linesep}"
 
     def fold_binary(self, name: str, value: Any) -> bytes:
-        """Return the same as bytes, which is what leaves."""
+        """Delegate to ``fold``. This is the method that is used when a message is sent."""
         return self.fold(name, value).encode("utf-8" if self.utf8 else "ascii", "surrogateescape")
 
 
 def compose(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessage:
-    """Build the mail of an outbox row: text, calendar part and attachments."""
+    """Build the message for an outbox row: text body, calendar part and attachments."""
     message = EmailMessage(policy=WholeHeadings())
     message["From"] = ascii_domain(sender)
     message["To"] = for_header(row.recipient)
@@ -102,38 +111,38 @@ def compose(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessag
     message.set_content(row.body)
     if row.calendar:
         message.add_alternative(as_sent(row.calendar), subtype="calendar")
-        part = list(message.iter_parts())[-1]
-        part.set_param("method", row.calendar_method or "REQUEST")
+        calendar_part = list(message.iter_parts())[-1]
+        calendar_part.set_param("method", row.calendar_method or "REQUEST")
     for attachment in row.attachments:
-        main, _, sub = attachment["media_type"].partition("/")
+        maintype, _, subtype = attachment["media_type"].partition("/")
         message.add_attachment(
             storage.get(attachment["sha256"]),
-            maintype=main,
-            subtype=sub,
+            maintype=maintype,
+            subtype=subtype,
             filename=attachment["filename"],
         )
     if row.calendar:
-        event = as_sent(row.calendar).encode()
+        ics_bytes = as_sent(row.calendar).encode()
         message.add_attachment(
-            event, maintype="application", subtype="ics", filename=_CALENDAR_FILE
+            ics_bytes, maintype="application", subtype="ics", filename=_CALENDAR_FILENAME
         )
     return message
 
 
 class Mailer:
-    """Something that takes finished letters and hands them on; errors are ``MailError``."""
+    """Base class of mail transports. Failures are raised as ``MailError``."""
 
-    keeps = False  # whether letters are kept as files instead of leaving
+    keeps = False  # true if messages are written to disk instead of being sent
 
     def open(self) -> None:
-        """Be ready to send; raises HaltedError when no letter can leave."""
+        """Prepare to send. Raises HaltedError if no message can be sent."""
 
     def send(self, message: EmailMessage) -> None:
-        """Hand over one letter; it has left when this returns."""
+        """Send one message. A normal return means that it was accepted."""
         raise NotImplementedError
 
     def close(self) -> None:
-        """Let go of what ``open`` took."""
+        """Release whatever ``open`` acquired."""
 
     def stop(self) -> None:
-        """Stop at once; may be called from another thread."""
+        """Abort immediately. May be called from another thread."""

@@ -1,4 +1,8 @@
-"""Why a mail did not leave: whom it concerns, and in Swedish what was seen and what to do. Pure."""
+"""Mail errors, and pure functions that classify SMTP replies as such errors.
+
+The exception class says whether one message or the whole installation is affected. Its text says,
+in Swedish, what happened and what to do about it.
+"""
 
 from __future__ import annotations
 
@@ -6,170 +10,175 @@ import re
 from dataclasses import dataclass
 from datetime import timedelta
 
-_ANSWER = 300  # characters of a server's answer that are worth reading
-_ENHANCED = re.compile(r"\b([245]\.\d{1,3}\.\d{1,3})\b")
-_UNKNOWN = re.compile(
+_MAX_REPLY_LENGTH = 300  # characters
+_ENHANCED_STATUS = re.compile(r"\b([245]\.\d{1,3}\.\d{1,3})\b")
+_UNKNOWN_RECIPIENT = re.compile(
     r"unknown|no such|not found|does ?n.?t exist|not exist|no mailbox|invalid (recipient|mailbox)",
     re.IGNORECASE,
 )
 _TOO_BIG = re.compile(r"size|too (big|large)|exceed", re.IGNORECASE)
-_RELAY = re.compile(r"\brelay", re.IGNORECASE)
-_SENDER = re.compile(r"sendas|send as|5\.7\.60|5\.2\.252", re.IGNORECASE)
-_FULL = re.compile(r"quota|full|over ?limit", re.IGNORECASE)
+_RELAY_DENIED = re.compile(r"\brelay", re.IGNORECASE)
+_SENDER_DENIED = re.compile(r"sendas|send as|5\.7\.60|5\.2\.252", re.IGNORECASE)
+_MAILBOX_FULL = re.compile(r"quota|full|over ?limit", re.IGNORECASE)
 
 
 class MailError(Exception):
-    """A mail did not leave; the text is a Swedish sentence."""
+    """A message could not be sent. The text is a Swedish sentence."""
 
 
 class RefusedError(MailError):
-    """The letter is refused for good: nothing but a change of it or its address helps."""
+    """Permanent failure: a retry is pointless unless the message or its address changes."""
 
 
 class LaterError(MailError):
-    """The letter may be taken another time."""
+    """Temporary failure: the message may be accepted on a retry."""
 
 
 class UncertainError(MailError):
-    """The whole letter was handed over, but the server never said whether it took it."""
+    """The whole message was transmitted, but the server never confirmed or rejected it."""
 
 
 class HaltedError(MailError):
-    """The installation cannot send: no letter is to blame, and all of them wait for ``rest``.
+    """The installation cannot send, through no fault of the message.
 
-    With ``others`` the server may take other letters, so that only this one waits.
+    All messages wait for ``retry_after``. With ``only_this_message``, the server may still accept
+    other messages, so only the current one waits.
     """
 
     def __init__(
-        self, sentence: str, *, rest: timedelta = timedelta(minutes=5), others: bool = False
+        self, reason: str, *, rest: timedelta = timedelta(minutes=5), others: bool = False
     ) -> None:
-        super().__init__(sentence)
+        super().__init__(reason)
         self.rest = rest
         self.others = others
 
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """What a server answered."""
+    """An SMTP server's reply."""
 
     code: int
     text: str
 
     @classmethod
     def of(cls, code: int, text: bytes | str) -> Reply:
-        """Return the answer on one line, as text."""
-        read = text.decode("utf-8", "replace") if isinstance(text, bytes) else text
-        return cls(code, " ".join(read.split())[:_ANSWER])
+        """Decode the text, collapse it to one line and truncate it."""
+        decoded = text.decode("utf-8", "replace") if isinstance(text, bytes) else text
+        return cls(code, " ".join(decoded.split())[:_MAX_REPLY_LENGTH])
 
     def __str__(self) -> str:
         return f"{self.code} {self.text}".strip()
 
     @property
     def good(self) -> bool:
-        """Say whether the server agreed."""
+        """True for 2xx and for the intermediate 3xx replies."""
         return 200 <= self.code < 400  # noqa: PLR2004 -- RFC 5321 4.2.1
 
     @property
     def final(self) -> bool:
-        """Say whether asking again is of no use."""
+        """True for 5xx replies, where a retry is pointless."""
         return self.code >= 500  # noqa: PLR2004 -- RFC 5321 4.2.1
 
     @property
     def detail(self) -> str:
-        """Return the enhanced status without its class, "1.1" of 5.1.1 (RFC 3463), if any."""
-        found = _ENHANCED.search(self.text)
-        return found[1].partition(".")[2] if found else ""
+        """The enhanced status code (RFC 3463) without its class: "1.1" for 5.1.1, or ""."""
+        match = _ENHANCED_STATUS.search(self.text)
+        return match[1].partition(".")[2] if match else ""
 
     @property
     def too_big(self) -> bool:
-        """Say whether the letter is larger than the server takes."""
+        """True if the message exceeds the server's size limit."""
         return self.detail in {"3.4", "2.3"} or (
             self.code == 552 and self.detail != "2.2" and bool(_TOO_BIG.search(self.text))  # noqa: PLR2004
         )
 
 
 def of_sender(reply: Reply, sender: str, host: str) -> MailError:
-    """Say what an answer to MAIL FROM means: the sender is the same for every letter."""
+    """Classify a failed MAIL FROM.
+
+    Every message has the same sender, so any failure except the size limit halts all sending.
+    """
     if reply.too_big:
-        return RefusedError(_big(reply))
+        return RefusedError(_explain_too_big(reply))
     if not reply.final:
-        return HaltedError(f"{host} tar inte emot brev just nu. {_answer(reply)}")
+        return HaltedError(f"{host} tar inte emot brev just nu. {_quote_reply(reply)}")
     if reply.code == 530 or reply.detail == "7.57":  # noqa: PLR2004 -- RFC 4954
         return HaltedError(
-            f"{host} kräver inloggning. Ange SMTP_USERNAME och SMTP_PASSWORD. {_answer(reply)}",
+            f"{host} kräver inloggning. Ange SMTP_USERNAME och SMTP_PASSWORD. "
+            f"{_quote_reply(reply)}",
             rest=timedelta(minutes=30),
         )
-    return _bad_sender(reply, sender, host)
+    return _sender_refused_error(reply, sender, host)
 
 
-def _bad_sender(reply: Reply, sender: str, host: str) -> HaltedError:
+def _sender_refused_error(reply: Reply, sender: str, host: str) -> HaltedError:
     return HaltedError(
         f"{host} godtar inte avsändaren {sender}. Ange i MAIL_FROM en adress som servern får "
-        f"skicka från. {_answer(reply)}",
+        f"skicka från. {_quote_reply(reply)}",
         rest=timedelta(minutes=30),
     )
 
 
 def of_recipient(reply: Reply, address: str, host: str) -> MailError:
-    """Say what an answer to RCPT TO means."""
+    """Classify a failed RCPT TO."""
     if not reply.final:
         return LaterError(
-            f"Servern kunde inte ta emot brev till {address} just nu. {_answer(reply)}"
+            f"Servern kunde inte ta emot brev till {address} just nu. {_quote_reply(reply)}"
         )
-    if _RELAY.search(reply.text) or reply.detail == "7.54":
+    if _RELAY_DENIED.search(reply.text) or reply.detail == "7.54":
         return HaltedError(
             f"{host} skickar inte vidare brev till {address.rpartition('@')[2]}. Den som sköter "
-            f"e-postservern behöver tillåta det för Klubba. {_answer(reply)}",
+            f"e-postservern behöver tillåta det för Klubba. {_quote_reply(reply)}",
             rest=timedelta(minutes=30),
             others=True,
         )
-    return RefusedError(f"{_why_refused(reply, address)} {_answer(reply)}")
+    return RefusedError(f"{_explain_refusal(reply, address)} {_quote_reply(reply)}")
 
 
-def _why_refused(reply: Reply, address: str) -> str:
+def _explain_refusal(reply: Reply, address: str) -> str:
     domain, detail, code = address.rpartition("@")[2], reply.detail, reply.code
-    unknown = detail.startswith("1.") or _UNKNOWN.search(reply.text)
+    is_unknown = detail.startswith("1.") or _UNKNOWN_RECIPIENT.search(reply.text)
     reasons = (
         (detail in {"1.2", "4.4"}, f"Det finns ingen e-postserver för {domain}."),
         (detail == "2.2" or code == 552, f"Brevlådan {address} är full."),  # noqa: PLR2004
         (detail == "2.1", f"Brevlådan {address} är stängd."),
         (detail == "1.3" or code in {501, 553}, f"Adressen {address} är felskriven."),
-        (unknown, f"Mottagarens server känner inte adressen {address}."),
-        (_FULL.search(reply.text), f"Brevlådan {address} är full."),
+        (is_unknown, f"Mottagarens server känner inte adressen {address}."),
+        (_MAILBOX_FULL.search(reply.text), f"Brevlådan {address} är full."),
         (detail.startswith("7."), f"Mottagarens server vill inte ta emot brev till {address}."),
         (True, f"Mottagarens server tar inte emot brev till {address}."),
     )
-    return next(sentence for holds, sentence in reasons if holds)
+    return next(reason for applies, reason in reasons if applies)
 
 
 def of_letter(reply: Reply, sender: str, host: str) -> MailError:
-    """Say what an answer to the letter itself means."""
+    """Classify a failed DATA command or a rejection of the message content."""
     if not reply.final:
-        return LaterError(f"Servern kunde inte ta emot brevet just nu. {_answer(reply)}")
-    if _SENDER.search(reply.text):
-        return _bad_sender(reply, sender, host)
+        return LaterError(f"Servern kunde inte ta emot brevet just nu. {_quote_reply(reply)}")
+    if _SENDER_DENIED.search(reply.text):
+        return _sender_refused_error(reply, sender, host)
     if reply.too_big:
-        return RefusedError(_big(reply))
+        return RefusedError(_explain_too_big(reply))
     return RefusedError(
-        f"Servern vill inte ta emot brevet, för vad det innehåller. {_answer(reply)}"
+        f"Servern vill inte ta emot brevet, för vad det innehåller. {_quote_reply(reply)}"
     )
 
 
 def too_big(size: int, limit: int) -> RefusedError:
-    """Say that a letter is larger than the server has said that it takes."""
+    """Build the error for a message above the server's advertised SIZE limit, in bytes."""
     return RefusedError(
-        f"Brevet är för stort: {_megabytes(size)} med bilagor, och e-postservern tar emot högst "
-        f"{_megabytes(limit)}."
+        f"Brevet är för stort: {_format_megabytes(size)} med bilagor, och e-postservern tar "
+        f"emot högst {_format_megabytes(limit)}."
     )
 
 
-def _megabytes(size: int) -> str:
+def _format_megabytes(size: int) -> str:
     return f"{size / 1_000_000:.1f} MB".replace(".", ",")
 
 
-def _big(reply: Reply) -> str:
-    return f"Brevet är för stort för e-postservern. {_answer(reply)}"
+def _explain_too_big(reply: Reply) -> str:
+    return f"Brevet är för stort för e-postservern. {_quote_reply(reply)}"
 
 
-def _answer(reply: Reply) -> str:
+def _quote_reply(reply: Reply) -> str:
     return f"Svaret var: {reply}"

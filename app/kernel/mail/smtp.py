@@ -1,4 +1,4 @@
-"""One conversation with an SMTP server: reached over TLS, logged in to, each letter answered."""
+"""The SMTP transport: TLS, password or OAuth login, and sending with per-step timeouts."""
 
 import hmac
 import json
@@ -25,32 +25,32 @@ from app.kernel.mail import problems
 from app.kernel.mail.letters import Envelope, Mailer, WholeHeadings, envelope
 from app.kernel.mail.problems import HaltedError, LaterError, MailError, RefusedError, Reply
 
-_IMPLICIT_TLS = 465  # RFC 8314
-_EXPIRED, _NOT_YET = 10, 9
-_OTHER_NAME = {62, 64}
-_REST = timedelta(minutes=30)  # a wrong password that is repeated can lock the account
+_IMPLICIT_TLS_PORT = 465  # RFC 8314
+_CERT_EXPIRED, _CERT_NOT_YET_VALID = 10, 9  # OpenSSL verify codes
+_CERT_NAME_MISMATCH = {62, 64}  # host name, IP address
+_AUTH_RETRY_DELAY = timedelta(minutes=30)  # repeating a wrong password can lock the account
 LOST = (OSError, ValueError, smtplib.SMTPException)
-"""What is raised when a connection breaks; ValueError when TLS had ended already."""
+"""Raised when a connection breaks. ValueError occurs if TLS has already been shut down."""
 
 
 class _Client(smtplib.SMTP):
-    """A client that connects quickly or not at all, but waits for a busy server's greeting."""
+    """An SMTP client with a short connect timeout and a longer one for a busy server's greeting."""
 
-    def __init__(self, settings: Settings, connect: float, greeting: float) -> None:
-        self._wanted = settings
-        self._connect_within = connect
-        super().__init__(settings.smtp_host, settings.smtp_port, timeout=greeting)
+    def __init__(self, settings: Settings, connect_timeout: float, greeting_timeout: float) -> None:
+        self._settings = settings
+        self._connect_timeout = connect_timeout
+        super().__init__(settings.smtp_host, settings.smtp_port, timeout=greeting_timeout)
 
     def _get_socket(self, host: str, port: int, timeout: float) -> socket.socket:
-        made = socket.create_connection((host, port), self._connect_within)
-        if self._wanted.smtp_security == "tls":
-            made = trusted(self._wanted).wrap_socket(made, server_hostname=host)
-        made.settimeout(timeout)
-        return made
+        sock = socket.create_connection((host, port), self._connect_timeout)
+        if self._settings.smtp_security == "tls":
+            sock = trusted(self._settings).wrap_socket(sock, server_hostname=host)
+        sock.settimeout(timeout)
+        return sock
 
 
 def trusted(settings: Settings) -> ssl.SSLContext:
-    """Return what verifies the server: the given authority, else those that the system knows."""
+    """Verify the server against SMTP_CA_FILE if it is set, otherwise against the system's CAs."""
     try:
         return ssl.create_default_context(cafile=settings.smtp_ca_file or None)
     except OSError as error:
@@ -60,47 +60,47 @@ def trusted(settings: Settings) -> ssl.SSLContext:
         ) from error
 
 
-def connect(settings: Settings, connecting: float, greeting: float) -> smtplib.SMTP:
-    """Return a client that has greeted, over TLS where that is asked for.
+def connect(settings: Settings, connect_timeout: float, greeting_timeout: float) -> smtplib.SMTP:
+    """Connect and send EHLO, over TLS if the settings require it.
 
     Raises:
-        HaltedError: with what somebody who looks after the installation has to do.
+        HaltedError: with instructions for the administrator.
     """
     try:
-        client = _Client(settings, connecting, greeting)
+        client = _Client(settings, connect_timeout, greeting_timeout)
         try:
-            _secure(client, settings)
+            _greet_and_start_tls(client, settings)
         except BaseException:
             client.close()
             raise
     except LOST as error:
-        raise HaltedError(_cause_words(error, settings)) from error
+        raise HaltedError(_explain_connection_error(error, settings)) from error
     return client
 
 
-def _secure(client: smtplib.SMTP, settings: Settings) -> None:
+def _greet_and_start_tls(client: smtplib.SMTP, settings: Settings) -> None:
     client.ehlo_or_helo_if_needed()
     if settings.smtp_security == "starttls":
         if not client.has_extn("starttls"):
             raise HaltedError(
                 f"{settings.smtp_host} erbjuder inte STARTTLS på port {settings.smtp_port}, och "
                 "brev lämnas bara krypterade. Ange SMTP_SECURITY=tls och den port som hör till, "
-                f"oftast {_IMPLICIT_TLS}."
+                f"oftast {_IMPLICIT_TLS_PORT}."
             )
         client.starttls(context=trusted(settings))
         client.ehlo_or_helo_if_needed()
 
 
-def _cause_words(error: Exception, settings: Settings) -> str:
-    """Return the cause and what to do about it."""
+def _explain_connection_error(error: Exception, settings: Settings) -> str:
+    """Describe the cause and what to do about it, in Swedish."""
     host, port = settings.smtp_host, settings.smtp_port
     match error:
         case ssl.SSLCertVerificationError():
-            return f"{_certificate(error, host)} ({error.reason}: {error.verify_message})"
+            return f"{_explain_cert_error(error, host)} ({error.reason}: {error.verify_message})"
         case ssl.SSLError():
             return (
                 f"Det gick inte att tala TLS med {host} på port {port}. Port 587 och 25 hör ihop "
-                f"med SMTP_SECURITY=starttls, port {_IMPLICIT_TLS} med SMTP_SECURITY=tls. "
+                f"med SMTP_SECURITY=starttls, port {_IMPLICIT_TLS_PORT} med SMTP_SECURITY=tls. "
                 f"({error.reason or error})"
             )
         case socket.gaierror():
@@ -116,18 +116,18 @@ def _cause_words(error: Exception, settings: Settings) -> str:
         case smtplib.SMTPResponseException():
             reply = Reply.of(error.smtp_code, error.smtp_error)
             return f"{host} tar inte emot förbindelser från den här maskinen. Svaret var: {reply}"
-    also = (
-        f" Port {_IMPLICIT_TLS} hör ihop med SMTP_SECURITY=tls."
-        if port == _IMPLICIT_TLS and settings.smtp_security != "tls"
+    hint = (
+        f" Port {_IMPLICIT_TLS_PORT} hör ihop med SMTP_SECURITY=tls."
+        if port == _IMPLICIT_TLS_PORT and settings.smtp_security != "tls"
         else " Servern kan vara överbelastad, eller så stoppar en brandvägg trafiken."
     )
-    return f"{host} svarar inte på port {port}.{also}"
+    return f"{host} svarar inte på port {port}.{hint}"
 
 
-def _certificate(error: ssl.SSLCertVerificationError, host: str) -> str:
-    if error.verify_code in _OTHER_NAME:
+def _explain_cert_error(error: ssl.SSLCertVerificationError, host: str) -> str:
+    if error.verify_code in _CERT_NAME_MISMATCH:
         return f"Certifikatet gäller inte för {host}. Ange i SMTP_HOST det namn som det gäller för."
-    if error.verify_code in {_EXPIRED, _NOT_YET}:
+    if error.verify_code in {_CERT_EXPIRED, _CERT_NOT_YET_VALID}:
         return (
             f"Certifikatet för {host} gäller inte i dag. Den som sköter servern behöver förnya det."
         )
@@ -137,32 +137,32 @@ def _certificate(error: ssl.SSLCertVerificationError, host: str) -> str:
     )
 
 
-_TIMEOUT = 20
-_MOST = 1 << 20
-_BEFORE = timedelta(minutes=5)  # a token is renewed so long before it expires
+_TOKEN_TIMEOUT = 20  # seconds
+_MAX_RESPONSE_BYTES = 1 << 20
+_RENEWAL_MARGIN = timedelta(minutes=5)  # renew a token this long before it expires
 
 
 class TokenSource:
-    """Gives the token that the mail server wants, and fetches a new one when it is about to end."""
+    """Fetch and cache an OAuth access token (client credentials), renewing it before expiry."""
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         self._token = ""
-        self._until: datetime | None = None
+        self._renew_at: datetime | None = None
 
     def token(self) -> str:
-        """Return a token that still holds; raises HaltedError when there is none to get."""
-        if self._until is None or clock.now() >= self._until:
+        """Return the cached token or a new one. Raises HaltedError if none can be obtained."""
+        if self._renew_at is None or clock.now() >= self._renew_at:
             return self.renewed()
         return self._token
 
     def renewed(self) -> str:
-        """Return a new token, whatever is said of the one that is kept."""
-        self._token, lifetime = self._ask()
-        self._until = clock.now() + max(lifetime - _BEFORE, lifetime / 2)
+        """Fetch a new token even if the cached one has not expired."""
+        self._token, lifetime = self._fetch_token()
+        self._renew_at = clock.now() + max(lifetime - _RENEWAL_MARGIN, lifetime / 2)
         return self._token
 
-    def _ask(self) -> tuple[str, timedelta]:
+    def _fetch_token(self) -> tuple[str, timedelta]:
         oauth = self._settings.smtp_oauth
         form = {
             "grant_type": "client_credentials",
@@ -170,18 +170,18 @@ class TokenSource:
             "scope": oauth.scope,
             "client_secret": oauth.client_secret,
         }
-        asked = Request(oauth.token_url, urlencode(form).encode())  # noqa: S310 -- https, says Settings
+        request = Request(oauth.token_url, urlencode(form).encode())  # noqa: S310 -- https, says Settings
         try:
-            trusted = ssl.create_default_context()
+            ssl_context = ssl.create_default_context()
             if self._settings.smtp_ca_file:
-                trusted.load_verify_locations(self._settings.smtp_ca_file)
-            opener = build_opener(HTTPSHandler(context=trusted))
-            with opener.open(asked, timeout=_TIMEOUT) as answer:
-                found = json.loads(answer.read(_MOST))
-            lifetime = timedelta(seconds=int(found.get("expires_in") or 0))
-            return str(found["access_token"]), lifetime
+                ssl_context.load_verify_locations(self._settings.smtp_ca_file)
+            opener = build_opener(HTTPSHandler(context=ssl_context))
+            with opener.open(request, timeout=_TOKEN_TIMEOUT) as response:
+                payload = json.loads(response.read(_MAX_RESPONSE_BYTES))
+            lifetime = timedelta(seconds=int(payload.get("expires_in") or 0))
+            return str(payload["access_token"]), lifetime
         except HTTPError as error:
-            raise HaltedError(_oauth_refused(error, oauth), rest=_REST) from error
+            raise HaltedError(_explain_oauth_error(error, oauth), rest=_AUTH_RETRY_DELAY) from error
         except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
             raise HaltedError(
                 f"Det gick inte att hämta en inloggning från {oauth.token_url}. Kontrollera "
@@ -189,122 +189,127 @@ class TokenSource:
             ) from error
 
 
-def _oauth_refused(error: HTTPError, oauth: OAuthSettings) -> str:
-    """Return why no token was given; Microsoft's numbers are those that an office meets."""
+def _explain_oauth_error(error: HTTPError, oauth: OAuthSettings) -> str:
+    """Explain a refused token request. The AADSTS code is Microsoft's for an expired secret."""
     try:
-        told = json.loads(error.read(_MOST))
-        answer = f"{told['error']}: {told.get('error_description', '')}".splitlines()[0][:300]
+        payload = json.loads(error.read(_MAX_RESPONSE_BYTES))
+        detail = f"{payload['error']}: {payload.get('error_description', '')}".splitlines()[0][:300]
     except (OSError, ValueError, KeyError, TypeError):
-        answer = str(error)
-    if "AADSTS7000222" in answer:
-        why = "Appens hemlighet har gått ut. Skapa en ny och ange den i SMTP_OAUTH_CLIENT_SECRET."
-    elif "invalid_client" in answer:
-        why = (
+        detail = str(error)
+    if "AADSTS7000222" in detail:
+        explanation = (
+            "Appens hemlighet har gått ut. Skapa en ny och ange den i SMTP_OAUTH_CLIENT_SECRET."
+        )
+    elif "invalid_client" in detail:
+        explanation = (
             "Appens hemlighet godtas inte. Ange hemlighetens värde, inte dess "
             "id, i SMTP_OAUTH_CLIENT_SECRET."
         )
     else:
-        why = (
+        explanation = (
             f"Inloggningen för appen {oauth.client_id} nekades. Kontrollera SMTP_OAUTH_TENANT, "
             "SMTP_OAUTH_CLIENT_ID och SMTP_OAUTH_SCOPE."
         )
-    return f"{why} Svaret var: {answer}"
+    return f"{explanation} Svaret var: {detail}"
 
 
-_LOGIN_GO_ON = 334
-_WEAK = {504, 534}  # this mechanism will not do, another may
-_REFUSED = 535
+_AUTH_CONTINUE = 334
+_MECHANISM_REJECTED = {504, 534}  # unsupported or too weak; another mechanism may work
+_AUTH_FAILED = 535
 
 
 def log_in(server: smtplib.SMTP, settings: Settings, tokens: TokenSource | None) -> None:
-    """Log in when the settings say how.
+    """Authenticate with OAuth or a password. Does nothing if neither is configured.
 
     Raises:
-        HaltedError: when the server does not let us in.
-        OSError, smtplib.SMTPException: when the conversation breaks.
+        HaltedError: if the login is refused or the connection breaks during it.
     """
     if tokens is None and not settings.smtp_username:
         return
-    offered = server.esmtp_features.get("auth", "").upper().split()
+    mechanisms = server.esmtp_features.get("auth", "").upper().split()
     try:
         if tokens is not None:
-            _with_token(server, settings, tokens, offered)
+            _log_in_with_token(server, settings, tokens, mechanisms)
         else:
-            _with_password(server, settings, offered)
+            _log_in_with_password(server, settings, mechanisms)
     except (OSError, smtplib.SMTPException) as error:
         raise HaltedError(f"{settings.smtp_host} bröt förbindelsen under inloggningen.") from error
 
 
-def _with_password(server: smtplib.SMTP, settings: Settings, offered: list[str]) -> None:
-    """Use the first way that the server offers; a refused password is not tried in other ways."""
+def _log_in_with_password(server: smtplib.SMTP, settings: Settings, mechanisms: list[str]) -> None:
+    """Use the first supported mechanism. A rejected password is not retried with another one."""
     reply = None
-    for name, way in _WAYS.items():
-        if name in offered:
-            reply = way(server, _bytes(settings.smtp_username), _bytes(settings.smtp_password))
+    for mechanism, authenticate in _PASSWORD_MECHANISMS.items():
+        if mechanism in mechanisms:
+            reply = authenticate(
+                server,
+                _encode_credential(settings.smtp_username),
+                _encode_credential(settings.smtp_password),
+            )
             if reply.good:
                 return
-            if reply.code not in _WEAK:
+            if reply.code not in _MECHANISM_REJECTED:
                 break
     if reply is None:
-        _not_offered(settings, offered, "lösenord")
-    _refused(settings, reply)
+        _raise_no_mechanism(settings, mechanisms, "lösenord")
+    _raise_login_failed(settings, reply)
 
 
-def _bytes(text: str) -> bytes:
-    """Return what is sent: UTF-8 (RFC 4616), composed, for å may come as a and a ring."""
+def _encode_credential(text: str) -> bytes:
+    """Encode as UTF-8 (RFC 4616) in NFC, since "å" may arrive as "a" plus a combining ring."""
     return unicodedata.normalize("NFC", text).encode("utf-8", "surrogateescape")
 
 
-def _plain(server: smtplib.SMTP, name: bytes, password: bytes) -> Reply:
-    shown = _coded(b"\0" + name + b"\0" + password)
-    return _send_line(server, f"AUTH PLAIN {shown}")
+def _auth_plain(server: smtplib.SMTP, username: bytes, password: bytes) -> Reply:
+    credentials = _encode_base64(b"\0" + username + b"\0" + password)
+    return _send_line(server, f"AUTH PLAIN {credentials}")
 
 
-def _login(server: smtplib.SMTP, name: bytes, password: bytes) -> Reply:
+def _auth_login(server: smtplib.SMTP, username: bytes, password: bytes) -> Reply:
     reply = _send_line(server, "AUTH LOGIN")
-    for part in (name, password):
-        if reply.code == _LOGIN_GO_ON:
-            reply = _send_line(server, _coded(part))
+    for credential in (username, password):
+        if reply.code == _AUTH_CONTINUE:
+            reply = _send_line(server, _encode_base64(credential))
     return reply
 
 
-def _cram(server: smtplib.SMTP, name: bytes, password: bytes) -> Reply:
+def _auth_cram_md5(server: smtplib.SMTP, username: bytes, password: bytes) -> Reply:
     reply = _send_line(server, "AUTH CRAM-MD5")
-    if reply.code != _LOGIN_GO_ON:
+    if reply.code != _AUTH_CONTINUE:
         return reply
     digest = hmac.new(password, b64decode(reply.text), "md5").hexdigest()
-    return _send_line(server, _coded(name + b" " + digest.encode()))
+    return _send_line(server, _encode_base64(username + b" " + digest.encode()))
 
 
-_WAYS: dict[str, Callable[[smtplib.SMTP, bytes, bytes], Reply]] = {
-    "PLAIN": _plain,
-    "LOGIN": _login,
-    "CRAM-MD5": _cram,
+_PASSWORD_MECHANISMS: dict[str, Callable[[smtplib.SMTP, bytes, bytes], Reply]] = {
+    "PLAIN": _auth_plain,
+    "LOGIN": _auth_login,
+    "CRAM-MD5": _auth_cram_md5,
 }
 
 
-def _with_token(
-    server: smtplib.SMTP, settings: Settings, tokens: TokenSource, offered: list[str]
+def _log_in_with_token(
+    server: smtplib.SMTP, settings: Settings, tokens: TokenSource, mechanisms: list[str]
 ) -> None:
-    """Show a token; one that is refused is renewed once, for it may have been withdrawn."""
-    if "XOAUTH2" not in offered:
-        _not_offered(settings, offered, "OAuth")
-    reply = _xoauth2(server, settings.smtp_username, tokens.token())
-    if reply.code == _REFUSED:
-        reply = _xoauth2(server, settings.smtp_username, tokens.renewed())
+    """Authenticate with XOAUTH2. A rejected token may have been revoked, so it is renewed once."""
+    if "XOAUTH2" not in mechanisms:
+        _raise_no_mechanism(settings, mechanisms, "OAuth")
+    reply = _auth_xoauth2(server, settings.smtp_username, tokens.token())
+    if reply.code == _AUTH_FAILED:
+        reply = _auth_xoauth2(server, settings.smtp_username, tokens.renewed())
     if not reply.good:
-        _refused(settings, reply)
+        _raise_login_failed(settings, reply)
 
 
-def _xoauth2(server: smtplib.SMTP, mailbox: str, token: str) -> Reply:
-    shown = f"user={mailbox}\x01auth=Bearer {token}\x01\x01".encode()
-    reply = _send_line(server, f"AUTH XOAUTH2 {_coded(shown)}")
-    # A refusal comes in two steps: its reason, and after an empty line the answer itself.
-    return _send_line(server, "") if reply.code == _LOGIN_GO_ON else reply
+def _auth_xoauth2(server: smtplib.SMTP, mailbox: str, token: str) -> Reply:
+    credentials = f"user={mailbox}\x01auth=Bearer {token}\x01\x01".encode()
+    reply = _send_line(server, f"AUTH XOAUTH2 {_encode_base64(credentials)}")
+    # On failure the server first sends the reason, and the final reply only after an empty line.
+    return _send_line(server, "") if reply.code == _AUTH_CONTINUE else reply
 
 
-def _coded(shown: bytes) -> str:
-    return b64encode(shown).decode()
+def _encode_base64(raw: bytes) -> str:
+    return b64encode(raw).decode()
 
 
 def _send_line(server: smtplib.SMTP, line: str) -> Reply:
@@ -312,53 +317,60 @@ def _send_line(server: smtplib.SMTP, line: str) -> Reply:
     return Reply.of(*server.getreply())
 
 
-def _not_offered(settings: Settings, offered: list[str], wanted: str) -> NoReturn:
-    ways = ", ".join(offered)
-    offers = f"Den erbjuder: {ways}." if ways else "Den erbjuder ingen inloggning alls."
+def _raise_no_mechanism(settings: Settings, mechanisms: list[str], login_method: str) -> NoReturn:
+    mechanism_names = ", ".join(mechanisms)
+    hint = (
+        f"Den erbjuder: {mechanism_names}."
+        if mechanism_names
+        else "Den erbjuder ingen inloggning alls."
+    )
     raise HaltedError(
-        f"{settings.smtp_host} tar inte emot inloggning med {wanted}. {offers}", rest=_REST
+        f"{settings.smtp_host} tar inte emot inloggning med {login_method}. {hint}",
+        rest=_AUTH_RETRY_DELAY,
     )
 
 
-def _refused(settings: Settings, reply: Reply) -> NoReturn:
+def _raise_login_failed(settings: Settings, reply: Reply) -> NoReturn:
     host = settings.smtp_host
     if reply.code < 0:
         raise smtplib.SMTPServerDisconnected(reply.text)
     if not reply.final:
         raise HaltedError(f"{host} kan inte ta emot inloggningar just nu. Svaret var: {reply}")
-    raise HaltedError(f"{_why(settings, reply)} Svaret var: {reply}", rest=_REST)
+    raise HaltedError(
+        f"{_explain_login_failure(settings, reply)} Svaret var: {reply}", rest=_AUTH_RETRY_DELAY
+    )
 
 
-def _why(settings: Settings, reply: Reply) -> str:
-    host, name = settings.smtp_host, settings.smtp_username
+def _explain_login_failure(settings: Settings, reply: Reply) -> str:
+    host, username = settings.smtp_host, settings.smtp_username
     if settings.smtp_oauth.client_id:
         return (
-            f"{host} släpper inte in appen till brevlådan {name}. Kontrollera att appen har "
+            f"{host} släpper inte in appen till brevlådan {username}. Kontrollera att appen har "
             "behörigheten SMTP.SendAsApp, är registrerad i Exchange och har rätt till brevlådan."
         )
     if "5.7.139" in reply.text or "disabled" in reply.text.lower():
         return (
-            f"{host} tar inte emot lösenord för {name}. Slå på SMTP AUTH för brevlådan, eller "
+            f"{host} tar inte emot lösenord för {username}. Slå på SMTP AUTH för brevlådan, eller "
             "använd OAuth (SMTP_OAUTH_CLIENT_ID)."
         )
-    beyond = (
+    non_ascii_hint = (
         " Lösenordet har å, ä, ö eller något annat tecken som inte alla servrar förstår. Byt till "
         "ett utan."
     )
     return (
-        f"{host} tog inte emot inloggningen för {name}. Kontrollera SMTP_USERNAME och "
-        f"SMTP_PASSWORD.{beyond if not settings.smtp_password.isascii() else ''}"
+        f"{host} tog inte emot inloggningen för {username}. Kontrollera SMTP_USERNAME och "
+        f"SMTP_PASSWORD.{non_ascii_hint if not settings.smtp_password.isascii() else ''}"
     )
 
 
-_BLOCK = 1 << 16
-_GO_ON = 354
-_LINE_DOT = re.compile(rb"(?m)^\.")
+_BLOCK_SIZE = 1 << 16
+_START_MAIL_INPUT = 354
+_LEADING_DOT = re.compile(rb"(?m)^\.")
 
 
 @dataclass(frozen=True, slots=True)
 class Patience:
-    """How long each answer is waited for, in seconds (RFC 5321 4.5.3.2)."""
+    """Timeouts in seconds for each step of an SMTP session (RFC 5321 4.5.3.2)."""
 
     connect: float = 30
     greeting: float = 300
@@ -369,43 +381,43 @@ class Patience:
 
     @classmethod
     def brief(cls, seconds: float) -> Self:
-        """Return the same short time for everything, for somebody who looks on."""
+        """Use the same timeout for every step, for when a user is waiting for the result."""
         return cls(*[seconds] * 6)
 
 
 class SmtpMailer(Mailer):
-    """Hand letters to the configured server, many over one connection."""
+    """Send messages through the configured server, reusing one connection."""
 
-    def __init__(self, settings: Settings, patience: Patience | None = None) -> None:
+    def __init__(self, settings: Settings, timeouts: Patience | None = None) -> None:
         self._settings = settings
-        self._patience = patience or Patience()
+        self._timeouts = timeouts or Patience()
         self._tokens = TokenSource(settings) if settings.smtp_oauth.client_id else None
         self._server: smtplib.SMTP | None = None
-        self._losses = 0  # letters in a row at which the connection broke
+        self._disconnect_count = 0  # consecutive messages during which the connection broke
         self._stopped = False
 
     def open(self) -> None:
-        """Be connected and logged in; raises HaltedError when the server cannot be used."""
-        self._opened()
+        """Connect and log in unless already connected. Raises HaltedError if that fails."""
+        self._ensure_connected()
 
-    def _opened(self) -> smtplib.SMTP:
+    def _ensure_connected(self) -> smtplib.SMTP:
         if self._server is not None:
-            if self._answers(self._server):
+            if self._try_reset(self._server):
                 return self._server
-            self._drop()
-        if self._losses > 1:
-            self._losses = 1
+            self._drop_connection()
+        if self._disconnect_count > 1:
+            self._disconnect_count = 1
             raise HaltedError(f"{self._settings.smtp_host} bryter förbindelsen när brev lämnas.")
         try:
-            self._server = self._connected()
+            self._server = self._connect_and_log_in()
         except HaltedError as error:
-            if self._stopped:  # nobody's fault, and nothing to note
+            if self._stopped:  # shutting down, so there is no failure to record
                 raise HaltedError("", rest=timedelta()) from error
             raise
         return self._server
 
-    def _connected(self) -> smtplib.SMTP:
-        server = connect(self._settings, self._patience.connect, self._patience.greeting)
+    def _connect_and_log_in(self) -> smtplib.SMTP:
+        server = connect(self._settings, self._timeouts.connect, self._timeouts.greeting)
         try:
             log_in(server, self._settings, self._tokens)
         except BaseException:
@@ -413,44 +425,46 @@ class SmtpMailer(Mailer):
             raise
         return server
 
-    def _answers(self, server: smtplib.SMTP) -> bool:
-        """Say whether a connection that was used before still holds, and begin anew on it."""
+    def _try_reset(self, server: smtplib.SMTP) -> bool:
+        """Send RSET and return whether the connection is still usable."""
         try:
-            return self._ask(server, "RSET", self._patience.command).good
+            return self._send_command(server, "RSET", self._timeouts.command).good
         except LOST:
             return False
 
     def send(self, message: EmailMessage) -> None:
-        """Hand over one letter; it has left when this returns.
+        """Send one message. A normal return means that the server accepted it.
 
         Raises:
-            RefusedError: nobody will take it as it is.
-            LaterError: it did not leave, and may be tried again.
-            UncertainError: it was handed over whole, and then the connection was lost.
-            HaltedError: the server takes no letters from this installation.
+            RefusedError: the message is permanently rejected.
+            TemporaryError: it was not sent and may be retried.
+            UncertainError: it was fully transmitted, but the connection broke before the reply.
+            HaltedError: the server accepts no mail from this installation.
         """
-        server = self._server or self._opened()
-        to = envelope(message, utf8=server.has_extn("smtputf8"), host=self._settings.smtp_host)
-        content = message.as_bytes(policy=WholeHeadings(linesep="\r\n", utf8=to.utf8))
+        server = self._server or self._ensure_connected()
+        smtp_envelope = envelope(
+            message, utf8=server.has_extn("smtputf8"), host=self._settings.smtp_host
+        )
+        content = message.as_bytes(policy=WholeHeadings(linesep="\r\n", utf8=smtp_envelope.utf8))
         try:
-            self._offer(server, to, len(content))
-            self._hand_over(server, to, content)
+            self._send_envelope(server, smtp_envelope, len(content))
+            self._send_data(server, smtp_envelope, content)
         except LOST as error:
-            told = f"{self._settings.smtp_host} bröt förbindelsen innan brevet var lämnat."
-            raise self._lost(LaterError(told)) from error
+            reason = f"{self._settings.smtp_host} bröt förbindelsen innan brevet var lämnat."
+            raise self._handle_disconnect(LaterError(reason)) from error
         except (RefusedError, LaterError):
-            self._losses = 0
+            self._disconnect_count = 0
             raise
-        self._losses = 0
+        self._disconnect_count = 0
 
     def try_sender(self, sender: str) -> None:
-        """Ask whether the server takes letters from a sender, and take the question back."""
-        server = self._opened()
-        self._from(server, sender, [])
-        self._answers(server)
+        """Send MAIL FROM and then RSET. Raises MailError if the sender is not accepted."""
+        server = self._ensure_connected()
+        self._send_mail_from(server, sender, [])
+        self._try_reset(server)
 
-    def _offer(self, server: smtplib.SMTP, to: Envelope, size: int) -> None:
-        options = ["SMTPUTF8"] if to.utf8 else []
+    def _send_envelope(self, server: smtplib.SMTP, smtp_envelope: Envelope, size: int) -> None:
+        options = ["SMTPUTF8"] if smtp_envelope.utf8 else []
         if server.has_extn("size"):
             limit = int("0" + re.sub(r"\D", "", server.esmtp_features["size"]))
             if limit and size > limit:
@@ -458,86 +472,89 @@ class SmtpMailer(Mailer):
             options.append(f"SIZE={size}")
         if server.has_extn("8bitmime"):
             options.append("BODY=8BITMIME")
-        self._from(server, to.sender, options)
-        for address in to.recipients:
-            reply = self._ask(server, f"RCPT TO:<{address}>", self._patience.command)
+        self._send_mail_from(server, smtp_envelope.sender, options)
+        for address in smtp_envelope.recipients:
+            reply = self._send_command(server, f"RCPT TO:<{address}>", self._timeouts.command)
             if not reply.good:
                 raise problems.of_recipient(reply, address, self._settings.smtp_host)
 
-    def _from(self, server: smtplib.SMTP, sender: str, options: Iterable[str]) -> None:
+    def _send_mail_from(self, server: smtplib.SMTP, sender: str, options: Iterable[str]) -> None:
         host = self._settings.smtp_host
         command = " ".join([f"MAIL FROM:<{sender}>", *options])
         try:
-            reply = self._ask(server, command, self._patience.command)
+            reply = self._send_command(server, command, self._timeouts.command)
         except LOST as error:
-            told = f"{host} tar emot förbindelsen men svarar inte på frågor."
-            raise self._lost(HaltedError(told)) from error
+            reason = f"{host} tar emot förbindelsen men svarar inte på frågor."
+            raise self._handle_disconnect(HaltedError(reason)) from error
         if not reply.good:
             raise problems.of_sender(reply, sender, host)
 
-    def _hand_over(self, server: smtplib.SMTP, to: Envelope, content: bytes) -> None:
-        """Send the letter; what comes after the server's yes changes nothing."""
+    def _send_data(self, server: smtplib.SMTP, smtp_envelope: Envelope, content: bytes) -> None:
+        """Transmit the content. Once it is accepted, no later failure affects the outcome."""
         host = self._settings.smtp_host
-        reply = self._ask(server, "DATA", self._patience.data)
-        if reply.code != _GO_ON:
-            raise problems.of_letter(reply, to.sender, host)
-        quoted = _LINE_DOT.sub(b"..", content)
-        sock = _socket(server)
-        sock.settimeout(self._patience.block)
-        for start in range(0, len(quoted), _BLOCK):
-            sock.sendall(quoted[start : start + _BLOCK])
+        reply = self._send_command(server, "DATA", self._timeouts.data)
+        if reply.code != _START_MAIL_INPUT:
+            raise problems.of_letter(reply, smtp_envelope.sender, host)
+        dot_stuffed = _LEADING_DOT.sub(b"..", content)
+        sock = _require_socket(server)
+        sock.settimeout(self._timeouts.block)
+        for start in range(0, len(dot_stuffed), _BLOCK_SIZE):
+            sock.sendall(dot_stuffed[start : start + _BLOCK_SIZE])
         try:
-            # From here on the server may have the letter, whatever happens to the connection.
-            sock.settimeout(self._patience.end)
-            sock.sendall(b".\r\n" if quoted.endswith(b"\r\n") else b"\r\n.\r\n")
-            reply = _reply(server)
+            # From here on the server may have the message, whatever happens to the connection.
+            sock.settimeout(self._timeouts.end)
+            sock.sendall(b".\r\n" if dot_stuffed.endswith(b"\r\n") else b"\r\n.\r\n")
+            reply = _read_reply(server)
         except LOST as error:
-            self._drop()
-            self._losses += 1
+            self._drop_connection()
+            self._disconnect_count += 1
             raise problems.UncertainError(mail_states.UNCERTAIN) from error
         if not reply.good:
-            raise problems.of_letter(reply, to.sender, host)
+            raise problems.of_letter(reply, smtp_envelope.sender, host)
 
-    def _ask(self, server: smtplib.SMTP, command: str, seconds: float) -> Reply:
-        _socket(server).settimeout(seconds)
+    def _send_command(self, server: smtplib.SMTP, command: str, timeout: float) -> Reply:
+        _require_socket(server).settimeout(timeout)
         server.send(command.encode() + b"\r\n")
-        return _reply(server)
+        return _read_reply(server)
 
-    def _lost(self, error: MailError) -> MailError:
-        """Let go of a broken connection; one that we were told to cut is nobody's fault."""
-        self._drop()
-        self._losses += 1
+    def _handle_disconnect(self, error: MailError) -> MailError:
+        """Drop the broken connection and return the error to raise.
+
+        A disconnect caused by ``stop`` is not a failure: it gives an empty HaltedError, no delay.
+        """
+        self._drop_connection()
+        self._disconnect_count += 1
         return HaltedError("", rest=timedelta()) if self._stopped else error
 
-    def _drop(self) -> None:
+    def _drop_connection(self) -> None:
         server, self._server = self._server, None
         if server is not None:
             server.close()
 
     def close(self) -> None:
-        """Leave the server; what it says to that concerns no letter."""
+        """Send QUIT and disconnect. Errors are ignored, since they affect no message."""
         if self._server is not None:
             with suppress(*LOST):
-                self._ask(self._server, "QUIT", self._patience.connect)
-        self._drop()
+                self._send_command(self._server, "QUIT", self._timeouts.connect)
+        self._drop_connection()
 
     def stop(self) -> None:
-        """Cut the conversation from another thread: what waits for an answer gets none."""
+        """Shut down the socket from another thread, which interrupts any wait for a reply."""
         self._stopped = True
         server = self._server
         if server is not None and server.sock is not None:
             with suppress(OSError):
-                # Past TLS, whose own shutdown would wait for the other thread.
+                # Bypass the TLS layer, whose own shutdown would wait for the other thread.
                 socket.socket.shutdown(server.sock, socket.SHUT_RDWR)
 
 
-def _socket(server: smtplib.SMTP) -> socket.socket:
+def _require_socket(server: smtplib.SMTP) -> socket.socket:
     if server.sock is None:
         raise smtplib.SMTPServerDisconnected("closed")
     return server.sock
 
 
-def _reply(server: smtplib.SMTP) -> Reply:
+def _read_reply(server: smtplib.SMTP) -> Reply:
     reply = Reply.of(*server.getreply())
     if reply.code < 0:
         raise smtplib.SMTPServerDisconnected(reply.text)
