@@ -1,4 +1,4 @@
-"""Who acts: the roles of the association's people and one signed-in person. Pure."""
+"""Roles, the signed-in user, and the predicates that permissions are built from. Pure."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from enum import StrEnum
 
 
 class Role(StrEnum):
-    """What a seat makes of a person (rule: only seats valid today give roles)."""
+    """The role that a seat gives its holder. Only seats that are valid today count."""
 
     DIRECTOR = "director"
     ADMINISTRATOR = "administrator"
@@ -27,9 +27,9 @@ BOARD = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE})
 
 @dataclass(frozen=True, slots=True)
 class Actor:
-    """A signed-in person with the roles of today.
+    """A signed-in user and the roles they hold today.
 
-    ``seats`` holds (role, body id) pairs; the body is None for roles outside bodies.
+    ``seats`` holds (role, body id) pairs; the body is None for roles outside any body.
     """
 
     user_id: int
@@ -39,11 +39,10 @@ class Actor:
 
     @property
     def roles(self) -> frozenset[Role]:
-        """Return the roles, wherever they are held."""
+        """The user's roles, in whichever body they are held."""
         return frozenset(role for role, _ in self.seats)
 
     def may(self, permission: Permission, obj: object | None = None) -> bool:
-        """Say whether the permission's policy lets this person act on ``obj``."""
         return permission.allows(self, obj)
 
 
@@ -52,39 +51,41 @@ Predicate = Callable[[Actor | None, object | None], bool]
 
 @dataclass(frozen=True, slots=True)
 class Permission:
-    """A named right: an OR of ANDs of predicates, written down in a capability's policies."""
+    """A named permission, declared in a package's policies.
+
+    It is granted when every predicate of at least one of ``grants`` holds.
+    """
 
     name: str
     grants: tuple[tuple[Predicate, ...], ...]
 
     def allows(self, actor: Actor | None, obj: object | None = None) -> bool:
-        """Return True when every predicate of at least one grant holds."""
-        return any(all(allows(actor, obj) for allows in grant) for grant in self.grants)
+        return any(all(predicate(actor, obj) for predicate in grant) for grant in self.grants)
 
 
 def permission(name: str, *grants: Predicate | tuple[Predicate, ...]) -> Permission:
-    """Build a permission; each argument is one way to get it, a tuple means all of these."""
-    return Permission(name, tuple(g if isinstance(g, tuple) else (g,) for g in grants))
+    """Build a permission. Any one grant is enough; a tuple requires all of its predicates."""
+    return Permission(
+        name, tuple(grant if isinstance(grant, tuple) else (grant,) for grant in grants)
+    )
 
 
 def anyone(_actor: Actor | None, _obj: object | None) -> bool:
-    """Hold for everybody, signed in or not."""
     return True
 
 
 def signed_in(actor: Actor | None, _obj: object | None) -> bool:
-    """Hold for every signed-in person."""
     return actor is not None
 
 
 def has_role(*roles: Role) -> Predicate:
-    """Hold for a person with at least one of the roles, in any body."""
-    wanted = frozenset(roles)
+    """Build a predicate that holds for a user with any of the roles, in any body."""
+    accepted_roles = frozenset(roles)
 
-    def allows(actor: Actor | None, _obj: object | None) -> bool:
-        return actor is not None and bool(actor.roles & wanted)
+    def predicate(actor: Actor | None, _obj: object | None) -> bool:
+        return actor is not None and bool(actor.roles & accepted_roles)
 
-    return allows
+    return predicate
 
 
 office = has_role(*OFFICE)

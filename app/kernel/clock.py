@@ -1,4 +1,4 @@
-"""The only source of time: UTC moments, Swedish days, and a hand that tests can set."""
+"""The only source of the current time: UTC datetimes and Swedish dates. Tests can set it."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -8,48 +8,48 @@ from zoneinfo import ZoneInfo
 STOCKHOLM = ZoneInfo("Europe/Stockholm")
 
 
-def _system() -> datetime:
+def _system_now() -> datetime:
     return datetime.now(UTC)
 
 
-_source: Callable[[], datetime] = _system
+_source: Callable[[], datetime] = _system_now
 
 
 def now() -> datetime:
-    """Return the present moment, timezone-aware UTC."""
+    """The current time, timezone-aware, in UTC."""
     return _source()
 
 
 def today() -> date:
-    """Return today's date in Sweden."""
+    """Today's date in Sweden."""
     return day_of(now())
 
 
 def local() -> datetime:
-    """Return the present moment as clocks in Sweden show it."""
+    """The current time in the Swedish time zone."""
     return now().astimezone(STOCKHOLM)
 
 
 def day_of(moment: datetime) -> date:
-    """Return the day that a moment belongs to in Sweden."""
+    """The date in Sweden at the given moment."""
     return moment.astimezone(STOCKHOLM).date()
 
 
 def start_from(moment: datetime) -> None:
-    """Let the clock tick on from ``moment`` (development and browser tests only)."""
+    """Set the clock to ``moment`` and let it keep running (development and browser tests only)."""
     global _source  # noqa: PLW0603 -- one process has one clock
-    offset = moment - _system()
-    _source = lambda: _system() + offset  # noqa: E731 -- the source is a function by nature
+    offset = moment - _system_now()
+    _source = lambda: _system_now() + offset  # noqa: E731 -- the source is a function by nature
 
 
 @contextmanager
 def stopped_at(moment: datetime) -> Iterator[None]:
-    """Hold the clock at ``moment`` inside the block."""
+    """Freeze the clock at ``moment``, which must be timezone-aware, inside the block."""
     global _source  # noqa: PLW0603 -- one process has one clock
     if moment.tzinfo is None:
         raise ValueError("the clock needs a time zone")
-    before, _source = _source, lambda: moment.astimezone(UTC)
+    previous_source, _source = _source, lambda: moment.astimezone(UTC)
     try:
         yield
     finally:
-        _source = before
+        _source = previous_source

@@ -1,4 +1,4 @@
-"""What the kernel says of the installation: database, files, disk, address and clock."""
+"""The kernel's health checks: database, files, disk, public URL and clock."""
 
 import os
 import re
@@ -31,7 +31,7 @@ DATABASE = "Databas"
 
 @health.part(DATABASE)
 def database() -> Iterator[Condition]:
-    """Say whether the database answers."""
+    """Check that the database responds."""
     if missing := db.missing_file(settings().database_url):
         advice = f"Rätta DATABASE_URL. Är det en ny installation? {causes.UPGRADE}"
         yield Condition(DATABASE, HealthState.STOPPED, f"Filen {missing} finns inte.", advice)
@@ -41,17 +41,17 @@ def database() -> Iterator[Condition]:
             dialect = session.connection().dialect
     except SQLAlchemyError as error:
         cause = causes.cause_of(error, settings()) or causes.AWAY
-        sentence = f"{cause.reason} ({causes.first_line(error)})"
-        yield Condition(DATABASE, HealthState.STOPPED, sentence, cause.advice)
+        message = f"{cause.reason} ({causes.first_line(error)})"
+        yield Condition(DATABASE, HealthState.STOPPED, message, cause.advice)
         return
-    number = ".".join(str(n) for n in dialect.server_version_info or ())
+    version = ".".join(str(n) for n in dialect.server_version_info or ())
     name = {"postgresql": "PostgreSQL", "sqlite": "SQLite"}[dialect.name]
-    yield Condition(DATABASE, HealthState.RIGHT, f"{name} {number} svarar.")
+    yield Condition(DATABASE, HealthState.RIGHT, f"{name} {version} svarar.")
 
 
 @contextmanager
 def reading() -> Iterator[Session]:
-    """Give a session that reads; raises SQLAlchemyError when there is no database."""
+    """Open a read-only session. Raises SQLAlchemyError if the database file does not exist."""
     if missing := db.missing_file(settings().database_url):
         raise SQLAlchemyError(f"{missing} does not exist")
     with db.new_session(read_only=True) as session:
@@ -59,102 +59,113 @@ def reading() -> Iterator[Session]:
 
 
 FILES, DISK = "Filer", "Disk"
-_NAMED = 3  # missing files that are named
-_FULL, _LITTLE = 100 * 1024**2, 2 * 1024**3  # bytes
-_BLOCK = 1 << 16  # more than a full disk keeps apart for small files
-_ROW = table("file_version", column("sha256"), column("filename"), column("id"))
+_MAX_LISTED_FILES = 3
+_CRITICAL_FREE_SPACE, _LOW_FREE_SPACE = 100 * 1024**2, 2 * 1024**3  # bytes
+_PROBE_SIZE = 1 << 16  # more than a full disk still has room for in small files
+_FILE_VERSION = table("file_version", column("sha256"), column("filename"), column("id"))
 
 
 @health.part(FILES)
 def files() -> Iterator[Condition]:
-    """Say whether every file that the database names is there."""
+    """Check that every file the database refers to exists in storage."""
     folder = settings().storage_dir
-    if closed := _closed(folder):
-        sentence = f"Programmet får inte läsa i {closed}."
-        yield Condition(FILES, HealthState.STOPPED, sentence, storage.DiskTrouble.CLOSED.advice)
+    if unreadable := _find_unreadable_folder(folder):
+        message = f"Programmet får inte läsa i {unreadable}."
+        yield Condition(FILES, HealthState.STOPPED, message, storage.DiskTrouble.CLOSED.advice)
         return
     with reading() as session:
-        rows = session.execute(select(_ROW.c.sha256, _ROW.c.filename).order_by(_ROW.c.id)).all()
-    kept = {path.name for path in folder.glob("??/*")}
-    named = {row.sha256: row.filename for row in rows}
-    missing = [filename for sha256, filename in named.items() if sha256 not in kept]
+        rows = session.execute(
+            select(_FILE_VERSION.c.sha256, _FILE_VERSION.c.filename).order_by(_FILE_VERSION.c.id)
+        ).all()
+    stored = {path.name for path in folder.glob("??/*")}
+    filenames = {row.sha256: row.filename for row in rows}
+    missing = [filename for sha256, filename in filenames.items() if sha256 not in stored]
     if missing:
-        some = ", ".join(missing[:_NAMED])
-        more = f" och {len(missing) - _NAMED} till" if len(missing) > _NAMED else ""
-        sentence = f"{len(missing)} av {len(named)} filer saknas i {folder}: "
+        examples = ", ".join(missing[:_MAX_LISTED_FILES])
+        more = (
+            f" och {len(missing) - _MAX_LISTED_FILES} till"
+            if len(missing) > _MAX_LISTED_FILES
+            else ""
+        )
+        message = f"{len(missing)} av {len(filenames)} filer saknas i {folder}: "
         advice = "Är mappen fel? Rätta KLUBBA_FILES. Annars: hämta filerna ur säkerhetskopian."
-        yield Condition(FILES, HealthState.STOPPED, f"{sentence}{some}{more}.", advice)
+        yield Condition(FILES, HealthState.STOPPED, f"{message}{examples}{more}.", advice)
     else:
-        sentence = f"Alla {len(named)} filer finns i {folder}." if named else "Inga filer ännu."
-        yield Condition(FILES, HealthState.RIGHT, sentence)
+        message = (
+            f"Alla {len(filenames)} filer finns i {folder}." if filenames else "Inga filer ännu."
+        )
+        yield Condition(FILES, HealthState.RIGHT, message)
 
 
-def _closed(folder: Path) -> Path | None:
-    """Return the first folder of the files that another user keeps to himself."""
-    return folder if _is_closed(folder) else next(filter(_is_closed, folder.glob("??")), None)
+def _find_unreadable_folder(folder: Path) -> Path | None:
+    """The first storage folder that this OS user may not read, if any."""
+    return (
+        folder if _is_unreadable(folder) else next(filter(_is_unreadable, folder.glob("??")), None)
+    )
 
 
-def _is_closed(folder: Path) -> bool:
-    """Say whether this user may not see what lies in a folder, which then looks empty."""
+def _is_unreadable(folder: Path) -> bool:
+    """Whether listing the folder is denied. To ``glob``, such a folder just looks empty."""
     try:
         any(folder.iterdir())
     except PermissionError:
         return True
-    except OSError:  # its files are told as missing
+    except OSError:  # its files are reported as missing instead
         return False
     return False
 
 
 @health.part(DISK)
 def disk() -> Iterator[Condition]:
-    """Say whether files, database and what is being made can be written, and how much more."""
-    folders = {_existing(folder): None for folder in _written()}
-    refused = [condition for folder in folders for condition in _refusal(folder)]
-    if refused:
-        yield from refused
+    """Check that the storage, database and temporary folders are writable and have free space."""
+    folders = {_nearest_existing(folder): None for folder in _folders_written_to()}
+    failures = [failure for folder in folders for failure in _check_writable(folder)]
+    if failures:
+        yield from failures
         return
-    free, folder = min((shutil.disk_usage(one).free, one) for one in folders)
-    sentence = f"{_size(free)} är ledigt i {folder}."
-    if free >= _LITTLE:
-        yield Condition(DISK, HealthState.RIGHT, sentence)
+    free, folder = min((shutil.disk_usage(path).free, path) for path in folders)
+    message = f"{_format_size(free)} är ledigt i {folder}."
+    if free >= _LOW_FREE_SPACE:
+        yield Condition(DISK, HealthState.RIGHT, message)
     else:
-        state = HealthState.STOPPED if free < _FULL else HealthState.WARNING
-        yield Condition(DISK, state, sentence, storage.DiskTrouble.FULL.advice)
+        state = HealthState.STOPPED if free < _CRITICAL_FREE_SPACE else HealthState.WARNING
+        yield Condition(DISK, state, message, storage.DiskTrouble.FULL.advice)
 
 
-def _written() -> Iterator[Path]:
+def _folders_written_to() -> Iterator[Path]:
     yield settings().storage_dir
     if file := db.sqlite_file(settings().database_url):
         yield file.parent
     try:
         yield Path(tempfile.gettempdir())
-    except FileNotFoundError:  # none that can be written in
-        yield Path("/tmp")  # noqa: S108 -- looked at, not used
+    except FileNotFoundError:  # no temporary folder is writable
+        yield Path("/tmp")  # noqa: S108 -- only checked, not used
 
 
-def _refusal(folder: Path) -> Iterator[Condition]:
-    """Write a file without a name, which is gone again at once; tell when that is refused."""
+def _check_writable(folder: Path) -> Iterator[Condition]:
+    """Write an anonymous temporary file, and yield a failure if that is not possible."""
     try:
-        with tempfile.TemporaryFile(dir=folder) as tried:
-            tried.write(bytes(_BLOCK))
+        with tempfile.TemporaryFile(dir=folder) as probe:
+            probe.write(bytes(_PROBE_SIZE))
     except OSError as error:
-        why = storage.trouble(error) or storage.DiskTrouble.BROKEN
-        told = f"Det går inte att spara i {folder}. {why.sentence}"
-        yield Condition(DISK, HealthState.STOPPED, told, why.advice)
+        problem = storage.trouble(error) or storage.DiskTrouble.BROKEN
+        message = f"Det går inte att spara i {folder}. {problem.sentence}"
+        yield Condition(DISK, HealthState.STOPPED, message, problem.advice)
 
 
-def _existing(path: Path) -> Path:
-    """Return the path, or the nearest folder above it that there is."""
-    return next(one for one in (path, *path.absolute().parents) if one.exists())
+def _nearest_existing(path: Path) -> Path:
+    """The path itself or its nearest ancestor that exists."""
+    return next(candidate for candidate in (path, *path.absolute().parents) if candidate.exists())
 
 
-def _size(number: int) -> str:
-    giga = number / 1024**3
-    return f"{giga:.0f} GB" if giga >= 1 else f"{number / 1024**2:.0f} MB"
+def _format_size(size: int) -> str:
+    gigabytes = size / 1024**3
+    return f"{gigabytes:.0f} GB" if gigabytes >= 1 else f"{size / 1024**2:.0f} MB"
 
 
-_EXPIRED, _OTHER_NAME = 10, {62, 64}  # OpenSSL's X509_V_ERR_…: another name, another IP address
-_REASONS: tuple[tuple[type[OSError], str, str], ...] = (
+# OpenSSL's X509_V_ERR_… codes: expired; host name mismatch and IP address mismatch.
+_CERT_EXPIRED, _CERT_NAME_MISMATCH = 10, {62, 64}
+_NETWORK_ERRORS: tuple[tuple[type[OSError], str, str], ...] = (
     (ssl.SSLError, "{} talar inte TLS på den porten.", "Rätta porten eller säkerheten."),
     (socket.gaierror, "Namnet {} går inte att slå upp.", "Rätta namnet eller DNS."),
     (ConnectionRefusedError, "Ingen svarar på den porten hos {}.", "Se efter att den är igång."),
@@ -164,7 +175,7 @@ _REASONS: tuple[tuple[type[OSError], str, str], ...] = (
 
 @dataclass(frozen=True, slots=True)
 class Obstacle:
-    """What was in the way; ``certain`` when everybody meets it, not only this machine."""
+    """Why a connection failed. ``certain`` means that it fails for everyone, not just from here."""
 
     sentence: str
     advice: str
@@ -172,35 +183,35 @@ class Obstacle:
 
 
 def trouble(error: OSError, *, host: str) -> Obstacle:
-    """Explain an error of the network, of the name or of the certificate."""
+    """Explain a network, DNS or TLS error in Swedish."""
     # urllib wraps the reason.
     reason = error.args[0] if error.args and isinstance(error.args[0], OSError) else error
     if isinstance(reason, ssl.SSLCertVerificationError):
-        return _certificate(reason, host)
-    for kind, sentence, advice in _REASONS:
-        if isinstance(reason, kind):
-            return Obstacle(sentence.format(host), advice)
+        return _explain_certificate_error(reason, host)
+    for error_type, message, advice in _NETWORK_ERRORS:
+        if isinstance(reason, error_type):
+            return Obstacle(message.format(host), advice)
     return Obstacle(f"{host} gick inte att fråga ({reason}).", "Se efter nätet.")
 
 
-def _certificate(error: ssl.SSLCertVerificationError, host: str) -> Obstacle:
-    if error.verify_code == _EXPIRED:
+def _explain_certificate_error(error: ssl.SSLCertVerificationError, host: str) -> Obstacle:
+    if error.verify_code == _CERT_EXPIRED:
         return Obstacle(f"Certifikatet för {host} har gått ut.", "Förnya det.", certain=True)
-    if error.verify_code in _OTHER_NAME:
+    if error.verify_code in _CERT_NAME_MISMATCH:
         advice = "Rätta adressen, eller skaffa ett certifikat för den."
         return Obstacle(f"Certifikatet gäller inte för {host}.", advice, certain=True)
-    sentence = f"Den här datorn litar inte på certifikatet för {host} ({error.verify_message})."
-    return Obstacle(sentence, "Rätta certifikatet eller kedjan av utfärdare.")
+    message = f"Den här datorn litar inte på certifikatet för {host} ({error.verify_message})."
+    return Obstacle(message, "Rätta certifikatet eller kedjan av utfärdare.")
 
 
 ADDRESS = "Adress"
 _TIMEOUT = 5.0  # seconds
-_SHOWN = 200  # bytes that are read of the answer
-_SELF = re.compile(r'<([^>]+)>; rel="self"')
+_MAX_RESPONSE_BYTES = 200  # of the response body
+_SELF_LINK = re.compile(r'<([^>]+)>; rel="self"')
 
 
-class _Staying(HTTPRedirectHandler):
-    """Tells where an address leads, and does not go there."""
+class _NoRedirectHandler(HTTPRedirectHandler):
+    """Makes a redirect raise HTTPError instead of being followed."""
 
     def redirect_request(self, *_args: object) -> None:
         return None
@@ -208,79 +219,79 @@ class _Staying(HTTPRedirectHandler):
 
 @health.part(ADDRESS)
 def public_address() -> Iterator[Condition]:
-    """Ask for our own health page as a visitor would."""
-    address = settings().base_url.rstrip("/")
-    if address == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # what it is when not set
-        if not settings().production:  # where ``kernel.starting`` tells that it is missing
-            sentence = "Ingen publik adress är inställd: Klubba används på den här datorn."
-            yield Condition(ADDRESS, HealthState.RIGHT, sentence)
+    """Request our own health page through the public URL, as a visitor would."""
+    base_url = settings().base_url.rstrip("/")
+    if base_url == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # the default
+        if not settings().production:  # in production, ``startup`` reports the missing URL
+            message = "Ingen publik adress är inställd: Klubba används på den här datorn."
+            yield Condition(ADDRESS, HealthState.RIGHT, message)
         return
-    opener = build_opener(ProxyHandler({}), _Staying)
+    opener = build_opener(ProxyHandler({}), _NoRedirectHandler)
     try:
-        with opener.open(f"{address}/halsa", timeout=_TIMEOUT) as answer:
-            said, headers = answer.read(_SHOWN), answer.headers
+        with opener.open(f"{base_url}/halsa", timeout=_TIMEOUT) as response:
+            body, headers = response.read(_MAX_RESPONSE_BYTES), response.headers
     except HTTPError as error:
         with error:
-            yield _other_answer(address, error)
+            yield _explain_http_error(base_url, error)
         return
     except ValueError:
         yield Condition(
-            ADDRESS, HealthState.STOPPED, f"{address} är ingen adress.", "Rätta KLUBBA_URL."
+            ADDRESS, HealthState.STOPPED, f"{base_url} är ingen adress.", "Rätta KLUBBA_URL."
         )
         return
     except OSError as error:
-        found = trouble(error, host=urlsplit(address).hostname or address)
-        state = HealthState.STOPPED if found.certain else HealthState.WARNING
-        sentence = found.sentence if found.certain else f"Kunde inte fråga. {found.sentence}"
-        yield Condition(ADDRESS, state, sentence, found.advice)
+        problem = trouble(error, host=urlsplit(base_url).hostname or base_url)
+        state = HealthState.STOPPED if problem.certain else HealthState.WARNING
+        message = problem.sentence if problem.certain else f"Kunde inte fråga. {problem.sentence}"
+        yield Condition(ADDRESS, state, message, problem.advice)
         return
-    if not said.startswith(b"ok"):
-        sentence = f"Något annat än Klubba svarar på {address}."
+    if not body.startswith(b"ok"):
+        message = f"Något annat än Klubba svarar på {base_url}."
         yield Condition(
-            ADDRESS, HealthState.STOPPED, sentence, "Rätta KLUBBA_URL, DNS eller proxyn."
+            ADDRESS, HealthState.STOPPED, message, "Rätta KLUBBA_URL, DNS eller proxyn."
         )
         return
-    yield Condition(ADDRESS, HealthState.RIGHT, f"{address} svarar.")
-    if seen := _SELF.match(headers["Link"] or ""):
-        yield _proxy(address, seen[1])
+    yield Condition(ADDRESS, HealthState.RIGHT, f"{base_url} svarar.")
+    if self_link := _SELF_LINK.match(headers["Link"] or ""):
+        yield _check_proxy(base_url, self_link[1])
     if headers["Date"]:
-        yield from difference(parsedate_to_datetime(headers["Date"]), address)
+        yield from difference(parsedate_to_datetime(headers["Date"]), base_url)
 
 
-def _proxy(address: str, seen: str) -> Condition:
-    """Hold the address that the visitor has against the one that reached the program."""
-    if environment.origin(seen) == environment.origin(address):
+def _check_proxy(base_url: str, seen_url: str) -> Condition:
+    """Check that the URL the application saw has the same origin as the one the visitor used."""
+    if environment.origin(seen_url) == environment.origin(base_url):
         return Condition("Proxy", HealthState.RIGHT, "Programmet ser samma adress som besökaren.")
-    sentence = f"Programmet ser {seen.removesuffix('/halsa')}: ingen kan logga in på {address}."
+    message = f"Programmet ser {seen_url.removesuffix('/halsa')}: ingen kan logga in på {base_url}."
     advice = (
         "Låt proxyn skicka vidare Host och sätta X-Forwarded-For och X-Forwarded-Proto, och ange "
         "i KLUBBA_PROXIES hur många proxyer det är."
     )
-    return Condition("Proxy", HealthState.STOPPED, sentence, advice)
+    return Condition("Proxy", HealthState.STOPPED, message, advice)
 
 
-def _other_answer(address: str, error: HTTPError) -> Condition:
-    if to := error.headers.get("Location"):
-        sentence = f"{address} leder vidare till {to}."
+def _explain_http_error(base_url: str, error: HTTPError) -> Condition:
+    if location := error.headers.get("Location"):
+        message = f"{base_url} leder vidare till {location}."
         advice = "Sätt KLUBBA_URL till den adress som besökare ska ha."
-        return Condition(ADDRESS, HealthState.WARNING, sentence, advice)
+        return Condition(ADDRESS, HealthState.WARNING, message, advice)
     if error.code in {HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE}:
-        sentence = f"{address} svarar att webben är stängd (kod {error.code})."
+        message = f"{base_url} svarar att webben är stängd (kod {error.code})."
         advice = "Svarar databasen? Starta annars webben, och läs dess logg."
-        return Condition(ADDRESS, HealthState.STOPPED, sentence, advice)
-    sentence = f"Något annat än Klubba svarar på {address} (kod {error.code})."
-    return Condition(ADDRESS, HealthState.STOPPED, sentence, "Rätta KLUBBA_URL, DNS eller proxyn.")
+        return Condition(ADDRESS, HealthState.STOPPED, message, advice)
+    message = f"Något annat än Klubba svarar på {base_url} (kod {error.code})."
+    return Condition(ADDRESS, HealthState.STOPPED, message, "Rätta KLUBBA_URL, DNS eller proxyn.")
 
 
 CLOCK = "Klocka"
-_MUCH = timedelta(seconds=30)
+_MAX_CLOCK_DRIFT = timedelta(seconds=30)
 
 
 @health.part(CLOCK)
 def time() -> Iterator[Condition]:
-    """Hold the clock against the database server's; SQLite has none of its own."""
-    if found := list(_beside_database()):
-        yield from found
+    """Compare the clock with the database server's. SQLite has no clock of its own."""
+    if drift_warnings := list(_check_database_clock()):
+        yield from drift_warnings
         return
     now = clock.local()
     yield Condition(
@@ -288,23 +299,25 @@ def time() -> Iterator[Condition]:
     )
 
 
-def _beside_database() -> Iterator[Condition]:
+def _check_database_clock() -> Iterator[Condition]:
     with suppress(SQLAlchemyError), reading() as session:
         if session.get_bind().dialect.name == "postgresql":
-            theirs = session.scalar(select(func.clock_timestamp()))
-            yield from difference(theirs, "databasen") if theirs else ()
+            database_time = session.scalar(select(func.clock_timestamp()))
+            yield from difference(database_time, "databasen") if database_time else ()
 
 
-def difference(theirs: datetime, whose: str) -> Iterator[Condition]:
-    """Tell when this machine's clock and another's are far apart."""
-    apart = clock.now() - theirs
-    if settings().clock is None and abs(apart) > _MUCH:
-        way = "före" if apart > timedelta() else "efter"
-        sentence = f"Datorns klocka går {_words(abs(apart))} {way} klockan hos {whose}."
+def difference(other_time: datetime, source: str) -> Iterator[Condition]:
+    """Yield a warning if this machine's clock is far from another's, which ``source`` names."""
+    drift = clock.now() - other_time
+    if settings().clock is None and abs(drift) > _MAX_CLOCK_DRIFT:
+        direction = "före" if drift > timedelta() else "efter"
+        message = (
+            f"Datorns klocka går {_format_duration(abs(drift))} {direction} klockan hos {source}."
+        )
         advice = "Låt båda hämta tiden från en tidsserver (NTP)."
-        yield Condition(CLOCK, HealthState.WARNING, sentence, advice)
+        yield Condition(CLOCK, HealthState.WARNING, message, advice)
 
 
-def _words(apart: timedelta) -> str:
-    seconds = round(apart.total_seconds())
+def _format_duration(duration: timedelta) -> str:
+    seconds = round(duration.total_seconds())
     return f"{seconds} sekunder" if seconds < 120 else f"{seconds // 60} minuter"  # noqa: PLR2004

@@ -1,4 +1,4 @@
-"""Handing letters from the outbox to the mail server, each at most once for each yes."""
+"""Deliver e-mail from the outbox to the mail server. An accepted message is not sent again."""
 
 import logging
 import time
@@ -16,30 +16,30 @@ from app.kernel.storage import storage
 
 log = logging.getLogger(__name__)
 
-_WAITS = (0.1, 1, 5, 15, 60, 120, 300, 600)  # seconds, together less than the lease
+_COMMIT_RETRY_DELAYS = (0.1, 1, 5, 15, 60, 120, 300, 600)  # seconds; total < the lease
 
 
 def deliver_one(settings: Settings, mailer: Mailer) -> bool:
-    """Send one due letter; returns False when there is nothing more to do now.
+    """Send one due message. Returns False if there is nothing more to do right now.
 
-    The claim is committed before sending and the result after, so that a killed worker costs at
-    most one repeated letter with the same Message-ID. The server is reached before any letter is
-    claimed: when it cannot be, all of them wait and none has used up a try.
+    The claim is committed before sending and the outcome afterwards, so a killed worker causes at
+    most one duplicate, with the same Message-ID. The connection is opened before any message is
+    claimed: if that fails, all messages are postponed and none uses up an attempt.
     """
-    with db.new_session(read_only=True) as reading:
-        due, resting = outbox.any_due(reading), outbox.at_rest(reading)
+    with db.new_session(read_only=True) as read_session:
+        due, outage = outbox.any_due(read_session), outbox.at_rest(read_session)
     if not due:
         mailer.close()
         return False
     with db.new_session() as session:
-        if resting:
+        if outage:
             with db.committing(session):
-                outbox.postpone(session, resting[0], until=resting[1])
+                outbox.postpone(session, outage[0], until=outage[1])
             return False
         try:
             mailer.open()
         except HaltedError as halted:
-            _postpone(session, halted)
+            _postpone_all(session, halted)
             return False
         with db.committing(session):
             message = outbox.claim(session)
@@ -47,47 +47,49 @@ def deliver_one(settings: Settings, mailer: Mailer) -> bool:
 
 
 def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxMessage) -> bool:
-    """Send a claimed letter and note what came of it; returns whether others may be tried."""
+    """Send a claimed message and record the outcome. Returns whether to go on with others."""
     try:
         mailer.send(compose(message, sender=settings.mail_from, storage=storage()))
     except HaltedError as halted:
         log.warning("Brevet %s väntar. %s", message.message_id, halted)
         with db.committing(session):
-            told = str(halted) if halted.others or not str(halted) else f"{STANDS_STILL}{halted}"
-            outbox.release(message, told, rest=halted.rest)
+            reason = str(halted) if halted.others or not str(halted) else f"{STANDS_STILL}{halted}"
+            outbox.release(message, reason, rest=halted.rest)
         if not halted.others:
             mailer.close()
-            _postpone(session, halted)
+            _postpone_all(session, halted)
         return halted.others
     except RefusedError as error:
-        return _note(session, message, str(error), final=True)
+        return _record_failure(session, message, str(error), final=True)
     except UncertainError as error:
-        # Once more, for a summons that is missed is worse than one that comes twice; not again.
-        return _note(session, message, str(error), final=message.last_error == UNCERTAIN)
+        # Retry exactly once: a missed summons is worse than a duplicate.
+        return _record_failure(session, message, str(error), final=message.last_error == UNCERTAIN)
     except LaterError as error:
-        return _note(session, message, str(error))
+        return _record_failure(session, message, str(error))
     except (OSError, ValueError) as error:
-        return _note(session, message, f"Brevet gick inte att sätta ihop: {error}")
-    _note_sent(session, message, kept=mailer.keeps)
+        return _record_failure(session, message, f"Brevet gick inte att sätta ihop: {error}")
+    _record_sent(session, message, kept=mailer.keeps)
     return True
 
 
-def _note_sent(session: Session, message: OutboxMessage, *, kept: bool) -> None:
-    """Write that a letter has left, however long the database is busy: else it leaves again."""
-    for wait in (*_WAITS, None):
+def _record_sent(session: Session, message: OutboxMessage, *, kept: bool) -> None:
+    """Record the delivery, retrying while the database is busy; otherwise it is sent again."""
+    for delay in (*_COMMIT_RETRY_DELAYS, None):
         try:
             with db.committing(session):
                 outbox.mark_sent(message, kept=kept)
         except DBAPIError:
-            if wait is None:
+            if delay is None:
                 raise
             log.exception("Brevet %s har skickats, och det noteras strax.", message.message_id)
-            time.sleep(wait)
+            time.sleep(delay)
         else:
             return
 
 
-def _note(session: Session, message: OutboxMessage, error: str, *, final: bool = False) -> bool:
+def _record_failure(
+    session: Session, message: OutboxMessage, error: str, *, final: bool = False
+) -> bool:
     log.warning("Brevet %s skickades inte. %s", message.message_id, error)
     with db.committing(session):
         if final:
@@ -97,9 +99,9 @@ def _note(session: Session, message: OutboxMessage, error: str, *, final: bool =
     return True
 
 
-def _postpone(session: Session, halted: HaltedError) -> None:
+def _postpone_all(session: Session, halted: HaltedError) -> None:
     if not halted.rest:
-        return  # told to stop: the next worker goes on at once
+        return  # shutting down: the next worker can continue at once
     log.warning("Inga brev kan skickas. %s", halted)
     with db.committing(session):
         outbox.postpone(session, str(halted), until=clock.now() + halted.rest)

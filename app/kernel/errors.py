@@ -1,13 +1,13 @@
-"""What the domain says no with, and the Swedish sentence that a person meets."""
+"""Domain exceptions, and the registry of Swedish messages that users see for them."""
 
 from collections.abc import Iterable, Mapping
 
 
 class DomainError(Exception):
-    """A rule of the domain said no.
+    """A business rule refused the operation.
 
-    ``code`` is stable and names the sentence in a capability's ``SENTENCES``; ``field`` names the
-    form field that the sentence belongs beside, if any; ``details`` fill the sentence's braces.
+    ``code`` is stable and is the key of a message in a package's ``SENTENCES``. ``field`` is the
+    form field to show the message next to, if any. ``details`` fill the message's placeholders.
     """
 
     def __init__(self, code: str, *, field: str | None = None, **details: object) -> None:
@@ -17,18 +17,18 @@ class DomainError(Exception):
         self.details = details
 
 
-class NotFound(Exception):  # noqa: N818 -- an answer, not an error of ours
-    """What was asked for does not exist, or not for this person; the web answers 404.
+class NotFound(Exception):  # noqa: N818 -- an expected outcome, not a failure
+    """The resource does not exist, or this user may not see it. Becomes a 404.
 
-    Its text, if any, says why to somebody who could open it before, and whom to ask.
+    The message, if any, tells a user who used to have access why it is gone and whom to ask.
     """
 
 
-class EditConflict(DomainError):  # noqa: N818 -- an answer, like NotFound
-    """Somebody else saved the same thing first; carries both texts so that nobody loses any.
+class EditConflict(DomainError):  # noqa: N818 -- an expected outcome, like NotFound
+    """Another user saved first. Carries both versions of the text, so that neither is lost.
 
-    ``fields`` holds (form field name, Swedish label, mine, theirs); one without a name is only
-    read. ``version`` is theirs.
+    ``fields`` holds (form field name, Swedish label, mine, theirs); an entry without a field name
+    is read-only. ``version`` is the version that the other user saved.
     """
 
     def __init__(
@@ -41,8 +41,9 @@ class EditConflict(DomainError):  # noqa: N818 -- an answer, like NotFound
     ) -> None:
         super().__init__("edit.conflict")
         self.fields = tuple(fields)
-        self.version: int | str = version  # a form may put what its page carries in its place
-        self.giving_way = ""  # the version by which their texts hold and the rest of mine is saved
+        self.version: int | str = version  # a form may replace it with its own version token
+        # The version token to submit to keep their texts and save the rest of my changes.
+        self.giving_way = ""
         self.other_person = other_person
         self.other_time = other_time
 
@@ -54,21 +55,20 @@ _sentences: dict[str, str] = {
 }
 
 
-def add_sentences(sentences: Mapping[str, str]) -> None:
-    """Add a capability's sentences; a code that is already taken by another sentence is refused."""
-    for code, sentence in sentences.items():
-        if _sentences.get(code, sentence) != sentence:
+def add_sentences(messages: Mapping[str, str]) -> None:
+    """Register a package's messages. Raises ValueError if a code already has a different one."""
+    for code, message in messages.items():
+        if _sentences.get(code, message) != message:
             raise ValueError(f"two sentences for {code}")
-        _sentences[code] = sentence
+        _sentences[code] = message
 
 
 def known_codes() -> frozenset[str]:
-    """Return every code that has a sentence."""
     return frozenset(_sentences)
 
 
 def sentence(error: DomainError) -> str:
-    """Return the Swedish sentence for the error; reasons are codes that are looked up in turn."""
+    """The Swedish message for the error. ``reasons`` are codes too, and are looked up in turn."""
     details = dict(error.details)
     if isinstance(details.get("reasons"), (list, tuple)):
         details["reasons"] = " ".join(sentences(error))
@@ -76,8 +76,8 @@ def sentence(error: DomainError) -> str:
 
 
 def sentences(error: DomainError) -> list[str]:
-    """Return one Swedish sentence per reason, so that a page can list them."""
+    """One Swedish message per reason, for pages that list them."""
     reasons = error.details.get("reasons")
     if isinstance(reasons, (list, tuple)):
-        return [_sentences.get(str(r), str(r)) for r in reasons]
+        return [_sentences.get(str(reason), str(reason)) for reason in reasons]
     return [sentence(error)]

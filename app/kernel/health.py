@@ -1,4 +1,4 @@
-"""How the installation is: each part says what is right, and what to do about what is not."""
+"""Run the installation's health checks. Each reports a status and, if needed, what to do."""
 
 import logging
 import threading
@@ -15,20 +15,20 @@ from app.kernel.hooks import Hook
 
 log = logging.getLogger(__name__)
 
-PATIENCE = 10.0  # seconds for the slowest part; they are asked at the same time
+PATIENCE = 10.0  # seconds for all checks together; they run concurrently
 
 
 class HealthState(StrEnum):
-    """Whether somebody must do something."""
+    """Whether an administrator has to act."""
 
     RIGHT = "rätt"
     WARNING = "varning"  # works, but not as it should
-    STOPPED = "stopp"  # something stands still until somebody acts
+    STOPPED = "stopp"  # something is down until an administrator acts
 
 
 @dataclass(frozen=True, slots=True)
 class Condition:
-    """One line: the part ("Databas"), its state, in Swedish what was seen and what to do."""
+    """One line of the report: the component ("Databas"), its state, and Swedish text and advice."""
 
     part: str
     state: HealthState
@@ -39,70 +39,72 @@ class Condition:
 Ask = Callable[[], Iterable[Condition]]
 
 conditions: Hook[[], Iterable[Condition]] = Hook("health.conditions")
-"""Asked by ``klubba check`` and its page. Subscribers look for themselves, change nothing, answer
-within seconds, and never raise: what cannot be looked at is a condition too. Each is asked in a
-thread with an application context of its own; :func:`part` names it, for when it does not answer.
+"""The health checks, run by ``klubba check`` and its page. A check inspects the real thing, changes
+nothing, returns within seconds and never raises: being unable to check is a result too. Each runs
+in its own thread and application context. :func:`component` names it, in case it does not answer.
 """
 
-_parts: dict[Ask, str] = {}
+_component_names: dict[Ask, str] = {}
 
 
 def part(name: str) -> Callable[[Ask], Ask]:
-    """Name the part that a subscriber of ``conditions`` looks at: ``@health.part("Databas")``."""
+    """Decorator that names the component a check covers: ``@health.component("Databas")``."""
 
-    def named(ask: Ask) -> Ask:
-        _parts[ask] = name
-        return ask
+    def decorator(check: Ask) -> Ask:
+        _component_names[check] = name
+        return check
 
-    return named
+    return decorator
 
 
 def look(*, patience: float = PATIENCE) -> list[Condition]:
-    """Ask every part at once and return what they say, in the order in which they subscribed.
+    """Run all checks concurrently and return their results in subscription order.
 
-    One that has not answered after ``patience`` seconds is told as standing still, and left.
+    A check that has not finished by the timeout is reported as stopped and left running.
     """
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
     deadline = time.monotonic() + patience
-    asked = [(ask, _begin(app, ask)) for ask in conditions]
+    running = [(check, _start_check(app, check)) for check in conditions]
     return [
-        condition
-        for ask, answer in asked
-        for condition in _answer(_parts.get(ask, "Övrigt"), answer, deadline)
+        check_result
+        for check, future in running
+        for check_result in _await_results(_component_names.get(check, "Övrigt"), future, deadline)
     ]
 
 
-def _begin(app: Flask, ask: Ask) -> Future[list[Condition]]:
-    """Ask in a thread that nothing waits for when the program ends."""
-    answer: Future[list[Condition]] = Future()
+def _start_check(app: Flask, check: Ask) -> Future[list[Condition]]:
+    """Run the check in a daemon thread, so that one that hangs cannot block the exit."""
+    future: Future[list[Condition]] = Future()
 
     def run() -> None:
         try:
             with app.app_context():
-                answer.set_result(list(ask()))
-        except Exception as error:  # noqa: BLE001 -- it is told as a condition
-            answer.set_exception(error)
+                future.set_result(list(check()))
+        except Exception as error:  # noqa: BLE001 -- reported as a check result
+            future.set_exception(error)
 
-    threading.Thread(target=run, name=f"look {_parts.get(ask, '')}", daemon=True).start()
-    return answer
+    threading.Thread(
+        target=run, name=f"look {_component_names.get(check, '')}", daemon=True
+    ).start()
+    return future
 
 
-def _answer(name: str, answer: Future[list[Condition]], deadline: float) -> list[Condition]:
+def _await_results(name: str, future: Future[list[Condition]], deadline: float) -> list[Condition]:
     try:
-        return answer.result(max(0.0, deadline - time.monotonic()))
+        return future.result(max(0.0, deadline - time.monotonic()))
     except TimeoutError:
         return [
             Condition(name, HealthState.STOPPED, "Svarade inte i tid.", "Försök igen om en stund.")
         ]
     except SQLAlchemyError:
-        sentence = "Kan kontrolleras först när databasen svarar som den ska."
-        return [Condition(name, HealthState.WARNING, sentence)]
+        message = "Kan kontrolleras först när databasen svarar som den ska."
+        return [Condition(name, HealthState.WARNING, message)]
     except Exception as error:
         log.warning("%s gick inte att kontrollera.", name, exc_info=error)
-        sentence = f"Kunde inte kontrolleras: {type(error).__name__}: {error}"
-        return [Condition(name, HealthState.WARNING, sentence, "Läs mer i programmets logg.")]
+        message = f"Kunde inte kontrolleras: {type(error).__name__}: {error}"
+        return [Condition(name, HealthState.WARNING, message, "Läs mer i programmets logg.")]
 
 
-def stopped(found: Iterable[Condition]) -> list[Condition]:
-    """Return what stands still until somebody acts."""
-    return [condition for condition in found if condition.state is HealthState.STOPPED]
+def stopped(results: Iterable[Condition]) -> list[Condition]:
+    """The results that need an administrator before things work again."""
+    return [check_result for check_result in results if check_result.state is HealthState.STOPPED]

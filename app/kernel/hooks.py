@@ -1,4 +1,4 @@
-"""What capabilities let each other join in: hooks, and what somebody should do ("Att göra")."""
+"""Hooks that let packages extend each other, and the tasks of the to-do list ("Att göra")."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ R = TypeVar("R")
 
 
 class Hook(Generic[P, R]):
-    """A named list of functions; subscribing twice is the same as once, so apps can be remade."""
+    """A named list of subscribers. Subscribing is idempotent, so the app can be created again."""
 
     def __init__(self, name: str) -> None:
         self.name = name
         self._subscribers: list[Callable[P, R]] = []
 
     def subscribe(self, function: Callable[P, R]) -> Callable[P, R]:
-        """Add a function; usable as a decorator."""
+        """Add a subscriber. Can be used as a decorator."""
         if function not in self._subscribers:
             self._subscribers.append(function)
         return function
@@ -33,13 +33,13 @@ class Hook(Generic[P, R]):
         return iter(self._subscribers)
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> list[R]:
-        """Call every subscriber in the order of subscription and return what they gave."""
+        """Call the subscribers in subscription order and return their results."""
         return [function(*args, **kwargs) for function in self._subscribers]
 
 
 @dataclass(frozen=True, slots=True)
 class PanelLink:
-    """One document or page to open; ``state`` is a word and ``kind`` its mark (status_tag)."""
+    """A link to a document or page. ``state`` and ``kind`` are the label and icon of status_tag."""
 
     text: str
     href: str
@@ -50,11 +50,11 @@ class PanelLink:
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """One thing to do: a sentence, where to do it, by when, and why there is a date.
+    """A to-do item: its text, a link, a due date and the rule that sets that date.
 
-    ``mine`` when it waits for this very person, not only for the office or the board; ``others``
-    when somebody else is to do it, and the one who is told can only remind. ``act`` is the words of
-    a button, for what comes before everything else.
+    ``mine``: it waits for this user personally, not just for the office or the board.
+    ``others``: another person has to do it, and this user can only remind them.
+    ``act``: a button label, for a task that comes before all others.
     """
 
     text: str
@@ -66,17 +66,16 @@ class Task:
     act: str = ""
 
     def late(self, today: date) -> bool:
-        """Say whether the day has passed."""
         return self.due is not None and self.due < today
 
 
 tasks: Hook[[Session, Actor, date], list[Task]] = Hook("tasks")
-"""Answers with what a person may do something about on a day; ``overview`` asks."""
+"""Subscribers return the tasks that a user can act on, on a given day. Called by ``overview``."""
 
 
-def in_order(found: list[Task]) -> list[Task]:
-    """Return mine first, then by day; what has no day comes last, and the same text is one."""
-    unique = {(task.text, task.href): task for task in found}
+def in_order(all_tasks: list[Task]) -> list[Task]:
+    """Sort the user's own tasks first, then by due date, undated ones last. Drops duplicates."""
+    unique = {(task.text, task.href): task for task in all_tasks}
     return sorted(
         unique.values(),
         key=lambda task: (not task.mine, task.due is None, task.due or date.max, task.text),

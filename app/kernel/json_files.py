@@ -1,4 +1,4 @@
-"""JSON from outside: read within limits, held against a schema, each fault with its place."""
+"""Load untrusted JSON within size limits and validate it, reporting each error with its path."""
 
 import codecs
 import json
@@ -17,22 +17,22 @@ from jsonschema.validators import extend
 from app.kernel import reading
 
 MOST_BYTES = 300_000_000
-MOST_TEXT = 20_000_000  # characters that are not the bytes of files
-MOST_VALUES = 250_000  # commas, which every value of a list or an object but the first has
-MOST_LAYERS = 50  # lists and objects inside each other
+MOST_TEXT = 20_000_000  # characters, not counting embedded files
+MOST_VALUES = 250_000  # estimated by counting commas
+MOST_LAYERS = 50  # nested lists and objects
 
 _MB = 1_000_000
-_SHOWN = 60  # characters of a value that is not what it should be
-_KEY = 40  # characters that a key and its colon may take
+_MAX_QUOTED_LENGTH = 60  # characters of an invalid value that a message quotes
+_MAX_KEY_LENGTH = 40  # characters, including the colon
 _PIECE = 1 << 20
 _CONTENT = re.compile(r'"content"\s*:\s*"([A-Za-z0-9+/=]*)')  # a file's bytes in base64
-_MORE_CONTENT = re.compile(r"[A-Za-z0-9+/=]*")
+_BASE64_RUN = re.compile(r"[A-Za-z0-9+/=]*")
 _CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f\ufffe\uffff\ud800-\udfff]")
 
 
 @dataclass(frozen=True, slots=True)
 class JsonProblem:
-    """One fault: the JSON path of the value, and what was expected there instead."""
+    """A validation error: the JSON path of the value and a message saying what was expected."""
 
     path: str
     sentence: str
@@ -41,8 +41,8 @@ class JsonProblem:
         return f"{self.path}: {self.sentence}"
 
 
-class ImportRefused(Exception):  # noqa: N818 -- an answer, like DomainError
-    """The file cannot be imported; nothing of it has been."""
+class ImportRefused(Exception):  # noqa: N818 -- an expected outcome, like DomainError
+    """The file cannot be imported, and no part of it has been."""
 
     def __init__(self, problems: Iterable[JsonProblem]) -> None:
         self.problems = tuple(problems)
@@ -50,164 +50,168 @@ class ImportRefused(Exception):  # noqa: N818 -- an answer, like DomainError
 
 
 def refuse_if_any(problems: Iterable[JsonProblem]) -> None:
-    """Raise ImportRefused with everything that is wrong, when something is."""
-    found = list(dict.fromkeys(problems))
-    if found:
-        raise ImportRefused(found)
+    """Raise ImportRefused with the distinct problems, if there are any."""
+    distinct = list(dict.fromkeys(problems))
+    if distinct:
+        raise ImportRefused(distinct)
 
 
 def path_of(steps: Sequence[str | int]) -> str:
-    """Write a JSON path: ``$.paragraphs[3].heading``; lists count from 0, as in JSONPath."""
+    """Format as ``$.paragraphs[3].heading``. List indexes start at 0, as in JSONPath."""
     return "$" + "".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in steps)
 
 
 def read(source: bytes | BinaryIO) -> Any:
-    """Return what the file holds.
+    """Parse a JSON file.
 
     Raises:
-        ImportRefused: too large, not UTF-8, not JSON, or with control characters.
+        ImportRefused: it is too large, not UTF-8, not JSON, or contains control characters.
     """
-    document = _json(_text(BytesIO(source) if isinstance(source, bytes) else source))
-    refuse_if_any(_strange(document, []))
+    document = _parse_json(_read_text(BytesIO(source) if isinstance(source, bytes) else source))
+    refuse_if_any(_find_unsafe_values(document, []))
     return document
 
 
-def _text(file: BinaryIO) -> str:
-    """Read piece by piece, so that what is too large is refused before it fills the memory."""
+def _read_text(file: BinaryIO) -> str:
+    """Decode in chunks, so that an oversized file is refused before it fills the memory."""
     if file.seekable():
-        _refuse_large(file.seek(0, SEEK_END))
+        _check_size(file.seek(0, SEEK_END))
         file.seek(0)
-    first = file.read(_PIECE)
+    first_chunk = file.read(_PIECE)
     # Windows PowerShell writes "meeting export > file" in UTF-16.
-    wide = first.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    decoder = codecs.getincrementaldecoder("utf-16" if wide else "utf-8-sig")()
-    measure, pieces, before = _Measure(), [], 0
-    piece = first
+    is_utf16 = first_chunk.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    decoder = codecs.getincrementaldecoder("utf-16" if is_utf16 else "utf-8-sig")()
+    limiter, chunks, bytes_read = _SizeLimiter(), [], 0
+    chunk = first_chunk
     while True:
-        waiting = len(decoder.getstate()[0])
+        buffered = len(decoder.getstate()[0])
         try:
-            text = decoder.decode(piece, final=not piece)
+            text = decoder.decode(chunk, final=not chunk)
         except UnicodeDecodeError as error:
-            at = before - waiting + error.start
-            raise _refusal(f"filen är inte text i UTF-8: byte {at} går inte att läsa.") from None
-        measure.add(text)
-        pieces.append(text)
-        before += len(piece)
-        _refuse_large(before)
-        if not piece:
-            return _whole(pieces, wide=wide)
-        piece = file.read(_PIECE)
+            offset = bytes_read - buffered + error.start
+            raise _file_error(
+                f"filen är inte text i UTF-8: byte {offset} går inte att läsa."
+            ) from None
+        limiter.add(text)
+        chunks.append(text)
+        bytes_read += len(chunk)
+        _check_size(bytes_read)
+        if not chunk:
+            return _join_chunks(chunks, is_utf16=is_utf16)
+        chunk = file.read(_PIECE)
 
 
-def _refuse_large(size: int) -> None:
+def _check_size(size: int) -> None:
     if size > MOST_BYTES:
-        raise _refusal(f"filen är för stor. Den får vara högst {MOST_BYTES // _MB} MB.")
+        raise _file_error(f"filen är för stor. Den får vara högst {MOST_BYTES // _MB} MB.")
 
 
-def _whole(pieces: list[str], *, wide: bool) -> str:
-    text = "".join(pieces)
-    if wide and not text.lstrip().startswith(("{", "[")):
-        raise _refusal("filen är inte text i UTF-8: byte 0 går inte att läsa.")
+def _join_chunks(chunks: list[str], *, is_utf16: bool) -> str:
+    text = "".join(chunks)
+    if is_utf16 and not text.lstrip().startswith(("{", "[")):
+        raise _file_error("filen är inte text i UTF-8: byte 0 går inte att läsa.")
     return text
 
 
-class _Measure:
-    """How much of what has been read is text and values, and not the contents of files."""
+class _SizeLimiter:
+    """Enforces the limits on text and values while reading. Embedded files do not count as text."""
 
     def __init__(self) -> None:
-        self._text = self._values = 0
+        self._text_length = self._value_count = 0
         self._in_content = False
-        self._tail = ""  # the key of a content may have been cut in two
+        self._tail = ""  # a "content" key may be split across two chunks
 
-    def add(self, piece: str) -> None:
-        """Count a piece.
+    def add(self, chunk: str) -> None:
+        """Count a chunk.
 
         Raises:
-            ImportRefused: when it has become too much.
+            ImportRefused: a limit is exceeded.
         """
-        self._values += piece.count(",")
-        self._text += len(piece) - self._content(piece)
-        if self._values > MOST_VALUES:
-            raise _refusal(f"filen har för många uppgifter. Den får ha högst {MOST_VALUES}.")
-        if self._text > MOST_TEXT:
-            raise _refusal(
+        self._value_count += chunk.count(",")
+        self._text_length += len(chunk) - self._count_file_content(chunk)
+        if self._value_count > MOST_VALUES:
+            raise _file_error(f"filen har för många uppgifter. Den får ha högst {MOST_VALUES}.")
+        if self._text_length > MOST_TEXT:
+            raise _file_error(
                 "filen innehåller för mycket text. Utöver bifogade filer får den ha högst "
                 f"{MOST_TEXT // _MB} miljoner tecken."
             )
 
-    def _content(self, piece: str) -> int:
-        """Return how many characters of the piece are the contents of files."""
-        found = 0
+    def _count_file_content(self, chunk: str) -> int:
+        """Count the characters of the chunk that belong to embedded files."""
+        length = 0
         if self._in_content:
-            more = _MORE_CONTENT.match(piece)
-            found = more.end() if more else 0
-            self._in_content = found == len(piece)
-        whole = self._tail + piece
-        for match in _CONTENT.finditer(whole, found):
+            continuation = _BASE64_RUN.match(chunk)
+            length = continuation.end() if continuation else 0
+            self._in_content = length == len(chunk)
+        window = self._tail + chunk
+        for match in _CONTENT.finditer(window, length):
             if match.end() > len(self._tail):
-                found += len(match[1])
-                self._in_content = match.end() == len(whole)
-        self._tail = "" if self._in_content else whole[-_KEY:]
-        return found
+                length += len(match[1])
+                self._in_content = match.end() == len(window)
+        self._tail = "" if self._in_content else window[-_MAX_KEY_LENGTH:]
+        return length
 
 
-class _DoubleKeyError(ValueError):
-    """The same key stands twice in an object."""
+class _DuplicateKeyError(ValueError):
+    """An object has the same key twice."""
 
 
-def _once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    found = dict(pairs)
-    if len(found) < len(pairs):
-        counted = Counter(key for key, _ in pairs)
-        raise _DoubleKeyError(counted.most_common(1)[0][0])
-    return found
+def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    members = dict(pairs)
+    if len(members) < len(pairs):
+        key_counts = Counter(key for key, _ in pairs)
+        raise _DuplicateKeyError(key_counts.most_common(1)[0][0])
+    return members
 
 
-def _no_number(text: str) -> None:
+def _reject_constant(text: str) -> None:
     raise ValueError(text)
 
 
-def _json(text: str) -> Any:
+def _parse_json(text: str) -> Any:
     try:
-        return json.loads(text, object_pairs_hook=_once, parse_constant=_no_number)
+        return json.loads(
+            text, object_pairs_hook=_reject_duplicate_keys, parse_constant=_reject_constant
+        )
     except json.JSONDecodeError as error:
-        sentence = f"filen är inte JSON: fel på rad {error.lineno}, tecken {error.colno}."
-    except _DoubleKeyError as error:
+        message = f"filen är inte JSON: fel på rad {error.lineno}, tecken {error.colno}."
+    except _DuplicateKeyError as error:
         key = shown(str(error)).strip('"')
-        sentence = f"nyckeln {key} står två gånger i samma objekt. Behåll en av dem."
+        message = f"nyckeln {key} står två gånger i samma objekt. Behåll en av dem."
     except (ValueError, RecursionError):
-        sentence = "filen är inte JSON: den innehåller tal eller lager som JSON inte har."
-    raise _refusal(sentence)
+        message = "filen är inte JSON: den innehåller tal eller lager som JSON inte har."
+    raise _file_error(message)
 
 
 def shown(value: Any) -> str:
-    """Return a value that is not what it should be, as much of it as a sentence holds."""
+    """Format an invalid value for an error message, truncated if it is long."""
     text = json.dumps(value, ensure_ascii=False)
-    return text if len(text) <= _SHOWN else f"{text[:_SHOWN]}…"
+    return text if len(text) <= _MAX_QUOTED_LENGTH else f"{text[:_MAX_QUOTED_LENGTH]}…"
 
 
-def _refusal(sentence: str) -> ImportRefused:
-    return ImportRefused([JsonProblem("$", sentence)])
+def _file_error(message: str) -> ImportRefused:
+    return ImportRefused([JsonProblem("$", message)])
 
 
-def _strange(value: Any, path: list[str | int]) -> Iterator[JsonProblem]:
-    """Report control characters, and lists and objects too far inside each other."""
+def _find_unsafe_values(value: Any, path: list[str | int]) -> Iterator[JsonProblem]:
+    """Yield a problem for control characters and for nesting that is too deep."""
     if isinstance(value, str):
-        if found := _CONTROL.search(value):
-            code = f"U+{ord(found[0]):04X}"
+        if match := _CONTROL.search(value):
+            code = f"U+{ord(match[0]):04X}"
             yield JsonProblem(path_of(path), f"texten innehåller styrtecknet {code}. Ta bort det.")
     elif isinstance(value, (dict, list)):
         if len(path) == MOST_LAYERS:
-            layers = f"här ligger fler än {MOST_LAYERS} listor och objekt i varandra."
-            yield JsonProblem(path_of(path[:3]), f"{layers} Ta bort det som formatet inte har.")
+            too_deep = f"här ligger fler än {MOST_LAYERS} listor och objekt i varandra."
+            yield JsonProblem(path_of(path[:3]), f"{too_deep} Ta bort det som formatet inte har.")
             return
-        inner = value.items() if isinstance(value, dict) else enumerate(value)
-        for step, one in inner:
-            if isinstance(one, (str, dict, list)):
-                yield from _strange(one, [*path, step])
+        children = value.items() if isinstance(value, dict) else enumerate(value)
+        for step, child in children:
+            if isinstance(child, (str, dict, list)):
+                yield from _find_unsafe_values(child, [*path, step])
 
 
-_TYPES = {
+_TYPE_NAMES = {
     "object": "ett objekt",
     "array": "en lista",
     "string": "text",
@@ -215,15 +219,15 @@ _TYPES = {
     "boolean": "true eller false",
     "null": "null",
 }
-_PATTERNS = {
+_PATTERN_NAMES = {
     "words": "text",
     "date": "ett datum som 2017-02-24",
     "clock": "ett klockslag som 09:00",
     "moment": "en tidpunkt i UTC som 2017-02-24T08:00:00Z",
 }
 
-_formats = FormatChecker(formats=())
-# JSON Schema takes 1.0 for an integer; a place in a list is none then.
+_format_checker = FormatChecker(formats=())
+# JSON Schema accepts 1.0 as an integer, but a float cannot be used as a list index.
 _Validator = extend(  # type: ignore[no-untyped-call]
     Draft202012Validator,
     type_checker=Draft202012Validator.TYPE_CHECKER.redefine(
@@ -232,86 +236,90 @@ _Validator = extend(  # type: ignore[no-untyped-call]
 )
 
 
-@_formats.checks("date", ValueError)
-def _is_day(text: object) -> bool:
+@_format_checker.checks("date", ValueError)
+def _is_date(text: object) -> bool:
     return not isinstance(text, str) or bool(date.fromisoformat(text))
 
 
-@_formats.checks("date-time", ValueError)
-def _is_moment(text: object) -> bool:
+@_format_checker.checks("date-time", ValueError)
+def _is_datetime(text: object) -> bool:
     return not isinstance(text, str) or bool(datetime.fromisoformat(text))
 
 
 def follow(document: Any, schema: dict[str, Any]) -> None:
-    """Hold what a file has against a schema.
+    """Validate a document against a JSON Schema.
 
     Raises:
-        ImportRefused: with everything that is not as the schema says.
+        ImportRefused: with every violation.
     """
-    validator = _Validator(schema, format_checker=_formats)
+    validator = _Validator(schema, format_checker=_format_checker)
     errors = sorted(validator.iter_errors(document), key=lambda error: list(map(str, error.path)))
-    named = schema.get("$defs", {})
-    refuse_if_any(problem for error in errors for problem in _translated(error, named))
+    definitions = schema.get("$defs", {})
+    refuse_if_any(problem for error in errors for problem in _to_problems(error, definitions))
 
 
-def _translated(error: ValidationError, named: dict[str, Any]) -> Iterator[JsonProblem]:
-    """Say what was expected; where a value may be null, what the value itself should have been."""
+def _to_problems(error: ValidationError, definitions: dict[str, Any]) -> Iterator[JsonProblem]:
+    """Convert a schema error to problems. For a nullable value, report the non-null branch."""
     if error.validator == "anyOf":
-        for inner in error.context or ():
-            if inner.schema_path[0] == 0:
-                yield from _translated(inner, named)
+        for branch_error in error.context or ():
+            if branch_error.schema_path[0] == 0:
+                yield from _to_problems(branch_error, definitions)
         return
-    yield JsonProblem(path_of(list(error.absolute_path)), _sentence(error, named))
+    yield JsonProblem(path_of(list(error.absolute_path)), _error_message(error, definitions))
 
 
-def _sentence(error: ValidationError, named: dict[str, Any]) -> str:
-    """Return the Swedish sentence for a broken keyword of the schema."""
+def _error_message(error: ValidationError, definitions: dict[str, Any]) -> str:
+    """The Swedish message for the schema keyword that failed."""
     schema = cast("dict[str, Any]", error.schema)
     if error.validator == "pattern":
-        return f"väntade {_form(schema, named)}, fann {shown(error.instance)}."
-    return _SENTENCES[str(error.validator)](error.validator_value, error.instance, schema)
+        return f"väntade {_describe_pattern(schema, definitions)}, fann {shown(error.instance)}."
+    return _MESSAGE_BUILDERS[str(error.validator)](error.validator_value, error.instance, schema)
 
 
-def _missing(wanted: Any, found: Any, _schema: dict[str, Any]) -> str:
-    return f"väntade {', '.join(name for name in wanted if name not in found)}, som saknas."
+def _required_message(expected: Any, actual: Any, _schema: dict[str, Any]) -> str:
+    return f"väntade {', '.join(name for name in expected if name not in actual)}, som saknas."
 
 
-def _unexpected(_wanted: Any, found: Any, schema: dict[str, Any]) -> str:
-    names = ", ".join(sorted(set(found) - set(schema["properties"])))
+def _unexpected_message(_expected: Any, actual: Any, schema: dict[str, Any]) -> str:
+    names = ", ".join(sorted(set(actual) - set(schema["properties"])))
     return f"väntade inte {names}. Ta bort det som formatet inte har."
 
 
-def _type(wanted: Any, found: Any, _schema: dict[str, Any]) -> str:
-    kinds = wanted if isinstance(wanted, list) else [wanted]
-    return f"väntade {' eller '.join(_TYPES[kind] for kind in kinds)}, fann {shown(found)}."
+def _type_message(expected: Any, actual: Any, _schema: dict[str, Any]) -> str:
+    kinds = expected if isinstance(expected, list) else [expected]
+    return f"väntade {' eller '.join(_TYPE_NAMES[kind] for kind in kinds)}, fann {shown(actual)}."
 
 
-def _form(schema: dict[str, Any], named: dict[str, Any]) -> str:
+def _describe_pattern(schema: dict[str, Any], definitions: dict[str, Any]) -> str:
     return next(
-        (words for name, words in _PATTERNS.items() if named.get(name) == schema),
+        (
+            description
+            for name, description in _PATTERN_NAMES.items()
+            if definitions.get(name) == schema
+        ),
         "64 hexadecimala siffror",
     )
 
 
-def _not_a_day(text: str) -> str:
-    """Say what is wrong with a day; a file has one way only to write it."""
+def _date_message(text: str) -> str:
+    """The message for an invalid date. Files must use ISO format, so suggest that if possible."""
     try:
         return f"Skriv datumet som {reading.day(text)}."
     except reading.UnreadableError as error:
         return str(error)
 
 
-_SENTENCES: dict[str, Callable[[Any, Any, dict[str, Any]], str]] = {
-    "required": _missing,
-    "additionalProperties": _unexpected,
-    "type": _type,
-    "enum": lambda wanted, found, _: (
-        f"väntade något av {', '.join(map(str, wanted))}, fann {shown(found)}."
+_MESSAGE_BUILDERS: dict[str, Callable[[Any, Any, dict[str, Any]], str]] = {
+    "required": _required_message,
+    "additionalProperties": _unexpected_message,
+    "type": _type_message,
+    "enum": lambda expected, actual, _: (
+        f"väntade något av {', '.join(map(str, expected))}, fann {shown(actual)}."
     ),
-    "const": lambda wanted, found, _: f"väntade {shown(wanted)}, fann {shown(found)}.",
-    "format": lambda _wanted, found, _: _not_a_day(str(found)[:10]),
-    "minLength": lambda _wanted, _found, _: "väntade text, fann en tom text.",
-    "minItems": lambda _wanted, _found, _: "väntade minst en rad i listan.",
-    "minimum": lambda wanted, found, _: f"väntade minst {wanted}, fann {found}.",
-    "maximum": lambda wanted, found, _: f"väntade högst {wanted}, fann {found}.",
+    "const": lambda expected, actual, _: f"väntade {shown(expected)}, fann {shown(actual)}.",
+    "format": lambda _expected, actual, _: _date_message(str(actual)[:10]),
+    "minLength": lambda _expected, _actual, _: "väntade text, fann en tom text.",
+    "minItems": lambda _expected, _actual, _: "väntade minst en rad i listan.",
+    "minimum": lambda expected, actual, _: f"väntade minst {expected}, fann {actual}.",
+    "maximum": lambda expected, actual, _: f"väntade högst {expected}, fann {actual}.",
 }

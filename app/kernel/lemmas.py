@@ -1,7 +1,7 @@
-"""What a text is found by: its words in every inflection, sums, days, §§ and case numbers. Pure.
+"""Tokenize Swedish text into search keys: words, amounts, dates, §§ and case numbers. Pure.
 
-A word is kept as it stands, as the dictionary has it, and without its ending: dictionaries lack
-many compounds, and take "beslutet" for an adjective. Of a compound the last part is kept too.
+A word is indexed as written, as its dictionary lemma, and as a stem, because the dictionary lacks
+many compounds and takes "beslutet" for an adjective. The last part of a compound is indexed too.
 """
 
 import re
@@ -20,7 +20,7 @@ _TOKEN = re.compile(
     rf"|(?P<yearly>(?<!\d)\d{{1,2}} (?:{MONTH})[a-z]*\b(?! \d{{4}}))"
     rf"|(?P<month>(?<!\d )\b(?:{MONTH})[a-z]* \d{{4}}\b)"
     rf"|(?P<sum>(?<![\d.,/-])(?:{ROUNDED}|\d{{1,3}}(?:[ .]\d{{3}})+(?![\d.])))"
-    r"|(?P<case>(?<!\d)(?<!\d-)(?:19|20)\d\d[-:/](?!20\d\d)\d+)"  # not from a year to another
+    r"|(?P<case>(?<!\d)(?<!\d-)(?:19|20)\d\d[-:/](?!20\d\d)\d+)"  # but not a range of years
     r"|(?P<paragraph>§ ?\d+)"
     r"|(?P<number>\d+)"
     r"|(?P<word>[^\W\d_]+)",
@@ -28,16 +28,16 @@ _TOKEN = re.compile(
 )
 _ENDING = re.compile(r"(?:[aeo]r(?:na)?|na|en|et|ade|ad|at|a|e)$")
 _GENITIVE = re.compile(r"(?<=[^s])s$")
-_SHORTEST_ROOT, _SHORTEST_PART = 4, 4
-_LONGEST = 60  # letters; what is longer is no word
-_ALSO = {  # two words to the dictionary, one thing to whoever searches
+_MIN_STEM_LENGTH, _MIN_PART_LENGTH = 4, 4
+_MAX_TOKEN_LENGTH = 60  # characters; anything longer is not a word
+_SYNONYMS = {  # different lemmas that mean the same to a user who searches
     "ansökning": "ansökan",
     "avslag": "avslå",
     "bordläggning": "bordlägga",
     "återremissa": "återremittera",
     "överklagan": "överklaga",
 }
-_EMPTY = re.compile(  # what stands everywhere and tells nothing
+_STOP_WORDS = re.compile(
     "att|av|de[nmt]?|denna|dessa|detta|där|då|efter|eller|en|ett|från|för|ha[rd]?e?|i|inom|inte|kan|"
     "man|med|mellan|men|mot|när|och|om|på|samt|sig|sina?|ska|skall|som|till|under|upp|ut|var|vara|"
     "vid|är"
@@ -45,81 +45,89 @@ _EMPTY = re.compile(  # what stands everywhere and tells nothing
 
 
 class WordToken(NamedTuple):
-    """One word of a text, where it stands, and what it is found by; the first is the word."""
+    """A token, its position in the text and its search keys. The first key is the token itself."""
 
     start: int
     end: int
     keys: tuple[str, ...]
-    parts: tuple[str, ...] = ()  # what it is also found by, less exactly
-    begins: bool = False  # whether the beginning of other words may be meant
+    parts: tuple[str, ...] = ()  # weaker keys, such as the last part of a compound
+    begins: bool = False  # whether it may also match as a prefix
 
 
 def tokens(text: str) -> Iterator[WordToken]:
-    """Yield the words of a text in their order; what stands everywhere is left out."""
-    # A sign for a sign, so that the places are those of the text itself.
-    for found in _TOKEN.finditer(text.translate(SEARCHABLE)):
-        kind, written = str(found.lastgroup), found[0].lower()
+    """Yield the tokens of a text in order, without stop words."""
+    # The translation is one to one, so the spans are valid in the original text.
+    for match in _TOKEN.finditer(text.translate(SEARCHABLE)):
+        kind, token = str(match.lastgroup), match[0].lower()
         if kind == "word":
-            if len(written) > 1 and not _EMPTY.fullmatch(written) and len(written) <= _LONGEST:
-                yield WordToken(*found.span(), _forms(written), _last_part(written), begins=True)
+            if (
+                len(token) > 1
+                and not _STOP_WORDS.fullmatch(token)
+                and len(token) <= _MAX_TOKEN_LENGTH
+            ):
+                yield WordToken(
+                    *match.span(), _word_forms(token), _last_part_forms(token), begins=True
+                )
         else:
-            keys = _figures(kind, written)
-            yield WordToken(*found.span(), keys[:1], keys[1:])
+            keys = _numeric_keys(kind, token)
+            yield WordToken(*match.span(), keys[:1], keys[1:])
 
 
-def _figures(kind: str, written: str) -> tuple[str, ...]:
-    """Return what a number is found by, the whole of it first."""
+def _numeric_keys(kind: str, token: str) -> tuple[str, ...]:
+    """The search keys of a numeric token, the most exact one first."""
     match kind:
-        case "day" if day := day_in(written):
+        case "day" if day := day_in(token):
             return day.isoformat(), f"{day:%Y-%m}", str(day.year), f"{day:%m-%d}"
         case "month" | "yearly":
-            return _of_a_month(written)
+            return _month_keys(token)
         case "sum":
-            return (next(filter(str.isdecimal, spellings(written)), re.sub(r"\D", "", written)),)
+            return (next(filter(str.isdecimal, spellings(token)), re.sub(r"\D", "", token)),)
         case "case":
-            year, serial = written[:4], written[5:]
+            year, serial = token[:4], token[5:]
             return f"{year}/{int(serial)}", year, str(int(serial))
         case "paragraph":
-            number = str(int(written.lstrip("§ ")))
+            number = str(int(token.lstrip("§ ")))
             return f"§{number}", number
-    return (str(int(written)) if len(written) <= _LONGEST else written[:_LONGEST],)
+    return (str(int(token)) if len(token) <= _MAX_TOKEN_LENGTH else token[:_MAX_TOKEN_LENGTH],)
 
 
-def _of_a_month(written: str) -> tuple[str, ...]:
-    """Return what "december 2026" is found by, or "18 december" of whatever year."""
-    first, last = written.split(" ")
+def _month_keys(token: str) -> tuple[str, ...]:
+    """The search keys of "december 2026", or of "18 december" without a year."""
+    first, last = token.split(" ")
     if first.isdecimal():
         return (f"{MONTHS.index(last[:3]) + 1:02d}-{int(first):02d}",)
     return f"{last}-{MONTHS.index(first[:3]) + 1:02d}", last
 
 
 @lru_cache(maxsize=1 << 16)
-def _forms(word: str) -> tuple[str, ...]:
-    """Return a word, what the dictionary calls it, and both without their endings."""
+def _word_forms(word: str) -> tuple[str, ...]:
+    """The word, its lemma and its stem, without duplicates."""
     lemma = (_dictionary().get_lemma(word, "sv") or word).lower()
-    return tuple(dict.fromkeys((word, _ALSO.get(lemma, lemma), _root(word))))
+    return tuple(dict.fromkeys((word, _SYNONYMS.get(lemma, lemma), _strip_ending(word))))
 
 
 def stem(word: str) -> str:
-    """Return what the inflections of a word begin with; what is no plain word stays."""
-    return _root(word.lower()) if word.isalpha() and len(word) > _SHORTEST_ROOT + 2 else word
+    """The prefix that a word's inflections share. Short or non-alphabetic words are unchanged."""
+    return (
+        _strip_ending(word.lower()) if word.isalpha() and len(word) > _MIN_STEM_LENGTH + 2 else word
+    )
 
 
-def _root(word: str) -> str:
-    """Return a word without its ending, as long as enough is left to tell it from others."""
+def _strip_ending(word: str) -> str:
+    """Strip the inflectional ending, unless too little would be left to be distinctive."""
     bare = _GENITIVE.sub("", word)
     root = _ENDING.sub("", bare)
-    return root if len(root) >= _SHORTEST_ROOT else bare
+    return root if len(root) >= _MIN_STEM_LENGTH else bare
 
 
 @lru_cache(maxsize=1 << 16)
-def _last_part(word: str) -> tuple[str, ...]:
-    """Return the forms of the last part of a compound: of "ungdomsinsatser" those of "insats"."""
-    known = _dictionary().is_dictionary_member
-    for start in range(_SHORTEST_PART, len(word) - _SHORTEST_PART + 1):
+def _last_part_forms(word: str) -> tuple[str, ...]:
+    """The forms of the last part of a compound: for "ungdomsinsatser", those of "insats"."""
+    is_word = _dictionary().is_dictionary_member
+    for start in range(_MIN_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1):
         first, last = word[:start], word[start:]
-        if known(last, "sv") and (known(first, "sv") or known(first.removesuffix("s"), "sv")):
-            return _forms(last)
+        if is_word(last, "sv") and (is_word(first, "sv") or is_word(first.removesuffix("s"), "sv")):
+            return _word_forms(last)
     return ()
 
 
@@ -129,5 +137,5 @@ def _dictionary() -> DefaultStrategy:
 
 
 def prepare() -> None:
-    """Read the dictionary, which takes a second or two, before anybody waits for it."""
-    _forms("insatserna")
+    """Load the dictionary, which takes a second or two, so that no request has to wait for it."""
+    _word_forms("insatserna")

@@ -1,4 +1,4 @@
-"""State machines as typed tables, the life of background work among them. Pure."""
+"""State machines as typed transition tables, and the life cycle of background jobs. Pure."""
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
@@ -15,7 +15,7 @@ F = TypeVar("F")
 
 @dataclass(frozen=True, slots=True)
 class Transition(Generic[S, E, F]):
-    """From ``source`` on ``event`` to ``target``, when no guard returns a reason code."""
+    """Go from ``source`` to ``target`` on ``event``, unless a guard returns a reason code."""
 
     source: S
     event: E
@@ -24,38 +24,38 @@ class Transition(Generic[S, E, F]):
 
 
 class Machine(Generic[S, E, F]):
-    """A table of transitions; ``F`` is a frozen dataclass of the facts that guards look at."""
+    """A transition table. ``F`` is a frozen dataclass of the facts that the guards inspect."""
 
     def __init__(self, name: str, initial: S, transitions: Iterable[Transition[S, E, F]]) -> None:
         self.name = name
         self.initial = initial
-        self._table: dict[tuple[S, E], Transition[S, E, F]] = {}
+        self._transitions: dict[tuple[S, E], Transition[S, E, F]] = {}
         for transition in transitions:
             key = (transition.source, transition.event)
-            if key in self._table:
+            if key in self._transitions:
                 raise ValueError(f"{name}: two transitions from {key}")
-            self._table[key] = transition
+            self._transitions[key] = transition
 
     def __iter__(self) -> Iterator[Transition[S, E, F]]:
-        return iter(self._table.values())
+        return iter(self._transitions.values())
 
     def allowed(self, state: S) -> tuple[E, ...]:
-        """Return the events that may happen in ``state``, guards aside: these make the buttons."""
-        return tuple(event for source, event in self._table if source == state)
+        """The events defined for ``state``, ignoring guards. Decides which buttons a page shows."""
+        return tuple(event for source, event in self._transitions if source == state)
 
     def reasons(self, state: S, event: E, facts: F) -> list[str]:
-        """Return the codes of everything that stops the event; empty when nothing does.
+        """The reason codes of all guards that block the event; empty if none does.
 
         Raises:
-            DomainError: ``transition.not_allowed`` when the table has no such transition.
+            DomainError: ``transition.not_allowed`` if the table has no such transition.
         """
-        transition = self._table.get((state, event))
+        transition = self._transitions.get((state, event))
         if transition is None:
             raise DomainError("transition.not_allowed", state=state, event=event)
         return [reason for guard in transition.guards if (reason := guard(facts))]
 
     def next(self, state: S, event: E, facts: F) -> S:
-        """Return the state after the event.
+        """The state that the event leads to.
 
         Raises:
             DomainError: ``transition.not_allowed``, or ``transition.blocked`` with all reasons.
@@ -63,21 +63,21 @@ class Machine(Generic[S, E, F]):
         reasons = self.reasons(state, event, facts)
         if reasons:
             raise DomainError("transition.blocked", reasons=reasons)
-        return self._table[state, event].target
+        return self._transitions[state, event].target
 
     def mermaid(self) -> str:
-        """Return the table as a mermaid state diagram for the docs."""
+        """Render the table as a Mermaid state diagram for the docs."""
         lines = ["stateDiagram-v2", f"    [*] --> {self.initial}"]
         lines += [f"    {t.source} --> {t.target}: {t.event}" for t in self]
         return "\n".join(lines) + "\n"
 
 
 AGAIN_AFTER = timedelta(minutes=1)
-MOST_TRIES = 5  # that fail by themselves, each time that somebody asks
+MOST_TRIES = 5  # automatic attempts, each time that a user requests the job
 
 
 class JobState(StrEnum):
-    """How far something that the worker makes has come."""
+    """The progress of a background job."""
 
     QUEUED = "queued"
     RUNNING = "running"
@@ -88,25 +88,25 @@ class JobState(StrEnum):
 UNDER_WAY = frozenset({JobState.QUEUED, JobState.RUNNING})
 
 
-class Passing(DomainError):  # noqa: N818 -- an answer, like NotFound
-    """The machine is at fault, not what is worked on: it is done later, when that is mended."""
+class Passing(DomainError):  # noqa: N818 -- an expected outcome
+    """The server is at fault, not the job. The job waits and is retried until that is fixed."""
 
 
-class Uncertain(DomainError):  # noqa: N818 -- an answer, like NotFound
-    """It may go better another time: tried a few times before it is given up."""
+class Uncertain(DomainError):  # noqa: N818 -- an expected outcome
+    """The job may succeed another time. It is retried a few times and then marked as failed."""
 
 
-def last_try(tries: int) -> bool:
-    """Say whether the try with this number is the last one before somebody has to ask again.
+def last_try(attempt: int) -> bool:
+    """Whether this is the last attempt before a user has to request the job again.
 
-    The count goes on when somebody does, so that each try has a number of its own.
+    The counter is not reset by a new request, so that every attempt has a unique number.
     """
-    return tries % MOST_TRIES == 0
+    return attempt % MOST_TRIES == 0
 
 
-def from_the_start(tries: int) -> int:
-    """Return the count after which there are as many tries left as when somebody asks."""
-    return tries + -tries % MOST_TRIES
+def from_the_start(attempts: int) -> int:
+    """Round the counter up, so that the job has as many attempts left as a newly requested one."""
+    return attempts + -attempts % MOST_TRIES
 
 
 FAILED_WORDS = (

@@ -1,4 +1,4 @@
-"""How a letter is, in a mark and in Swedish words, for every page that shows one. Pure."""
+"""The delivery status of an e-mail, with the icon and Swedish label that pages show. Pure."""
 
 import re
 from collections import Counter
@@ -8,22 +8,22 @@ from datetime import datetime
 from enum import StrEnum
 
 STANDS_STILL = "E-posten står stilla: "
-"""Begins what is noted on letters that wait for the installation and not for a recipient."""
+"""Prefix of ``last_error`` when the cause is an outage of our mail service, not the recipient."""
 UNCERTAIN = (
     "Det är oklart om brevet kom fram: förbindelsen bröts när servern skulle svara att den hade "
     "tagit emot det."
 )
-"""Noted on a letter that was handed over whole without an answer; it is repeated once."""
+"""The ``last_error`` of a message that was transmitted in full but got no reply. Retried once."""
 KEPT = "Sparat som fil, för ingen e-postserver är inställd."
-"""Noted on a letter that is done but has reached nobody."""
+"""The ``last_error`` of a message that was saved as a file and so reached no one."""
 SET_ASIDE = "Skickas inte igen. "
-"""Begins what is noted on a refused letter that somebody has said is not needed."""
+"""Prefix of ``last_error`` on a refused message that a user has dismissed."""
 
-_PYTHON = re.compile(r"""\((\d{3}), b(['"])(.*?)\2""")
+_SMTP_REPLY_REPR = re.compile(r"""\((\d{3}), b(['"])(.*?)\2""")
 
 
 class MailState(StrEnum):
-    """How far a letter has come."""
+    """The delivery state of an e-mail."""
 
     COMING = "coming"
     HELD = "held"
@@ -36,9 +36,9 @@ class MailState(StrEnum):
 
 
 REFUSED = frozenset({MailState.REFUSED, MailState.UNCERTAIN})
-"""What somebody has to decide about."""
+"""The states in which a user has to resend or dismiss the message."""
 
-_SHOWN = {
+_DISPLAY = {
     MailState.COMING: ("coming", "Skickas strax", "skickas strax"),
     MailState.HELD: ("warning", "E-posten står stilla", "väntar på att e-posten ska fungera"),
     MailState.RETRYING: ("warning", "Försöker igen", "väntar på ett nytt försök"),
@@ -52,47 +52,51 @@ _SHOWN = {
 
 @dataclass(frozen=True, slots=True)
 class LetterState:
-    """A letter's state as pages show it; ``why`` is a sentence or empty."""
+    """A message's state for display. ``why`` is a sentence, or empty."""
 
     state: MailState
     why: str = ""
 
     @property
     def mark(self) -> str:
-        """Return the shape that goes with the word."""
-        return _SHOWN[self.state][0]
+        """The icon that ``status_tag`` shows next to the label."""
+        return _DISPLAY[self.state][0]
 
     @property
     def word(self) -> str:
-        """Return the state in a word or two."""
-        return _SHOWN[self.state][1]
+        """The state's short label."""
+        return _DISPLAY[self.state][1]
 
     @property
     def sentence(self) -> str:
-        """Return the word and why."""
+        """The label, followed by the reason if there is one."""
         return f"{self.word}. {self.why}" if self.why else self.word
 
 
 def letter_state(
     sent_at: datetime | None, failed_at: datetime | None, error: str | None
 ) -> LetterState:
-    """Return how a letter is from what its row in the outbox says."""
-    noted = error or ""
+    """Derive the status from the columns of an outbox row."""
+    last_error = error or ""
     if sent_at:
-        return LetterState(MailState.KEPT, "Ingen e-postserver är inställd.") if noted else SENT
+        return (
+            LetterState(MailState.KEPT, "Ingen e-postserver är inställd.") if last_error else SENT
+        )
     if failed_at:
-        if noted.startswith(SET_ASIDE):
-            return LetterState(MailState.SET_ASIDE, _readable(noted.removeprefix(SET_ASIDE)))
-        if noted == UNCERTAIN:
+        if last_error.startswith(SET_ASIDE):
+            return LetterState(
+                MailState.SET_ASIDE, _format_error(last_error.removeprefix(SET_ASIDE))
+            )
+        if last_error == UNCERTAIN:
             return LetterState(
                 MailState.UNCERTAIN, "Servern svarade aldrig att den hade tagit emot det."
             )
-        return LetterState(MailState.REFUSED, _readable(noted))
-    if noted.startswith(STANDS_STILL):
-        return LetterState(MailState.HELD, noted.removeprefix(STANDS_STILL))
+        return LetterState(MailState.REFUSED, _format_error(last_error))
+    if last_error.startswith(STANDS_STILL):
+        return LetterState(MailState.HELD, last_error.removeprefix(STANDS_STILL))
     return (
-        LetterState(MailState.RETRYING, _readable(noted))
-        if noted
+        LetterState(MailState.RETRYING, _format_error(last_error))
+        if last_error
         else LetterState(MailState.COMING)
     )
 
@@ -100,19 +104,19 @@ def letter_state(
 SENT = LetterState(MailState.SENT)
 
 
-def _readable(error: str) -> str:
-    """Return an error for people; earlier versions noted the answer as Python writes it."""
-    found = _PYTHON.search(error)
-    return f"Servern tog inte emot brevet. Svaret var: {found[1]} {found[3]}" if found else error
+def _format_error(error: str) -> str:
+    """Format an error for users. Earlier versions stored the Python repr of the SMTP reply."""
+    match = _SMTP_REPLY_REPR.search(error)
+    return f"Servern tog inte emot brevet. Svaret var: {match[1]} {match[3]}" if match else error
 
 
-def summary(letters: Iterable[LetterState]) -> str:
-    """Return "12 av 14 brev har gått iväg, 2 kom inte fram"; what leaves in a moment is unsaid."""
-    found = Counter(letter.state for letter in letters)
-    unsaid = {MailState.SENT, MailState.COMING}
+def summary(statuses: Iterable[LetterState]) -> str:
+    """Format as "12 av 14 brev har gått iväg, 2 kom inte fram". Omits those about to be sent."""
+    counts = Counter(status.state for status in statuses)
+    omitted = {MailState.SENT, MailState.COMING}
     others = [
-        f"{found[state]} {_SHOWN[state][2]}"
+        f"{counts[state]} {_DISPLAY[state][2]}"
         for state in MailState
-        if found[state] and state not in unsaid
+        if counts[state] and state not in omitted
     ]
-    return ", ".join([f"{found[MailState.SENT]} av {found.total()} brev har gått iväg", *others])
+    return ", ".join([f"{counts[MailState.SENT]} av {counts.total()} brev har gått iväg", *others])

@@ -1,11 +1,10 @@
-"""What waits for a worker: made by one at a time, tried again for the machine's reasons.
+"""Job queues in database tables, with leases and retries.
 
-The rows have ``state``, ``tries``, ``claimed_until``, ``finished_at``, ``failed_because`` and
-``trouble``: what those that are queued wait for besides their turn.
+A job row has ``state``, ``tries``, ``claimed_until``, ``finished_at``, ``failed_because`` and
+``trouble``, which says what a queued job is waiting for other than a free worker.
 
-A worker commits that it has the row until a moment, then works. One that is killed leaves the row,
-and when the time has run out the next one takes it. Every turn has a number, so that a late worker
-notices that the row is somebody else's now.
+A worker commits a lease on the row and then does the work. If it is killed, the lease expires and
+the next worker takes the row. Leases are numbered, so a slow worker notices when it is replaced.
 """
 
 import logging
@@ -27,26 +26,26 @@ R = TypeVar("R", bound=db.Base)
 LEASE = timedelta(minutes=5)
 
 
-class TakenOver(Exception):  # noqa: N818 -- an answer: the row is finished, or another worker's
-    """The turn no longer holds."""
+class TakenOver(Exception):  # noqa: N818 -- an expected outcome
+    """The lease is no longer valid: the row is finished, or another worker has taken it."""
 
 
 @dataclass(frozen=True, slots=True)
 class Turn:
-    """The right to work on one row; ``number`` tells it from a later one."""
+    """The right to work on one row. ``number`` distinguishes it from later leases on that row."""
 
     row_id: int
     number: int
 
 
 class Turns(Generic[R]):
-    """The rows of a table that wait: those that are ``open`` and whose moment has come."""
+    """Hands out leases on the rows of a table that match ``open`` and are due."""
 
     def __init__(
         self,
         model: type[R],
         *,
-        open: ColumnElement[bool],  # noqa: A002 -- the word for it
+        open: ColumnElement[bool],  # noqa: A002 -- as opposed to finished
         due_at: InstrumentedAttribute[datetime],
         number: InstrumentedAttribute[int],
         lease: timedelta = LEASE,
@@ -56,7 +55,7 @@ class Turns(Generic[R]):
         self.lease = lease
 
     def take(self, session: Session) -> tuple[Turn, R] | None:
-        """Take the row that has waited longest, from the commit on; two never get the same."""
+        """Lease the row that has waited longest. Takes effect on commit; only one worker wins."""
         now = clock.now()
         row = session.scalar(
             select(self._model)
@@ -73,27 +72,27 @@ class Turns(Generic[R]):
         return Turn(row.id, number), row
 
     @contextmanager
-    def locked(self, turn: Turn) -> Iterator[tuple[Session, R]]:
-        """Give the row in a transaction of its own; raises TakenOver when the turn is over."""
+    def locked(self, lease: Turn) -> Iterator[tuple[Session, R]]:
+        """Lock the row in a new transaction. Raises LeaseLost if the lease is no longer valid."""
         with db.own_transaction() as session:
             row = session.scalar(
                 select(self._model)
-                .where(self._model.id == turn.row_id, self._number == turn.number, self._open)
+                .where(self._model.id == lease.row_id, self._number == lease.number, self._open)
                 .with_for_update()
             )
             if row is None:
                 raise TakenOver
             yield session, row
 
-    def quietly(self, turn: Turn, work: Callable[[], None]) -> None:
-        """Work; that the turn was lost meanwhile is no fault."""
+    def quietly(self, lease: Turn, work: Callable[[], None]) -> None:
+        """Run ``work``. Losing the lease meanwhile is logged and is not an error."""
         try:
             work()
         except TakenOver:
             log.warning(
                 "%s %s har en annan worker tagit över eller gjort klart.",
                 self._model.__tablename__,
-                turn.row_id,
+                lease.row_id,
             )
 
 
@@ -101,94 +100,98 @@ log = logging.getLogger(__name__)
 
 
 class Jobs(Turns[R]):
-    """What one kind of worker makes, one thing at a time."""
+    """The queue of one kind of job, processed one job at a time."""
 
     def __init__(self, model: type[R]) -> None:
-        self._job = cast("Any", model)
+        self._job_model = cast("Any", model)
         super().__init__(
             model,
-            open=self._job.state.in_(machine.UNDER_WAY),
-            due_at=self._job.claimed_until,
-            number=self._job.tries,
+            open=self._job_model.state.in_(machine.UNDER_WAY),
+            due_at=self._job_model.claimed_until,
+            number=self._job_model.tries,
         )
 
     def work_on_next(self, work: Callable[[Turn], None]) -> bool:
-        """Make the thing that has waited longest; returns False when nothing was due.
+        """Run the job that has waited longest. Returns False if none was due.
 
-        ``work`` stores what it has made itself, by :meth:`locked`.
+        ``work`` must store its own result, using :meth:`locked`.
         """
-        turn = self.begin()
-        if turn is None:
+        lease = self.begin()
+        if lease is None:
             return False
-        self.quietly(turn, lambda: self._try(turn, work))
+        self.quietly(lease, lambda: self._run_job(lease, work))
         return True
 
     def begin(self) -> Turn | None:
-        """Take a turn; what has ended its worker every time is given up instead."""
+        """Lease the next job. One that has killed its worker on every attempt is failed instead."""
         with db.own_transaction() as session:
-            while taken := self.take(session):
-                turn, row = taken
+            while acquired := self.take(session):
+                lease, row = acquired
                 job: Any = row
-                if job.state is JobState.QUEUED or not machine.last_try(turn.number - 1):
+                if job.state is JobState.QUEUED or not machine.last_try(lease.number - 1):
                     job.state, job.trouble = JobState.RUNNING, None
-                    return turn
-                _fail(job, machine.FAILED_WORDS)
+                    return lease
+                _mark_failed(job, machine.FAILED_WORDS)
         return None
 
     def alike(self, _error: Passing) -> ColumnElement[bool]:
-        """Return which others wait for the same thing: all of them, unless a subclass knows."""
+        """Build a filter for the jobs that this error also blocks. By default, all of them."""
         return true()
 
-    def _try(self, turn: Turn, work: Callable[[Turn], None]) -> None:
-        name = f"{self._job.__tablename__} {turn.row_id}"
+    def _run_job(self, lease: Turn, work: Callable[[Turn], None]) -> None:
+        name = f"{self._job_model.__tablename__} {lease.row_id}"
         try:
-            work(turn)
+            work(lease)
         except TakenOver:
             raise
         except Passing as error:
-            self._wait(turn, errors.sentence(error), self.alike(error))
+            self._postpone(lease, errors.sentence(error), self.alike(error))
         except Uncertain as error:
-            self._again(turn, errors.sentence(error))
+            self._retry_or_fail(lease, errors.sentence(error))
         except DomainError as error:
-            with self.locked(turn) as (_, row):
-                _fail(row, errors.sentence(error))
+            with self.locked(lease) as (_, row):
+                _mark_failed(row, errors.sentence(error))
         except Exception as error:
-            if told := causes.explained(error, None):
-                log.warning("%s gjordes inte, och görs om. %s", name, told)
+            if explanation := causes.explained(error, None):
+                log.warning("%s gjordes inte, och görs om. %s", name, explanation)
             else:
                 log.exception("%s gjordes inte, och görs om.", name)
-            refused = storage.trouble(error)
-            if refused is None or refused is storage.DiskTrouble.GONE:
-                self._again(turn, machine.FAILED_WORDS)
+            disk_problem = storage.trouble(error)
+            if disk_problem is None or disk_problem is storage.DiskTrouble.GONE:
+                self._retry_or_fail(lease, machine.FAILED_WORDS)
             else:
-                words = f"{refused.sentence} {refused.advice}"
-                self._wait(turn, words, self._job.id == turn.row_id)
+                message = f"{disk_problem.sentence} {disk_problem.advice}"
+                self._postpone(lease, message, self._job_model.id == lease.row_id)
 
-    def _wait(self, turn: Turn, trouble: str, alike: ColumnElement[bool]) -> None:
-        """Put it back, behind those that wait for the same: one of them is tried at a time."""
-        later = clock.now() + machine.AGAIN_AFTER
-        with self.locked(turn) as (session, row):
+    def _postpone(self, lease: Turn, trouble: str, also_blocked: ColumnElement[bool]) -> None:
+        """Requeue the job behind the others that are blocked, so only one is tried at a time."""
+        retry_at = clock.now() + machine.AGAIN_AFTER
+        with self.locked(lease) as (session, row):
             job: Any = row
             job.state, job.trouble = JobState.QUEUED, trouble
-            job.tries = machine.from_the_start(turn.number)
-            job.claimed_until = later + timedelta(seconds=1)
+            job.tries = machine.from_the_start(lease.number)
+            job.claimed_until = retry_at + timedelta(seconds=1)
             session.flush()
             session.execute(
-                update(self._job)
-                .where(self._job.state == JobState.QUEUED, self._job.claimed_until < later, alike)
-                .values(claimed_until=later, trouble=trouble)
+                update(self._job_model)
+                .where(
+                    self._job_model.state == JobState.QUEUED,
+                    self._job_model.claimed_until < retry_at,
+                    also_blocked,
+                )
+                .values(claimed_until=retry_at, trouble=trouble)
             )
 
-    def _again(self, turn: Turn, because: str) -> None:
-        with self.locked(turn) as (_, row):
+    def _retry_or_fail(self, lease: Turn, reason: str) -> None:
+        with self.locked(lease) as (_, row):
             job: Any = row
-            if machine.last_try(turn.number):
-                _fail(job, because)
+            if machine.last_try(lease.number):
+                _mark_failed(job, reason)
             else:
                 job.claimed_until = clock.now() + machine.AGAIN_AFTER
 
 
-def _fail(job: Any, because: str) -> None:
+def _mark_failed(job: Any, reason: str) -> None:
     job.state = JobState.FAILED
-    job.failed_because = because
+    job.failed_because = reason
     job.finished_at = clock.now()

@@ -1,4 +1,4 @@
-"""Money: whole öre inside, Decimal kronor at the edges, never a float. Pure."""
+"""Money: integer öre internally, Decimal kronor for input and output, never a float. Pure."""
 
 from collections import Counter
 from collections.abc import Iterable
@@ -17,7 +17,7 @@ SENTENCES = {
 
 
 def to_ore(kronor: Decimal) -> int:
-    """Return whole öre; raises DomainError when the amount has a part of an öre."""
+    """Raises DomainError if the amount includes a fraction of an öre."""
     ore = kronor * 100
     if ore != ore.to_integral_value():
         raise DomainError("money.unreadable")
@@ -25,22 +25,21 @@ def to_ore(kronor: Decimal) -> int:
 
 
 def to_kronor(ore: int) -> Decimal:
-    """Return kronor as a Decimal with two decimals."""
     return Decimal(ore) / 100
 
 
 def kronor(ore: int, *, unit: bool = True) -> str:
-    """Write öre as Swedish kronor with hard spaces: "600 000 kr", "1 250,50 kr"."""
-    whole, rest = divmod(abs(ore), 100)
+    """Format öre as kronor with non-breaking spaces: "600 000 kr", "1 250,50 kr"."""
+    whole, remainder = divmod(abs(ore), 100)
     text = f"{whole:,}".replace(",", HARD_SPACE)
-    text = f"{text},{rest:02d}" if rest else text
+    text = f"{text},{remainder:02d}" if remainder else text
     sign = "−" if ore < 0 else ""
     return f"{sign}{text}{HARD_SPACE}kr" if unit else f"{sign}{text}"
 
 
 def summed(amounts: Iterable[tuple[K, int]]) -> Counter[K]:
-    """Add up öre by key, in the order that the keys come; nought and less are kept."""
-    found: Counter[K] = Counter()
+    """Sum öre per key, in first-seen order. Unlike ``Counter.__add__``, keeps totals <= 0."""
+    totals: Counter[K] = Counter()
     for key, ore in amounts:
-        found[key] += ore
-    return found
+        totals[key] += ore
+    return totals

@@ -1,4 +1,4 @@
-"""Days: those on which something is held, those on which people work, and summer time. Pure."""
+"""Meeting dates, Swedish working days, and iCalendar helpers. Pure."""
 
 from __future__ import annotations
 
@@ -14,158 +14,158 @@ from icalendar.parser import Contentlines
 
 from app.kernel import clock
 
-_LAST_NUMBER = re.compile(r"(?:^|-)([2-9]|[1-9]\d+)$")
+_TRAILING_NUMBER = re.compile(r"(?:^|-)([2-9]|[1-9]\d+)$")
 
 
 class Occasion(date):
-    """A date that also says which of the day's meetings is meant: "2017-02-24-2".
+    """A date that also identifies one of several meetings on that day: "2017-02-24-2".
 
-    It is a date in every other way: equal to the plain one, written and stored like it. Two
-    meetings of a day differ, so that a set or a dict never takes one for the other.
+    In all other respects it is a date: it equals the plain date and is formatted and stored like
+    it. Two meetings on the same day compare unequal, so a set or a dict keeps them apart.
     """
 
-    apart = ""  # what an address has after the day
+    apart = ""  # what follows the date in the URL slug
 
     def __eq__(self, other: object) -> bool:
-        """Tell whether it is the same meeting's day, or just that day."""
         if isinstance(other, Occasion) and other.apart != self.apart:
             return False
         return super().__eq__(other)
 
     def __ne__(self, other: object) -> bool:
-        """Tell the opposite; a date has its own answer to this."""
+        """Needed because ``date`` defines its own ``__ne__``, which ignores the suffix."""
         return not self == other
 
     __hash__ = date.__hash__
 
     def __reduce__(self) -> tuple[Callable[[str], Occasion], tuple[str]]:
-        """Stay the same meeting's day when copied or pickled."""
+        """Keep the suffix when copied or pickled."""
         return Occasion.read, (self.address,)
 
     @classmethod
-    def read(cls, address: str) -> Occasion:
-        """Read what an address has; raises ValueError for a day that does not exist."""
-        made = cls.fromisoformat(address[:10])
-        made.apart = address[11:]
-        return made
+    def read(cls, slug: str) -> Occasion:
+        """Parse a URL slug. Raises ValueError if the date does not exist."""
+        meeting_date = cls.fromisoformat(slug[:10])
+        meeting_date.apart = slug[11:]
+        return meeting_date
 
     @property
     def address(self) -> str:
-        """Return what addresses have: the day, and more only where that is needed."""
+        """The form used in URLs: the ISO date, with a suffix only where one is needed."""
         return f"{self.isoformat()}-{self.apart}" if self.apart else self.isoformat()
 
     @property
     def number(self) -> int:
-        """Return which of the body's meetings of the day it is."""
-        found = _LAST_NUMBER.search(self.apart)
-        return int(found[1]) if found else 1
+        """Which of the body's meetings on that day this is, counting from 1."""
+        match = _TRAILING_NUMBER.search(self.apart)
+        return int(match[1]) if match else 1
 
     @property
     def text(self) -> str:
-        """Return "2017-02-24", or "2017-02-24 (2)" for the second one."""
+        """For display: "2017-02-24", or "2017-02-24 (2)" for the second meeting."""
         return f"{self.isoformat()}{number_in_day(self)}"
 
 
 def address_of(day: date) -> str:
-    """Return what an address has for a day: a plain one means the first meeting."""
+    """The URL slug for a date. A plain date means the first meeting of that day."""
     return day.address if isinstance(day, Occasion) else day.isoformat()
 
 
 def number_in_day(day: date) -> str:
-    """Return " (2)" for the second meeting of a day, which pages write after the day."""
+    """The text shown after the date: " (2)" for the day's second meeting, "" for the first."""
     number = day.number if isinstance(day, Occasion) else 1
     return f" ({number})" if number > 1 else ""
 
 
 _SATURDAY = 5
-_DAY = timedelta(days=1)
+_ONE_DAY = timedelta(days=1)
 
 
 @lru_cache(maxsize=32)
-def _days_off(year: int) -> frozenset[date]:
-    """Public holidays with midsommarafton, julafton and nyårsafton (lagen 1930:173, 2 §)."""
-    found = holidays.country_holidays("SE", years=year, categories=("public", "de_facto"))
-    return frozenset(found)
+def _holidays_in(year: int) -> frozenset[date]:
+    """Public holidays plus midsommarafton, julafton and nyårsafton (lagen 1930:173, 2 §)."""
+    swedish_holidays = holidays.country_holidays(
+        "SE", years=year, categories=("public", "de_facto")
+    )
+    return frozenset(swedish_holidays)
 
 
 def is_day_off(day: date) -> bool:
-    """Say whether nobody is expected at work: Saturday, Sunday, public holiday, eve."""
-    return day.weekday() >= _SATURDAY or day in _days_off(day.year)
+    """True on Saturdays, Sundays, public holidays and the three holiday eves."""
+    return day.weekday() >= _SATURDAY or day in _holidays_in(day.year)
 
 
 def is_public_day_off(day: date) -> bool:
-    """Say whether it is a public holiday or an eve, whichever weekday it is."""
-    return day in _days_off(day.year)
+    """True on public holidays and the three holiday eves, whatever the weekday."""
+    return day in _holidays_in(day.year)
 
 
 def next_working_day(day: date) -> date:
-    """Return the first working day after ``day``."""
-    day += _DAY
+    """The first working day strictly after ``day``."""
+    day += _ONE_DAY
     while is_day_off(day):
-        day += _DAY
+        day += _ONE_DAY
     return day
 
 
 def working_day_from(day: date) -> date:
-    """Return ``day``, or the first working day after it when nobody is expected at work."""
     return next_working_day(day) if is_day_off(day) else day
 
 
-_AT_WORK = range(7, 18)  # hours in Sweden
+_OFFICE_HOURS = range(7, 18)  # Swedish time
 
 
 def at_work(moment: datetime) -> bool:
-    """Say whether people are at work: what is not urgent disturbs nobody at other times."""
-    here = moment.astimezone(clock.STOCKHOLM)
-    return here.hour in _AT_WORK and not is_day_off(here.date())
+    """Whether it is office hours in Sweden. At other times, only urgent things are sent."""
+    local_time = moment.astimezone(clock.STOCKHOLM)
+    return local_time.hour in _OFFICE_HOURS and not is_day_off(local_time.date())
 
 
 def working_days_after(start: date, end: date) -> int:
-    """Return how many working days lie after ``start``, up to and including ``end``."""
+    """Count the working days after ``start``, up to and including ``end``."""
     count = 0
     while start < end:
-        start += _DAY
+        start += _ONE_DAY
         count += not is_day_off(start)
     return count
 
 
 def new_calendar(product: str, method: str) -> Calendar:
-    """Return an empty calendar with the Swedish time zone in it (RFC 5545)."""
-    made = Calendar()
-    made.add("prodid", f"-//Klubba//{product}//SV")
-    made.add("version", "2.0")
-    made.add("calscale", "GREGORIAN")
-    made.add("method", method)
-    made.add_component(_swedish_time())
-    return made
+    """Create an empty calendar that defines the Swedish time zone (RFC 5545)."""
+    calendar = Calendar()
+    calendar.add("prodid", f"-//Klubba//{product}//SV")
+    calendar.add("version", "2.0")
+    calendar.add("calscale", "GREGORIAN")
+    calendar.add("method", method)
+    calendar.add_component(_stockholm_timezone())
+    return calendar
 
 
-def as_kept(made: Calendar) -> str:
-    """Return a calendar with each line whole, so that the links in it can be found and hidden."""
-    text: str = made.to_ical().decode()
+def as_kept(calendar: Calendar) -> str:
+    """Serialize for storage without line folding, so that links can be found and encrypted."""
+    text: str = calendar.to_ical().decode()
     return text.replace("\r\n ", "")
 
 
-def as_sent(kept: str) -> str:
-    """Return a calendar with its long lines folded, as RFC 5545 asks."""
-    lines: Any = Contentlines
-    return str(lines.from_ical(kept).to_ical().decode())
+def as_sent(unfolded: str) -> str:
+    """Fold the long lines of a stored calendar before sending it, as RFC 5545 requires."""
+    content_lines: Any = Contentlines
+    return str(content_lines.from_ical(unfolded).to_ical().decode())
 
 
-def _swedish_time() -> Timezone:
-    """Return Europe/Stockholm as rules: summer time from March's last Sunday to October's."""
+def _stockholm_timezone() -> Timezone:
+    """Europe/Stockholm as a VTIMEZONE: DST from the last Sunday of March to that of October."""
     zone = Timezone()
     zone.add("tzid", clock.STOCKHOLM.key)
     winter, summer = timedelta(hours=1), timedelta(hours=2)
-    parts = (
+    observances = (
         (TimezoneStandard(), "CET", summer, winter, datetime(1996, 10, 27, 3)),  # noqa: DTZ001
         (TimezoneDaylight(), "CEST", winter, summer, datetime(1996, 3, 31, 2)),  # noqa: DTZ001
     )
-    for part, name, before, after, first in parts:
-        part.add("tzname", name)
-        part.add("dtstart", first)  # local time without a zone, as RFC 5545 3.6.5 asks
-        part.add("tzoffsetfrom", before)
-        part.add("tzoffsetto", after)
-        part.add("rrule", {"freq": "yearly", "bymonth": first.month, "byday": "-1su"})
-        zone.add_component(part)
+    for observance, name, offset_from, offset_to, start in observances:
+        observance.add("tzname", name)
+        observance.add("dtstart", start)  # local time without a zone, as RFC 5545 3.6.5 asks
+        observance.add("tzoffsetfrom", offset_from)
+        observance.add("tzoffsetto", offset_to)
+        observance.add("rrule", {"freq": "yearly", "bymonth": start.month, "byday": "-1su"})
+        zone.add_component(observance)
     return zone

@@ -1,4 +1,4 @@
-"""The outbox: mail is a row in the same transaction, and leaves only after the commit."""
+"""The transactional outbox: an e-mail is saved as a row and sent only after the commit."""
 
 import uuid
 from collections.abc import Sequence
@@ -13,13 +13,13 @@ from app.kernel import clock, mail_states, storage
 from app.kernel.db import Base
 from app.kernel.hiding import LetterText
 
-LEASE = timedelta(minutes=45)  # longer than the slowest server may take for one letter
-KEPT_UP = timedelta(days=60)  # what did not arrive longer ago concerns nobody any more
+LEASE = timedelta(minutes=45)  # longer than the slowest server may take for one e-mail
+KEPT_UP = timedelta(days=60)  # older failures no longer need attention
 RETRY_AFTER = (1, 5, 15, 60, 240, 720, 1440)  # minutes
 
 
 class OutboxMessage(Base):
-    """One mail to one person; Message-ID is fixed here, so a repeated sending can be recognised."""
+    """An e-mail to one recipient. Its Message-ID is fixed, so a duplicate can be recognised."""
 
     __tablename__ = "outbox_message"
     __table_args__ = (
@@ -50,7 +50,7 @@ class OutboxMessage(Base):
 
 
 def attachment(file: Any) -> dict[str, str]:
-    """Return a stored file as a mail names what is attached to it."""
+    """Describe a stored file as an entry of ``OutboxMessage.attachments``."""
     return {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
 
 
@@ -66,7 +66,7 @@ def queue_mail(
     calendar: str | None = None,
     calendar_method: str | None = None,
 ) -> OutboxMessage:
-    """Put one mail in the outbox; attachments name stored bytes by sha256, filename, media_type."""
+    """Queue an e-mail. Attachments refer to stored files by sha256, filename and media_type."""
     now = clock.now()
     message = OutboxMessage(
         message_id=f"<{uuid.uuid4()}@klubba>",
@@ -86,84 +86,84 @@ def queue_mail(
 
 
 def letter_of(message: OutboxMessage) -> mail_states.LetterState:
-    """Return how far a letter has come, as pages show it."""
     return mail_states.letter_state(message.sent_at, message.failed_at, message.last_error)
 
 
-def _waiting() -> tuple[ColumnElement[bool], ...]:
+def _is_pending() -> tuple[ColumnElement[bool], ...]:
     return OutboxMessage.sent_at.is_(None), OutboxMessage.failed_at.is_(None)
 
 
-def _due(now: datetime) -> tuple[ColumnElement[bool], ...]:
-    return *_waiting(), OutboxMessage.next_try_at <= now
+def _is_due(now: datetime) -> tuple[ColumnElement[bool], ...]:
+    return *_is_pending(), OutboxMessage.next_try_at <= now
 
 
 def any_due(session: Session) -> bool:
-    """Say whether some letter should leave now."""
-    return session.scalar(select(OutboxMessage.id).where(*_due(clock.now())).limit(1)) is not None
+    return (
+        session.scalar(select(OutboxMessage.id).where(*_is_due(clock.now())).limit(1)) is not None
+    )
 
 
 def claim(session: Session) -> OutboxMessage | None:
-    """Take one due mail under a lease; a worker that dies leaves it to the next one.
+    """Lease one due message. If the worker dies, the lease expires and another one takes it.
 
-    Two workers never get the same row: the UPDATE repeats the condition that the row is due.
+    Two workers never get the same row, because the UPDATE repeats the condition that it is due.
     """
     now = clock.now()
-    first = session.scalar(
+    next_id = session.scalar(
         select(OutboxMessage.id)
-        .where(*_due(now))
+        .where(*_is_due(now))
         .order_by(OutboxMessage.next_try_at, OutboxMessage.id)
         .limit(1)
         .with_for_update(skip_locked=True)
     )
-    if first is None:
+    if next_id is None:
         return None
     return session.scalar(
         update(OutboxMessage)
-        .where(OutboxMessage.id == first, *_due(now))
+        .where(OutboxMessage.id == next_id, *_is_due(now))
         .values(next_try_at=now + LEASE, attempts=OutboxMessage.attempts + 1)
         .returning(OutboxMessage)
     )
 
 
 def mark_sent(message: OutboxMessage, *, kept: bool = False) -> None:
-    """Note that the mail has left, or that it was ``kept`` as a file instead."""
+    """Mark the message as sent. If ``saved_as_file``, it has reached no one."""
     message.sent_at = clock.now()
     message.last_error = mail_states.KEPT if kept else None
 
 
 def mark_refused(message: OutboxMessage, error: str) -> None:
-    """Give the letter up: nothing but a person's help makes it arrive."""
+    """Give up on the message: it will not be delivered unless a user intervenes."""
     message.last_error = error
     message.failed_at = clock.now()
 
 
 def mark_failed(message: OutboxMessage, error: str) -> None:
-    """Plan the next try, or give up after the last one."""
+    """Schedule a retry, or give up after the last attempt."""
     if message.attempts > len(RETRY_AFTER):
         mark_refused(message, error)
         return
-    message.last_error = _kept_in_mind(message, error)
+    message.last_error = _error_to_store(message, error)
     message.next_try_at = clock.now() + timedelta(minutes=RETRY_AFTER[message.attempts - 1])
 
 
 def release(message: OutboxMessage, error: str, *, rest: timedelta) -> None:
-    """Take the claim back: the letter was not to blame, and the try does not count."""
+    """Release the lease without counting the attempt: the message was not at fault."""
     message.attempts -= 1
-    message.last_error = _kept_in_mind(message, error or None)
+    message.last_error = _error_to_store(message, error or None)
     message.next_try_at = clock.now() + rest
 
 
-def _kept_in_mind(message: OutboxMessage, error: str | None) -> str | None:
-    """Return what is told of a letter that waits: that it may have arrived outlasts the rest."""
+def _error_to_store(message: OutboxMessage, error: str | None) -> str | None:
+    """Choose the error to store. "May have been delivered" is never overwritten."""
     return mail_states.UNCERTAIN if message.last_error == mail_states.UNCERTAIN else error
 
 
 def postpone(session: Session, error: str, *, until: datetime) -> None:
-    """Let every due letter wait for the installation; no try is counted."""
+    """Postpone all due messages during a mail outage, without counting an attempt."""
     session.execute(
         update(OutboxMessage)
-        .where(*_due(clock.now()))
+        .where(*_is_due(clock.now()))
         .values(
             last_error=sa.case(
                 (OutboxMessage.last_error == mail_states.UNCERTAIN, mail_states.UNCERTAIN),
@@ -175,10 +175,10 @@ def postpone(session: Session, error: str, *, until: datetime) -> None:
 
 
 def at_rest(session: Session) -> tuple[str, datetime] | None:
-    """Return why nothing is sent now and until when, or None when letters may be tried."""
+    """The reason for the current mail outage and when to retry, or None if there is none."""
     row = session.execute(
         select(OutboxMessage.last_error, OutboxMessage.next_try_at)
-        .where(*_postponed(), OutboxMessage.next_try_at > clock.now())
+        .where(*_is_postponed(), OutboxMessage.next_try_at > clock.now())
         .order_by(OutboxMessage.next_try_at)
         .limit(1)
     ).first()
@@ -189,45 +189,45 @@ def at_rest(session: Session) -> tuple[str, datetime] | None:
     )
 
 
-def _postponed() -> tuple[ColumnElement[bool], ...]:
-    return *_waiting(), OutboxMessage.last_error.startswith(mail_states.STANDS_STILL)
+def _is_postponed() -> tuple[ColumnElement[bool], ...]:
+    return *_is_pending(), OutboxMessage.last_error.startswith(mail_states.STANDS_STILL)
 
 
 def wake(session: Session) -> None:
-    """Let what waits for the installation be tried at once: it may have been mended."""
-    session.execute(update(OutboxMessage).where(*_postponed()).values(next_try_at=clock.now()))
+    """Make the messages that an outage postponed due now, in case it has been fixed."""
+    session.execute(update(OutboxMessage).where(*_is_postponed()).values(next_try_at=clock.now()))
 
 
 def send_again(message: OutboxMessage) -> None:
-    """Let a letter leave at once, with all its tries before it."""
+    """Make the message due now, with its attempts reset."""
     message.attempts, message.last_error, message.failed_at = 0, None, None
     message.next_try_at = clock.now()
 
 
 def set_aside(message: OutboxMessage) -> bool:
-    """Note that a refused letter is not needed; returns whether that was news."""
-    noted = message.last_error or ""
-    if message.failed_at is None or noted.startswith(mail_states.SET_ASIDE):
+    """Mark a refused message as no longer needed. Returns whether anything changed."""
+    last_error = message.last_error or ""
+    if message.failed_at is None or last_error.startswith(mail_states.SET_ASIDE):
         return False
-    message.last_error = mail_states.SET_ASIDE + noted
+    message.last_error = mail_states.SET_ASIDE + last_error
     return True
 
 
 def undelivered() -> tuple[ColumnElement[bool], ...]:
-    """Hold for letters that did not arrive and that somebody has to decide about."""
-    set_aside = func.coalesce(OutboxMessage.last_error, "").startswith(mail_states.SET_ASIDE)
-    return OutboxMessage.failed_at > clock.now() - KEPT_UP, sa.not_(set_aside)
+    """Build filters for recently refused messages that a user still has to resend or dismiss."""
+    is_dismissed = func.coalesce(OutboxMessage.last_error, "").startswith(mail_states.SET_ASIDE)
+    return OutboxMessage.failed_at > clock.now() - KEPT_UP, sa.not_(is_dismissed)
 
 
 def readdress(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage]:
-    """Let waiting and refused letters follow somebody to a corrected address, and return them.
+    """Move pending and refused messages to a corrected address, and return them.
 
-    The refused ones are not sent by that.
+    This does not resend the refused ones.
     """
-    theirs = func.lower(OutboxMessage.recipient) == func.lower(old)
+    has_old_address = func.lower(OutboxMessage.recipient) == func.lower(old)
     return session.scalars(
         update(OutboxMessage)
-        .where(sa.and_(*undelivered()) | sa.and_(*_waiting()), theirs)
+        .where(sa.and_(*undelivered()) | sa.and_(*_is_pending()), has_old_address)
         .values(recipient=new)
         .returning(OutboxMessage)
     ).all()
@@ -236,7 +236,7 @@ def readdress(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage
 def messages_about(
     session: Session, *, subject_type: str, subject_id: int
 ) -> Sequence[OutboxMessage]:
-    """Return the mails about one object, in the order they were written."""
+    """The messages about one object, oldest first."""
     return session.scalars(
         select(OutboxMessage)
         .where(OutboxMessage.subject_type == subject_type, OutboxMessage.subject_id == subject_id)
@@ -245,15 +245,15 @@ def messages_about(
 
 
 def forget(session: Session, *, subject_type: str, left: Select[*tuple[int]]) -> None:
-    """Remove the letters about what is no longer there: ``left`` selects the ids that are.
+    """Delete messages whose subject no longer exists, given a query for the ids that still do.
 
-    One that is under way right now is left for the next time.
+    A message that is being delivered is left until the next call.
     """
-    under_way = sa.and_(*_waiting(), OutboxMessage.attempts > 0)
+    in_progress = sa.and_(*_is_pending(), OutboxMessage.attempts > 0)
     session.execute(
         sa.delete(OutboxMessage).where(
             OutboxMessage.subject_type == subject_type,
             OutboxMessage.subject_id.not_in(left),
-            sa.not_(under_way),
+            sa.not_(in_progress),
         )
     )

@@ -1,4 +1,4 @@
-"""Whether the clock goes evenly: what cannot be undone waits when it has just jumped."""
+"""Detect jumps of the system clock, so that irreversible work can wait after one."""
 
 import time
 from collections.abc import Callable
@@ -9,40 +9,40 @@ SETTLES = timedelta(hours=1).total_seconds()
 AWAKE = timedelta(minutes=20).total_seconds()
 
 
-def _running() -> float:
-    """Return the seconds since the machine started, those asleep among them."""
-    counter = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
-    return time.clock_gettime(counter)
+def _uptime() -> float:
+    """Seconds since boot, including time spent suspended."""
+    clock_id = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+    return time.clock_gettime(clock_id)
 
 
 class Pace:
-    """Holds the clock against a counter that nobody can set.
+    """Compares the wall clock with a monotonic counter, which cannot be set.
 
-    Both count seconds, so summer time is no jump. After a jump nobody knows which time was right:
-    the new one is believed when it has lasted for an hour.
+    Both count seconds, so daylight saving time is not a jump. After a jump there is no telling
+    which time was right; the new time is trusted once it has held for an hour.
     """
 
     def __init__(
-        self, clock: Callable[[], float] = time.time, counter: Callable[[], float] = _running
+        self, clock: Callable[[], float] = time.time, counter: Callable[[], float] = _uptime
     ) -> None:
         self._clock, self._counter = clock, counter
-        self._began = counter()
-        self._apart = clock() - self._began
+        self._started_at = counter()
+        self._offset = clock() - self._started_at
         self._jumped_at: float | None = None
 
     def steady(self) -> bool:
-        """Say whether no jump has been seen for an hour; ask now and then."""
-        counted = self._counter()
-        apart = self._clock() - counted
-        if abs(apart - self._apart) > JUMP:
-            self._jumped_at = counted
-        self._apart = apart
-        return self._jumped_at is None or counted - self._jumped_at >= SETTLES
+        """Whether no jump has been seen for an hour. Call regularly: each call takes a sample."""
+        uptime = self._counter()
+        offset = self._clock() - uptime
+        if abs(offset - self._offset) > JUMP:
+            self._jumped_at = uptime
+        self._offset = offset
+        return self._jumped_at is None or uptime - self._jumped_at >= SETTLES
 
     def settled(self) -> bool:
-        """Say whether this process has gone long enough to tell a standstill from its own start."""
-        return self.steady() and self._counter() - self._began >= AWAKE
+        """Whether the clock is steady and the process old enough to tell a stall from startup."""
+        return self.steady() and self._counter() - self._started_at >= AWAKE
 
 
-_own = Pace()
-steady, settled = _own.steady, _own.settled
+_detector = Pace()
+steady, settled = _detector.steady, _detector.settled

@@ -1,7 +1,7 @@
-"""The rules of law and practice that the program keeps: one table, printed as docs/rules.md. Pure.
+"""The legal and customary rules that Klubba enforces; the source of docs/rules.md. Pure.
 
-Every id stands after the word rule where the code keeps it, and in the test that guards it.
-Nothing here claims to be legal advice: what the charter or the rules of procedure may decide is a
+Each id is cited, after the word rule, in the code that enforces it and in the test that guards it.
+None of this is legal advice. Whatever the charter or the rules of procedure may decide is a
 setting with a default.
 """
 
@@ -12,7 +12,7 @@ from enum import StrEnum
 
 
 class Level(StrEnum):
-    """What happens when a rule is not followed."""
+    """What happens when a rule is violated."""
 
     ERROR = "stoppas"
     WARNING = "varning"
@@ -22,7 +22,7 @@ class Level(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """One rule: its id (or two, joined by a stroke), what it says, from where, how hard, where."""
+    """A row of the table. ``id`` may be two ids joined by a slash; ``kept_in`` is a module path."""
 
     id: str
     text: str
@@ -32,7 +32,6 @@ class Rule:
 
     @property
     def ids(self) -> tuple[str, ...]:
-        """Return the id, or both of a rule that has two."""
         return tuple(self.id.split("/"))
 
 
@@ -638,34 +637,33 @@ _INTRODUCTION = (
     "koden följer den och i det prov som faller om den bryts. Tabellen är ingen juridisk "
     "rådgivning."
 )
-_ONE = r"[A-Z]{1,5}\d*\b"
-_NAMED = re.compile(rf"\brules? (({_ONE})(?:(?:[,/–-]| and |, )\s*{_ONE})*)")
+_RULE_ID = r"[A-Z]{1,5}\d*\b"
+_CITATION = re.compile(rf"\brules? (({_RULE_ID})(?:(?:[,/–-]| and |, )\s*{_RULE_ID})*)")
 _STATUTES = frozenset({"FL", "KL", "OSL", "TF"})
 
 
 def named_in(text: str) -> frozenset[str]:
-    """Return the ids that a text names: "rule K7", "rules F13/K11, K14", "rules K18–K20"."""
-    found: set[str] = set()
-    for match in _NAMED.finditer(text):
+    """The ids that a text cites: "rule K7", "rules F13/K11, K14", "rules K18–K20"."""
+    rule_ids: set[str] = set()
+    for match in _CITATION.finditer(text):
         for part in re.split(r",\s*|/| and ", match[1]):
-            found.update(_expand(part.strip()))
-    return frozenset(found - _STATUTES)
+            rule_ids.update(_expand_range(part.strip()))
+    return frozenset(rule_ids - _STATUTES)
 
 
-def _expand(part: str) -> Iterable[str]:
-    span = re.fullmatch(r"([A-Z]+)(\d+)[–-]\1(\d+)", part)
-    if span is None:
+def _expand_range(part: str) -> Iterable[str]:
+    id_range = re.fullmatch(r"([A-Z]+)(\d+)[–-]\1(\d+)", part)
+    if id_range is None:
         return [part]
-    return [f"{span[1]}{number}" for number in range(int(span[2]), int(span[3]) + 1)]
+    return [f"{id_range[1]}{number}" for number in range(int(id_range[2]), int(id_range[3]) + 1)]
 
 
 def known_ids() -> frozenset[str]:
-    """Return every id in the table."""
     return frozenset(id_ for rule in RULES for id_ in rule.ids)
 
 
 def as_markdown() -> str:
-    """Return the table as docs/rules.md."""
+    """Render the contents of docs/rules.md."""
     lines = [
         "# Regler som Klubba håller reda på",
         "",

@@ -1,4 +1,4 @@
-"""Looking for text in columns, in Swedish on both databases."""
+"""Substring search in text columns that handles Swedish alike on SQLite and PostgreSQL."""
 
 import re
 from datetime import date
@@ -10,111 +10,116 @@ from app.kernel import reading
 from app.kernel.texts import HYPHENS, SPACES, folded
 from app.kernel.words import day_words
 
-_AFTER_SECTION = re.compile(r"^§ ?(?=\d)")
-_THOUSAND, _LONGEST_SUM = 4, 12  # digits
+_SECTION_SIGN = re.compile(r"^§ ?(?=\d)")
+_MIN_AMOUNT_DIGITS, _MAX_AMOUNT_DIGITS = 4, 12  # digits
 MONTH = "|".join(reading.MONTHS)
 DAY = (
     r"\d{4}-\d\d-\d\d|\d{1,2}/\d{1,2}[ -]\d{4}"
     rf"|\d{{1,2}} (?:{MONTH})[a-z]*\.? \d{{4}}"
 )
 ROUNDED = r"\d[\d .]*(?:,\d+)? ?(?:(?:tkr|mkr|tusen|miljon(?:er)?)\b|:-|,-)"
-_WORD = re.compile(
-    r'["”“]([^"”“]+)["”“]'  # what belongs together
+_TERM = re.compile(
+    r'["”“]([^"”“]+)["”“]'  # a quoted phrase
     r"|(§ ?\d+)"
     rf"|(?<!\d)(?:(?:mån|tis|ons|tors|fre|lör|sön)dag (?:den )?)?({DAY})(?!\d)"
     rf"|(?<![\d.])({ROUNDED})"
-    r"|(?<![\d.])(\d{1,3}(?:[ .]\d{3})+)(?![\d.])"  # a sum
+    r"|(?<![\d.])(\d{1,3}(?:[ .]\d{3})+)(?![\d.])"  # an amount
     r"|(\S+)",
     re.IGNORECASE,
 )
-_ROUND_WORDS = ".,;:!?()-"  # signs that part words, and stand in no text that is looked for
+_PUNCTUATION = ".,;:!?()-"  # stripped from both ends of a search term
 MOST_WORDS = 8
 
 
 def words(text: str) -> list[str]:
-    """Return the words that are looked for, in any order.
+    """Split a query into at most ``MAX_TERMS`` terms, which may match in any order.
 
-    A sum, a day and a § are one word each, and so is what stands within quotes.
+    An amount, a date, a § reference and a quoted phrase each count as one term.
     """
-    found = [
-        "".join(whole).strip() or loose.strip(_ROUND_WORDS)
-        for *whole, loose in _WORD.findall(folded(text))
+    raw_terms = [
+        "".join(phrases).strip() or single_word.strip(_PUNCTUATION)
+        for *phrases, single_word in _TERM.findall(folded(text))
     ]
-    told = [_AFTER_SECTION.sub("§ ", word) for word in found if word]
-    return (told or folded(text).split())[:MOST_WORDS]  # of "?" the sign itself is left
+    terms = [_SECTION_SIGN.sub("§ ", term) for term in raw_terms if term]
+    return (terms or folded(text).split())[:MOST_WORDS]  # a query such as "?" is kept as it is
 
 
-def spellings(word: str) -> tuple[str, ...]:
-    """Return a word as it may stand in a text: 480000 also as 480 000, 22/5 2026 as 22 maj 2026."""
-    if day := day_in(word):
+def spellings(term: str) -> tuple[str, ...]:
+    """The ways a term may be written: 480000 also as 480 000, 22/5 2026 as 22 maj 2026."""
+    if day := day_in(term):
         return day_words(day), day.isoformat()
-    rounded = re.fullmatch(ROUNDED, word, re.IGNORECASE) and _kronor(word)
-    digits = rounded or re.sub(r"[ .]", "", word)
-    if not digits.isdecimal() or not _THOUSAND <= len(digits) <= _LONGEST_SUM:
-        return (word,)
-    return f"{int(digits):,}".replace(",", " "), digits, *([word] if rounded else [])
+    rounded = re.fullmatch(ROUNDED, term, re.IGNORECASE) and _whole_kronor(term)
+    digits = rounded or re.sub(r"[ .]", "", term)
+    if not digits.isdecimal() or not _MIN_AMOUNT_DIGITS <= len(digits) <= _MAX_AMOUNT_DIGITS:
+        return (term,)
+    return f"{int(digits):,}".replace(",", " "), digits, *([term] if rounded else [])
 
 
 def day_in(text: str) -> date | None:
-    """Return the day, when the text is one and no more."""
+    """The date, if the whole text is one."""
     try:
         return reading.day(text) if re.fullmatch(DAY, folded(text), re.IGNORECASE) else None
     except reading.UnreadableError:
         return None
 
 
-def _kronor(word: str) -> str:
-    """Return the whole kronor of a sum that was written with its unit."""
+def _whole_kronor(term: str) -> str:
+    """The whole kronor of an amount written with a unit, or "" if it cannot be parsed."""
     try:
-        return str(reading.ore(word) // 100)
+        return str(reading.ore(term) // 100)
     except reading.UnreadableError:
         return ""
 
 
 def contains_anyhow(
-    session: Session, word: str, *columns: InstrumentedAttribute[str]
+    session: Session, term: str, *columns: InstrumentedAttribute[str]
 ) -> ColumnElement[bool]:
-    """Say that a column holds the word in one of its spellings."""
-    return or_(*(contains(session, spelt, *columns) for spelt in spellings(word)))
+    """Build a filter: one of the columns contains one of the term's spellings."""
+    return or_(*(contains(session, spelling, *columns) for spelling in spellings(term)))
 
 
 def contains(
     session: Session, text: str, *columns: InstrumentedAttribute[str]
 ) -> ColumnElement[bool]:
-    """Say that a column holds the text.
+    """Build a filter: one of the columns contains the text.
 
-    Without regard to case, å, ä and ö included, nor to which space or hyphen it is. LIKE takes any
-    sign where there are several; what is slower, GLOB by four times, looks at what is left.
+    Ignores case (also of å, ä and ö) and the kind of space or hyphen. A fast LIKE, with a wildcard
+    for each character that has variants, narrows the rows first. The exact test (GLOB on SQLite,
+    four times slower) then runs only on what is left.
     """
     text = folded(text)
-    plain = re.sub(r"[/%_]", lambda sign: f"/{sign[0]}", text)
-    any_gap = re.sub(r"[ -]", "_", plain)
+    escaped = re.sub(r"[/%_]", lambda match: f"/{match[0]}", text)
+    loose_pattern = re.sub(r"[ -]", "_", escaped)
     if session.get_bind().dialect.name == "postgresql":
-        alike = " " * len(SPACES) + "-" * len(HYPHENS)
+        replacements = " " * len(SPACES) + "-" * len(HYPHENS)
         return or_(
             *(
                 and_(
-                    column.ilike(f"%{any_gap}%", escape="/"),
-                    func.translate(column, SPACES + HYPHENS, alike).ilike(f"%{plain}%", escape="/"),
+                    column.ilike(f"%{loose_pattern}%", escape="/"),
+                    func.translate(column, SPACES + HYPHENS, replacements).ilike(
+                        f"%{escaped}%", escape="/"
+                    ),
                 )
                 for column in columns
             )
         )
-    any_letter = re.sub(r"[^\x00-\x7f]", "_", any_gap)
-    exact = f"*{''.join(map(_either_case, text))}*"
+    ascii_pattern = re.sub(r"[^\x00-\x7f]", "_", loose_pattern)
+    glob_pattern = f"*{''.join(map(_glob_for_char, text))}*"
     return or_(
         *(
             and_(
-                column.like(f"%{any_letter}%", escape="/"),
-                column.op("GLOB", is_comparison=True)(exact),
+                column.like(f"%{ascii_pattern}%", escape="/"),
+                column.op("GLOB", is_comparison=True)(glob_pattern),
             )
             for column in columns
         )
     )
 
 
-def _either_case(letter: str) -> str:
-    if letter in " -":  # the hyphen stands last, or it would mean a range
-        return f"[{SPACES} ]" if letter == " " else f"[{HYPHENS}-]"
-    both = sorted(c for c in {letter, letter.lower(), letter.upper()} if len(c) == 1)
-    return f"[{''.join(both)}]" if len(both) > 1 or letter in "*?[" else letter
+def _glob_for_char(char: str) -> str:
+    if char in " -":  # the hyphen goes last, or it would denote a range
+        return f"[{SPACES} ]" if char == " " else f"[{HYPHENS}-]"
+    variants = sorted(
+        variant for variant in {char, char.lower(), char.upper()} if len(variant) == 1
+    )
+    return f"[{''.join(variants)}]" if len(variants) > 1 or char in "*?[" else char

@@ -1,4 +1,4 @@
-"""The settings of the running application, for those who know no HTTP."""
+"""Access to the current application's settings, for code outside the HTTP layer."""
 
 from typing import cast
 
@@ -8,10 +8,9 @@ from app.config import Settings
 
 
 def settings() -> Settings:
-    """Return the current application's settings."""
     return cast("Settings", current_app.extensions["settings"])
 
 
 def full_address(path: str) -> str:
-    """Return the address of a page as it is written in a letter, by the installation's name."""
+    """Prefix a path with the configured base URL, for links in e-mails."""
     return settings().base_url.rstrip("/") + path

@@ -1,6 +1,6 @@
-"""Signs that programs leave for each other: the worker lives, a check saw this.
+"""Heartbeats that processes store for each other: the worker is alive, the last health report.
 
-Pages tell by them how the installation is, without looking at it.
+Pages use them to show the installation's health without running the checks.
 """
 
 import logging
@@ -25,14 +25,14 @@ from app.kernel.words import moment_words
 
 
 class Program(StrEnum):
-    """Who leaves a sign."""
+    """The process that records a heartbeat."""
 
     WORKER = "worker"
     CHECK = "check"
 
 
 class Sign(Base):
-    """The last sign of one program: when, and what it had to tell."""
+    """The latest heartbeat of a process. ``told`` is its payload."""
 
     __tablename__ = "sign"
 
@@ -41,63 +41,63 @@ class Sign(Base):
     told: Mapped[dict[str, Any]]
 
 
-def leave(session: Session, program: Program, **told: Any) -> None:
-    """Leave a sign in place of the program's last one."""
-    session.merge(Sign(name=program.value, at=clock.now(), told=told))
+def leave(session: Session, source: Program, **payload: Any) -> None:
+    """Record a heartbeat, replacing the process's previous one."""
+    session.merge(Sign(name=source.value, at=clock.now(), told=payload))
 
 
 def left(session: Session) -> dict[Program, Sign]:
-    """Return the last sign of every program that has left one."""
-    return {Program(sign.name): sign for sign in session.scalars(select(Sign))}
+    """The latest heartbeat of every process that has recorded one."""
+    return {Program(beat.name): beat for beat in session.scalars(select(Sign))}
 
 
 PART = "Bakgrundsarbete"
-_OFTEN = timedelta(seconds=30)
-_SILENT = timedelta(minutes=5)
+_HEARTBEAT_INTERVAL = timedelta(seconds=30)
+_WORKER_TIMEOUT = timedelta(minutes=5)
 
 
 def live(session: Session) -> None:
-    """Leave the worker's sign of life, now and then."""
-    sign = left(session).get(Program.WORKER)
-    if sign is None or abs(clock.now() - sign.at) >= _OFTEN:
+    """Record the worker's heartbeat, unless the last one is recent."""
+    beat = left(session).get(Program.WORKER)
+    if beat is None or abs(clock.now() - beat.at) >= _HEARTBEAT_INTERVAL:
         leave(session, Program.WORKER)
 
 
 @health.part(PART)
 def worker() -> Iterator[Condition]:
-    """Say whether the worker does its rounds."""
+    """Health check: is the worker running?"""
     with reading() as session:
         yield condition_of(session, left(session).get(Program.WORKER))
 
 
-def condition_of(session: Session, sign: Sign | None) -> Condition:
-    """Say it of its last sign."""
-    # A new installation has some minutes to start it.
-    since = sign.at if sign else session.scalar(select(func.min(AuditEntry.at)))
-    if since is None or abs(clock.now() - since) < _SILENT:
-        sentence = "Brev, PDF:er och bevakning sköts." if sign else "Inget har behövt göras ännu."
-        return Condition(PART, HealthState.RIGHT, sentence)
-    silence = f"har inte hörts av sedan {moment_words(since)}" if sign else "har aldrig varit igång"
-    sentence = f"Bakgrundsarbetet {silence}: brev, PDF:er och bevakning står stilla."
-    return Condition(PART, HealthState.STOPPED, sentence, f"Starta {COMMAND} worker.")
+def condition_of(session: Session, beat: Sign | None) -> Condition:
+    """Judge the worker's health from its latest heartbeat."""
+    # A new installation gets a few minutes to start the worker.
+    since = beat.at if beat else session.scalar(select(func.min(AuditEntry.at)))
+    if since is None or abs(clock.now() - since) < _WORKER_TIMEOUT:
+        message = "Brev, PDF:er och bevakning sköts." if beat else "Inget har behövt göras ännu."
+        return Condition(PART, HealthState.RIGHT, message)
+    silence = f"har inte hörts av sedan {moment_words(since)}" if beat else "har aldrig varit igång"
+    message = f"Bakgrundsarbetet {silence}: brev, PDF:er och bevakning står stilla."
+    return Condition(PART, HealthState.STOPPED, message, f"Starta {COMMAND} worker.")
 
 
 log = logging.getLogger(__name__)
 
-_SELDOM = 15  # minutes between looks when nothing stands still
-_STALE = timedelta(hours=1)
+_INTERVAL_MINUTES = 15  # between health checks, when nothing is stopped
+_MAX_REPORT_AGE = timedelta(hours=1)
 
 
 @dataclass(frozen=True, slots=True)
 class SignsReport:
-    """The lines of one look, what stands still first."""
+    """The results of one run of the health checks, worst first."""
 
     at: datetime
     conditions: tuple[Condition, ...]
 
     @property
     def right(self) -> list[tuple[str, str]]:
-        """Return the parts that are right, with what was seen."""
+        """(component, message) for each component that is healthy."""
         return [
             (row.part, f"{row.sentence} {row.advice}".strip())
             for row in self.conditions
@@ -105,60 +105,60 @@ class SignsReport:
         ]
 
 
-def keep(session: Session, found: Iterable[Condition]) -> None:
-    """Keep what was seen in place of what was seen before."""
-    leave(session, Program.CHECK, conditions=[asdict(one) for one in found])
+def keep(session: Session, results: Iterable[Condition]) -> None:
+    """Store the results of the health checks, replacing the previous ones."""
+    leave(session, Program.CHECK, conditions=[asdict(check_result) for check_result in results])
 
 
 def kept(session: Session) -> SignsReport | None:
-    """Return the last look, with the worker as it is now: a dead one cannot tell."""
-    found = left(session)
-    if Program.CHECK not in found:
+    """The stored report, with the worker's status recomputed: a dead one cannot report itself."""
+    beats = left(session)
+    if Program.CHECK not in beats:
         return None
-    now = condition_of(session, found.get(Program.WORKER))
-    return _report(found[Program.CHECK], now)
+    worker_result = condition_of(session, beats.get(Program.WORKER))
+    return _build_report(beats[Program.CHECK], worker_result)
 
 
 def standing_still(session: Session) -> list[Condition]:
-    """Return what somebody must see to now; what was seen long ago may have been mended."""
-    found = left(session)
-    now = condition_of(session, found.get(Program.WORKER))
-    check = found.get(Program.CHECK)
-    if check is None or clock.now() - check.at > _STALE:
-        return health.stopped([now])
-    return health.stopped(_report(check, now).conditions)
+    """The failures that need attention now. An old report is ignored, as it may be out of date."""
+    beats = left(session)
+    worker_result = condition_of(session, beats.get(Program.WORKER))
+    last_check = beats.get(Program.CHECK)
+    if last_check is None or clock.now() - last_check.at > _MAX_REPORT_AGE:
+        return health.stopped([worker_result])
+    return health.stopped(_build_report(last_check, worker_result).conditions)
 
 
-def _report(sign: Sign, now: Condition) -> SignsReport:
+def _build_report(beat: Sign, worker_result: Condition) -> SignsReport:
     rows = [
-        Condition(**{**row, "state": HealthState(row["state"])}) for row in sign.told["conditions"]
+        Condition(**{**row, "state": HealthState(row["state"])}) for row in beat.told["conditions"]
     ]
-    rows = [now, *(row for row in rows if row.part != now.part)]
+    rows = [worker_result, *(row for row in rows if row.part != worker_result.part)]
     rows.sort(key=lambda row: list(HealthState).index(row.state), reverse=True)
-    return SignsReport(sign.at, tuple(rows))
+    return SignsReport(beat.at, tuple(rows))
 
 
 def look_and_keep() -> list[Condition]:
-    """Look at every part now; nobody waits for the database meanwhile."""
+    """Run the health checks and store the results. No transaction is held while they run."""
     db.forget_session()
-    found = health.look()
+    results = health.look()
     with db.own_transaction() as session:
-        keep(session, found)
-    return found
+        keep(session, results)
+    return results
 
 
 def keep_looking(app: Flask) -> None:
-    """Look for ever, soon again while something stands still, then more and more seldom."""
-    rounds = 0
+    """Run the health checks forever: soon again after a failure, then with exponential backoff."""
+    failed_runs = 0
     while True:
         try:
             with app.app_context():
-                rounds = rounds + 1 if health.stopped(look_and_keep()) else 0
+                failed_runs = failed_runs + 1 if health.stopped(look_and_keep()) else 0
         except Exception:
             log.exception("Det gick inte att spara vad kontrollen av installationen såg.")
-        time.sleep(60 * pause(rounds))
+        time.sleep(60 * pause(failed_runs))
 
 
-def pause(rounds: int) -> int:
-    """Return the minutes until the next look after so many that saw something stand still."""
-    return min(2 ** (rounds - 1), _SELDOM) if rounds else _SELDOM
+def pause(failed_runs: int) -> int:
+    """Minutes until the next run, after this many consecutive runs that found a failure."""
+    return min(2 ** (failed_runs - 1), _INTERVAL_MINUTES) if failed_runs else _INTERVAL_MINUTES

@@ -1,6 +1,6 @@
-"""Tables for Swedish Excel: workbooks and CSV without formulas, lost zeros or invented dates.
+"""Write XLSX and CSV for Swedish Excel, with no formulas, lost leading zeros or false dates.
 
-Nobody looks a table through before it is passed on: a personnummer in it is masked (rule GDPR).
+No person reviews an export before it is passed on, so every personnummer is masked (rule GDPR).
 """
 
 import csv
@@ -20,7 +20,7 @@ CSV = "text/csv; charset=utf-8"
 
 @dataclass(frozen=True, slots=True)
 class Ore:
-    """An amount of money in öre; written in kronor."""
+    """A cell with an amount in öre. It is written as kronor."""
 
     ore: int
 
@@ -28,23 +28,23 @@ class Ore:
 Cell = str | int | date | Ore | None
 Row = Sequence[Cell]
 
-_STARTS_FORMULA = ("=", "+", "-", "@", "\t", "\r")
-# What Excel would read as a number or a date although it is a name: 0046, 2017/0003, 894701-8480.
-_LOOKS_COUNTED = re.compile(r"0\d+|\d+(?:[/-]\d+)+")
-_WIDEST = 48  # characters
+_FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")
+# Identifiers that Excel would convert to a number or a date: 0046, 2017/0003, 894701-8480.
+_LOOKS_NUMERIC = re.compile(r"0\d+|\d+(?:[/-]\d+)+")
+_MAX_COLUMN_WIDTH = 48  # characters
 
 
-def as_csv(head: Sequence[str], rows: Iterable[Row]) -> bytes:
-    """Return CSV that Excel in Swedish opens by a double click: semicolons and a mark for UTF-8."""
-    out = io.StringIO()
-    writer = csv.writer(out, delimiter=";", lineterminator="\r\n")
-    writer.writerow(head)
+def as_csv(header: Sequence[str], rows: Iterable[Row]) -> bytes:
+    """Write CSV that Swedish Excel opens on a double click: semicolons and a UTF-8 BOM."""
+    buffer = io.StringIO()
+    writer = csv.writer(buffer, delimiter=";", lineterminator="\r\n")
+    writer.writerow(header)
     for row in rows:
-        writer.writerow([_csv_cell(cell) for cell in row])
-    return out.getvalue().encode("utf-8-sig")
+        writer.writerow([_format_csv_cell(cell) for cell in row])
+    return buffer.getvalue().encode("utf-8-sig")
 
 
-def _csv_cell(cell: Cell) -> str:
+def _format_csv_cell(cell: Cell) -> str:
     if isinstance(cell, Ore):
         return f"{money.to_kronor(cell.ore).normalize():f}".replace(".", ",")
     if isinstance(cell, str):
@@ -53,79 +53,81 @@ def _csv_cell(cell: Cell) -> str:
 
 
 def plain(text: str) -> str:
-    """Keep a spreadsheet from reading text as a formula, a number or a date."""
-    if _LOOKS_COUNTED.fullmatch(text):
-        return f'="{text}"'  # digits, strokes and hyphens only: a constant, never a calculation
-    return f"'{text}" if text.startswith(_STARTS_FORMULA) else text
+    """Escape text so that a spreadsheet does not read it as a formula, a number or a date."""
+    if _LOOKS_NUMERIC.fullmatch(text):
+        return f'="{text}"'  # only digits, slashes and hyphens, so it cannot inject a formula
+    return f"'{text}" if text.startswith(_FORMULA_PREFIXES) else text
 
 
-def new_book(out: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Workbook:
-    """Return a workbook in which text stays text.
+def new_book(buffer: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Workbook:
+    """Create a workbook that never converts strings to formulas, URLs or numbers.
 
-    ``made_on`` is written as the file's day, so that the same data give the same bytes.
+    ``made_on`` is used as the creation date, so that the same data gives the same bytes.
     """
     options = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
-    book = xlsxwriter.Workbook(out, {**options, "strings_to_numbers": False})
+    book = xlsxwriter.Workbook(buffer, {**options, "strings_to_numbers": False})
     book.set_properties(
         {
             "title": title,
-            "created": datetime(made_on.year, made_on.month, made_on.day),  # noqa: DTZ001 -- a day has no zone
+            "created": datetime(made_on.year, made_on.month, made_on.day),  # noqa: DTZ001 -- a date has no time zone
         }
     )
     return book
 
 
-def as_xlsx(title: str, head: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
-    """Return a workbook with one sheet: a head that stays, filters, real numbers and days."""
-    out = io.BytesIO()
-    book = new_book(out, title, made_on)
+def as_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
+    """Write a one-sheet workbook with a frozen header, filters, and typed numbers and dates."""
+    buffer = io.BytesIO()
+    book = new_book(buffer, title, made_on)
     sheet = book.add_worksheet(title[:31])
-    heading = {"bold": True, "bottom": 1, "text_wrap": True, "valign": "top"}
-    right = {"align": "right", "indent": 1}  # clear of the next column's text
+    header_style = {"bold": True, "bottom": 1, "text_wrap": True, "valign": "top"}
+    right_aligned = {"align": "right", "indent": 1}  # clear of the next column's text
     formats = {
-        "head": book.add_format(heading),
-        "head of numbers": book.add_format(heading | right),
-        "number": book.add_format(right),
+        "head": book.add_format(header_style),
+        "head of numbers": book.add_format(header_style | right_aligned),
+        "number": book.add_format(right_aligned),
         "day": book.add_format({"num_format": "yyyy-mm-dd", "align": "left"}),
-        "money": book.add_format({"num_format": "#,##0", **right}),
-        "ore": book.add_format({"num_format": "#,##0.00", **right}),
+        "money": book.add_format({"num_format": "#,##0", **right_aligned}),
+        "ore": book.add_format({"num_format": "#,##0.00", **right_aligned}),
     }
-    sheet.write_row(0, 0, head, formats["head"])
-    widths = [len(label) for label in head]
-    count = 0
-    for count, row in enumerate(rows, start=1):
+    sheet.write_row(0, 0, header, formats["head"])
+    widths = [len(label) for label in header]
+    row_number = 0
+    for row_number, row in enumerate(rows, start=1):
         for column, cell in enumerate(row):
-            widths[column] = max(widths[column], _write(sheet, count, column, cell, formats))
+            widths[column] = max(
+                widths[column], _write_cell(sheet, row_number, column, cell, formats)
+            )
             if isinstance(cell, Ore | int):
-                sheet.write_string(0, column, head[column], formats["head of numbers"])
+                sheet.write_string(0, column, header[column], formats["head of numbers"])
     for column, width in enumerate(widths):
-        sheet.set_column(column, column, min(width, _WIDEST) + 3)
+        sheet.set_column(column, column, min(width, _MAX_COLUMN_WIDTH) + 3)
     sheet.freeze_panes(1, 0)
     sheet.set_paper(9)  # A4
     sheet.set_landscape()
     sheet.fit_to_pages(1, 0)  # as wide as the paper, however many pages
     sheet.repeat_rows(0)
-    sheet.autofilter(0, 0, max(count, 1), len(head) - 1)
+    sheet.autofilter(0, 0, max(row_number, 1), len(header) - 1)
     book.close()
-    return out.getvalue()
+    return buffer.getvalue()
 
 
-def _write(
+def _write_cell(
     sheet: xlsxwriter.worksheet.Worksheet,
     row: int,
     column: int,
     cell: Cell,
     formats: dict[str, xlsxwriter.format.Format],
 ) -> int:
-    """Write one cell as what it is; returns its width in characters."""
+    """Write a cell according to its type and return its width in characters."""
     if cell is None:
         return 0
     if isinstance(cell, Ore):
-        look = formats["ore" if cell.ore % 100 else "money"]
-        sheet.write_number(row, column, money.to_kronor(cell.ore), look)
+        cell_format = formats["ore" if cell.ore % 100 else "money"]
+        sheet.write_number(row, column, money.to_kronor(cell.ore), cell_format)
         return len(money.kronor(cell.ore, unit=False))
     if isinstance(cell, date):
-        sheet.write_datetime(row, column, datetime(cell.year, cell.month, cell.day), formats["day"])  # noqa: DTZ001 -- a day in a sheet has no zone
+        sheet.write_datetime(row, column, datetime(cell.year, cell.month, cell.day), formats["day"])  # noqa: DTZ001 -- Excel has no time zones
         return len("2017-02-24")
     if isinstance(cell, int):
         sheet.write_number(row, column, cell, formats["number"])

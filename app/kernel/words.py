@@ -1,4 +1,4 @@
-"""Days, times and lists as Swedish sentences have them, for pages, documents and logs. Pure."""
+"""Format dates, times, lists and counts in Swedish, for pages, documents and logs. Pure."""
 
 from collections.abc import Iterable
 from datetime import date, datetime, time
@@ -9,33 +9,33 @@ from babel.dates import format_date
 from app.kernel.clock import STOCKHOLM
 
 
-@lru_cache(maxsize=2048)  # the same few days are written over and over
+@lru_cache(maxsize=2048)  # the same few dates are formatted over and over
 def day_words(day: date, pattern: str = "d MMMM y") -> str:
-    """Return "24 februari 2017", or the day by another CLDR pattern."""
+    """Format as "24 februari 2017", or by another CLDR pattern."""
     return str(format_date(day, pattern, locale="sv"))
 
 
 def clock_words(value: time) -> str:
-    """Return "09.00"."""
+    """Format as "09.00"."""
     return value.strftime("%H.%M")
 
 
 def moment_words(at: datetime) -> str:
-    """Return "2016-12-01 kl. 02.00", Swedish time."""
+    """Format as "2016-12-01 kl. 02.00", in Swedish time."""
     return f"{at.astimezone(STOCKHOLM):%Y-%m-%d kl. %H.%M}"
 
 
 def listed(words: Iterable[str], last: str = "och") -> str:
-    """Return "A", "A och B", "A, B och C"; nothing for no words."""
-    found = list(words)
-    return f" {last} ".join(filter(None, [", ".join(found[:-1]), *found[-1:]]))
+    """Join as "A", "A och B" or "A, B och C". No words give an empty string."""
+    parts = list(words)
+    return f" {last} ".join(filter(None, [", ".join(parts[:-1]), *parts[-1:]]))
 
 
 def counted(number: int, one: str, many: str) -> str:
-    """Return ``one`` as it stands ("en person"), or else the number before ``many``."""
+    """Return ``one`` unchanged ("en person") for 1, otherwise the number followed by ``many``."""
     return one if number == 1 else f"{number} {many}"
 
 
 def capfirst(text: str) -> str:
-    """Return the text with its first letter large and the rest as it is."""
+    """Upper-case the first letter. Unlike ``str.capitalize``, leaves the rest unchanged."""
     return text[:1].upper() + text[1:]

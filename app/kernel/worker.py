@@ -1,6 +1,6 @@
-"""The worker: sends letters and does what the capabilities want done, nothing waiting for another.
+"""The background worker: sends e-mail and runs the work that packages subscribe.
 
-Letters, each kind of long work, and what is done now and then have a thread of their own.
+E-mail, the periodic tasks and each kind of long job have their own thread, so none blocks another.
 """
 
 import logging
@@ -23,114 +23,116 @@ from app.kernel.settings import settings as current_settings
 
 log = logging.getLogger(__name__)
 
-REMINDER = 600.0  # seconds between two lines about the same trouble
-GRACE = 5.0  # seconds that what is under way may take to end by itself when the worker stops
+REMINDER = 600.0  # seconds between log lines about the same outage
+GRACE = 5.0  # seconds that running work gets to finish when the worker stops
 
 now_and_then: Hook[[Session], None] = Hook("worker.now_and_then")
-"""Called every round, each subscriber in a transaction of its own kept by the worker."""
+"""Called every round. The worker runs each subscriber in a separate transaction."""
 
 long_work: Hook[[], None] = Hook("worker.long_work")
-"""Called every round outside any transaction: work that takes long and commits as it goes.
+"""Called every round outside any transaction, for slow work that commits as it goes.
 
-Each subscriber has a thread of its own, does at most one thing, claims it in a transaction of its
-own (``db.committing``) so that two workers never do the same, and leaves it to be claimed again if
-it is killed: when the worker is told to stop, it is given a few seconds and then cut off.
+Each subscriber has its own thread and runs at most one job per call. It must claim the job in a
+transaction of its own, so that two workers never run the same job. The job must be claimable again
+if the worker is killed: on shutdown it gets a few seconds and is then cut off.
 """
 
 
-@cache  # the same subscriber each time
+@cache  # return the same wrapper each time, so that subscribing stays idempotent
 def seldom(work: Callable[[Session], None], seconds: float = 60) -> Callable[[Session], None]:
-    """Return work for ``now_and_then`` that costs too much for every round."""
+    """Wrap a periodic task that is too expensive for every round, to run once per ``seconds``."""
 
-    def sometimes(session: Session) -> None:
-        last = current_app.extensions.setdefault("worked_at", {})
-        if time.monotonic() - last.get(work, -seconds) >= seconds:
-            last[work] = time.monotonic()
+    def throttled(session: Session) -> None:
+        last_run = current_app.extensions.setdefault("worked_at", {})
+        if time.monotonic() - last_run.get(work, -seconds) >= seconds:
+            last_run[work] = time.monotonic()
             work(session)
 
-    return sometimes
+    return throttled
 
 
 def run_round(settings: Settings, mailer: Mailer) -> None:
-    """Do everything that is due once, one after the other."""
-    for work in (partial(_deliver, settings, mailer), _now_and_then, *long_work):
-        _try(work)
+    """Run everything that is due once, sequentially in this thread."""
+    for work in (partial(_deliver_due_mail, settings, mailer), _run_periodic_tasks, *long_work):
+        _run_logging_errors(work)
 
 
-def _deliver(settings: Settings, mailer: Mailer, stop: threading.Event | None = None) -> None:
+def _deliver_due_mail(
+    settings: Settings, mailer: Mailer, stop: threading.Event | None = None
+) -> None:
     while deliver_one(settings, mailer) and not (stop and stop.is_set()):
         pass
 
 
-def _now_and_then() -> None:
+def _run_periodic_tasks() -> None:
     for subscriber in now_and_then:
-        _try(partial(_in_transaction, subscriber))
+        _run_logging_errors(partial(_run_in_transaction, subscriber))
 
 
-def _in_transaction(subscriber: Callable[[Session], None]) -> None:
+def _run_in_transaction(subscriber: Callable[[Session], None]) -> None:
     with db.own_transaction() as session:
         subscriber(session)
 
 
-def _try(work: Callable[[], None]) -> None:
-    """Do one thing; what fails is logged and tried again next round, and stops nothing else."""
+def _run_logging_errors(work: Callable[[], None]) -> None:
+    """Run ``work`` and log any failure. It is retried next round and stops nothing else."""
     try:
         work()
     except Exception as error:
         if reason := causes.explained(error, current_settings()):
-            _remind(reason)
+            _log_outage(reason)
         else:
             log.exception("En del av bakgrundsarbetet misslyckades och görs om.")
 
 
-_reminded: dict[str, float] = {}
+_outage_logged_at: dict[str, float] = {}
 
 
-def _remind(reason: str) -> None:
-    """Tell once in a while what every thread meets in every round, until somebody mends it."""
+def _log_outage(reason: str) -> None:
+    """Log an outage only occasionally: every thread hits it in every round until it is fixed."""
     now = time.monotonic()
-    if now - _reminded.get(reason, -REMINDER) >= REMINDER:
-        _reminded[reason] = now
+    if now - _outage_logged_at.get(reason, -REMINDER) >= REMINDER:
+        _outage_logged_at[reason] = now
         log.warning("Worker väntar och försöker igen. %s", reason)
 
 
 def run(app: Flask, settings: Settings, *, pause: float = 5.0) -> None:
-    """Work until told to stop by SIGTERM or SIGINT, and stop within seconds then."""
+    """Run until SIGTERM or SIGINT, then stop within seconds."""
     stop = threading.Event()
-    for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, lambda *_: stop.set())
+    for signum in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(signum, lambda *_: stop.set())
     work_until(stop, app, settings, pause=pause)
 
 
 def work_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: float) -> None:
-    """Do everything again and again, each in its own thread, until ``stop`` is set.
+    """Run each kind of work in a loop in its own thread, until ``stop`` is set.
 
-    What has not ended by itself in :data:`GRACE` seconds then is cut off as if the worker were
-    killed, and taken up by the next one; a letter that waits for the server's answer is noted as
-    uncertain.
+    Work that has not finished :data:`SHUTDOWN_GRACE` seconds later is cut off as if the worker had
+    been killed, and the next worker picks it up. An e-mail that is still waiting for the server's
+    reply is marked as uncertain.
     """
     mailer = mailer_for(settings)
 
-    def keep_doing(work: Callable[[], None]) -> None:
+    def loop(work: Callable[[], None]) -> None:
         while not stop.is_set():
             with app.app_context():
-                _try(work)
+                _run_logging_errors(work)
             stop.wait(pause)
 
-    works = [partial(_deliver, settings, mailer, stop), _now_and_then, *long_work]
-    threads = [threading.Thread(target=keep_doing, args=(work,), daemon=True) for work in works]
+    tasks = [partial(_deliver_due_mail, settings, mailer, stop), _run_periodic_tasks, *long_work]
+    threads = [threading.Thread(target=loop, args=(work,), daemon=True) for work in tasks]
     with app.app_context():
-        _try(partial(_in_transaction, outbox.wake))
+        _run_logging_errors(partial(_run_in_transaction, outbox.wake))
     for thread in threads:
         thread.start()
     stop.wait()
-    _join(threads, GRACE)
+    _join_all(threads, GRACE)
     mailer.stop()
-    _join(threads[:1], GRACE)
+    _join_all(threads[:1], GRACE)
 
 
-def _join(threads: Iterable[threading.Thread], seconds: float) -> None:
-    """Wait for all of them together, no longer than so many seconds."""
-    until = time.monotonic() + seconds
+def _join_all(threads: Iterable[threading.Thread], seconds: float) -> None:
+    """Wait for the threads, at most ``seconds`` in total."""
+    deadline = time.monotonic() + seconds
     for thread in threads:
-        thread.join(max(0.0, until - time.monotonic()))
+        thread.join(max(0.0, deadline - time.monotonic()))
