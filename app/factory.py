@@ -150,7 +150,6 @@ def create_app(settings: Settings | None = None) -> Flask:
 
 
 def _configure(app: Flask, settings: Settings) -> None:
-    app.url_rule_class = web.LazyRule
     app.url_map.converters["int"] = web.NumberConverter
     app.config.update(
         SECRET_KEY=settings.secret_key,

@@ -4,7 +4,6 @@ import logging
 import re
 import unicodedata
 from collections.abc import Callable, Iterable
-from functools import cache, partial
 from http import HTTPStatus
 from os import fstat
 from typing import Any, Protocol, cast
@@ -17,7 +16,7 @@ from flask_wtf.csrf import CSRFError
 from itsdangerous import URLSafeTimedSerializer
 from sqlalchemy.orm.exc import StaleDataError
 from werkzeug.exceptions import HTTPException, RequestEntityTooLarge
-from werkzeug.routing import IntegerConverter, Rule
+from werkzeug.routing import IntegerConverter
 from werkzeug.wsgi import wrap_file
 
 from app.kernel import causes, clock, partly, schema, signs, ui
@@ -68,14 +67,6 @@ class NumberConverter(IntegerConverter):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **{"max": 2**31 - 1, **kwargs})
-
-
-class LazyRule(Rule):
-    """Compiles what writes its address at the first link to it; all of them slow every start."""
-
-    def _compile_builder(self, append_unknown: bool = True) -> Callable[..., tuple[str, str]]:  # noqa: FBT001, FBT002
-        builder = cache(partial(super()._compile_builder, append_unknown))
-        return lambda rule, /, **values: builder()(rule, **values)
 
 
 class _SessionInterface(SecureCookieSessionInterface):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from datetime import UTC, datetime
 
@@ -269,3 +270,15 @@ def test_the_menu_holds_only_what_one_may_see(client, sign_in, db_session):
     menu = [link.get("href") for link in client.get("/oversikt").tree.iter("a")]
 
     assert "/diarium/pagar" in menu
+
+
+def test_building_a_url_compiles_nothing(make_app, monkeypatch):
+    """``ast.parse`` is not thread-safe in Python 3.11.2, so request threads must not call it."""
+    rules = [rule for rule in make_app().url_map.iter_rules() if not rule.arguments]
+
+    with monkeypatch.context() as patch:
+        patch.delattr(ast, "parse")
+        paths = [rule.build({})[1] for rule in rules]
+
+    assert len(paths) > 100
+    assert paths == [rule.rule for rule in rules]
