@@ -1,4 +1,4 @@
-"""Commands: check the Word templates, and render the documents of a meeting to files."""
+"""Commands that check, copy and import Word templates, and render a meeting's documents."""
 
 import datetime as dt
 import re
@@ -8,7 +8,7 @@ import click
 from flask.cli import AppGroup
 
 from app.documents import services
-from app.documents.kinds import KINDS
+from app.documents.kinds import KINDS, DocumentKind
 from app.kernel import db, reading
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.occasion import Occasion
@@ -40,15 +40,73 @@ class MeetingDay(click.ParamType[dt.date]):
 
 @commands.command("check")
 def check() -> None:
-    """Say what is wrong with the Word templates; exit 1 when something is."""
+    """Say what is wrong with the Word templates; exit 1 when something is.
+
+    Fields that the delivered template prints and yours lacks are warnings, and do not fail.
+    """
     faults = {kind: services.template_faults(kind) for kind in KINDS.values()}
     for kind, found in faults.items():
         place = services.restyled(kind) or kind.template
         click.echo(f"{place}: {'behöver rättas' if found else 'i ordning'}")
         for fault in found:
             click.echo(f"  {fault}")
+        if not found:
+            _print_warnings(kind)
     if any(faults.values()):
         raise click.ClickException("Rätta mallarna och kör kommandot igen.")
+
+
+def _print_warnings(kind: DocumentKind) -> None:
+    for warning in services.list_template_warnings(kind):
+        click.echo(f"  Varning: {warning}")
+
+
+@commands.command("import")
+@click.argument("checkout", type=click.Path(exists=True, file_okay=False, path_type=Path))
+def import_templates(checkout: Path) -> None:
+    """Copy the Word templates that you have changed in CHECKOUT/docs_templates to your own folder.
+
+    Templates that are as Klubba delivered them are left out, and nothing is overwritten. Exits 1
+    when a changed template could not be imported.
+    """
+    folder = checkout / "docs_templates"
+    try:
+        if not any((folder / kind.template).exists() for kind in KINDS.values()):
+            raise click.ClickException(
+                f"Det finns inga Word-mallar i {folder}. Ange mappen som innehåller docs_templates."
+            )
+        outcomes = [
+            _import_template(kind, docx)
+            for kind in KINDS.values()
+            if (docx := services.read_changed_template(checkout, kind)) is not None
+        ]
+    except OSError as error:
+        raise click.ClickException(f"Mallarna kan inte importeras: {error}.") from None
+    if not outcomes:
+        click.echo(f"Ingen mall i {folder} är ändrad. Det finns inget att importera.")
+    elif not all(outcomes):
+        raise click.ClickException("Alla ändrade mallar har inte importerats. Se orsakerna ovan.")
+
+
+def _import_template(kind: DocumentKind, docx: bytes) -> bool:
+    """Print what became of a changed template, and return whether the folder now has it."""
+    # A faulty template in the folder would keep the server from starting.
+    if faults := services.template_faults(kind, docx):
+        click.echo(f"{kind.template}: inte importerad. Rätta mallen och kör kommandot igen.")
+        for fault in faults:
+            click.echo(f"  {fault}")
+        return False
+    try:
+        path = services.add_folder_template(kind, docx)
+    except FileExistsError as error:
+        click.echo(
+            f"{kind.template}: inte importerad, eftersom det redan finns en annan mall i "
+            f"{error.filename}. Flytta den och kör kommandot igen om den ska ersättas."
+        )
+        return False
+    click.echo(f"{kind.template}: importerad till {path}")
+    _print_warnings(kind)
+    return True
 
 
 @commands.command("restyle")

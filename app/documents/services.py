@@ -1,7 +1,9 @@
 """What can be done with files: check an upload, keep a version, fill a template."""
 
+import errno
 import hashlib
 import json
+import os
 import shutil
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
@@ -16,14 +18,15 @@ from sqlalchemy.orm import Session
 from app.config import ROOT, data_home
 from app.documents import domain, queries, stationery
 from app.documents.engine import Properties, Rendered, Value, check, left_out, render, texts_in
+from app.documents.engine.check import list_omitted_fields
 from app.documents.kinds import ANSOKAN, KINDS, PROTOKOLL, DocumentKind
 from app.documents.models import Document, FileVersion, Stationery
-from app.documents.stationery import letterhead, pictures, received
+from app.documents.stationery import checksums, letterhead, pictures, received
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError
-from app.kernel.storage import storage
+from app.kernel.storage import flush_names, make_directory, storage, write_file
 
 TEMPLATES = ROOT / "docs_templates"
 """The delivered Word templates; the office's own go before them, file by file."""
@@ -123,6 +126,34 @@ def restyle(kind: DocumentKind) -> Path:
     return own
 
 
+def read_changed_template(checkout: Path, kind: DocumentKind) -> bytes | None:
+    """Return a checkout's template if the office has changed it.
+
+    One that is as some version delivered it gives None, since it would shadow today's.
+    """
+    path = checkout / "docs_templates" / kind.template
+    if not path.exists():
+        return None
+    candidate = path.read_bytes()
+    return None if checksums.is_delivered(candidate, TEMPLATES) else candidate
+
+
+def add_folder_template(kind: DocumentKind, docx: bytes) -> Path:
+    """Put a template in the office's folder; adding the same bytes again changes nothing.
+
+    Raises:
+        FileExistsError: the folder has another template of this kind.
+    """
+    path = _own_path(kind)
+    if not path.exists():
+        make_directory(path.parent)
+        write_file(path, docx)
+        flush_names(path.parent)
+    elif path.read_bytes() != docx:
+        raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST), str(path))
+    return path
+
+
 def template(kind: DocumentKind) -> bytes:
     """Return the kind's Word template on the disk, the folder's before the delivered."""
     return (restyled(kind) or TEMPLATES / kind.template).read_bytes()
@@ -170,13 +201,27 @@ def sample(kind: DocumentKind) -> dict[str, Value]:
 def template_faults(kind: DocumentKind, tried: bytes | None = None) -> list[str]:
     """Return in Swedish all that is wrong with a template, or the one on the disk; it is filled."""
     return check(
-        tried or template(kind),
+        template(kind) if tried is None else tried,
         kind.vocabulary,
         required=kind.required,
         styles=kind.styles,
         signed_footer=kind.signed_footer,
         sample=sample(kind),
     )
+
+
+def list_template_warnings(kind: DocumentKind) -> list[str]:
+    """Return in Swedish what the delivered template prints and the folder's does not.
+
+    These are not errors: a template of an earlier release must go on working.
+    """
+    if not restyled(kind):
+        return []
+    return [
+        f"fältet ”{path}” finns i standardmallen men saknas här och skrivs inte ut. "
+        f"{kind.vocabulary.paths[path].help}"
+        for path in list_omitted_fields(template(kind), _delivered(kind))
+    ]
 
 
 def refuse_faulty_templates() -> None:

@@ -198,6 +198,31 @@ def _all_text(root: Element) -> str:
     return "".join(pieces)
 
 
+def list_omitted_fields(template: bytes, reference: bytes) -> list[str]:
+    """Return the paths that ``reference`` prints and ``template`` does not.
+
+    A group or list of which nothing is printed is named once, instead of field by field.
+    """
+    printed = {prefix for path in _printed_paths(template) for prefix in _path_and_parents(path)}
+    omitted = (
+        next(prefix for prefix in _path_and_parents(path) if prefix not in printed)
+        for path in _printed_paths(reference)
+        if path not in printed
+    )
+    return list(dict.fromkeys(omitted))
+
+
+def _printed_paths(template: bytes) -> Iterator[str]:
+    parts = package.open_parts(template)
+    for story in parts.stories:
+        for paragraph in package.parse_story(parts.blobs[story]).iter(package.PARAGRAPH):
+            yield from package.fields(paragraph)
+
+
+def _path_and_parents(path: str) -> list[str]:
+    return [*markup.prefixes(path), path]
+
+
 def leftovers(content: bytes) -> list[str]:
     """Places in a filled document where braces of the template are still standing."""
     with zipfile.ZipFile(BytesIO(content)) as archive:
