@@ -12,11 +12,10 @@ from pathlib import Path
 import click
 from flask import Flask, current_app
 from flask.cli import AppGroup, with_appcontext
-from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
 
 from app.config import Settings, SettingsError, data_home, make_private
-from app.kernel import audit, backup, causes, clock, conditions, db, health, schema, signs, worker
+from app.kernel import audit, backup, clock, conditions, db, health, schema, signs, worker
 from app.kernel.backup_database import refusing
 from app.kernel.health import Condition, HealthState
 from app.kernel.json_files import ImportRefused
@@ -24,6 +23,7 @@ from app.kernel.lemmas import prepare as read_dictionary
 from app.kernel.mail import condition as mail
 from app.kernel.settings import settings
 from app.kernel.ui import moment
+from app.kernel.upgrade import upgrade_database
 from app.kernel.words import moment_words
 
 db_commands = AppGroup("db", help="The database and its migrations.")
@@ -32,28 +32,13 @@ db_commands = AppGroup("db", help="The database and its migrations.")
 @db_commands.command("upgrade")
 @click.argument("revision", default="head")
 def upgrade(revision: str) -> None:
-    """Migrate the database to REVISION (the newest when left out)."""
-    url = settings().database_url
-    if file := db.sqlite_file(url):
+    """Migrate the database to REVISION (the newest when left out).
+
+    A SQLite database is first copied to a new file beside it, when there is something to migrate.
+    """
+    if file := db.sqlite_file(settings().database_url):
         make_private(file.parent)
-    fault = schema.look(db.engine())
-    if fault and fault.advice == causes.UPGRADE:
-        _migrate(revision)
-        fault = schema.look(db.engine()) if revision == "head" else None
-    if fault:
-        raise click.ClickException(str(fault))
-
-
-def _migrate(revision: str) -> None:
-    from alembic.util import CommandError  # noqa: PLC0415
-
-    try:
-        schema.migrate(db.engine(), revision)
-    except CommandError as error:
-        raise click.ClickException(str(error)) from None
-    except DatabaseError as error:
-        words = "Databasen gick inte att uppgradera och är som den var"
-        raise click.ClickException(f"{words}: {causes.first_line(error)}") from error
+    upgrade_database(db.engine(), revision, click.echo)
 
 
 @click.command("worker")

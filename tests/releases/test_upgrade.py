@@ -1,0 +1,227 @@
+"""Upgrading release 1's data: what is reported, the copy taken first, and the guide's rollback."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import sqlite3
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import closing
+from datetime import UTC, datetime
+from pathlib import Path
+
+import pytest
+from flask import Flask
+
+from app import create_app
+from app.config import ROOT
+from app.kernel import backup, backup_database, clock, db, schema, storage
+from tests.conftest import settings_for
+from tests.support import postgres, processes, releases
+from tests.support.installations import empty_app, run, store
+
+pytestmark = pytest.mark.slow
+NOW = datetime(2027, 1, 4, 8, 30, tzinfo=UTC)
+COPY_NAME = "klubba.sqlite3.schema-001-20270104-093000"
+WRITE_AND_CRASH = """
+import os, sqlite3, sys
+connection = sqlite3.connect(sys.argv[1], isolation_level=None)
+connection.execute("PRAGMA journal_mode=WAL")
+connection.execute("UPDATE association SET name = ?", sys.argv[2:])
+os._exit(0)
+"""
+
+
+@pytest.fixture(scope="module")
+def release_1(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return releases.unpack(releases.ALL[0], tmp_path_factory.mktemp("release"))
+
+
+@pytest.fixture
+def database(release_1: Path, tmp_path: Path) -> Path:
+    """Release 1's SQLite database, where an installation has it."""
+    (tmp_path / "home").mkdir()
+    path = tmp_path / "home" / "klubba.sqlite3"
+    shutil.copyfile(release_1 / "backup-sqlite" / "database.sqlite3", path)
+    return path
+
+
+@pytest.fixture
+def installation(database: Path) -> Iterator[Flask]:
+    app = create_app(settings_for(f"sqlite:///{database}", database.parent))
+    with clock.stopped_at(NOW):
+        yield app
+    app.extensions["engine"].dispose()
+
+
+def dump(database: Path) -> list[str]:
+    with closing(sqlite3.connect(database)) as connection:
+        assert connection.execute("PRAGMA integrity_check").fetchall() == [("ok",)]
+        return sorted(connection.iterdump())
+
+
+def scalar(database: Path, query: str) -> object:
+    with closing(sqlite3.connect(database)) as connection:
+        return connection.execute(query).fetchone()[0]
+
+
+def revision_of(database: Path) -> object:
+    return scalar(database, "SELECT version_num FROM alembic_version")
+
+
+def list_copies(database: Path) -> list[str]:
+    """Return the names of finished and unfinished copies."""
+    return sorted(path.name for path in database.parent.glob(f"*{database.name}.*"))
+
+
+def rename_and_crash(database: Path, name: str) -> None:
+    """Commit a new name for the association that only the WAL holds."""
+    subprocess.run([sys.executable, "-c", WRITE_AND_CRASH, database, name], check=True)
+    assert Path(f"{database}-wal").stat().st_size > 0
+
+
+def test_an_upgrade_copies_first_and_only_when_it_migrates(installation: Flask, database: Path):
+    rename_and_crash(database, "Bara i loggfilen")
+
+    first = run(installation, "db", "upgrade")
+    with clock.stopped_at(NOW.replace(hour=9)):
+        second = run(installation, "db", "upgrade")
+
+    copy = database.with_name(COPY_NAME)
+    assert (first.exit_code, second.exit_code) == (0, 0)
+    assert first.stdout.splitlines() == [
+        f"En kopia av databasen före uppgraderingen finns i {copy}",
+        f"Databasen har uppgraderats från schema 001 till {schema.wanted()}.",
+    ]
+    assert second.stdout == (
+        f"Databasen har redan schema {schema.wanted()}. Ingen uppgradering behövs.\n"
+    )
+    assert list_copies(database) == [COPY_NAME]
+    assert (revision_of(copy), revision_of(database)) == ("001", schema.wanted())
+    assert scalar(copy, "SELECT name FROM association") == "Bara i loggfilen"
+    assert copy.stat().st_mode & 0o777 == 0o600
+
+
+def test_the_rollback_of_the_guide_gives_back_the_original(
+    installation: Flask, database: Path, release_1: Path
+):
+    files = installation.extensions["settings"].storage_dir
+    shutil.copytree(release_1 / "backup-sqlite" / "files", files, dirs_exist_ok=True)
+    original = dump(database)
+    assert run(installation, "db", "upgrade").exit_code == 0
+    with installation.app_context(), db.own_transaction() as session:
+        store(session, 1)
+    installation.extensions["engine"].dispose()
+    rename_and_crash(database, "Efter uppgraderingen")
+    guide = (ROOT / "docs" / "production.md").read_text("utf-8")
+    steps = re.findall(r"### SQLite, from the copy.*?```sh\n(.*?)```", guide, re.DOTALL)[0]
+
+    def roll_back(copy: str) -> int:
+        env = os.environ | {"DB": str(database), "COPY": str(database.with_name(copy))}
+        return subprocess.run(["sh", "-c", steps], env=env, check=False).returncode
+
+    assert roll_back("misspelt") != 0
+    assert list_copies(database) == [COPY_NAME]
+    assert roll_back(COPY_NAME) == 0
+
+    assert dump(database) == original
+    names = backup.read(release_1 / "backup-sqlite").files
+    assert [name for name in names if not storage.is_whole(storage.place(files, name))] == []
+    (set_aside,) = database.parent.glob("*.rolled-back-*/klubba.sqlite3")
+    assert scalar(set_aside, "SELECT name FROM association") == "Efter uppgraderingen"
+
+
+def test_an_earlier_copy_is_never_overwritten(installation: Flask, database: Path):
+    earlier = database.with_name(COPY_NAME)
+    earlier.write_bytes(b"en tidigare kopia")
+    partial = database.with_name(".klubba.sqlite3.partial")
+    partial.mkdir()
+    (partial / database.name).write_bytes(b"en avbruten kopia")
+
+    upgraded = run(installation, "db", "upgrade", "002")
+
+    assert upgraded.stdout.splitlines() == [
+        f"En kopia av databasen före uppgraderingen finns i {earlier}-2",
+        "Databasen har uppgraderats från schema 001 till 002.",
+    ]
+    assert earlier.read_bytes() == b"en tidigare kopia"
+    assert list_copies(database) == [COPY_NAME, f"{COPY_NAME}-2"]
+
+
+def test_nothing_is_migrated_when_the_copy_does_not_fit(database: Path):
+    original = dump(database)
+    env = os.environ | {"KLUBBA_HOME": str(database.parent), "DATABASE_URL": ""}
+    with_small_files = ["sh", "-c", 'ulimit -f 200; exec "$@"', "sh"]
+
+    refused = subprocess.run(
+        [*with_small_files, sys.executable, "-B", "-m", "app.command", "db", "upgrade"],
+        env=env, cwd=ROOT, capture_output=True, text=True, check=False,
+    )  # fmt: skip
+
+    assert (refused.returncode, refused.stdout) == (1, "")
+    assert "Databasen har inte uppgraderats, eftersom den inte gick att kopiera" in refused.stderr
+    assert list_copies(database) == []
+    assert dump(database) == original
+
+
+def test_retrying_a_failing_migration_keeps_one_copy(installation: Flask, database: Path):
+    with closing(sqlite3.connect(database)) as connection:
+        connection.execute("CREATE TABLE payment (id INTEGER)")  # a later migration creates it
+    original = dump(database)
+
+    for hour in (9, 10):
+        with clock.stopped_at(NOW.replace(hour=hour)):
+            assert run(installation, "db", "upgrade").exit_code == 1
+
+    assert list_copies(database) == ["klubba.sqlite3.schema-001-20270104-103000"]
+    assert dump(database) == original
+
+
+@pytest.mark.parametrize(("revision", "exit_code"), [("001", 0), ("999", 1)])
+def test_no_copy_is_taken_for_a_reached_or_unknown_revision(
+    installation: Flask, database: Path, revision: str, exit_code: int
+):
+    answer = run(installation, "db", "upgrade", revision)
+
+    assert (answer.exit_code, list_copies(database)) == (exit_code, [])
+    assert "schema 001" in answer.output
+    assert revision_of(database) == "001"
+
+
+def test_no_copy_is_taken_of_a_new_database(installation: Flask, database: Path):
+    database.unlink()
+
+    created = run(installation, "db", "upgrade")
+
+    assert created.stdout == f"Databasen har skapats med schema {schema.wanted()}.\n"
+    assert list_copies(database) == []
+
+
+def test_the_preparation_for_run_takes_the_copy_too(database: Path):
+    env = os.environ | {"KLUBBA_HOME": str(database.parent), "DATABASE_URL": ""}
+
+    prepared = processes.run(processes.KLUBBA, "prepare", "--empty", env=env)
+
+    assert prepared.returncode == 0, prepared.stderr
+    (copy,) = map(database.with_name, list_copies(database))
+    assert str(copy) in prepared.stdout
+    assert (revision_of(copy), revision_of(database)) == ("001", schema.wanted())
+
+
+@pytest.mark.postgres
+def test_postgresql_is_not_copied_and_the_upgrade_says_so(release_1: Path, tmp_path: Path):
+    if not postgres.available():
+        pytest.skip(postgres.MISSING)
+    with empty_app("postgresql", tmp_path) as app:
+        engine = app.extensions["engine"]
+        backup_database.restore(engine, release_1 / "backup-postgresql" / "database.dump")
+
+        advice, outcome = run(app, "db", "upgrade").stdout.splitlines()
+
+        assert schema.look(engine) is None
+    assert advice.startswith("PostgreSQL-databaser kopieras inte automatiskt.")
+    assert "klubba backup" in advice
+    assert outcome == f"Databasen har uppgraderats från schema 001 till {schema.wanted()}."
