@@ -24,7 +24,7 @@ from werkzeug.test import TestResponse
 from app.accounts.models import User
 from app.applications import exchange as of_applications
 from app.association.models import Body, MemberOrganisation
-from app.economy.queries import payments_missing
+from app.economy.queries import payments, payments_missing
 from app.kernel import backup, backup_database, clock, db, schema
 from app.kernel.actor import Actor, applicant, office
 from app.minutes import exchange as of_minutes
@@ -79,7 +79,48 @@ def everybody(app: Flask) -> list[tuple[Actor, FlaskClient]]:
         ]
 
 
-def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
+def assert_release_1_is_not_misread(session: Session) -> None:
+    """Release 1 had neither reports nor payments; that must not read as late or as unpaid."""
+    periods = [period for schedule in every_schedule(session) for period in schedule.periods]
+    assert periods
+    assert [period for period in periods if period.late(date(2026, 1, 1))] == []
+    unknown = [initiative.name for initiative in payments_missing(session)]
+    assert unknown == ["Stegen vidare", "Vägen vidare"]
+
+
+def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> None:
+    """Today's queries must give what plain SQL finds in the database that the release stored."""
+    with closing(sqlite3.connect(unpacked / "backup-sqlite/database.sqlite3")) as stored:
+        stored_payments = stored.execute(
+            """SELECT i.name, p.paid_on, sum(part.ore) FROM initiative AS i
+            JOIN payment AS p ON p.initiative_id = i.id
+            JOIN payment_part AS part ON part.payment_id = p.id GROUP BY p.id"""
+        ).fetchall()
+        stored_reports = stored.execute(
+            """SELECT i.name, r.due_on, r.state FROM initiative AS i
+            JOIN progress_report AS r ON r.initiative_id = i.id"""
+        ).fetchall()
+    assert len(stored_payments) >= 13
+    assert len(stored_reports) >= 20
+
+    schedules = every_schedule(session)
+    assert sorted(stored_payments) == sorted(
+        (schedule.initiative.name, str(payment.paid_on), payment.ore)
+        for schedule in schedules
+        for payment in payments(session, schedule.initiative)
+    )
+    assert sorted(stored_reports) == sorted(
+        (schedule.initiative.name, str(period.due_on), period.state.value)
+        for schedule in schedules
+        for period in schedule.periods
+        if period.state
+    )
+    periods = [period for schedule in schedules for period in schedule.periods]
+    assert [period for period in periods if period.late(date(2026, 1, 1))] == []
+    assert payments_missing(session) == []  # and nobody is asked to enter them again
+
+
+def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest], unpacked: Path):
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
         found = backup_database.rows(connection)
@@ -88,12 +129,10 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
     assert len(manifest.files) > 100
     assert {table: found.get(table) for table in manifest.rows} == manifest.rows
     with app.app_context(), db.new_session(read_only=True) as session:
-        # Nobody is late with a report that the release could not take.
-        owed = [one for own in every_schedule(session) for one in own.periods]
-        unknown = payments_missing(session)
-    assert owed
-    assert unknown  # and no grant from then reads as if nothing had been paid
-    assert not [one for one in owed if one.late(date(2026, 1, 1))]
+        if manifest.schema:  # release 1 recorded none
+            assert_payments_and_reports_are_kept(session, unpacked)
+        else:
+            assert_release_1_is_not_misread(session)
 
     if app.extensions["engine"].dialect.name == "sqlite":  # pages are the same on both
         answers = opened(app)
