@@ -14,13 +14,13 @@ from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.occasion import Occasion
 
 commands = AppGroup("documents", help="The Word documents and their templates.")
-_ADDRESS = re.compile(r"(\d{4}-\d\d-\d\d)-[a-z0-9-]+")
+_MEETING_SLUG = re.compile(r"(\d{4}-\d\d-\d\d)-[a-z0-9-]+")
 
 
 class MeetingDay(click.ParamType[dt.date]):
-    """A date on the command line, refused with the same sentences as in a form.
+    """A date on the command line, with the same error messages as in a form.
 
-    What the address of a meeting's page has, as 2017-02-24-2, names another one of that day.
+    The slug from a meeting's URL, such as 2017-02-24-2, selects a later meeting of that day.
     """
 
     name = "date"
@@ -28,14 +28,13 @@ class MeetingDay(click.ParamType[dt.date]):
     def convert(
         self, value: object, param: click.Parameter | None, ctx: click.Context | None
     ) -> dt.date:
-        """Read the date."""
         text = str(value)
-        address = _ADDRESS.fullmatch(text)
+        slug = _MEETING_SLUG.fullmatch(text)
         try:
-            day = reading.day(address[1] if address else text)
+            day = reading.day(slug[1] if slug else text)
         except reading.UnreadableError as error:
             self.fail(str(error), param, ctx)
-        return Occasion.read(text) if address else day
+        return Occasion.read(text) if slug else day
 
 
 @commands.command("check")
@@ -44,15 +43,15 @@ def check() -> None:
 
     Fields that the delivered template prints and yours lacks are warnings, and do not fail.
     """
-    faults = {kind: services.template_faults(kind) for kind in KINDS.values()}
-    for kind, found in faults.items():
-        place = services.restyled(kind) or kind.template
-        click.echo(f"{place}: {'behöver rättas' if found else 'i ordning'}")
-        for fault in found:
+    faults_by_kind = {kind: services.template_faults(kind) for kind in KINDS.values()}
+    for kind, faults in faults_by_kind.items():
+        path = services.restyled(kind) or kind.template
+        click.echo(f"{path}: {'behöver rättas' if faults else 'i ordning'}")
+        for fault in faults:
             click.echo(f"  {fault}")
-        if not found:
+        if not faults:
             _print_warnings(kind)
-    if any(faults.values()):
+    if any(faults_by_kind.values()):
         raise click.ClickException("Rätta mallarna och kör kommandot igen.")
 
 
@@ -133,14 +132,14 @@ def render(kind: str, day: dt.date, paragraph: int | None, out: Path) -> None:
     """Write the document KIND of a meeting as a Word file in a directory."""
     with db.new_session(read_only=True) as session:
         try:
-            made = services.render_for(session, kind, day=day, paragraph=paragraph)
+            document = services.render_for(session, kind, day=day, paragraph=paragraph)
         except NotFound:
             raise click.ClickException(f"Det finns inget sammanträde den {day}.") from None
         except DomainError as error:
             raise click.ClickException(sentence(error)) from error
     out.mkdir(parents=True, exist_ok=True)
-    path = out / made.filename
-    path.write_bytes(made.rendered.content)
+    path = out / document.filename
+    path.write_bytes(document.rendered.content)
     click.echo(str(path))
-    for gap in made.rendered.gaps:
+    for gap in document.rendered.gaps:
         click.echo(f"Saknas: {gap}", err=True)

@@ -1,4 +1,4 @@
-"""What can be done with files: check an upload, keep a version, fill a template."""
+"""Store file versions, manage the office's templates and letterhead, and render documents."""
 
 import errno
 import hashlib
@@ -29,17 +29,17 @@ from app.kernel.errors import DomainError
 from app.kernel.storage import flush_names, make_directory, storage, write_file
 
 TEMPLATES = ROOT / "docs_templates"
-"""The delivered Word templates; the office's own go before them, file by file."""
+"""The delivered Word templates; the office's own override them, file by file."""
 
 Kept = Mapping[str, Stationery]
-"""What ``queries.stationery`` answers."""
+"""The current logotype, letterhead and template rows, by name."""
 
 Upload = tuple[str, bytes]
-"""The name of a file, and what it holds."""
+"""A file name and the file's content."""
 
-_note = history.Noting("documents")
-_STATIONERY = {domain.LOGOTYPE: "logotypen", domain.LETTERHEAD: "brevmallen"}
-_EXAMPLES_MADE = datetime(2017, 1, 1, tzinfo=UTC)  # always, so that their pictures can be kept
+_audit = history.Noting("documents")
+_ASSET_LABELS = {domain.LOGOTYPE: "logotypen", domain.LETTERHEAD: "brevmallen"}
+_EXAMPLE_CREATED_AT = datetime(2017, 1, 1, tzinfo=UTC)  # fixed, so that previews can be cached
 
 
 check_upload, received_type = domain.media_type_of, domain.received_type
@@ -57,11 +57,11 @@ def store(
     data: Mapping[str, Any] | None = None,
     after: FileVersion | None = None,
 ) -> FileVersion:
-    """Keep the bytes as a new version: of the document of another, or the first of a new document.
+    """Store the bytes as the next version of ``after``'s document, or as a new document.
 
-    An open file is not read into memory whole. ``data`` is what a generated document was made from.
-    The bytes reach the disk before the row can be committed, so that no row ever names a file that
-    is not there.
+    An open file is streamed. ``data`` is the context that a generated document was rendered from.
+    The bytes reach the disk before the row can be committed, so no row ever refers to a missing
+    file.
     """
     file = BytesIO(content) if isinstance(content, bytes) else content
     if after is None:
@@ -84,13 +84,13 @@ def store(
     )
     version.document = document
     session.add(version)
-    did = f"sparade filen {version.filename}"
-    _note(session, actor, version, "stored", did, kind=kind, sha256=version.sha256)
+    description = f"sparade filen {version.filename}"
+    _audit(session, actor, version, "stored", description, kind=kind, sha256=version.sha256)
     return version
 
 
 class Stored(Protocol):
-    """Anything that names stored bytes, above all a file version."""
+    """Anything that refers to stored bytes, usually a file version."""
 
     @property
     def sha256(self) -> str:
@@ -98,32 +98,32 @@ class Stored(Protocol):
 
 
 def content(file_version: Stored) -> bytes:
-    """Return the bytes of a version; raises ValueError when the disk holds others."""
+    """Read a version's bytes; raises ValueError when they do not match their checksum."""
     return storage().get(file_version.sha256)
 
 
 def open_content(file_version: Stored) -> BinaryIO:
-    """Return the bytes of a version as an open file, checked as by :func:`content`."""
+    """Open a version's bytes, verified as by ``read_content``; the caller closes the file."""
     return storage().open(file_version.sha256)
 
 
-def _own_path(kind: DocumentKind) -> Path:
+def _folder_template_path(kind: DocumentKind) -> Path:
     return data_home() / "docs_templates" / kind.template
 
 
 def restyled(kind: DocumentKind) -> Path | None:
-    """Return the office's own template of this kind in the folder, if there is one."""
-    own = _own_path(kind)
-    return own if own.is_file() else None
+    """Return the path of the office's template in ``KLUBBA_HOME``, if there is one."""
+    path = _folder_template_path(kind)
+    return path if path.is_file() else None
 
 
 def restyle(kind: DocumentKind) -> Path:
-    """Return the office's own template of this kind, which begins as a copy of the delivered."""
-    own = _own_path(kind)
+    """Copy the delivered template to the office's folder, unless it has one already."""
+    path = _folder_template_path(kind)
     if not restyled(kind):
-        own.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(TEMPLATES / kind.template, own)
-    return own
+        path.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(TEMPLATES / kind.template, path)
+    return path
 
 
 def read_changed_template(checkout: Path, kind: DocumentKind) -> bytes | None:
@@ -144,7 +144,7 @@ def add_folder_template(kind: DocumentKind, docx: bytes) -> Path:
     Raises:
         FileExistsError: the folder has another template of this kind.
     """
-    path = _own_path(kind)
+    path = _folder_template_path(kind)
     if not path.exists():
         make_directory(path.parent)
         write_file(path, docx)
@@ -155,53 +155,56 @@ def add_folder_template(kind: DocumentKind, docx: bytes) -> Path:
 
 
 def template(kind: DocumentKind) -> bytes:
-    """Return the kind's Word template on the disk, the folder's before the delivered."""
+    """Read the template in the office's folder, or else the delivered one; ignores uploads."""
     return (restyled(kind) or TEMPLATES / kind.template).read_bytes()
 
 
-def _delivered(kind: DocumentKind) -> bytes:
+def _read_delivered_template(kind: DocumentKind) -> bytes:
     return (TEMPLATES / kind.template).read_bytes()
 
 
-def _uploaded(kept: Kept, name: str) -> bytes | None:
-    file = kept[name].file_version if name in kept else None
-    return content(file) if file else None
+def _read_upload(rows: Kept, name: str) -> bytes | None:
+    version = rows[name].file_version if name in rows else None
+    return content(version) if version else None
 
 
-def own_template(kept: Kept, kind: DocumentKind) -> bytes | None:
-    """Return the office's own template: the uploaded one, else the folder's unless passed over."""
-    uploaded = _uploaded(kept, kind.name)
+def own_template(rows: Kept, kind: DocumentKind) -> bytes | None:
+    """Return the uploaded template, or else the folder's unless the office has reset it."""
+    uploaded = _read_upload(rows, kind.name)
     if uploaded or not restyled(kind):
         return uploaded
-    found, row = template(kind), kept.get(kind.name)
-    return None if row and row.passed_over == hashlib.sha256(found).hexdigest() else found
+    docx, row = template(kind), rows.get(kind.name)
+    return None if row and row.passed_over == hashlib.sha256(docx).hexdigest() else docx
 
 
-def template_in_use(kept: Kept, kind: DocumentKind) -> bytes:
-    """Return the template that documents of a kind are made from, before any letterhead."""
-    return own_template(kept, kind) or _delivered(kind)
+def template_in_use(rows: Kept, kind: DocumentKind) -> bytes:
+    """Return the template that documents are rendered from, before the letterhead is applied."""
+    return own_template(rows, kind) or _read_delivered_template(kind)
 
 
-def _dressed(kept: Kept, kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
-    head = context.get("forbund")
-    name = str(head.get("namn") or "") if isinstance(head, Mapping) else ""
-    return stationery.dress(template_in_use(kept, kind), _delivered(kind), _worn(kept, name))
+def _branded_template(rows: Kept, kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
+    association = context.get("forbund")
+    name = str(association.get("namn") or "") if isinstance(association, Mapping) else ""
+    return stationery.dress(
+        template_in_use(rows, kind), _read_delivered_template(kind), _load_branding(rows, name)
+    )
 
 
-def _worn(kept: Kept, name: str) -> stationery.Dress:
-    return stationery.Dress(name, *(_uploaded(kept, what) for what in _STATIONERY))
+def _load_branding(rows: Kept, association_name: str) -> stationery.Dress:
+    return stationery.Dress(
+        association_name, *(_read_upload(rows, asset) for asset in _ASSET_LABELS)
+    )
 
 
 def sample(kind: DocumentKind) -> dict[str, Value]:
-    """Return the example data that the kind's template can be filled with."""
-    found: dict[str, Value] = json.loads((TEMPLATES / kind.sample).read_text("utf-8"))
-    return found
+    context: dict[str, Value] = json.loads((TEMPLATES / kind.sample).read_text("utf-8"))
+    return context
 
 
-def template_faults(kind: DocumentKind, tried: bytes | None = None) -> list[str]:
-    """Return in Swedish all that is wrong with a template, or the one on the disk; it is filled."""
+def template_faults(kind: DocumentKind, docx: bytes | None = None) -> list[str]:
+    """Validate and test-render ``docx``, or the template on disk; the errors are in Swedish."""
     return check(
-        template(kind) if tried is None else tried,
+        template(kind) if docx is None else docx,
         kind.vocabulary,
         required=kind.required,
         styles=kind.styles,
@@ -220,15 +223,15 @@ def list_template_warnings(kind: DocumentKind) -> list[str]:
     return [
         f"fältet ”{path}” finns i standardmallen men saknas här och skrivs inte ut. "
         f"{kind.vocabulary.paths[path].help}"
-        for path in list_omitted_fields(template(kind), _delivered(kind))
+        for path in list_omitted_fields(template(kind), _read_delivered_template(kind))
     ]
 
 
 def refuse_faulty_templates() -> None:
-    """Stop the program when a template is faulty; the server calls it before it starts.
+    """Exit when a template on disk is invalid; the server calls this before it starts.
 
     Raises:
-        SystemExit: with every fault in Swedish, one a line.
+        SystemExit: with every error in Swedish, one per line.
     """
     faults = [
         f"{restyled(kind) or kind.template}: {fault}"
@@ -240,66 +243,78 @@ def refuse_faulty_templates() -> None:
 
 
 def take_stationery(session: Session, *, actor: Actor, files: Mapping[str, Upload]) -> None:
-    """Give the documents that are made from now on a logotype, a letterhead, or both.
+    """Use a logotype, a letterhead or both in the documents rendered from now on.
 
     Raises:
         DomainError: on ``logotype`` or ``letterhead``, with why the file cannot be used.
     """
-    for what, (filename, given) in files.items():
-        with _refusing(what, filename, given):
-            if what == domain.LOGOTYPE:
-                kept, media_type, facts = pictures.logotype(given), domain.PNG, None
+    for asset, (filename, uploaded) in files.items():
+        with _upload_errors(asset, filename, uploaded):
+            if asset == domain.LOGOTYPE:
+                cleaned, media_type, metadata = pictures.logotype(uploaded), domain.PNG, None
             else:
-                kept, found = letterhead.cleaned_letterhead(given)
-                media_type, facts = domain.DOCX, asdict(found)
-                # Two with nothing in common but the head: only its fields suit every document.
+                cleaned, layout = letterhead.cleaned_letterhead(uploaded)
+                media_type, metadata = domain.DOCX, asdict(layout)
+                # These two share only the header's fields, the ones that every document has.
                 for kind in (PROTOKOLL, ANSOKAN):
-                    _try_on(kind, _delivered(kind), stationery.Dress("", letterhead=kept))
-        _keep(session, actor, what, _STATIONERY[what], (filename, kept), media_type, facts)
+                    _validate_with_branding(
+                        kind,
+                        _read_delivered_template(kind),
+                        stationery.Dress("", letterhead=cleaned),
+                    )
+        _store_upload(
+            session, actor, asset, _ASSET_LABELS[asset], (filename, cleaned), media_type, metadata
+        )
 
 
 def take_template(session: Session, *, actor: Actor, kind: DocumentKind, file: Upload) -> None:
-    """Make documents of a kind from the office's own template, if nothing is wrong with it.
+    """Validate an uploaded template and use it for documents of its kind.
 
     Raises:
-        DomainError: on ``template``, with every fault.
+        DomainError: on ``template``, with every error.
     """
-    filename, given = file
-    with _refusing("template", filename, given):
-        kept = received.cleaned_template(given)
-        _try_on(kind, kept, stationery.Dress(""))
-        stationery.dress(kept, _delivered(kind), _worn(queries.stationery(session), ""))
-    _keep(session, actor, kind.name, _template_words(kind), (filename, kept), domain.DOCX)
+    filename, uploaded = file
+    with _upload_errors("template", filename, uploaded):
+        cleaned = received.cleaned_template(uploaded)
+        _validate_with_branding(kind, cleaned, stationery.Dress(""))
+        stationery.dress(
+            cleaned, _read_delivered_template(kind), _load_branding(queries.stationery(session), "")
+        )
+    _store_upload(
+        session, actor, kind.name, _template_label(kind), (filename, cleaned), domain.DOCX
+    )
 
 
 def take_away(session: Session, *, actor: Actor, what: str) -> None:
-    """Make documents without the logotype, or without the letterhead, from now on."""
+    """Stop using the logotype or the letterhead."""
     session.add(row := Stationery(name=what))
-    _note(session, actor, row, "stationery_removed", f"tog bort {_STATIONERY[what]}")
+    _audit(session, actor, row, "stationery_removed", f"tog bort {_ASSET_LABELS[what]}")
 
 
 def restore_template(session: Session, *, actor: Actor, kind: DocumentKind) -> None:
-    """Go back to the delivered template; one in the folder is passed over until it is changed."""
-    passed = hashlib.sha256(template(kind)).hexdigest() if restyled(kind) else ""
-    session.add(row := Stationery(name=kind.name, passed_over=passed))
-    _note(session, actor, row, "stationery_removed", f"tog bort {_template_words(kind)}")
+    """Go back to the delivered template; one in the folder is ignored until it changes."""
+    ignored_sha256 = hashlib.sha256(template(kind)).hexdigest() if restyled(kind) else ""
+    session.add(row := Stationery(name=kind.name, passed_over=ignored_sha256))
+    _audit(session, actor, row, "stationery_removed", f"tog bort {_template_label(kind)}")
 
 
-def _template_words(kind: DocumentKind) -> str:
+def _template_label(kind: DocumentKind) -> str:
     return f"den egna mallen för {kind.title.lower()}"
 
 
-def _try_on(kind: DocumentKind, tried: bytes, worn: stationery.Dress) -> None:
-    if faults := template_faults(kind, stationery.dress(tried, _delivered(kind), worn)):
+def _validate_with_branding(kind: DocumentKind, docx: bytes, branding: stationery.Dress) -> None:
+    if faults := template_faults(
+        kind, stationery.dress(docx, _read_delivered_template(kind), branding)
+    ):
         raise received.Unusable(*faults)
 
 
 @contextmanager
-def _refusing(field: str, filename: str, given: bytes) -> Iterator[None]:
-    """Say beside its field why a file cannot be used, a sentence for each fault."""
+def _upload_errors(field: str, filename: str, uploaded: bytes) -> Iterator[None]:
+    """Check the upload's size, and turn its faults into a ``DomainError`` on ``field``."""
     name = domain.clean_filename(filename)
     try:
-        domain.check_size(name, given)
+        domain.check_size(name, uploaded)
         with received.or_damaged():
             yield
     except DomainError as error:
@@ -310,33 +325,35 @@ def _refusing(field: str, filename: str, given: bytes) -> Iterator[None]:
         raise DomainError("documents.unusable", field=field, reasons=reasons) from error
 
 
-def _keep(
+def _store_upload(
     session: Session,
     actor: Actor,
     name: str,
-    words: str,
+    title: str,
     file: Upload,
     media_type: str,
-    facts: Mapping[str, Any] | None = None,
+    metadata: Mapping[str, Any] | None = None,
 ) -> None:
-    stored = store(
+    version = store(
         session,
         actor=actor,
         kind="brevpapper",
-        title=words,
+        title=title,
         filename=file[0],
         media_type=media_type,
         content=file[1],
-        data=facts,
+        data=metadata,
     )
-    session.add(row := Stationery(name=name, file_version=stored))
-    _note(session, actor, row, "stationery", f"laddade upp {words}, {stored.filename}")
+    session.add(row := Stationery(name=name, file_version=version))
+    _audit(session, actor, row, "stationery", f"laddade upp {title}, {version.filename}")
 
 
 def example(session: Session, kind: DocumentKind, association: Mapping[str, str]) -> bytes:
-    """Return a document of the kind as it would look now, with the association's own head."""
+    """Render the kind's sample data with the association's own name and current look."""
     context = sample(kind) | {"forbund": dict(association)}
-    properties = Properties(f"Exempel: {kind.title}", "", "", association["namn"], _EXAMPLES_MADE)
+    properties = Properties(
+        f"Exempel: {kind.title}", "", "", association["namn"], _EXAMPLE_CREATED_AT
+    )
     return fill(session, kind, context, properties).content
 
 
@@ -346,14 +363,14 @@ def fill(
     context: Mapping[str, Value],
     properties: Properties | None = None,
 ) -> Rendered:
-    """Return the kind's template filled with data; the same data and look give the same bytes.
+    """Render the kind's template; the same data and look give the same bytes.
 
-    What is missing becomes a visible gap in the document and a path in ``gaps``. Without
-    ``properties`` it has those of its kind, as made now.
+    A missing value becomes a visible gap in the document and a path in ``gaps``. ``properties``
+    defaults to the kind's own, dated now.
     """
     properties = properties or kind.properties(context, clock.now())
-    dressed = _dressed(queries.stationery(session), kind, context)
-    return render(dressed, context, properties=properties, vocabulary=kind.vocabulary)
+    docx = _branded_template(queries.stationery(session), kind, context)
+    return render(docx, context, properties=properties, vocabulary=kind.vocabulary)
 
 
 def make(
@@ -367,9 +384,9 @@ def make(
     title: str = "",
     after: FileVersion | None = None,
 ) -> FileVersion:
-    """Fill the kind's template and keep the file with the data that it was made from.
+    """Render the kind's template and store the file together with its context.
 
-    It is called as its properties say, or by a ``title`` of its own.
+    ``title`` defaults to the title in the document's properties.
     """
     properties = properties or kind.properties(context, clock.now())
     return store(
@@ -388,60 +405,60 @@ def make(
 def lacking(
     session: Session, kind: DocumentKind, context: Mapping[str, Value], *, among: Value
 ) -> list[str]:
-    """Return the texts ``among`` the data that only the office's own template leaves out."""
+    """Return the texts in ``among`` that the delivered template prints and the office's omits."""
     if own_template(queries.stationery(session), kind) is None:
         return []
     properties = kind.properties(context, clock.now())
-    whole = render(_delivered(kind), context, properties=properties, vocabulary=kind.vocabulary)
-    own = fill(session, kind, context, properties)
-    return left_out(texts_in(among), of=own.content, that_stands_in=whole.content)
+    standard = render(
+        _read_delivered_template(kind), context, properties=properties, vocabulary=kind.vocabulary
+    )
+    custom = fill(session, kind, context, properties)
+    return left_out(texts_in(among), of=custom.content, that_stands_in=standard.content)
 
 
 @dataclass(frozen=True, slots=True)
 class RenderedFile:
-    """A filled document and the name that its file gets."""
-
     filename: str
     rendered: Rendered
 
 
 Renderer = Callable[[Session, date, int | None], RenderedFile]
-"""Makes the document of the meeting on a day, of one § when a number is given."""
+"""Renders a document for the meeting on a day, or for one § when a number is given."""
 
 _renderers: dict[str, Renderer] = {}
 
 
-def register_renderer(kind_name: str, function: Renderer) -> None:
-    """Let the owner of a kind of document make it for the command line; later ones win."""
-    _renderers[kind_name] = function
+def register_renderer(kind_name: str, renderer: Renderer) -> None:
+    """Make a kind of document available to ``documents render``; the last registration wins."""
+    _renderers[kind_name] = renderer
 
 
 def render_for(
     session: Session, kind_name: str, *, day: date, paragraph: int | None = None
 ) -> RenderedFile:
-    """Return the document of the meeting on a day as it would be made now; nothing is stored.
+    """Render a document for the meeting on a day, without storing it.
 
     Raises:
-        DomainError: when no capability makes such a document.
-        NotFound: when there is no meeting that day.
+        DomainError: no package has registered a renderer for the kind.
+        NotFound: there is no meeting that day.
     """
-    function = _renderers.get(kind_name)
-    if function is None:
+    renderer = _renderers.get(kind_name)
+    if renderer is None:
         known = ", ".join(sorted(_renderers))
         raise DomainError("documents.no_renderer", kind=kind_name, known=known)
-    return function(session, day, paragraph)
+    return renderer(session, day, paragraph)
 
 
 def verify_files(session: Session) -> list[Verified]:
-    """Look whether every kept file still has its bytes, and is the one that the log names."""
+    """Check that every stored file is intact and is the one that the audit log names."""
     rows = queries.kept(session)
     faults = {sha256: fault(sha256) for sha256 in sorted({row.sha256 for row in rows})}
-    findings = tuple(finding for row in rows for finding in _wrong(row, faults[row.sha256]))
+    findings = tuple(finding for row in rows for finding in _file_findings(row, faults[row.sha256]))
     return [Verified(f"{len(rows)} filversioner i {len(faults)} filer", findings)]
 
 
 def fault(sha256: str) -> str:
-    """Return in Swedish what is wrong with stored bytes, or nothing."""
+    """Say in Swedish what is wrong with a stored file, or return ""."""
     try:
         storage().open(sha256).close()
     except FileNotFoundError:
@@ -451,7 +468,7 @@ def fault(sha256: str) -> str:
     return ""
 
 
-def _wrong(row: queries.KeptRow, fault: str) -> Iterator[Finding]:
+def _file_findings(row: queries.KeptRow, fault: str) -> Iterator[Finding]:
     place = f"file_version {row.id}"
     if fault:
         yield Finding(place, f"Filen {row.filename} ({row.sha256}) {fault}.")

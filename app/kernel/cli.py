@@ -1,4 +1,4 @@
-"""Commands of the ground: database, worker, backup, trust, and how the installation is."""
+"""Commands for the database, the worker, backups, the audit log and the health check."""
 
 import json
 import os
@@ -62,49 +62,55 @@ def verify(as_json: bool, head: str) -> None:  # noqa: FBT001 -- click gives it 
     """Verify the log, the files, the signatures, the seals and the notices; exit 1 at a finding."""
     with db.new_session(read_only=True) as session:
         report = audit.verify(session)
-        missing = _missing_head(head, {made.sha256 for made in audit.seals(session)})
+        missing = _check_external_seal(head, {seal.sha256 for seal in audit.seals(session)})
     findings = (*missing, *report.findings)
-    click.echo(_as_json(report, findings) if as_json else _as_text(report, findings))
+    click.echo(
+        _format_report_json(report, findings) if as_json else _format_report(report, findings)
+    )
     if findings:
         raise SystemExit(1)
 
 
-def _missing_head(head: str, known: set[str]) -> tuple[audit.Finding, ...]:
-    # On paper and on the page it stands in groups.
-    if not head or "".join(head.split()).lower() in known:
+def _check_external_seal(head: str, seal_hashes: set[str]) -> tuple[audit.Finding, ...]:
+    # Paper and pages print the hash in groups, so it may be typed with spaces.
+    if not head or "".join(head.split()).lower() in seal_hashes:
         return ()
     sentence = "Förseglingen som har sparats utanför systemet finns inte i kedjan."
     return (audit.Finding("audit_seal", sentence),)
 
 
-def _as_text(report: audit.AuditReport, findings: tuple[audit.Finding, ...]) -> str:
-    looked = [f"  {what}" for what in report.looked]
-    lines = ["Kontrollerat:", *looked, *[f"FEL {one.place}: {one.sentence}" for one in findings]]
+def _format_report(report: audit.AuditReport, findings: tuple[audit.Finding, ...]) -> str:
+    checked = [f"  {description}" for description in report.looked]
+    lines = [
+        "Kontrollerat:",
+        *checked,
+        *[f"FEL {finding.place}: {finding.sentence}" for finding in findings],
+    ]
     if not findings:
         lines.append("Allt är som det lämnades.")
     else:
         lines.append(f"{len(findings)} fel. Ta reda på vad som har hänt innan något ändras.")
-    return "\n".join([*lines, _head_words(report.head)])
+    return "\n".join([*lines, _format_head(report.head)])
 
 
-def _as_json(report: audit.AuditReport, findings: tuple[audit.Finding, ...]) -> str:
-    said = {
+def _format_report_json(report: audit.AuditReport, findings: tuple[audit.Finding, ...]) -> str:
+    payload = {
         "looked": list(report.looked),
-        "findings": [asdict(one) for one in findings],
+        "findings": [asdict(finding) for finding in findings],
         "head": report.head.sha256 if report.head else None,
         "milliseconds": report.milliseconds,
     }
-    return json.dumps(said, ensure_ascii=False, indent=2)
+    return json.dumps(payload, ensure_ascii=False, indent=2)
 
 
 @trust.command("head")
 def show_head() -> None:
     """Print the newest seal, to be kept outside the system."""
     with db.new_session(read_only=True) as session:
-        click.echo(_head_words(audit.head(session)))
+        click.echo(_format_head(audit.head(session)))
 
 
-def _head_words(head: audit.Head | None) -> str:
+def _format_head(head: audit.Head | None) -> str:
     if head is None:
         return "Ingen försegling finns ännu."
     return f"Försegling {head.number}, {moment_words(head.sealed_at)}: {head.sha256}"
@@ -127,44 +133,43 @@ def take(target: Path | None, allow_missing: bool) -> None:  # noqa: FBT001 -- c
     Without TARGET, it is named after the moment and lies in backup/ among the data.
     """
     target = target or data_home() / "backup" / f"klubba-{clock.local():%Y%m%d-%H%M%S}"
-    files = settings().storage_dir
-    if left_out := _left_out(settings()):
+    storage_dir = settings().storage_dir
+    if unset := _list_unset_variables(settings()):
         click.echo(
-            f"VARNING: {' och '.join(left_out)} saknas i miljön. Det som kopieras är databasen "
-            f"{db.engine().url!r} och filerna i {files}.",
+            f"VARNING: {' och '.join(unset)} saknas i miljön. Det som kopieras är databasen "
+            f"{db.engine().url!r} och filerna i {storage_dir}.",
             err=True,
         )
-    with refusing(f"Säkerhetskopian i {target} blev inte av", _existing(target)):
-        made = backup.back_up(db.engine(), files, target, allow_missing=allow_missing)
-    click.echo(f"Säkerhetskopian ligger i {target}: {_contents(made)}.")
-    for name in made.missing:
+    with refusing(f"Säkerhetskopian i {target} blev inte av", _nearest_existing_parent(target)):
+        manifest = backup.back_up(db.engine(), storage_dir, target, allow_missing=allow_missing)
+    click.echo(f"Säkerhetskopian ligger i {target}: {_describe_backup(manifest)}.")
+    for name in manifest.missing:
         click.echo(f"Filen {name} finns inte och följde inte med.", err=True)
-    for name in made.damaged:
+    for name in manifest.damaged:
         click.echo(f"Filen {name} är skadad och kopierades som den är.", err=True)
-    if made.damaged:
+    if manifest.damaged:
         raise SystemExit(1)
 
 
-def _left_out(given: Settings) -> list[str]:
-    """Return the variables that would say which installation is meant, when nobody has set them.
+def _list_unset_variables(config: Settings) -> list[str]:
+    """Return the unset variables that would say which installation is meant.
 
     A timer often starts a command without the server's environment.
     """
-    if given.given is None or "KLUBBA_HOME" in given.given:
+    if config.given is None or "KLUBBA_HOME" in config.given:
         return []
-    return [name for name in ("DATABASE_URL", "KLUBBA_FILES") if name not in given.given]
+    return [name for name in ("DATABASE_URL", "KLUBBA_FILES") if name not in config.given]
 
 
-def _existing(path: Path) -> Path:
-    """Return the path, or the nearest directory above it that there is."""
-    # Not Path.exists, which a share that went away stops.
-    return next(one for one in path.absolute().parents if os.path.exists(one))  # noqa: PTH110
+def _nearest_existing_parent(path: Path) -> Path:
+    # Path.exists would raise on a network share that has gone away.
+    return next(parent for parent in path.absolute().parents if os.path.exists(parent))  # noqa: PTH110
 
 
-def _contents(made: backup.Manifest) -> str:
+def _describe_backup(manifest: backup.Manifest) -> str:
     return (
-        f"{sum(made.rows.values())} rader i {len(made.rows)} tabeller och {len(made.files)} filer, "
-        f"senaste förseglingen {made.seal or 'saknas'}"
+        f"{sum(manifest.rows.values())} rader i {len(manifest.rows)} tabeller och "
+        f"{len(manifest.files)} filer, senaste förseglingen {manifest.seal or 'saknas'}"
     )
 
 
@@ -176,13 +181,13 @@ def put_back(source: Path, verify: bool) -> None:  # noqa: FBT001 -- click gives
 
     A backup of an older version is upgraded; one of SQLite can be put back in PostgreSQL.
     """
-    with refusing("Det gick inte att återställa", _existing(settings().storage_dir)):
-        made = backup.restore(db.engine(), settings().storage_dir, source)
-    taken = moment(datetime.fromisoformat(made.taken_at))
-    click.echo(f"Återställt från kopian som togs {taken}: {_contents(made)}.")
+    with refusing("Det gick inte att återställa", _nearest_existing_parent(settings().storage_dir)):
+        manifest = backup.restore(db.engine(), settings().storage_dir, source)
+    taken_at = moment(datetime.fromisoformat(manifest.taken_at))
+    click.echo(f"Återställt från kopian som togs {taken_at}: {_describe_backup(manifest)}.")
     if verify:
         with db.new_session(read_only=True) as session:
-            _verify(session, made.seal)
+            _verify_copy(session, manifest.seal)
 
 
 @db_commands.command("copy")
@@ -193,39 +198,42 @@ def copy(url: str) -> None:
     Stop web and worker first. The files stay where they are.
     """
     try:
-        address = Settings.from_env({**os.environ, "DATABASE_URL": url}).database_url
+        target_url = Settings.from_env({**os.environ, "DATABASE_URL": url}).database_url
     except SettingsError as error:
         raise click.ClickException(str(error)) from None
-    target = db.make_engine(address)
+    target = db.make_engine(target_url)
     try:
         with refusing("Det gick inte att kopiera databasen"):
-            held = backup.copy_all(db.engine(), target)
-        click.echo(
-            f"{sum(one.rows for one in held.values())} rader i {len(held)} tabeller är lika i båda."
-        )
+            fingerprints = backup.copy_all(db.engine(), target)
+        row_count = sum(fingerprint.rows for fingerprint in fingerprints.values())
+        click.echo(f"{row_count} rader i {len(fingerprints)} tabeller är lika i båda.")
         with db.new_session(read_only=True) as session:
             head = audit.head(session)
         with Session(target.execution_options(readonly=True)) as session:
-            _verify(session, head.sha256 if head else "")
+            _verify_copy(session, head.sha256 if head else "")
     finally:
         target.dispose()
     click.echo("Sätt DATABASE_URL till den nya databasen och starta webben och worker igen.")
 
 
-def _verify(session: Session, seal: str) -> None:
+def _verify_copy(session: Session, seal: str) -> None:
     report = audit.verify(session)
     for finding in report.findings:
         click.echo(f"FEL {finding.place}: {finding.sentence}")
-    same = (report.head.sha256 if report.head else "") == seal
-    if not same:
+    is_same_seal = (report.head.sha256 if report.head else "") == seal
+    if not is_same_seal:
         click.echo("FEL audit_seal: Den senaste förseglingen är inte den som kopian hade.")
-    if report.findings or not same:
+    if report.findings or not is_same_seal:
         raise SystemExit(1)
     click.echo("Allt är som det lämnades.")
 
 
-_MARKS = {HealthState.RIGHT: "rätt", HealthState.WARNING: "VARNING", HealthState.STOPPED: "STOPP"}
-_WIDTH = max(len(mark) for mark in _MARKS.values())
+_STATE_LABELS = {
+    HealthState.RIGHT: "rätt",
+    HealthState.WARNING: "VARNING",
+    HealthState.STOPPED: "STOPP",
+}
+_LABEL_WIDTH = max(len(mark) for mark in _STATE_LABELS.values())
 
 
 @click.command("check")
@@ -233,41 +241,43 @@ _WIDTH = max(len(mark) for mark in _MARKS.values())
 @click.option("--json", "as_json", is_flag=True, help="Answer as JSON, for monitoring.")
 def check(as_json: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Say how the installation is, part by part; exit 1 when something stands still."""
-    found = health.look()
-    stopped = health.stopped(found)
+    results = health.look()
+    stopped = health.stopped(results)
     if as_json:
-        rows = [asdict(condition) for condition in found]
+        rows = [asdict(condition) for condition in results]
         click.echo(json.dumps({"ok": not stopped, "conditions": rows}, ensure_ascii=False))
     else:
-        for condition in found:
-            click.echo(_line(condition))
+        for condition in results:
+            click.echo(_format_condition(condition))
     raise SystemExit(1 if stopped else 0)
 
 
-def _line(condition: Condition) -> str:
-    line = f"{_MARKS[condition.state]:{_WIDTH}}  {condition.part}: {condition.sentence}"
-    return f"{line}\n{'':{_WIDTH}}  → {condition.advice}" if condition.advice else line
+def _format_condition(condition: Condition) -> str:
+    line = (
+        f"{_STATE_LABELS[condition.state]:{_LABEL_WIDTH}}  {condition.part}: {condition.sentence}"
+    )
+    return f"{line}\n{'':{_LABEL_WIDTH}}  → {condition.advice}" if condition.advice else line
 
 
-_MOST_SHOWN = 20
+_MAX_PROBLEMS_SHOWN = 20
 
 
 @contextmanager
 def importing() -> Iterator[Session]:
-    """Commit what the block reads in from a file, or print what is wrong with the file."""
+    """Run a file import in one transaction; if the file is refused, print its problems."""
     try:
         with db.own_transaction() as session:
             yield session
-    except ImportRefused as refused:
-        for problem in refused.problems[:_MOST_SHOWN]:
+    except ImportRefused as error:
+        for problem in error.problems[:_MAX_PROBLEMS_SHOWN]:
             click.echo(str(problem), err=True)
-        if (more := len(refused.problems) - _MOST_SHOWN) > 0:
-            click.echo(f"… och {more} fel till.", err=True)
+        if (remaining := len(error.problems) - _MAX_PROBLEMS_SHOWN) > 0:
+            click.echo(f"… och {remaining} fel till.", err=True)
         raise click.ClickException("Ingenting har lästs in. Rätta filen och försök igen.") from None
 
 
 def init_app(app: Flask) -> None:
-    """Register the commands, what the worker does for trust, and what is told of the kernel."""
+    """Register the kernel's commands, health checks and periodic worker tasks."""
     for condition in (
         conditions.database,
         conditions.files,

@@ -1,6 +1,6 @@
-"""The whole schema, whether a database has it, and in Swedish what differs if it has not.
+"""Create and migrate the schema, and explain in Swedish how a database differs from it.
 
-A number alone does not tell: two databases may both say 001 and hold different tables.
+The revision alone is not enough: two databases may both say 001 and hold different tables.
 """
 
 from __future__ import annotations
@@ -28,7 +28,6 @@ if TYPE_CHECKING:
 
 
 def alembic_config(url: str) -> Config:
-    """Return Alembic's configuration for one database."""
     from alembic.config import Config  # noqa: PLC0415 -- 11 MB that no server needs
 
     config = Config()
@@ -40,17 +39,19 @@ def alembic_config(url: str) -> Config:
 log = logging.getLogger(__name__)
 
 PART = "Databasens schema"
-_NEWER = "Det känner inte till databasens. Installera den version som gjorde det, eller en senare."
-_FOREIGN = (
+_NEWER_SCHEMA_ADVICE = (
+    "Det känner inte till databasens. Installera den version som gjorde det, eller en senare."
+)
+_FOREIGN_SCHEMA_ADVICE = (
     "Den kommer inte från en utgiven version, eller har ändrats efteråt. Läs tillbaka en "
     "säkerhetskopia i en tom databas."
 )
-_SHOWN = 5
-_VALUE = re.compile(r"'((?:[^']|'')*)'")
+_MAX_DIFFERENCES_SHOWN = 5
+_SQL_STRING = re.compile(r"'((?:[^']|'')*)'")
 
-_NUMBER = """CREATE TABLE alembic_version (version_num VARCHAR(32) NOT NULL,
+_CREATE_VERSION_TABLE = """CREATE TABLE alembic_version (version_num VARCHAR(32) NOT NULL,
     CONSTRAINT alembic_version_pkc PRIMARY KEY (version_num))"""
-_COLUMNS = {
+_COLUMNS_SQL = {
     "sqlite": """SELECT m.name, p.name, p."notnull" FROM sqlite_master AS m
         JOIN pragma_table_info(m.name) AS p WHERE m.type = 'table' AND m.name NOT LIKE 'sqlite%'""",
     "postgresql": """SELECT c.relname, a.attname, a.attnotnull
@@ -58,7 +59,7 @@ _COLUMNS = {
         WHERE c.relkind = 'r' AND c.relnamespace = current_schema()::regnamespace
         AND a.attnum > 0 AND NOT a.attisdropped""",
 }
-_CHECKS = {
+_CHECKS_SQL = {
     "sqlite": "SELECT name, sql FROM sqlite_master WHERE type = 'table'",
     "postgresql": """SELECT c.relname, pg_get_constraintdef(k.oid)
         FROM pg_constraint AS k JOIN pg_class AS c ON c.oid = k.conrelid
@@ -74,25 +75,25 @@ class SchemaFault:
     advice: str
 
     def __str__(self) -> str:
-        """Return both as one text."""
         return f"{self.sentence} {self.advice}"
 
 
 @cache
 def wanted() -> str:
-    """Return the migration that this program needs."""
+    """Return the Alembic revision that this program needs, without importing Alembic."""
     return (ROOT / "migrations" / ".current-alembic-head").read_text("utf-8").strip()
 
 
 def migrate(engine: Engine, revision: str = "head") -> None:
-    """Bring a database to a migration; one without tables gets the newest schema at once.
+    """Upgrade to a revision; a database without tables gets the newest schema directly.
 
-    That is made from the models, ten times as fast; tests/migrations holds the two ways equal.
+    That is created from the models, ten times as fast; tests/migrations checks that both ways
+    give the same schema. No copy is taken: see ``upgrade.upgrade_database``.
     """
     with engine.begin() as connection:
         if revision == "head" and not inspect(connection).get_table_names():
             db.Base.metadata.create_all(connection, checkfirst=False)
-            connection.execute(text(_NUMBER))
+            connection.execute(text(_CREATE_VERSION_TABLE))
             connection.execute(text("INSERT INTO alembic_version VALUES (:n)"), {"n": wanted()})
             return
     from alembic import command  # noqa: PLC0415 -- as above
@@ -102,7 +103,7 @@ def migrate(engine: Engine, revision: str = "head") -> None:
 
 
 def look(engine: Engine) -> SchemaFault | None:
-    """Return what keeps this program from using the database, or None."""
+    """Return what keeps this program from using the database; never creates a SQLite file."""
     if file := db.missing_file(engine):
         return SchemaFault(f"Databasen {file} finns inte.", causes.UPGRADE)
     with engine.connect() as connection:
@@ -111,101 +112,107 @@ def look(engine: Engine) -> SchemaFault | None:
 
 @part(PART)
 def condition() -> Iterator[Condition]:
-    """Say in ``klubba check`` whether the schema is the program's.
+    """Report in ``klubba check`` whether the schema matches the program.
 
     Raises:
-        SQLAlchemyError: the database cannot be asked, which ``conditions.database`` tells.
+        SQLAlchemyError: the database is unreachable, which the database's own check reports.
     """
     engine = db.engine().execution_options(readonly=True)
     if file := db.missing_file(engine):
         raise SQLAlchemyError(f"{file} does not exist")
-    if found := look(engine):
-        yield Condition(PART, HealthState.STOPPED, found.sentence, found.advice)
+    if problem := look(engine):
+        yield Condition(PART, HealthState.STOPPED, problem.sentence, problem.advice)
     else:
         yield Condition(PART, HealthState.RIGHT, f"Databasen har programmets schema ({wanted()}).")
 
 
 def refuse_faulty(url: str) -> None:
-    """Stop the program when the schema is wrong; web server and worker call it before they start.
+    """Exit when the schema does not match; web server and worker call this before they start.
 
-    One that does not answer stops nobody: it may come back, and the log says what to look for.
+    An unreachable database is only logged, since it may come back.
 
     Raises:
         SystemExit: with what is wrong and what to do, in Swedish.
     """
     try:
         with db.engine_at_start(url) as engine:
-            found = look(engine)
+            problem = look(engine)
     except SQLAlchemyError as error:
         log.warning("%s", causes.explained(error, None) or error)
         return
-    if found:
-        raise SystemExit(f"Klubba startar inte. {found}")
+    if problem:
+        raise SystemExit(f"Klubba startar inte. {problem}")
 
 
 def number(connection: Connection) -> str:
-    """Return the number of the migration that a database has come to, "" when it has none."""
+    """Return the database's Alembic revision, or "" when it has none."""
     if not inspect(connection).has_table("alembic_version"):
         return ""
     return connection.scalar(text("SELECT version_num FROM alembic_version")) or ""
 
 
 def fault(connection: Connection) -> SchemaFault | None:
-    """Return what is wrong with the schema behind a connection, or None."""
-    tables = {str(name) for name, *_ in _ask(connection, _COLUMNS)}
+    """Compare the database's revision, columns, CHECK values and triggers with the models."""
+    tables = {str(name) for name, *_ in _query(connection, _COLUMNS_SQL)}
     if not tables - {"alembic_version"}:
         return SchemaFault("Databasen är tom.", causes.UPGRADE)
-    found = number(connection)
-    if found and found != wanted():
-        sentence = f"Databasen har schema {found}, men programmet behöver {wanted()}."
-        known = list((ROOT / "migrations" / "versions").glob(f"{found}_*.py"))
-        return SchemaFault(sentence, causes.UPGRADE if known else _NEWER)
-    differing = list(_differences(connection))
-    if not differing:
+    revision = number(connection)
+    if revision and revision != wanted():
+        sentence = f"Databasen har schema {revision}, men programmet behöver {wanted()}."
+        migration_files = list((ROOT / "migrations" / "versions").glob(f"{revision}_*.py"))
+        return SchemaFault(sentence, causes.UPGRADE if migration_files else _NEWER_SCHEMA_ADVICE)
+    differences = list(_iter_differences(connection))
+    if not differences:
         return None
-    more = len(differing) - _SHOWN
-    told = differing[:_SHOWN] + ([f"och {more} skillnader till"] if more > 0 else [])
-    claim = f"säger sig ha schema {found}" if found else "har tabeller men inget schemanummer"
-    return SchemaFault(f"Databasen {claim}, men skiljer sig: {', '.join(told)}.", _FOREIGN)
+    remaining = len(differences) - _MAX_DIFFERENCES_SHOWN
+    listed = differences[:_MAX_DIFFERENCES_SHOWN] + (
+        [f"och {remaining} skillnader till"] if remaining > 0 else []
+    )
+    claim = f"säger sig ha schema {revision}" if revision else "har tabeller men inget schemanummer"
+    return SchemaFault(
+        f"Databasen {claim}, men skiljer sig: {', '.join(listed)}.", _FOREIGN_SCHEMA_ADVICE
+    )
 
 
-def _differences(connection: Connection) -> Iterator[str]:
+def _iter_differences(connection: Connection) -> Iterator[str]:
     columns: dict[str, dict[str, bool]] = defaultdict(dict)
-    for table, column, demanded in _ask(connection, _COLUMNS):
-        columns[str(table)][str(column)] = bool(demanded)
-    values: dict[str, set[str]] = defaultdict(set)
-    for table, words in _ask(connection, _CHECKS):
-        values[str(table)].update(_VALUE.findall(str(words)))
+    for table, column, not_null in _query(connection, _COLUMNS_SQL):
+        columns[str(table)][str(column)] = bool(not_null)
+    check_values: dict[str, set[str]] = defaultdict(set)
+    for table, definition in _query(connection, _CHECKS_SQL):
+        check_values[str(table)].update(_SQL_STRING.findall(str(definition)))
     for name, model in sorted(db.Base.metadata.tables.items()):
         if name not in columns:
             yield f"tabellen {name} saknas"
             continue
-        asked = {column.name: not column.nullable for column in model.columns}
-        found = columns[name]
-        yield from (f"kolumnen {name}.{c} saknas" for c in asked if c not in found)
-        yield from (f"kolumnen {name}.{c} är okänd" for c in found if c not in asked)
-        for column in asked.keys() & found.keys():
-            if asked[column] != found[column]:
-                yield f"{name}.{column} {'får' if asked[column] else 'får inte'} vara tom"
+        expected = {column.name: not column.nullable for column in model.columns}
+        actual = columns[name]
+        yield from (f"kolumnen {name}.{c} saknas" for c in expected if c not in actual)
+        yield from (f"kolumnen {name}.{c} är okänd" for c in actual if c not in expected)
+        for column in expected.keys() & actual.keys():
+            if expected[column] != actual[column]:
+                yield f"{name}.{column} {'får' if expected[column] else 'får inte'} vara tom"
         checks = [str(c.sqltext) for c in model.constraints if isinstance(c, CheckConstraint)]
-        if set(_VALUE.findall(" ".join(checks))) != values[name]:
+        if set(_SQL_STRING.findall(" ".join(checks))) != check_values[name]:
             yield f"tabellen {name} tillåter andra värden"
-    present = {str(name) for name, _ in _ask(connection, append_only.PRESENT)}
-    for guard in sorted(append_only.GUARDS[connection.dialect.name] - present):
-        yield f"spärren {guard} saknas"
+    triggers = {str(name) for name, _ in _query(connection, append_only.PRESENT)}
+    for trigger in sorted(append_only.GUARDS[connection.dialect.name] - triggers):
+        yield f"spärren {trigger} saknas"
 
 
-def _ask(connection: Connection, question: dict[str, str]) -> Iterator[tuple[object, ...]]:
-    yield from (tuple(row) for row in connection.execute(text(question[connection.dialect.name])))
+def _query(connection: Connection, sql_by_dialect: dict[str, str]) -> Iterator[tuple[object, ...]]:
+    yield from (
+        tuple(row) for row in connection.execute(text(sql_by_dialect[connection.dialect.name]))
+    )
 
 
-_WITH_TABLES = (audit, counters, history, outbox, signs)  # of the kernel; known once imported
+_MODEL_MODULES = (audit, counters, history, outbox, signs)  # imported to register their tables
 
 
-def metadata(capabilities: Iterable[ModuleType]) -> MetaData:
-    """Return the models' schema, after importing the models of every capability that has any."""
-    for capability in capabilities:
-        name = f"{capability.__name__}.models"
+def metadata(packages: Iterable[ModuleType]) -> MetaData:
+    """Import the models of every package that has any, and return the complete metadata."""
+    for package in packages:
+        name = f"{package.__name__}.models"
         if find_spec(name):
             import_module(name)
     return db.Base.metadata

@@ -1,7 +1,7 @@
-"""Whether the settings will do: a new installation is refused, one that has data is warned.
+"""Validate the settings at startup: a new installation is refused, one with data is warned.
 
-Pages and letters that go wrong long after the start cost more than a refusal at once, but nobody's
-minutes may become unreachable by an upgrade.
+Pages and e-mail that fail long after the start cost more than an immediate refusal, but an
+upgrade must never make anybody's minutes unreachable.
 """
 
 import base64
@@ -32,14 +32,14 @@ SENTENCES = {
     f"kommandot {COMMAND} set-up-code.",
 }
 PART = "Inställningar"
-_DECISIVE = {"KLUBBA_ENV", "DATABASE_URL"}  # misspelt, they begin another installation
-_NO_TABLE = "42P01"  # as PostgreSQL says it
-_ALIKE = str.maketrans("018", "OIB", "-–")  # the code has none of these
+_CRITICAL_VARIABLES = {"KLUBBA_ENV", "DATABASE_URL"}  # a typo starts another installation
+_UNDEFINED_TABLE = "42P01"  # PostgreSQL's SQLSTATE
+_LOOK_ALIKES = str.maketrans("018", "OIB", "-–")  # base32 has none of these
 
 
 @dataclass(frozen=True, slots=True)
 class SettingFault:
-    """A setting that is missing, weak or misspelt: in Swedish what is wrong and what to write."""
+    """A missing, weak or misspelt setting, with the problem and the remedy in Swedish."""
 
     name: str
     sentence: str
@@ -47,82 +47,84 @@ class SettingFault:
     refused: bool = True  # a new installation does not start with it
 
 
-def faults(given: Settings) -> list[SettingFault]:
-    """Return what is amiss with the settings, worst first."""
-    found = [*_of_production(given)] if given.production else [*_of_development(given)]
-    return sorted([*found, *_misspelt(given)], key=lambda fault: not fault.refused)
+def faults(config: Settings) -> list[SettingFault]:
+    """Return the problems with the settings, those that stop a new installation first."""
+    problems = [*_check_production(config)] if config.production else [*_check_development(config)]
+    return sorted([*problems, *_check_spelling(config)], key=lambda problem: not problem.refused)
 
 
-def _left_out(given: Settings, name: str) -> bool:
-    return given.given is not None and name not in given.given
+def _is_unset(config: Settings, name: str) -> bool:
+    return config.given is not None and name not in config.given
 
 
-def _of_production(given: Settings) -> Iterator[SettingFault]:
-    if _left_out(given, "SECRET_KEY") or environment.is_guessable(given.secret_key):
+def _check_production(config: Settings) -> Iterator[SettingFault]:
+    if _is_unset(config, "SECRET_KEY") or environment.is_guessable(config.secret_key):
         yield SettingFault(
             "SECRET_KEY",
             "SECRET_KEY saknas eller går att gissa: då kan andra logga in som vem som helst.",
             f"{environment.HOW_TO_MAKE_ONE} När den byts loggar alla in på nytt och lägger till "
             "sin autentiseringsapp igen.",
         )
-    yield from _of_places(given)
-    yield from _of_address(given)
-    if given.smtp_security == "none" and given.smtp_host:
+    yield from _check_data_locations(config)
+    yield from _check_base_url(config)
+    if config.smtp_security == "none" and config.smtp_host:
         yield SettingFault(
             "SMTP_SECURITY",
             "SMTP_SECURITY=none: brev och lösenord skickas så att andra kan läsa dem.",
             "Skriv SMTP_SECURITY=starttls eller SMTP_SECURITY=tls.",
         )
-    if given.smtp_host and "." not in given.mail_from.rpartition("@")[2]:
+    if config.smtp_host and "." not in config.mail_from.rpartition("@")[2]:
         yield SettingFault(
             "MAIL_FROM",
-            f"Brev skickas från {given.mail_from}, dit inga svar når.",
+            f"Brev skickas från {config.mail_from}, dit inga svar når.",
             "Skriv MAIL_FROM= och en adress som någon läser och som e-postservern låter oss "
             "skicka från.",
             refused=False,
         )
 
 
-def _of_places(given: Settings) -> Iterator[SettingFault]:
-    if not _left_out(given, "KLUBBA_HOME"):
+def _check_data_locations(config: Settings) -> Iterator[SettingFault]:
+    if not _is_unset(config, "KLUBBA_HOME"):
         return
-    moved = "eller KLUBBA_HOME= och en mapp för allt. Finns det redan data? Flytta den dit först."
-    if _left_out(given, "DATABASE_URL"):
-        place = make_url(given.database_url).database
-        sentence = f"DATABASE_URL saknas: databasen är {place}, som ingen har valt."
-        advice = f"Skriv DATABASE_URL= och var den ska ligga, {moved}"
+    alternative = (
+        "eller KLUBBA_HOME= och en mapp för allt. Finns det redan data? Flytta den dit först."
+    )
+    if _is_unset(config, "DATABASE_URL"):
+        path = make_url(config.database_url).database
+        sentence = f"DATABASE_URL saknas: databasen är {path}, som ingen har valt."
+        advice = f"Skriv DATABASE_URL= och var den ska ligga, {alternative}"
         yield SettingFault("DATABASE_URL", sentence, advice)
-    if _left_out(given, "KLUBBA_FILES"):
-        place = str(given.storage_dir)
-        sentence = f"KLUBBA_FILES saknas: handlingarna ligger i {place}, som ingen har valt."
-        advice = f"Skriv KLUBBA_FILES= och en mapp, {moved}"
+    if _is_unset(config, "KLUBBA_FILES"):
+        path = str(config.storage_dir)
+        sentence = f"KLUBBA_FILES saknas: handlingarna ligger i {path}, som ingen har valt."
+        advice = f"Skriv KLUBBA_FILES= och en mapp, {alternative}"
         yield SettingFault("KLUBBA_FILES", sentence, advice)
 
 
-def _of_address(given: Settings) -> Iterator[SettingFault]:
-    local = environment.is_local(given.base_url)
+def _check_base_url(config: Settings) -> Iterator[SettingFault]:
+    is_local = environment.is_local(config.base_url)
     example = "Skriv KLUBBA_URL=https:// och det namn som besökare ska använda."
-    if _left_out(given, "KLUBBA_URL"):
-        if given.base_url and not local:  # learnt by ``own_address``
-            sentence = f"KLUBBA_URL saknas: länkar i brev leder till {given.base_url}."
-            example = f"Skriv KLUBBA_URL={given.base_url} om det är rätt adress."
+    if _is_unset(config, "KLUBBA_URL"):
+        if config.base_url and not is_local:  # learnt by ``base_url``
+            sentence = f"KLUBBA_URL saknas: länkar i brev leder till {config.base_url}."
+            example = f"Skriv KLUBBA_URL={config.base_url} om det är rätt adress."
         else:
             sentence = "KLUBBA_URL saknas: länkar i brev och på anslagstavlan leder ingenstans."
         yield SettingFault("KLUBBA_URL", sentence, example)
-    elif not environment.origin(given.base_url):
-        yield SettingFault("KLUBBA_URL", f"KLUBBA_URL={given.base_url} är ingen adress.", example)
-    elif local:
-        sentence = f"KLUBBA_URL={given.base_url} går bara att öppna på den här datorn."
+    elif not environment.origin(config.base_url):
+        yield SettingFault("KLUBBA_URL", f"KLUBBA_URL={config.base_url} är ingen adress.", example)
+    elif is_local:
+        sentence = f"KLUBBA_URL={config.base_url} går bara att öppna på den här datorn."
         yield SettingFault("KLUBBA_URL", sentence, example, refused=False)
-    elif given.base_url.startswith("http:"):
+    elif config.base_url.startswith("http:"):
         sentence = "KLUBBA_URL börjar med http: ingen kan logga in utan https."
         yield SettingFault("KLUBBA_URL", sentence, example)
-    alone = given.given is not None and not given.proxies  # we listen to this machine only
-    if alone and (not local or _left_out(given, "KLUBBA_URL")):
-        written = "saknas" if _left_out(given, "KLUBBA_PROXIES") else "är 0"
+    has_no_proxy = config.given is not None and not config.proxies  # we listen to this machine only
+    if has_no_proxy and (not is_local or _is_unset(config, "KLUBBA_URL")):
+        state = "saknas" if _is_unset(config, "KLUBBA_PROXIES") else "är 0"
         yield SettingFault(
             "KLUBBA_PROXIES",
-            f"KLUBBA_PROXIES {written}: alla besökare ser ut att komma från samma dator, så en som "
+            f"KLUBBA_PROXIES {state}: alla besökare ser ut att komma från samma dator, så en som "
             "skriver fel lösenord stänger ute de andra.",
             "Skriv KLUBBA_PROXIES=1 om det står en webbserver framför, och låt den skicka Host, "
             "X-Forwarded-For, X-Forwarded-Host och X-Forwarded-Proto.",
@@ -130,148 +132,158 @@ def _of_address(given: Settings) -> Iterator[SettingFault]:
         )
 
 
-def _of_development(given: Settings) -> Iterator[SettingFault]:
-    if given.unknown_kind:
+def _check_development(config: Settings) -> Iterator[SettingFault]:
+    if config.unknown_kind:
         yield SettingFault(
             "KLUBBA_ENV",
-            f"KLUBBA_ENV={given.unknown_kind} betyder ingenting: Klubba körs som ett prov, utan "
+            f"KLUBBA_ENV={config.unknown_kind} betyder ingenting: Klubba körs som ett prov, utan "
             "det skydd som skarp drift har.",
             "Skriv KLUBBA_ENV=production, eller KLUBBA_ENV=development om det är ett prov.",
         )
-    elif _left_out(given, "KLUBBA_ENV") and given.base_url.startswith("https:"):
+    elif _is_unset(config, "KLUBBA_ENV") and config.base_url.startswith("https:"):
         yield SettingFault(
             "KLUBBA_ENV",
-            f"KLUBBA_ENV saknas: {given.base_url} körs utan det skydd som skarp drift har.",
+            f"KLUBBA_ENV saknas: {config.base_url} körs utan det skydd som skarp drift har.",
             "Skriv KLUBBA_ENV=production, eller KLUBBA_ENV=development om det är ett prov.",
         )
 
 
-def _misspelt(given: Settings) -> Iterator[SettingFault]:
-    for name, meant in environment.misspelt(given.given or (), _known()).items():
-        advice = f"Menas {meant}?" if meant else "Ta bort den, eller rätta namnet."
+def _check_spelling(config: Settings) -> Iterator[SettingFault]:
+    for name, suggestion in environment.misspelt(config.given or (), _known_variables()).items():
+        advice = f"Menas {suggestion}?" if suggestion else "Ta bort den, eller rätta namnet."
         yield SettingFault(
-            name, f"{name} är ingen inställning.", advice, refused=meant in _DECISIVE
+            name, f"{name} är ingen inställning.", advice, refused=suggestion in _CRITICAL_VARIABLES
         )
 
 
 @cache
-def _known() -> frozenset[str]:
-    """Return every name that settings are read from."""
-    asked = environment.WatchedEnvironment({"SECRET_KEY": "x" * environment.LEAST_SECRET})
-    Settings.from_env(asked)
-    return frozenset(asked.asked)
+def _known_variables() -> frozenset[str]:
+    """Return the name of every environment variable that ``Settings.from_env`` reads."""
+    watched = environment.WatchedEnvironment({"SECRET_KEY": "x" * environment.LEAST_SECRET})
+    Settings.from_env(watched)
+    return frozenset(watched.asked)
 
 
 def has_association(database_url: str) -> bool | None:
-    """Say whether an association has been set up; None when the database cannot be asked."""
+    """Say whether an association has been set up; None when the database is unreachable."""
     if db.missing_file(database_url):
         return False
     try:
         with db.engine_at_start(database_url) as engine, engine.connect() as connection:
-            found = connection.execute(select(table("association", column("id")))).first()
-            return found is not None
+            row = connection.execute(select(table("association", column("id")))).first()
+            return row is not None
     except SQLAlchemyError as error:
         cause = getattr(error, "orig", None)
-        no_table = getattr(cause, "sqlstate", "") == _NO_TABLE or "no such table" in str(cause)
+        no_table = getattr(cause, "sqlstate", "") == _UNDEFINED_TABLE or "no such table" in str(
+            cause
+        )
         return False if no_table else None
 
 
 def read(env: Mapping[str, str]) -> Settings:
-    """Return the settings; a missing secret is told together with all else that is missing.
+    """Load the settings; a missing secret is reported together with all other problems.
 
     Raises:
-        SettingsError: the environment asks for something that is refused.
+        SettingsError: the environment has an invalid setting.
     """
     try:
         return Settings.from_env(env)
     except SettingsError:
         # Raises again unless it was the secret, or the folder that keeps one.
-        rest = Settings.from_env({**env, "SECRET_KEY": "x" * environment.LEAST_SECRET})
-        if not rest.production:
+        config = Settings.from_env({**env, "SECRET_KEY": "x" * environment.LEAST_SECRET})
+        if not config.production:
             raise
-        raise SettingsError(_refusal(faults(rest))) from None
+        raise SettingsError(_format_refusal(faults(config))) from None
 
 
 def begin(app: Flask) -> None:
-    """Look at the settings of a program that starts, before anybody is answered.
+    """Validate the settings before the first request is served.
 
     Raises:
-        SettingsError: the installation is new, and its settings will not do.
+        SettingsError: the installation is new, and its settings are not acceptable.
     """
-    given: Settings = app.extensions["settings"]
+    config: Settings = app.extensions["settings"]
     serving = _is_serving()
-    found = faults(given)
-    refused = [f for f in found if f.refused and (serving or _is_about_places(given, f))]
-    if not refused and not (serving and given.production):
-        _report(found if serving else ())
+    problems = faults(config)
+    refused = [
+        problem
+        for problem in problems
+        if problem.refused and (serving or _is_data_location_problem(config, problem))
+    ]
+    if not refused and not (serving and config.production):
+        _log_problems(problems if serving else ())
         return
-    set_up = has_association(given.database_url)
-    if set_up is False and refused:
-        raise SettingsError(_refusal([*refused, *(f for f in found if not f.refused)]))
-    _report(found if serving else ())
-    if set_up is False:
-        log.warning("%s", invitation(given))
+    is_set_up = has_association(config.database_url)
+    if is_set_up is False and refused:
+        raise SettingsError(
+            _format_refusal([*refused, *(problem for problem in problems if not problem.refused)])
+        )
+    _log_problems(problems if serving else ())
+    if is_set_up is False:
+        log.warning("%s", invitation(config))
 
 
 def _is_serving() -> bool:
-    """Say whether this process answers visitors, rather than does what a command asks for."""
+    """Say whether this process serves requests, as opposed to running a command."""
     command = click.get_current_context(silent=True)
     return command is None or command.info_name in {"run", "web"}
 
 
-def _is_about_places(given: Settings, fault: SettingFault) -> bool:
-    """Say whether a command in production would begin an installation where nobody chose."""
-    return given.production and fault.name in {"DATABASE_URL", "KLUBBA_FILES"}
+def _is_data_location_problem(config: Settings, problem: SettingFault) -> bool:
+    """Say whether a command in production would put data in a location that nobody chose."""
+    return config.production and problem.name in {"DATABASE_URL", "KLUBBA_FILES"}
 
 
-def _refusal(found: Iterable[SettingFault]) -> str:
-    lines = (f"  {fault.name}\n    {fault.sentence}\n    {fault.advice}" for fault in found)
+def _format_refusal(problems: Iterable[SettingFault]) -> str:
+    lines = (
+        f"  {problem.name}\n    {problem.sentence}\n    {problem.advice}" for problem in problems
+    )
     return "\n".join(("Klubba startar inte, eftersom inställningar saknas eller är fel.", *lines))
 
 
-def _report(found: Iterable[SettingFault]) -> None:
-    for fault in found:
-        log.warning("%s %s", fault.sentence, fault.advice)
+def _log_problems(problems: Iterable[SettingFault]) -> None:
+    for problem in problems:
+        log.warning("%s %s", problem.sentence, problem.advice)
 
 
 def set_up_code(secret_key: str) -> str:
-    """Return what the first person is asked for: known to whoever runs the server, to no visitor.
+    """Return the code that proves that the first user also runs the server.
 
-    It follows from the secret, so that every process knows it and nothing is stored.
+    It is derived from the secret, so every process knows it and nothing is stored.
     """
     digest = hmac.digest(secret_key.encode(), b"set-up of the association", hashlib.sha256)
-    letters = base64.b32encode(digest).decode()
-    return "-".join(letters[at : at + 4] for at in (0, 4, 8))
+    encoded = base64.b32encode(digest).decode()
+    return "-".join(encoded[start : start + 4] for start in (0, 4, 8))
 
 
 def check_set_up_code(secret_key: str, typed: str) -> None:
-    """Refuse any other code; small letters, spaces and look-alike digits are read as meant.
+    """Check the typed code, forgiving lower case, spaces and look-alike digits.
 
     Raises:
         DomainError: ``starting.wrong_code``.
     """
-    written = "".join(typed.upper().translate(_ALIKE).split())
-    if not hmac.compare_digest(written.encode(), set_up_code(secret_key).replace("-", "").encode()):
+    normalized = "".join(typed.upper().translate(_LOOK_ALIKES).split())
+    if not hmac.compare_digest(
+        normalized.encode(), set_up_code(secret_key).replace("-", "").encode()
+    ):
         raise DomainError("starting.wrong_code", field="code")
 
 
-def invitation(given: Settings) -> str:
-    """Tell whoever runs the server how the association is set up."""
-    code = set_up_code(given.secret_key)
-    return f"Här finns inget förbund ännu. Öppna {given.base_url} och skriv koden {code}."
+def invitation(config: Settings) -> str:
+    code = set_up_code(config.secret_key)
+    return f"Här finns inget förbund ännu. Öppna {config.base_url} och skriv koden {code}."
 
 
 def conditions() -> Iterator[Condition]:
-    """Say what is amiss with the settings."""
-    found = faults(settings())
-    for fault in found:
-        yield Condition(PART, HealthState.WARNING, fault.sentence, fault.advice)
-    if not found:
+    problems = faults(settings())
+    for problem in problems:
+        yield Condition(PART, HealthState.WARNING, problem.sentence, problem.advice)
+    if not problems:
         yield Condition(PART, HealthState.RIGHT, "Inget saknas bland inställningarna.")
 
 
 def init_app(app: Flask, *, from_environment: bool) -> None:
-    """Let the settings be told of, and refuse to start with those that will not do."""
+    """Register the health check, and validate settings that came from the environment."""
     errors.add_sentences(SENTENCES)
     health.conditions.subscribe(conditions)
     if from_environment:

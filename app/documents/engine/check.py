@@ -1,4 +1,4 @@
-"""The words that a template may use, and in Swedish what is wrong with one, with a suggestion."""
+"""Validate a Word template, with errors and suggestions in Swedish, and find what it omits."""
 
 import difflib
 import re
@@ -17,10 +17,10 @@ from app.documents.engine.package import Element, NotWordError, Parts, Propertie
 from app.documents.engine.vocabulary import Flag, Rows, Text, Value, Vocabulary
 
 SIGNING_MARKS = ("Justering (sign)", "Utdragsbestyrkande")
-_SINGLE = re.compile(r"\{\s*([#?^/]?\w[\w.]*)\s*\}")
+_SINGLE_BRACES = re.compile(r"\{\s*([#?^/]?\w[\w.]*)\s*\}")
 _STORY_NAMES = {"main+xml": "brödtexten", "header+xml": "sidhuvud", "footer+xml": "sidfot"}
-_PAGES = {"vanliga sidor": "", "första sidan": "first_page_", "jämna sidor": "even_page_"}
-_TRIAL = Properties("Prov", "", "", "", datetime(2000, 1, 1, tzinfo=UTC))
+_PAGE_PREFIXES = {"vanliga sidor": "", "första sidan": "first_page_", "jämna sidor": "even_page_"}
+_TRIAL_PROPERTIES = Properties("Prov", "", "", "", datetime(2000, 1, 1, tzinfo=UTC))
 
 
 def check(
@@ -32,11 +32,11 @@ def check(
     signed_footer: bool = False,
     sample: Mapping[str, Value] | None = None,
 ) -> list[str]:
-    """Everything that is wrong with a template; an empty list means that it can be used.
+    """Return every error in a template; an empty list means that it can be used.
 
-    ``required`` are paths that it has to use, ``styles`` names of styles that it has to have;
-    ``signed_footer`` asks for the marks of attestation in every footer. With ``sample`` the
-    template is filled as well, when nothing else is wrong.
+    ``required`` are field paths that it must use and ``styles`` are style names that it must have.
+    ``signed_footer`` requires the attestation marks in every footer. With ``sample``, an otherwise
+    valid template is also rendered.
     """
     try:
         parts = package.open_parts(template)
@@ -45,40 +45,45 @@ def check(
     document = Document(BytesIO(template))
     faults = [
         f"{place}, stycke {number}: {fault}"
-        for place, part in _places(parts)
+        for place, part in _label_stories(parts)
         for number, fault in package.edit_faults(package.parsed(parts.blobs[part]))
     ]
     faults += _text_faults(parts, vocabulary, required)
-    faults += _look_faults(document, parts, styles)
+    faults += _style_faults(document, parts, styles)
     faults += _page_faults(document, signed_footer=signed_footer)
     if faults or sample is None:
         return faults
-    return leftovers(render(template, sample, properties=_TRIAL, vocabulary=vocabulary).content)
+    return leftovers(
+        render(template, sample, properties=_TRIAL_PROPERTIES, vocabulary=vocabulary).content
+    )
 
 
 def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) -> Iterator[str]:
-    seen: set[str] = set()
-    for place, part in _places(parts):
+    used_paths: set[str] = set()
+    for place, part in _label_stories(parts):
         root = package.parse_story(parts.blobs[part])
         for number, paragraph in enumerate(root.iter(package.PARAGRAPH), start=1):
             package.join_split_tokens(paragraph)
-            where = f"{place}, stycke {number}"
-            yield from (f"{where}: {fault}" for fault in _paragraph_faults(paragraph, vocabulary))
-            seen.update(token.path for token in package.tokens(package.text_of(paragraph)))
+            location = f"{place}, stycke {number}"
+            yield from (
+                f"{location}: {fault}" for fault in _paragraph_faults(paragraph, vocabulary)
+            )
+            used_paths.update(token.path for token in package.tokens(package.text_of(paragraph)))
         yield from (f"{place}: {fault}" for fault in _block_faults(root))
     yield from (
         f"fältet {{{{{path}}}}} saknas i mallen men är obligatoriskt"
         for path in required
-        if path not in seen
+        if path not in used_paths
     )
 
 
-def _places(parts: Parts) -> Iterator[tuple[str, str]]:
-    """Return each story's name for people, and of its part."""
+def _label_stories(parts: Parts) -> Iterator[tuple[str, str]]:
+    """Yield the Swedish label and the part name of each story (body, header, footer, notes)."""
     counts: dict[str, int] = {}
     for part in parts.stories:
         kind = next(
-            (n for end, n in _STORY_NAMES.items() if parts.types[part].endswith(end)), "noter"
+            (label for suffix, label in _STORY_NAMES.items() if parts.types[part].endswith(suffix)),
+            "noter",
         )
         counts[kind] = counts.get(kind, 0) + 1
         numbered = kind in ("sidhuvud", "sidfot")
@@ -87,71 +92,73 @@ def _places(parts: Parts) -> Iterator[tuple[str, str]]:
 
 def _paragraph_faults(paragraph: Element, vocabulary: Vocabulary) -> Iterator[str]:
     text = package.text_of(paragraph)
-    left = package.TOKEN.sub("", text)  # braces that are left are broken tokens
-    if "{{" in left or "}}" in left:
+    remainder = package.TOKEN.sub("", text)  # braces that are left are broken tokens
+    if "{{" in remainder or "}}" in remainder:
         yield f"ofullständig klammer i ”{text.strip()[:60]}” – skriv {{{{fältnamn}}}}"
-    elif match := _SINGLE.search(left):
+    elif match := _SINGLE_BRACES.search(remainder):
         yield f"enkel klammer kring ”{match[1]}” – skriv {{{{{match[1]}}}}}"
-    found = package.tokens(text)
-    if any(token.mark for token in found) and not package.block_mark(paragraph):
+    tokens = package.tokens(text)
+    if any(token.mark for token in tokens) and not package.block_mark(paragraph):
         yield f"märket i ”{text.strip()[:60]}” ska stå ensamt i ett eget stycke"
-    yield from filter(None, (_token_fault(token, vocabulary) for token in found))
-    yield from _mixed_lists(found, vocabulary)
+    yield from filter(None, (_token_fault(token, vocabulary) for token in tokens))
+    yield from _mixed_list_faults(tokens, vocabulary)
 
 
 def _token_fault(token: Token, vocabulary: Vocabulary) -> str | None:
     entry = vocabulary.paths.get(token.path)
     if entry is None:
-        return f"okänt fält ”{token.path}”{_suggestion(token.path, vocabulary.paths)}"
+        return f"okänt fält ”{token.path}”{_suggest_name(token.path, vocabulary.paths)}"
     if token.mark or isinstance(entry, Text):
         return None
     if isinstance(entry, Flag):
         return f"”{token.path}” är ett villkor – skriv {{{{#{token.path}}}}} i ett eget stycke"
-    first = next(iter(entry.entries))
-    what = "en lista" if isinstance(entry, Rows) else "en grupp"
-    return f"”{token.path}” är {what} – skriv till exempel {{{{{token.path}.{first}}}}}"
+    first_field = next(iter(entry.entries))
+    description = "en lista" if isinstance(entry, Rows) else "en grupp"
+    return (
+        f"”{token.path}” är {description} – skriv till exempel {{{{{token.path}.{first_field}}}}}"
+    )
 
 
-def _suggestion(wrong: str, names: Iterable[str]) -> str:
-    """The nearest name, by the whole path or else by its last part."""
+def _suggest_name(unknown: str, names: Iterable[str]) -> str:
+    """Suggest the closest name, by the whole path or else by its last segment."""
     names = list(names)
-    close = difflib.get_close_matches(wrong, names, 1) or [
-        path for path in names if path.rpartition(".")[2] == wrong.rpartition(".")[2]
+    matches = difflib.get_close_matches(unknown, names, 1) or [
+        path for path in names if path.rpartition(".")[2] == unknown.rpartition(".")[2]
     ]
-    return f" – menade du ”{close[0]}”?" if close else ""
+    return f" – menade du ”{matches[0]}”?" if matches else ""
 
 
-def _mixed_lists(found: Iterable[Token], vocabulary: Vocabulary) -> Iterator[str]:
+def _mixed_list_faults(tokens: Iterable[Token], vocabulary: Vocabulary) -> Iterator[str]:
     lists = {
         max((p for p in markup.prefixes(token.path) if p in vocabulary.shape.lists), default="")
-        for token in found
+        for token in tokens
     } - {""}
-    around = {outer for path in lists for outer in markup.prefixes(path)}
-    alone = sorted(lists - around)
-    if len(alone) > 1:
-        yield f"stycket blandar fält ur flera listor ({', '.join(alone)}) – dela upp det"
+    parents = {outer for path in lists for outer in markup.prefixes(path)}
+    innermost = sorted(lists - parents)
+    if len(innermost) > 1:
+        yield f"stycket blandar fält ur flera listor ({', '.join(innermost)}) – dela upp det"
 
 
 def _block_faults(root: Element) -> Iterator[str]:
-    """Blocks without an end or a start, each container by itself."""
+    """Find unbalanced blocks; each must open and close within the same container."""
     for container in package.find(root, ".//w:p/.."):
-        opened: list[str] = []
+        open_blocks: list[str] = []
         for mark in filter(None, map(package.block_mark, container)):
             if mark.mark != "/":
-                opened.append(mark.path)
-            elif opened and opened[-1] == mark.path:
-                opened.pop()
+                open_blocks.append(mark.path)
+            elif open_blocks and open_blocks[-1] == mark.path:
+                open_blocks.pop()
             else:
                 yield f"slutmärket {{{{/{mark.path}}}}} saknar start"
-        yield from (f"blocket ”{one}” har inget slutmärke {{{{/{one}}}}}" for one in opened)
+        yield from (f"blocket ”{path}” har inget slutmärke {{{{/{path}}}}}" for path in open_blocks)
 
 
-def _look_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) -> Iterator[str]:
-    present = [style.name for style in document.styles if style.name]
+def _style_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) -> Iterator[str]:
+    style_names = [style.name for style in document.styles if style.name]
     for style in styles:
-        if style not in present:
-            close = difflib.get_close_matches(style, present, 1)
-            hint = f" – närmast finns ”{close[0]}”" if close else ""
+        if style not in style_names:
+            matches = difflib.get_close_matches(style, style_names, 1)
+            hint = f" – närmast finns ”{matches[0]}”" if matches else ""
             yield f"formatmallen ”{style}” saknas{hint}"
     language = "w:docDefaults/w:rPrDefault/w:rPr/w:lang/@w:val"
     if package.value(package.parsed(parts.first("styles+xml")), language) != package.LANGUAGE:
@@ -159,22 +166,24 @@ def _look_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) ->
 
 
 def _page_faults(document: WordDocument, *, signed_footer: bool) -> Iterator[str]:
-    even = document.settings.odd_and_even_pages_header_footer
+    has_even_pages = document.settings.odd_and_even_pages_header_footer
     for number, section in enumerate(document.sections, start=1):
-        first = section.different_first_page_header_footer
-        for kind, prefix in compress(_PAGES.items(), (True, first, even)):
-            where = f"avsnitt {number}, {kind}"
-            footer = _margin_text(document, number - 1, f"{prefix}footer")
-            header = _margin_text(document, number - 1, f"{prefix}header")
+        has_first_page = section.different_first_page_header_footer
+        for kind, prefix in compress(
+            _PAGE_PREFIXES.items(), (True, has_first_page, has_even_pages)
+        ):
+            location = f"avsnitt {number}, {kind}"
+            footer = _header_footer_text(document, number - 1, f"{prefix}footer")
+            header = _header_footer_text(document, number - 1, f"{prefix}header")
             for mark in SIGNING_MARKS if signed_footer else ():
                 if mark not in footer:
-                    yield f"sidfoten ({where}) saknar ”{mark}”"
+                    yield f"sidfoten ({location}) saknar ”{mark}”"
             for field, meaning in {"PAGE": "sidnummer", "NUMPAGES": "antal sidor"}.items():
                 if not re.search(rf"\b{field}\b", header + footer):
-                    yield f"sidhuvud och sidfot ({where}) saknar fältet {field} ({meaning})"
+                    yield f"sidhuvud och sidfot ({location}) saknar fältet {field} ({meaning})"
 
 
-def _margin_text(document: WordDocument, number: int, attribute: str) -> str:
+def _header_footer_text(document: WordDocument, number: int, attribute: str) -> str:
     """Text and field codes of a header or footer, taken from an earlier section when linked."""
     for section in reversed(list(document.sections)[: number + 1]):
         margin = getattr(section, attribute)
@@ -184,7 +193,7 @@ def _margin_text(document: WordDocument, number: int, attribute: str) -> str:
 
 
 def _all_text(root: Element) -> str:
-    """Text, a space per paragraph, and the codes of fields."""
+    """Join the text and the field codes, with a line break before each paragraph."""
     pieces: list[str] = []
     for element in root.iter(
         package.PARAGRAPH, package.TEXT, name("w:instrText"), name("w:fldSimple")
@@ -224,7 +233,7 @@ def _path_and_parents(path: str) -> list[str]:
 
 
 def leftovers(content: bytes) -> list[str]:
-    """Places in a filled document where braces of the template are still standing."""
+    """Report the parts of a rendered document that still contain template braces."""
     with zipfile.ZipFile(BytesIO(content)) as archive:
         return [
             f"klamrar står kvar i {entry} när mallen har fyllts"
@@ -234,32 +243,36 @@ def leftovers(content: bytes) -> list[str]:
 
 
 def texts_in(value: Value) -> Iterable[str]:
-    """Return every line of text in the data, and every cell of its tables, in its order."""
+    """Yield every line and table cell of the text in a context value, in order."""
     if isinstance(value, str):
-        yield from filter(None, map(_plain, value.replace("\t", "\n").split("\n")))
+        yield from filter(None, map(_collapse_spaces, value.replace("\t", "\n").split("\n")))
     elif isinstance(value, Mapping):
-        for inner in value.values():
-            yield from texts_in(inner)
+        for child in value.values():
+            yield from texts_in(child)
     elif isinstance(value, (list, tuple)):
-        for inner in value:
-            yield from texts_in(inner)
+        for child in value:
+            yield from texts_in(child)
 
 
 def left_out(texts: Iterable[str], *, of: bytes, that_stands_in: bytes) -> list[str]:
-    """Return those texts that one filled document holds and the other lacks."""
-    lacking, whole = _words(of), _words(that_stands_in)
-    return [text for text in dict.fromkeys(texts) if text in whole and text not in lacking]
+    """Return the texts that the reference document contains and the other one lacks."""
+    document_text, reference_text = _extract_text(of), _extract_text(that_stands_in)
+    return [
+        text
+        for text in dict.fromkeys(texts)
+        if text in reference_text and text not in document_text
+    ]
 
 
-def _words(document: bytes) -> str:
+def _extract_text(document: bytes) -> str:
     parts = package.open_parts(document)
     paragraphs = (
         "".join(text.text or "" for text in paragraph.iter(package.TEXT))
         for story in parts.stories
         for paragraph in package.parse_story(parts.blobs[story]).iter(package.PARAGRAPH)
     )
-    return "\n".join(map(_plain, paragraphs))
+    return "\n".join(map(_collapse_spaces, paragraphs))
 
 
-def _plain(text: str) -> str:
+def _collapse_spaces(text: str) -> str:
     return " ".join(text.split())
