@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.applications import queries
-from app.applications.domain.changing import Topic
-from app.applications.models import Application, SignUp
+from app.applications.domain.changes import Topic
+from app.applications.models import Application
 from app.association import queries as association_queries
-from app.kernel import clock, outbox, settings
-from app.kernel.words import day_words
+from app.kernel import outbox, settings
 from app.release import queries as release
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
+
 
 SUBJECT = Application.__tablename__
 """Mails are filed under the application, so that its page can show them."""
@@ -154,51 +154,3 @@ def mail(
             attachments=attachments,
         )
     return len(seen)
-
-
-_SIGN_UP = """Hej {name}
-
-{text}
-
-{link}
-
-{life}
-
-Med vänlig hälsning
-{association}
-
---
-Du får det här brevet för att någon har skrivit din adress på sidan {title}.
-Var det inte du behöver du inte göra något.
-"""
-
-
-def send_sign_up(session: Session, asked: SignUp, *, name: str, link: str, known: bool) -> None:
-    """Mail the one-time link, or where to log in; the link is nowhere else."""
-    association = association_queries.find_association(session)
-    title = asked.call.title
-    last_day = day_words(clock.day_of(asked.expires_at))
-    text = (
-        f"Du har redan en inloggning hos oss. Logga in och börja på er ansökan till {title} här:"
-        if known
-        else f"Öppna adressen nedan för att börja på er ansökan till {title}."
-    )
-    outbox.queue_mail(
-        session,
-        recipient=asked.email,
-        heading=f"Börja på er ansökan: {title}",
-        body=_SIGN_UP.format(
-            name=name,
-            text=text,
-            link=link,
-            life=(
-                "Har du glömt lösenordet väljer du Glömt lösenordet på sidan där du loggar in."
-                if known
-                else f"Länken gäller en gång, till och med den {last_day}."
-            ),
-            association=association.name if association else "Klubba",
-            title=title,
-        ),
-        subject_type=SignUp.__tablename__,
-        subject_id=asked.id,
-    )

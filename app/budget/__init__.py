@@ -2,7 +2,6 @@
 
 from flask import Flask
 
-from app.applications.queries.frame import budgeted
 from app.books.services import line_users, planned_initiatives
 from app.budget import domain, queries, routes
 from app.budget.routes import consulting, contributions, versions
@@ -10,6 +9,7 @@ from app.budget.services import adopting
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
 from app.registry.services import case_panels, decision_recorded
+from app.rulings.queries.frame import budgeted
 
 _PLACES = (
     ("Läget", "outlook", 36, ()),

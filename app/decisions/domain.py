@@ -5,10 +5,11 @@ from datetime import date, timedelta
 from typing import Any, NamedTuple
 
 from app.applications import domain
-from app.applications.domain import ApplicationOutcome, open_data
+from app.applications.domain import ApplicationOutcome
 from app.disclosure.domain import MASK, anchor, plain
 from app.kernel.money import kronor
 from app.kernel.words import capfirst
+from app.rulings.domain import open_data
 
 ASKING_LASTS = timedelta(days=3)
 """How long the link in the first letter can be used; then the address is forgotten."""

@@ -12,10 +12,9 @@ from sqlalchemy import ColumnElement, Label, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.applications import domain
-from app.applications.domain.changing import TOPIC_WORDS, Topic
+from app.applications.domain.changes import TOPIC_WORDS, Topic
 from app.applications.models import Application, Submission
 from app.applications.queries import TOPIC
-from app.applications.queries.granted import goes_on_from_marked
 from app.association.models import Body, NoticeBoard
 from app.decisions.domain import Award
 from app.decisions.models import Subscription
@@ -27,6 +26,7 @@ from app.meetings.models import Meeting
 from app.minutes.models import MinutesVersion, Paragraph
 from app.publication.models import Posting
 from app.registry.models import Case, RecordFile
+from app.rulings.queries.open_data import goes_on_from_marked
 
 
 class AwardRow(NamedTuple):

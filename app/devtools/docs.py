@@ -12,7 +12,7 @@ from typing import Any
 from flask import Flask
 
 from app import CAPABILITIES, create_app
-from app.applications.exchange import APPLICATION
+from app.casework.exchange import APPLICATION
 from app.config import ROOT, Settings
 from app.devtools.permission_matrix import as_csv
 from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows

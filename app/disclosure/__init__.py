@@ -2,12 +2,12 @@
 
 from flask import Flask
 
-from app.applications.queries.granted import masked_paragraphs
 from app.disclosure import domain, queries, routes, services
 from app.kernel import audit, errors, hooks, menu, worker
 from app.kernel.authz import PUBLIC
 from app.meetings.services import workspace_panels
 from app.registry.services import case_panels, decisions_published
+from app.rulings.queries.open_data import masked_paragraphs
 
 
 def init_app(app: Flask) -> None:

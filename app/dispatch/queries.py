@@ -20,6 +20,7 @@ from app.kernel.outbox import OutboxMessage
 from app.meetings.models import AgendaItem, Meeting
 from app.minutes.models import Dissent, Extract, MinutesVersion, Motion, Paragraph, Statement
 from app.registry.models import Case
+from app.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
 
 
 class WaitingLine(NamedTuple):
@@ -266,24 +267,24 @@ def decision_letters(session: Session, case_ids: Iterable[int]) -> list[LetterRo
         session,
         LetterRow,
         select(
-            models.RecordedDecision.case_id,
-            models.RecordedDecision.meeting_on.label("held_on"),
+            RecordedDecision.case_id,
+            RecordedDecision.meeting_on.label("held_on"),
             models.Application.id.label("application_id"),
             models.Application.organisation,
-            models.DecisionLetter.sent_at,
+            DecisionLetter.sent_at,
         )
-        .join(models.Application, models.Application.case_id == models.RecordedDecision.case_id)
+        .join(models.Application, models.Application.case_id == RecordedDecision.case_id)
         # The office may not have stated yet what the § decided about the application.
         .outerjoin(
-            models.ApplicationDecision,
-            models.ApplicationDecision.record_id == models.RecordedDecision.record_id,
+            ApplicationDecision,
+            ApplicationDecision.record_id == RecordedDecision.record_id,
         )
         .outerjoin(
-            models.DecisionLetter,
-            models.DecisionLetter.decision_id == models.ApplicationDecision.id,
+            DecisionLetter,
+            DecisionLetter.decision_id == ApplicationDecision.id,
         )
-        .where(models.RecordedDecision.case_id.in_(wanted))
-        .order_by(models.RecordedDecision.id),
+        .where(RecordedDecision.case_id.in_(wanted))
+        .order_by(RecordedDecision.id),
     )
 
 

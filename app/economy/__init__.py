@@ -2,8 +2,7 @@
 
 from flask import Flask
 
-from app.applications.queries.frame import back_already
-from app.applications.services.agreeing import agreement_signed, left_behind
+from app.agreements.services import agreement_signed, left_behind
 from app.economy import domain, notifications, queries, routes
 from app.economy.routes import accounts, paying, requesting
 from app.economy.services import adjusting
@@ -13,6 +12,7 @@ from app.kernel import errors, menu
 from app.kernel.hooks import tasks
 from app.registry.services import case_panels, decision_recorded
 from app.reminders.services import awaited
+from app.rulings.queries.frame import back_already
 
 
 def init_app(app: Flask) -> None:

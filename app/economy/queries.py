@@ -9,10 +9,12 @@ from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.accounts.models import Person, User
+from app.agreements import queries as agreement_queries
+from app.agreements.domain import AgreementState
+from app.agreements.queries import in_force
 from app.applications import queries as applications
-from app.applications.domain import AgreementState, ApplicationState
-from app.applications.models import Application, ApplicationDecision, GrantLine
-from app.applications.queries import changing, deciding
+from app.applications.domain import ApplicationState
+from app.applications.models import Application
 from app.association import queries as association
 from app.association.queries import SeatRow
 from app.documents.models import FileVersion
@@ -34,6 +36,9 @@ from app.registry.models import Record, RecordFile
 from app.reports import queries as reports
 from app.reports.domain import sheet
 from app.reports.models import ProgressReport, ReportVersion
+from app.rulings import queries as ruling_queries
+from app.rulings.models import ApplicationDecision, GrantLine
+from app.rulings.queries import IN_EFFECT
 
 
 def lock(session: Session, found: Initiative) -> None:
@@ -86,13 +91,15 @@ def account(session: Session, found: Initiative) -> Account:
 
 def _unsigned(session: Session, signed: Sequence[int]) -> list[int]:
     """Return the changes that the board has granted and that wait for their agreement."""
-    return [one.id for one in changing.under_way(session, signed) if one.awaits_agreement]
+    return [one.id for one in in_force.under_way(session, signed) if one.awaits_agreement]
 
 
 def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[int, Key]]:
     """Return what the §§ about some changes add to each line, or take from it."""
     found: Counter[tuple[int, Key]] = Counter()
-    for decision in filter(None, (deciding.latest_in_effect(session, one) for one in changes)):
+    for decision in filter(
+        None, (ruling_queries.latest_in_effect(session, one) for one in changes)
+    ):
         for line in decision.lines:
             found[decision.application_id, Key(line.text, line.year)] += line.ore
     return found
@@ -113,7 +120,9 @@ def _grants(
     session: Session, signed: Sequence[int], unsigned: Sequence[int]
 ) -> dict[tuple[int, int], int]:
     """Return what the §§ stand for: more money once it is signed (rule AGR), less at once."""
-    decided = [(one, deciding.granted_by_year(session, [one])) for one in (*signed, *unsigned)]
+    decided = [
+        (one, ruling_queries.granted_by_year(session, [one])) for one in (*signed, *unsigned)
+    ]
     return rules.standing_grants(
         (one, {year: ore for year, ore in years.items() if ore < 0 or one in signed})
         for one, years in decided
@@ -151,8 +160,8 @@ def back_already(
 
 def agreement_is_out(session: Session, found: Initiative) -> bool:
     """Say whether a new budget has been sent to be signed."""
-    changes = changing.under_way(session, followup.application_ids(found))
-    rows = (deciding.agreement(session, one.id) for one in changes if one.topic)
+    changes = in_force.under_way(session, followup.application_ids(found))
+    rows = (agreement_queries.agreement(session, one.id) for one in changes if one.topic)
     return any(one and one.state is AgreementState.OFFERED for one in rows)
 
 
@@ -193,11 +202,11 @@ def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]
     return {
         one: {
             year
-            for line in deciding.lines_of(session, one.id)
+            for line in ruling_queries.lines_of(session, one.id)
             for year, ore in line.years.items()
             if ore < 0
         }
-        for one in changing.under_way(session, followup.application_ids(found))
+        for one in in_force.under_way(session, followup.application_ids(found))
     }
 
 
@@ -515,5 +524,5 @@ def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
 def years(session: Session) -> list[int]:
     """Return this year and those with something granted or paid, the latest first."""
     days = (clock.today(), *session.scalars(select(Payment.paid_on).distinct()))
-    granted = select(GrantLine.year).join(ApplicationDecision).where(deciding.IN_EFFECT).distinct()
+    granted = select(GrantLine.year).join(ApplicationDecision).where(IN_EFFECT).distinct()
     return sorted({*session.scalars(granted), *(day.year for day in days if day)}, reverse=True)

@@ -2,12 +2,12 @@
 
 from flask import Flask
 
-from app.applications.queries.changing import initiative_in_force
-from app.applications.queries.frame import never_used
-from app.applications.services.agreeing import agreement_signed, leads_to, shown_at
+from app.agreements.queries.in_force import initiative_in_force
+from app.agreements.services import agreement_signed, leads_to, shown_at
 from app.followup import domain, queries, routes, services
 from app.kernel import errors, menu
 from app.registry.services import case_panels
+from app.rulings.queries.frame import never_used
 
 
 def init_app(app: Flask) -> None:

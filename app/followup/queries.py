@@ -9,12 +9,16 @@ from sqlalchemy import ColumnElement, Subquery, case, func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.accounts.models import Person
+from app.agreements import domain as agreement_domain
+from app.agreements.domain import GrantedLine, PlannedPayment, PlannedReport, Terms
+from app.agreements.models import Agreement, AgreementPayment, AgreementReport
+from app.agreements.queries import in_force as in_force_queries
 from app.applications import models
 from app.applications import queries as applications
-from app.applications.domain import WriterPart, agreeing
+from app.applications.domain import WriterPart
 from app.applications.domain.budget import ApplicationBudget, budget_of
-from app.applications.domain.changing import Grant, Line, Topic
-from app.applications.queries import TOPIC, changing, deciding, granted
+from app.applications.domain.changes import Grant, Line, Topic
+from app.applications.queries import TOPIC
 from app.followup.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock, db
@@ -22,6 +26,8 @@ from app.kernel.actor import Actor, Permission
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Hook
 from app.registry.models import Case
+from app.rulings import queries as ruling_queries
+from app.rulings.queries import open_data
 
 committed: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.committed")
 """Answers with öre by granted line (text, year) that no change can take away: it has been paid."""
@@ -182,7 +188,7 @@ def open_initiatives(session: Session) -> dict[int, Initiative]:
         .join(Case, Case.id == models.Application.case_id)
     ).all()
     known = {one.id: one for one in session.scalars(select(Initiative))}
-    masked = granted.unnamed(session)
+    masked = open_data.unnamed(session)
     marked = {
         row.initiative_id
         for row in rows
@@ -223,39 +229,41 @@ def application_ids(found: Initiative) -> list[int]:
 
 def granted_by_year(session: Session, found: Initiative) -> dict[int, int]:
     """Return what attested §§ have granted it in all, in öre by calendar year."""
-    return deciding.granted_by_year(session, application_ids(found))
+    return ruling_queries.granted_by_year(session, application_ids(found))
 
 
-def _counting(session: Session, found: Initiative) -> Sequence[models.Agreement]:
+def _counting(session: Session, found: Initiative) -> Sequence[Agreement]:
     """Return its signed agreements that still say something, in the order they were signed."""
     ids = [found.agreement_id, *(one.agreement_id for one in found.extensions)]
-    parts = selectinload(models.Agreement.reports), selectinload(models.Agreement.payments)
-    asked = select(models.Agreement).where(models.Agreement.id.in_(ids)).options(*parts)
+    parts = selectinload(Agreement.reports), selectinload(Agreement.payments)
+    asked = select(Agreement).where(Agreement.id.in_(ids)).options(*parts)
     rows = db.remembered(session, f"agreements {ids}", lambda: session.scalars(asked).all())
     known = {one.id: one for one in rows}
-    return agreeing.counting([known[one] for one in ids])
+    return agreement_domain.counting([known[one] for one in ids])
 
 
-def report_days(session: Session, found: Initiative) -> list[models.AgreementReport]:
+def report_days(session: Session, found: Initiative) -> list[AgreementReport]:
     """Return the reports that are to be made, by day, after all changes: the only place for it."""
-    return agreeing.report_days([(one, one.reports) for one in _counting(session, found)])
+    return agreement_domain.report_days([(one, one.reports) for one in _counting(session, found)])
 
 
-def planned_payments(session: Session, found: Initiative) -> list[models.AgreementPayment]:
+def planned_payments(session: Session, found: Initiative) -> list[AgreementPayment]:
     """Return the payments that are planned, by day, after all changes: the only place for it."""
     rows = (payment for one in _counting(session, found) for payment in one.payments)
     return sorted(rows, key=lambda one: (one.due_on, one.id))
 
 
-def granted_lines(session: Session, found: Initiative) -> tuple[agreeing.GrantedLine, ...]:
+def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...]:
     """Return what is granted by cost and year after all changes: the only place for it.
 
     It is the budget that both parties have signed; each year adds up to what §§ have granted.
     """
-    return agreeing.granted_lines(budget_of(one.budget) for one in _counting(session, found))
+    return agreement_domain.granted_lines(
+        budget_of(one.budget) for one in _counting(session, found)
+    )
 
 
-def in_force(session: Session, application_id: int) -> changing.InForce | None:
+def in_force(session: Session, application_id: int) -> in_force_queries.InForce | None:
     """Return all that a change begins from, of the initiative that an application belongs to."""
     found = initiative_of(session, application_id)
     if found is None:
@@ -263,7 +271,7 @@ def in_force(session: Session, application_id: int) -> changing.InForce | None:
     return db.remembered(session, f"in force {found.id}", lambda: _in_force(session, found))
 
 
-def _in_force(session: Session, found: Initiative) -> changing.InForce:
+def _in_force(session: Session, found: Initiative) -> in_force_queries.InForce:
     signed = _counting(session, found)
     lines = tuple(((one.text, one.year), one.ore) for one in granted_lines(session, found))
     number = owners_application(found).organisation_number
@@ -271,17 +279,17 @@ def _in_force(session: Session, found: Initiative) -> changing.InForce:
         {line: ore for answer in hook(session, found) for line, ore in answer.items() if ore}
         for hook in (committed, moved, reported, released)
     )
-    return changing.InForce(
+    return in_force_queries.InForce(
         grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
-        terms=agreeing.Terms(
+        terms=Terms(
             budget=ApplicationBudget(
                 costs=tuple(c for one in signed for c in budget_of(one.budget).costs)
             ),
             reports=tuple(
-                agreeing.PlannedReport(one.due_on, one.final) for one in report_days(session, found)
+                PlannedReport(one.due_on, one.final) for one in report_days(session, found)
             ),
             payments=tuple(
-                agreeing.PlannedPayment(p.due_on, p.ore) for p in planned_payments(session, found)
+                PlannedPayment(p.due_on, p.ore) for p in planned_payments(session, found)
             ),
             terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
             our_signatory=signed[-1].our_signatory,
@@ -305,10 +313,12 @@ def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
     moves: Counter[Line] = Counter()
     for one in found.extensions:
         if change := one.application.form.change:
-            budget = budget_of(session.get_one(models.Agreement, one.agreement_id).budget)
+            budget = budget_of(session.get_one(Agreement, one.agreement_id).budget)
             moves.update(dict(change.moved))
-            moves.update({(x.text, x.year): x.ore for x in agreeing.granted_lines([budget])})
-            moves.subtract(deciding.after_change(session, one.application, change).amounts)
+            moves.update(
+                {(x.text, x.year): x.ore for x in agreement_domain.granted_lines([budget])}
+            )
+            moves.subtract(ruling_queries.after_change(session, one.application, change).amounts)
     return moves
 
 
@@ -329,7 +339,7 @@ class GrantRow:
     """One grant of the initiative: which application, which §, which agreement."""
 
     application: models.Application
-    agreement: models.Agreement
+    agreement: Agreement
     granted_ore: int
     ends_on: date | None
 
@@ -339,11 +349,9 @@ def grants(session: Session, found: Initiative) -> list[GrantRow]:
     agreements = {
         one.id: one
         for one in session.scalars(
-            select(models.Agreement)
-            .where(models.Agreement.application_id.in_(application_ids(found)))
-            .options(
-                selectinload(models.Agreement.reports), joinedload(models.Agreement.signed_file)
-            )
+            select(Agreement)
+            .where(Agreement.application_id.in_(application_ids(found)))
+            .options(selectinload(Agreement.reports), joinedload(Agreement.signed_file))
         )
     }
     first = found.application

@@ -9,9 +9,9 @@ from flask import Blueprint, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
+from app.agreements.queries import in_force
+from app.applications import queries as application_queries
 from app.applications.domain import applicants_word
-from app.applications.queries import applications, changing
-from app.applications.queries import granted as granted_queries
 from app.followup import domain, forms, queries, services
 from app.followup.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.followup.models import Initiative
@@ -25,6 +25,7 @@ from app.kernel.money import kronor
 from app.kernel.web import BOTH, Answer, see_done
 from app.registry.domain import CasePanel, DecisionCited
 from app.registry.services import decisions_published, places_of
+from app.rulings.queries import open_data as open_data_queries
 
 if TYPE_CHECKING:
     from app.applications.models import Application
@@ -67,8 +68,8 @@ def initiative(initiative_id: int) -> Answer:
     grants = queries.grants(session, found)
     places = places_of(session, actor, {one.application.decision_cited for one in grants})
     ids = queries.application_ids(found)
-    changes = [*changing.under_way(session, ids), *changing.drafts(session, ids)]
-    opens = applications.readable(session, actor, [*ids, *(one.id for one in changes)])
+    changes = [*in_force.under_way(session, ids), *in_force.drafts(session, ids)]
+    opens = application_queries.readable(session, actor, [*ids, *(one.id for one in changes)])
     panels = [
         InitiativePanel(40, "followup/_goals.html"),
         InitiativePanel(
@@ -106,12 +107,12 @@ def public_initiative(initiative_id: int) -> Answer:
     """Show everybody what holds of an initiative; one with a confidentiality mark has no page."""
     session = db.session()
     found = queries.initiative(session, initiative_id)
-    grants = granted_queries.granted(session, among=queries.application_ids(found))
+    grants = open_data_queries.granted(session, among=queries.application_ids(found))
     if not grants or not all(one.open for one in grants):  # what is moved in is not published
         raise NotFound
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
     panels = list(filter(None, services.public_panels(session, found)))
-    if granted_queries.masked(session).isdisjoint(one.application_id for one in grants):
+    if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
         by_year = queries.granted_by_year(session, found)
         panels.insert(0, InitiativePanel(20, "followup/_money.html", {"by_year": by_year}))
     return render_template(
@@ -129,7 +130,7 @@ def public_initiative(initiative_id: int) -> Answer:
 
 def public_addresses(session: Session) -> dict[int, PanelLink]:
     """Return the public page of each initiative that has one, by the ids of its applications."""
-    every, masked = queries.open_initiatives(session), granted_queries.masked(session)
+    every, masked = queries.open_initiatives(session), open_data_queries.masked(session)
     no_sum = {one.id for application_id, one in every.items() if application_id in masked}
     return {
         application_id: PanelLink(
@@ -151,7 +152,7 @@ def _word(found: Initiative) -> str:
 def _can_be_changed(session: Session, found: Initiative, actor: Actor) -> bool:
     now = queries.in_force(session, found.application_id)
     writes = office(actor, None) or (now is not None and now.is_written_by(actor))
-    return writes and changing.obstacle(session, found.application, now) is None
+    return writes and in_force.obstacle(session, found.application, now) is None
 
 
 def _change_link(application: Application) -> PanelLink:

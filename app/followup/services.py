@@ -6,13 +6,15 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
+from app.agreements import exchange as agreement_exchange
+from app.agreements import queries as agreement_queries
+from app.agreements import services as agreement_services
+from app.agreements.domain import SignedAgreement
+from app.agreements.domain.earlier_grants import EarlierGrant
+from app.agreements.queries import in_force
 from app.applications import queries as applications
 from app.applications.domain import INHERITING, InitiativeDirection
-from app.applications.domain.agreeing import SignedAgreement
-from app.applications.domain.changing import Topic
-from app.applications.domain.moving_in import EarlierGrant
-from app.applications.queries import changing, deciding
-from app.applications.services import agreeing, moving_in
+from app.applications.domain.changes import Topic
 from app.followup import domain, queries
 from app.followup.domain import InitiativeEvent, InitiativeFacts, InitiativePanel, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
@@ -100,8 +102,8 @@ def _extend(
     if application.direction is not found.direction:
         raise DomainError("initiative.other_direction")
     session.refresh(found, with_for_update=True)  # no payment is approved meanwhile
-    agreement = deciding.agreement(session, application.id)
-    for fault in agreeing.overdrawn(session, agreement) if agreement else ():
+    agreement = agreement_queries.agreement(session, application.id)
+    for fault in agreement_services.overdrawn(session, agreement) if agreement else ():
         raise fault
     ends_on = max(filter(None, (found.ends_on, application.ends_on)))
     if application.topic:  # it says all that holds; the whole form only adds
@@ -132,7 +134,7 @@ def _extend(
 
 
 def _extended(session: Session, application: Application) -> Initiative:
-    for one in deciding.chain(session, application)[1:]:
+    for one in applications.chain(session, application)[1:]:
         found = queries.initiative_of(session, one.id)
         if found is not None:
             return found
@@ -143,7 +145,7 @@ def move_in(
     session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
 ) -> Initiative:
     """Keep an initiative that was granted before the move; ended once its final report was due."""
-    agreement = moving_in.carry(session, actor=actor, grant=grant, case_id=case_id)
+    agreement = agreement_exchange.carry(session, actor=actor, grant=grant, case_id=case_id)
     today = clock.today()
     state = InitiativeState.AGREED if today < grant.starts_on else InitiativeState.RUNNING
     made = Initiative(
@@ -176,7 +178,7 @@ def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> Non
     _note(session, actor, found.case, "moved_out", sentence)
     session.delete(found)
     session.flush()
-    moving_in.drop(session, carrier)
+    agreement_exchange.drop(session, carrier)
 
 
 def can_be_described(session: Session, found: Initiative) -> bool:
@@ -184,7 +186,7 @@ def can_be_described(session: Session, found: Initiative) -> bool:
     if not found.moved_in or found.extensions or any(reports_begun(session, found)):
         return False
     own = [found.application_id]
-    return not (changing.under_way(session, own) or changing.drafts(session, own))
+    return not (in_force.under_way(session, own) or in_force.drafts(session, own))
 
 
 def describe(
@@ -204,7 +206,7 @@ def describe(
     if not can_be_described(session, found):
         raise DomainError("initiative.described")
     found.direction, found.goals = direction, goals
-    moving_in.describe(
+    agreement_exchange.describe(
         session, actor=actor, carrier=found.application, direction=direction, goals=goals
     )
     sentence = "angav insatsens inriktning och mål"
@@ -239,7 +241,7 @@ def _step(
 
 def facts(session: Session, found: Initiative) -> InitiativeFacts:
     """Return what the machine looks at: the agreement is signed by today (rule AGR)."""
-    changes = changing.under_way(session, queries.application_ids(found))
+    changes = in_force.under_way(session, queries.application_ids(found))
     return InitiativeFacts(
         agreement_signed=found.agreement_signed_on <= clock.today(),
         starts_on=found.starts_on,

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications.queries import granted as granted_queries
 from app.association import queries as association
 from app.figures.domain.exhibits import Cell, Chapter, Row, Table, count_cell
 from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
@@ -23,6 +22,7 @@ from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.reports import queries as reports
 from app.reports.domain.results import COLUMNS
+from app.rulings.queries import open_data as open_data_queries
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -103,11 +103,11 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
 
 
 def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]:
-    grants = granted_queries.granted(session, among=followup.application_ids(found))
+    grants = open_data_queries.granted(session, among=followup.application_ids(found))
     purpose = next((one.summary for one in grants if one.open and one.summary), "")
     of_year = followup.granted_by_year(session, found).get(year, 0)
     said = f"Huvudman är {found.owner}."
-    if granted_queries.masked(session).isdisjoint(one.application_id for one in grants):
+    if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
         whole = kronor(found.granted_ore)
         said += f" Förbundet har beviljat {kronor(of_year)} för {year} och {whole} sammanlagt."
     # The very figures of the initiative's own public page: two periods could be subtracted.

@@ -46,7 +46,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "paragraf. Dessförinnan ser sökanden att ärendet bereds.",
         CHARTER,
         (E,),
-        "applications.services",
+        "rulings.services",
     ),
     Rule(
         "CHANGE",
@@ -62,7 +62,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "som är kvar om allt på dagordningen beviljas.",
         "god ekonomisk hushållning",
         (W,),
-        "applications.domain",
+        "rulings.domain",
     ),
     Rule(
         "SPLIT",
@@ -77,14 +77,14 @@ APPLICATIONS: tuple[Rule, ...] = (
         "Det som beviljas till en del är mindre än det sökta, och ingen rad något år är större.",
         "följer av ansökan",
         (E,),
-        "applications.domain",
+        "rulings.domain",
     ),
     Rule(
         "A5",
         "Ett avslag har skäl, och beslutsmeddelandet talar om hur man överklagar.",
         "förvaltningslagen 32 och 33 §§",
         (E,),
-        "applications.domain",
+        "rulings.domain",
     ),
     Rule(
         "AGR",
@@ -229,7 +229,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "Varje insats tjänar något av ändamålen i 7 § lagen om finansiell samordning.",
         "lag (2003:1210) 7 §",
         (E,),
-        "applications.domain",
+        "applying.domain",
     ),
     Rule(
         "F4/F6",
@@ -245,14 +245,14 @@ APPLICATIONS: tuple[Rule, ...] = (
         "godta färre med ett skäl.",
         "lag (2003:1210) 7 §",
         (E,),
-        "applications.domain",
+        "applying.domain",
     ),
     Rule(
         "F31",
         "Ett förbund som självt söker som ägare av ett ESF-projekt varnas.",
         "vägledning om finansiell samordning",
         (W,),
-        "applications.domain",
+        "applying.domain",
     ),
     Rule(
         "TYPE",
@@ -266,7 +266,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "Statligt stöd under de senaste tre åren anges; taket är 300 000 euro.",
         "förordning (EU) 2023/2831",
         (W,),
-        "applications.domain",
+        "applying.domain",
     ),
     Rule(
         "PREP",
@@ -275,7 +275,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "är låst. Gruppens ställningstagande är enigt, delat eller ofullständigt.",
         "god ordning",
         (E,),
-        "applications.domain",
+        "preparation.domain",
     ),
 )
 
@@ -477,7 +477,7 @@ RULES: tuple[Rule, ...] = (
         "huvudmannen. Det gäller styrelsen, beredande grupper och tjänstemän.",
         "kommunallagen 6 kap. 28 §, förvaltningslagen 16–18 §§",
         (W,),
-        "applications.domain",
+        "preparation.domain",
     ),
     Rule(
         "K14",

@@ -10,7 +10,7 @@ from sqlalchemy import Column, ColumnElement, FromClause, String, Table, and_, f
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Person, User
-from app.applications.queries.applications import named_in
+from app.casework.queries.lists import named_in
 from app.kernel.db import Base, table_of
 from app.kernel.history import AuditEntry
 from app.kernel.money import kronor

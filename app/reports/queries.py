@@ -9,10 +9,12 @@ from itertools import takewhile
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
+from app.agreements.domain import GrantedLine
+from app.agreements.models import AgreementReport
+from app.agreements.queries import in_force
 from app.applications import queries as applications
-from app.applications.domain import InitiativeDirection, WriterPart, agreeing
-from app.applications.models import AgreementReport, Collaborator
-from app.applications.queries import changing
+from app.applications.domain import InitiativeDirection, WriterPart
+from app.applications.models import Collaborator
 from app.figures import queries as figures
 from app.figures.domain import FigureCount, Measure, total
 from app.figures.domain.goals import JudgedGoal, recounted
@@ -154,14 +156,14 @@ def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str,
     return used(figures.counts(session, batches)[batches[-1]]) if batches else None
 
 
-def _lines(session: Session, found: Initiative) -> list[agreeing.GrantedLine]:
+def _lines(session: Session, found: Initiative) -> list[GrantedLine]:
     """Return what the owner may use on each line."""
     ore = Counter({(one.text, one.year): one.ore for one in followup.granted_lines(session, found)})
     for answer in followup.moved(session, found):
         ore.update(answer)
     for answer in followup.released(session, found):
         ore.subtract(answer)
-    return [agreeing.GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
+    return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
 
 
 def sheet(session: Session, own: Schedule, number: int) -> Sheet:
@@ -310,7 +312,7 @@ def situation(
         until = [
             c for one in own.sent.values() for c in counts[one.batch_id] if c.ends_on.year <= year
         ]
-        changes = changing.under_way(session, followup.application_ids(own.initiative))
+        changes = in_force.under_way(session, followup.application_ids(own.initiative))
         return InitiativeYear(
             initiative=own.initiative,
             latest=sent[-1] if sent else None,

@@ -18,6 +18,10 @@ MODULES = {
 ALSO = {"documents": {"engine", "kinds", "pdf", "stationery"}, "archive": {"schemas"}}
 PRIVATE = {"models", "forms", "routes"}
 MAY_SEE_MODELS = {"models", "queries", "exchange"}  # exchange moves whole rows as they are
+# The parts of a capability that is split may use the models, forms and routes of their base.
+SHARED_BASES = {
+    "applications": {"rulings", "preparation", "agreements", "applying", "calls", "casework"}
+}
 MANY_LINES = 600
 MANY_LINES_OF_SCRIPT = 150
 _LEFT_BEHIND = re.compile(r"(#|//|/\*|<!--).*\b(TODO|FIXME|XXX|HACK)\b")
@@ -124,7 +128,7 @@ def trespassers(root: Path = ROOT) -> list[str]:
             match module.split("."):
                 case ["app", owner, part, *_] if owner in owners and part in PRIVATE:
                     related = part == "models" and len(parts) > 1 and parts[1] in MAY_SEE_MODELS
-                    if owner != parts[0] and not related:
+                    if parts[0] not in {owner, *SHARED_BASES.get(owner, ())} and not related:
                         found.append(f"{path.relative_to(root)}:{line} imports {module}")
     return found
 

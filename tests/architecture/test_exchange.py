@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import inspect
 
-from app.applications.exchange import APPLICATION
+from app.casework.exchange import APPLICATION
 from app.kernel.db import Base
 from app.kernel.exchange import FilePart, Format, Inline, schema
 from app.minutes.exchange import MEETING

@@ -12,9 +12,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.routing import Rule
 
+from app.agreements.models import Agreement
 from app.applications.domain import ApplicationState
 from app.applications.models import (
-    Agreement,
     Application,
     ApplicationFile,
     Call,
@@ -23,9 +23,9 @@ from app.applications.models import (
     GroupMeeting,
     Opinion,
     Preparation,
-    Question,
     Submission,
 )
+from app.applying.models import Question
 from app.association.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.commissions.models import Commission
 from app.followup.models import Initiative

@@ -13,7 +13,7 @@ from app.accounts.models import Person, User
 from app.applications import queries
 from app.applications.domain import WriterPart
 from app.applications.models import Application, Collaborator
-from app.applications.services import drafting
+from app.applying.services import drafts
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel import clock
 from app.kernel.actor import Role
@@ -32,12 +32,12 @@ def two_writers(session: Session) -> None:
     make_association(session)
     writers = [_applicant(session, name) for name in ("Fatima", "Gunvor")]
     fatima = actor_of(session, writers[0])
-    full = drafting.create_draft(session, actor=fatima)
+    full = drafts.create_draft(session, actor=fatima)
     for key, content in VAGEN_VIDARE.items():
-        drafting.save_section(
+        drafts.save_section(
             session, actor=fatima, application_id=full.id, key=key, version=0, content=content
         )
-    drafting.create_draft(session, actor=fatima)
+    drafts.create_draft(session, actor=fatima)
     session.add(
         Collaborator(
             application_id=full.id,

@@ -8,8 +8,9 @@ from dataclasses import replace
 from playwright.sync_api import expect
 
 from app.accounts.queries import user_by_email
-from app.applications.domain import ApplicationState, SignedBy
-from app.applications.services import agreeing
+from app.agreements import services
+from app.agreements.domain import SignedBy
+from app.applications.domain import ApplicationState
 from app.devtools.seed_applications import answers_for
 from app.kernel.actor import Role
 from tests.browser import acts
@@ -30,12 +31,12 @@ def with_an_initiative(session):
         session, applicant=fatima.person, state=ApplicationState.DECIDED, answers=answers_for(SEED)
     )
     own = {"actor": actor_for(helena, (Role.DIRECTOR, None)), "application_id": granted.id}
-    row = agreeing.begin_agreement(session, **own)
-    terms = replace(agreeing.terms_of(row), our_signatory="Ingrid Sandahl")
-    agreeing.save_agreement(session, version=row.version_id, terms=terms, **own)
-    agreeing.offer_agreement(session, **own)
+    row = services.begin_agreement(session, **own)
+    terms = replace(services.terms_of(row), our_signatory="Ingrid Sandahl")
+    services.save_agreement(session, version=row.version_id, terms=terms, **own)
+    services.offer_agreement(session, **own)
     signed = {"signed_on": granted.decided_on, "signed_by": SignedBy.ON_PAPER}
-    agreeing.sign_agreement(session, filename="sida.pdf", content=PDF, **signed, **own)
+    services.sign_agreement(session, filename="sida.pdf", content=PDF, **signed, **own)
 
 
 def test_an_extension_with_0_kr_moves_the_days_and_no_sum(open_house, clock):

@@ -11,10 +11,10 @@ from sqlalchemy.orm import Session
 
 from app.accounts.models import User
 from app.applications.domain import ApplicationState, Stance
-from app.applications.services import preparing as services
+from app.preparation.services import rounds
 from tests.factories.applications import create_application
 from tests.factories.people import actor_for, create_world
-from tests.integration.applications.preparing_acts import answer, office, standing
+from tests.integration.preparation.preparing_acts import answer, office, standing
 
 pytestmark = pytest.mark.usefixtures("clock")
 ADDRESS = "/ansokningar/1/beredning/yttrande"
@@ -25,7 +25,7 @@ def asked(session: Session) -> None:
     """An application that the group is asked about; the region has answered."""
     world = create_world(session, logins=False)
     made = create_application(session, state=ApplicationState.REGISTERED)
-    services.assign(
+    rounds.assign(
         session,
         actor=office(world),
         application_id=made.id,

@@ -18,19 +18,16 @@ from app.applications.domain import (
     ApplicationState,
     DecisionKind,
     InitiativeDirection,
-    Stage,
     WriterPart,
 )
 from app.applications.domain.budget import budget_of
 from app.applications.domain.form import LATEST_FORM
 from app.applications.models import (
     Application,
-    ApplicationDecision,
     ApplicationPlace,
     ApplicationSection,
     AppliedYear,
     Collaborator,
-    GrantLine,
     Submission,
 )
 from app.devtools.seed_applications import VAGEN_VIDARE
@@ -38,6 +35,8 @@ from app.documents import services as documents
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.registry import services as registry
+from app.rulings.domain import Stage
+from app.rulings.models import ApplicationDecision, GrantLine
 
 _AFTER = (ApplicationState.DECIDED, ApplicationState.CLOSED)
 

@@ -9,13 +9,14 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.applications.domain import ApplicationState, DecisionKind
-from app.applications.domain.granting import Ruling
 from app.applications.models import Application
-from app.applications.queries import deciding as queries
-from app.applications.services import deciding, proposing
-from app.applications.services.deciding import Stated
 from app.meetings.models import Meeting
 from app.minutes.services.session import close_meeting, open_meeting, set_duties
+from app.preparation.services import agenda
+from app.rulings import queries
+from app.rulings.domain import Ruling
+from app.rulings.services import decisions, proposals
+from app.rulings.services.decisions import Stated
 from tests.factories import cycle
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting, send_summons
@@ -41,7 +42,7 @@ def propose(
 ) -> None:
     """Write the office's proposal."""
     row = queries.proposal(session, application.id)
-    proposing.save_proposal(
+    proposals.save_proposal(
         session,
         actor=cycle.office(world),
         application_id=application.id,
@@ -57,12 +58,12 @@ def placed(
     held = meeting or create_meeting(session, world)
     if queries.proposal(session, application.id) is None:
         propose(session, world, application)
-    proposing.put_on_agenda(
+    agenda.put_on_agenda(
         session,
         actor=cycle.office(world),
         application_id=application.id,
         meeting_id=held.id,
-        papers=proposing.application_paper(session, application),
+        papers=agenda.application_paper(session, application),
     )
     return held
 
@@ -98,7 +99,7 @@ def state(
 ) -> Stated:
     """State what the board decided."""
     row = queries.decision(session, application.id)
-    return deciding.state_decision(
+    return decisions.state_decision(
         session,
         actor=cycle.office(world),
         application_id=application.id,

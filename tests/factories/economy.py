@@ -9,10 +9,9 @@ from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
 from app.accounts.models import User
-from app.applications.domain import SignedBy
-from app.applications.domain.agreeing import PlannedPayment, PlannedReport
+from app.agreements import services
+from app.agreements.domain import PlannedPayment, PlannedReport, SignedBy
 from app.applications.domain.budget import budget_of
-from app.applications.services import agreeing
 from app.economy.domain.account import Key
 from app.followup.models import Initiative
 from app.kernel import clock
@@ -49,9 +48,9 @@ def financed(session: Session, world: World) -> tuple[Initiative, User]:
     board.decided(session, world, application=application)
     own = {"actor": cycle.office(world), "application_id": application.id}
     with clock.stopped_at(clock.now().replace(month=3, day=10)):
-        row = agreeing.begin_agreement(session, **own)
+        row = services.begin_agreement(session, **own)
         terms = replace(
-            agreeing.terms_of(row),
+            services.terms_of(row),
             budget=budget_of({"periods": ["2017"], "costs": costs}),
             reports=(PlannedReport(date(2017, 8, 15)), PlannedReport(date(2018, 3, 1), final=True)),
             payments=tuple(
@@ -60,9 +59,9 @@ def financed(session: Session, world: World) -> tuple[Initiative, User]:
             owner_signatory="Gunvor Hedlund",
             our_signatory="Maj Ek",
         )
-        agreeing.save_agreement(session, version=row.version_id, terms=terms, **own)
-        agreeing.offer_agreement(session, **own)
-        agreeing.sign_agreement(
+        services.save_agreement(session, version=row.version_id, terms=terms, **own)
+        services.offer_agreement(session, **own)
+        services.sign_agreement(
             session,
             signed_on=clock.today(),
             signed_by=SignedBy.ON_PAPER,

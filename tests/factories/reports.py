@@ -9,10 +9,10 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Person
-from app.applications.domain import AgreementState, ApplicationState, SignedBy
-from app.applications.domain.agreeing import SignedAgreement, usual_reports
+from app.agreements.domain import AgreementState, SignedAgreement, SignedBy, usual_reports
+from app.agreements.models import Agreement, AgreementReport
+from app.applications.domain import ApplicationState
 from app.applications.domain.tailoring import Rhythm
-from app.applications.models import Agreement, AgreementReport
 from app.devtools.demo.reporting import invented
 from app.followup import queries as followup
 from app.followup.models import Initiative

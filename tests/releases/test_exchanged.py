@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 from sqlalchemy import func, select
 
-from app.applications import exchange as applications
-from app.applications.exchange import APPLICATION as APPLICATION_FILE
 from app.association.models import Body, MemberOrganisation
+from app.casework import exchange as applications
+from app.casework.exchange import APPLICATION as APPLICATION_FILE
 from app.kernel.db import Base
 from app.kernel.exchange import Format, Json, schema
 from app.minutes import exchange as minutes

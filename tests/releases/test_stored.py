@@ -22,8 +22,8 @@ from sqlalchemy.orm import Session
 from werkzeug.test import TestResponse
 
 from app.accounts.models import User
-from app.applications import exchange as of_applications
 from app.association.models import Body, MemberOrganisation
+from app.casework import exchange as of_applications
 from app.economy.queries import payments, payments_missing
 from app.kernel import backup, backup_database, clock, db, schema
 from app.kernel.actor import Actor, applicant, office

@@ -1,18 +1,13 @@
-"""The kinds, words and four small machines of an application, and what is promised. Pure.
-
-Nothing here says how it will go, nor what the board has decided before its § is attested (DEC).
-"""
+"""An application's kinds, states and words, its machine, and who has access. Pure."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 
 from app.kernel.machine import Machine, Transition
-from app.kernel.words import day_words
 
 
 class ApplicationState(StrEnum):
@@ -69,31 +64,6 @@ class OpinionState(StrEnum):
     OPEN = "open"
     SENT = "sent"
     RECUSED = "recused"
-
-
-class OpinionEvent(StrEnum):
-    """What can happen to an opinion."""
-
-    SEND = "send"
-    RECUSE = "recuse"
-
-
-class AgreementState(StrEnum):
-    """An agreement is written, offered to the owner, signed, or given up."""
-
-    DRAFT = "draft"
-    OFFERED = "offered"
-    SIGNED = "signed"
-    GIVEN_UP = "given_up"
-
-
-class AgreementEvent(StrEnum):
-    """What can happen to an agreement."""
-
-    OFFER = "offer"
-    RECALL = "recall"
-    SIGN = "sign"
-    GIVE_UP = "give_up"
 
 
 class ApplicationOutcome(StrEnum):
@@ -185,27 +155,6 @@ COMPLETION_MACHINE: Machine[CompletionState, CompletionEvent, None] = Machine(
     [
         Transition(CompletionState.OPEN, CompletionEvent.ANSWER, CompletionState.ANSWERED),
         Transition(CompletionState.OPEN, CompletionEvent.WITHDRAW, CompletionState.WITHDRAWN),
-    ],
-)
-
-OPINION_MACHINE: Machine[OpinionState, OpinionEvent, None] = Machine(
-    "opinion",
-    OpinionState.OPEN,
-    [
-        Transition(OpinionState.OPEN, OpinionEvent.SEND, OpinionState.SENT),
-        Transition(OpinionState.OPEN, OpinionEvent.RECUSE, OpinionState.RECUSED),
-    ],
-)
-
-AGREEMENT_MACHINE: Machine[AgreementState, AgreementEvent, None] = Machine(
-    "agreement",
-    AgreementState.DRAFT,
-    [
-        Transition(AgreementState.DRAFT, AgreementEvent.OFFER, AgreementState.OFFERED),
-        Transition(AgreementState.OFFERED, AgreementEvent.RECALL, AgreementState.DRAFT),
-        Transition(AgreementState.OFFERED, AgreementEvent.SIGN, AgreementState.SIGNED),
-        Transition(AgreementState.DRAFT, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
-        Transition(AgreementState.OFFERED, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
     ],
 )
 
@@ -347,86 +296,6 @@ class DecisionKind(StrEnum):
     TABLE = "table"
 
 
-DECISION_WORDS = {
-    DecisionKind.GRANT: "Bevilja",
-    DecisionKind.GRANT_IN_PART: "Bevilja till en del",
-    DecisionKind.REJECT: "Avslå",
-    DecisionKind.REFER_BACK: "Återremittera",
-    DecisionKind.TABLE: "Bordlägga",
-}
-
-
-class Stage(StrEnum):
-    """The office proposes, the board decides; the two are kept apart."""
-
-    PROPOSAL = "proposal"
-    DECISION = "decision"
-
-
-class SignedBy(StrEnum):
-    """How an agreement was signed; only what is really so is said."""
-
-    ON_PAPER = "on_paper"
-    ELSEWHERE = "elsewhere"
-
-
-SIGNED_WORDS = {
-    SignedBy.ON_PAPER: "Undertecknad på papper",
-    SignedBy.ELSEWHERE: "Undertecknad i en e-underskriftstjänst",
-}
-
-
-_OWN_S = re.compile(r"(ås|äs|fors|ums)$")
-"""Endings that keep their s: Borås, Bollnäs, Degerfors, Grums."""
-
-
-def place_name(kommun: str) -> str:
-    """Return "Norsjö" for "Norsjö kommun", "Älvsbyn" for "Älvsbyns kommun"."""
-    name = re.sub(r" (kommun|stad)$", "", kommun.strip())
-    if name == kommun.strip() or not name.endswith("s") or _OWN_S.search(name):
-        return name
-    return name[:-1]
-
-
-@dataclass(frozen=True, slots=True)
-class Promise:
-    """What the meeting plan says today; what is not known is empty.
-
-    ``is_prepared`` when the group is done with it. Days before ``said_on`` are no promises.
-    """
-
-    prepared_by: str = ""
-    prepared_on: date | None = None
-    board_on: date | None = None
-    is_prepared: bool = False
-    said_on: date = date.min
-
-
-def receipt_sentences(case_number: str, promise: Promise) -> tuple[str, ...]:
-    """Return what a receipt says: that it has come in, its number, and the days that are known."""
-    said = [
-        "Vi har tagit emot er ansökan.",
-        f"Den har fått ärendenummer {case_number}.",
-    ]
-    return (*said, way) if (way := way_ahead(promise)) else tuple(said)
-
-
-def way_ahead(promise: Promise) -> str:
-    """Return "Den bereds av LSG den … och väntas tas upp av styrelsen den ….", or nothing."""
-    verb = "har beretts" if promise.is_prepared else "bereds"
-    prepared = f"{verb} av {promise.prepared_by}" if promise.prepared_by else ""
-    ahead = promise.prepared_on and promise.prepared_on >= promise.said_on
-    if prepared and promise.prepared_on and (ahead or promise.is_prepared):
-        prepared += f" den {day_words(promise.prepared_on)}"
-    board = (
-        f"väntas tas upp av styrelsen den {day_words(promise.board_on)}"
-        if promise.board_on and promise.board_on >= promise.said_on
-        else ""
-    )
-    both = " och ".join(part for part in (prepared, board) if part)
-    return f"Den {both}." if both else ""
-
-
 # From the day that it stands on an agenda, the board reads it.
 BOARD_SEES = frozenset(
     {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
@@ -484,3 +353,8 @@ WRITING = (
 )
 WRITERS_ACTS = (*WRITING, "application.commented", "application.comment_settled")
 """What those who write do among themselves: no page of others tells of it."""
+
+
+def cited(label: str, decided_on: date | None) -> str:
+    """Return "§ 5, 2025-02-14"; an earlier decision may have come without its day."""
+    return f"{label}, {decided_on}" if decided_on else label

@@ -1,58 +1,8 @@
-"""Calls and the year's frame: when one can apply, and what room is left (rule FRAME). Pure.
+"""Where a call is on a day. Pure."""
 
-All amounts are whole öre by calendar year.
-"""
-
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
-from datetime import date, timedelta
+from dataclasses import dataclass
+from datetime import date
 from enum import StrEnum
-
-SIGN_UP_LIFE = timedelta(days=7)
-SIGN_UP_WINDOW = timedelta(hours=1)
-SIGN_UPS_PER_EMAIL = 3
-SIGN_UPS_PER_ADDRESS = 10
-SIGN_UP_KEPT = timedelta(days=30)
-"""Questions that nobody went on with are removed after this."""
-
-SENTENCES = {
-    "application.call_title_missing": "Skriv vad utlysningen heter.",
-    "application.call_text_missing": "Skriv vad man kan söka medel för. Texten visas öppet.",
-    "application.call_closes_before_opening": (
-        "Sista ansökningsdagen ligger före den första. Rätta en av dem."
-    ),
-    "application.call_closed": (
-        "Utlysningen tar inte emot ansökningar nu. Se vilka andra som är öppna, "
-        "eller kontakta kansliet."
-    ),
-    "application.too_many_sign_ups": (
-        "Det har kommit många frågor om länkar härifrån. Vänta en timme och försök igen, "
-        "eller kontakta kansliet."
-    ),
-    "application.sign_up_unknown": (
-        "Länken är inte giltig. Kontrollera att hela adressen kom med, eller be om en ny länk."
-    ),
-    "application.sign_up_used": (
-        "Länken har redan använts. Logga in med lösenordet som du valde, eller be om en ny länk."
-    ),
-    "application.sign_up_expired": "Länken har gått ut. Be om en ny länk.",
-    "application.already_collaborator": "{name} arbetar redan med ansökan.",
-    "application.last_to_submit": (
-        "Någon måste kunna skicka in ansökan. Ge först en kollega den uppgiften."
-    ),
-    "application.replaced_by_same": "{name} är den som ska ersättas. Skriv in någon annan.",
-    "application.collaborator_email_missing": "Fyll i kollegans e-postadress.",
-    "application.login_closed": (
-        "Inloggningen för den här adressen är stängd. Kontakta kansliet, som kan öppna den."
-    ),
-    "frame.year": "Skriv ett år mellan 2004 och 2100.",
-    "frame.budgeted": (
-        "Ramen för {year} följer den fastställda budgeten ({decision}). Ändra den med en ny "
-        "version under Budget."
-    ),
-    "frame.negative": "Ramen kan inte vara mindre än noll.",
-    "frame.no_amount": "Skriv hur stor ramen är.",
-}
 
 
 class CallState(StrEnum):
@@ -62,14 +12,6 @@ class CallState(StrEnum):
     COMING = "coming"
     OPEN = "open"
     CLOSED = "closed"
-
-
-CALL_WORDS = {
-    CallState.DRAFT: "Utkast",
-    CallState.COMING: "Öppnar senare",
-    CallState.OPEN: "Öppen",
-    CallState.CLOSED: "Stängd",
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,110 +32,3 @@ def call_state(days: CallDays, today: date) -> CallState:
     if days.closes_on is not None and today > days.closes_on:
         return CallState.CLOSED
     return CallState.OPEN
-
-
-YEARS_SHOWN = 4  # this one and the next three
-
-
-@dataclass(frozen=True, slots=True)
-class FrameFacts:
-    """What the frame is counted from.
-
-    ``reserved`` is what pending applications that the office has reserved for apply for, those on
-    an agenda left out; ``on_agenda`` what the proposals on agendas would grant; ``here`` what the
-    application on the page would take, when it is not on an agenda itself.
-    """
-
-    frames: Mapping[int, int] = field(default_factory=dict)
-    decided: Mapping[int, int] = field(default_factory=dict)
-    reserved: Mapping[int, int] = field(default_factory=dict)
-    reserved_on_agenda: Mapping[int, int] = field(default_factory=dict)
-    on_agenda: Mapping[int, int] = field(default_factory=dict)
-    here: Mapping[int, int] = field(default_factory=dict)
-    here_reserved: Mapping[int, int] = field(default_factory=dict)
-
-
-@dataclass(frozen=True, slots=True)
-class FrameYear:
-    """One year of the frame; what needs a frame is None where the year has none."""
-
-    year: int
-    frame: int | None
-    decided: int
-    reserved: int
-    elsewhere: int  # reserved for others that are being prepared, those on agendas left out
-    on_agenda: int
-    here: int
-    room: int | None
-    if_agenda: int | None
-    if_here: int | None
-
-    @property
-    def warning(self) -> str:
-        """Return in a word what to look out for, or nothing (rule FRAME)."""
-        if self.frame is None:
-            return "Ram saknas" if self.decided or self.on_agenda or self.here else ""
-        if self.room is not None and self.room < 0:
-            return "Överskriden"
-        lowest = min(ore for ore in (self.if_agenda, self.if_here, 0) if ore is not None)
-        return "Räcker inte" if lowest < 0 else ""
-
-
-def frame_years(facts: FrameFacts, *, first: int, years: Iterable[int] = ()) -> list[FrameYear]:
-    """Return this year and the next three, and the further years that money is asked for in.
-
-    room = frame − decided − reserved for pending; ``if_agenda`` what is left when all on the
-    agenda is granted; ``if_here`` when the application on the page is granted too (rule FRAME).
-    """
-    shown = {first + step for step in range(YEARS_SHOWN)} | set(years)
-    return [_year(facts, year) for year in sorted(shown)]
-
-
-def _year(facts: FrameFacts, year: int) -> FrameYear:
-    frame = facts.frames.get(year)
-    decided, on_agenda = facts.decided.get(year, 0), facts.on_agenda.get(year, 0)
-    waiting = facts.reserved.get(year, 0)
-    reserved = waiting + facts.reserved_on_agenda.get(year, 0)
-    here = facts.here.get(year, 0)
-    elsewhere = waiting - facts.here_reserved.get(year, 0)
-    room = if_agenda = if_here = None
-    if frame is not None:
-        room = frame - decided - reserved
-        # What is granted is no longer reserved: each amount is counted once.
-        if_agenda = frame - decided - waiting - on_agenda
-        if_here = frame - decided - elsewhere - on_agenda - here
-    return FrameYear(
-        year, frame, decided, reserved, elsewhere, on_agenda, here, room, if_agenda, if_here
-    )
-
-
-@dataclass(frozen=True, slots=True)
-class YearWith:
-    """One year of the frame before an application and with it; they differ by what it takes.
-
-    What is decided, reserved or on an agenda for others is counted off in both.
-    """
-
-    year: int
-    frame: int | None
-    before: int | None
-    after: int | None
-    warning: str
-
-
-def with_and_without(
-    found: Iterable[FrameYear], *, takes: Mapping[int, int], counted: Mapping[int, int]
-) -> list[YearWith]:
-    """Return the years with what an application ``takes`` (rule FRAME).
-
-    ``counted`` is what of it stands in ``if_here`` already.
-    """
-    return [_with(one, takes.get(one.year, 0), counted.get(one.year, 0)) for one in found]
-
-
-def _with(one: FrameYear, takes: int, counted: int) -> YearWith:
-    if one.if_here is None:
-        return YearWith(one.year, one.frame, None, None, one.warning)
-    before = one.if_here + counted
-    warning = "Överskriden" if before < 0 else "Räcker inte" if before < takes else ""
-    return YearWith(one.year, one.frame, before, before - takes, warning)

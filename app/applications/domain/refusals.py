@@ -7,6 +7,15 @@ from typing import Literal
 from app.kernel.errors import DomainError
 
 SENTENCES = {
+    "application.already_collaborator": "{name} arbetar redan med ansökan.",
+    "application.last_to_submit": (
+        "Någon måste kunna skicka in ansökan. Ge först en kollega den uppgiften."
+    ),
+    "application.replaced_by_same": "{name} är den som ska ersättas. Skriv in någon annan.",
+    "application.collaborator_email_missing": "Fyll i kollegans e-postadress.",
+    "application.login_closed": (
+        "Inloggningen för den här adressen är stängd. Kontakta kansliet, som kan öppna den."
+    ),
     "application.incomplete": (
         "Ansökan är inte komplett. Kontrollsidan visar vad som fattas i varje del."
     ),
@@ -163,3 +172,7 @@ def error(section: str, field: str, code: str, text: str) -> Lack:
 def warning(section: str, field: str, code: str, text: str) -> Lack:
     """Return something that is only pointed out."""
     return Lack(section, field, code, text, "warning")
+
+
+KIND_CODE = "kind.nothing_to_go_on_from"
+"""The code of the lack that is shown beside the choice itself: nothing is left to fill in."""

@@ -11,7 +11,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Any
 
-from app.applications.domain import InitiativeDirection, changing
+from app.applications.domain import InitiativeDirection, changes
 from app.applications.domain import form as whole
 from app.applications.domain.form import Content, Field, Section, Sort
 
@@ -94,7 +94,7 @@ class TailoredForm:
     terms: str = ""
     reports: Rhythm = Rhythm.HALF_YEAR
     has_participants: bool = True  # follows from the answers (``as_answered``), and is never kept
-    change: changing.Change | None = None  # then only what changes is asked
+    change: changes.Change | None = None  # then only what changes is asked
 
     def ask(self, page: str, name: str) -> Ask | None:
         """Return what the association has said of a question, None when it is as it was."""
@@ -128,7 +128,7 @@ def every_section(version: int) -> tuple[Section, ...]:
 def sections(form: TailoredForm) -> tuple[Section, ...]:
     """Return the pages of a form, in order."""
     if form.change:
-        return changing.pages(form.change, whole.FORMS[form.version])
+        return changes.pages(form.change, whole.FORMS[form.version])
     pages = (_page(form, one) for one in every_section(form.version))
     asked = (page for page in pages if page.fields and page.key not in form.left_out)
     return tuple(asked if form.has_participants else map(_without_participants, asked))
@@ -258,7 +258,7 @@ def stored(form: TailoredForm) -> dict[str, Any] | None:
         "categories": list(form.categories),
         "terms": form.terms,
         "reports": str(form.reports),
-        **({"change": changing.stored(form.change)} if form.change else {}),
+        **({"change": changes.stored(form.change)} if form.change else {}),
     }
 
 
@@ -284,7 +284,7 @@ def read(version: int, kept: Mapping[str, Any] | None) -> TailoredForm:
             tuple(kept["categories"]),
             kept["terms"],
             Rhythm(kept["reports"]),
-            change=changing.read(kept["change"]) if "change" in kept else None,
+            change=changes.read(kept["change"]) if "change" in kept else None,
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise ValueError(kept) from error
@@ -294,3 +294,11 @@ def _question(kept: Mapping[str, Any]) -> OwnQuestion:
     return OwnQuestion(
         kept["label"], Sort(kept["sort"]), kept["required"], kept["help"], tuple(kept["choices"])
     )
+
+
+START_WORDS = {
+    Start.WHOLE: "Hela formuläret",
+    Start.SHORT: "Kort formulär",
+    Start.IDEA: "Idé",
+    Start.FILE: "Filen är ansökan",
+}

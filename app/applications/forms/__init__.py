@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.applications.domain import WriterPart
 from app.applications.models import Application
 from app.applications.notifications import letter_place
-from app.applications.services import collaborating, explain
+from app.applications.services import Colleague, explain
 from app.kernel.authz import acting
 from app.kernel.errors import DomainError
 from app.kernel.forms import EmailAddress, Form, Text
@@ -35,7 +35,7 @@ class NamedForm(Form):
     def given(self) -> dict[str, Any]:
         """Return the person as a ``colleague``."""
         part = WriterPart(self["part"].data) if "part" in self else WriterPart.SUBMIT
-        return {"colleague": collaborating.Colleague(*self.who, part)}
+        return {"colleague": Colleague(*self.who, part)}
 
     @property
     def mailed(self) -> str:

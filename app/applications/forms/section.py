@@ -14,9 +14,10 @@ from wtforms import FieldList, FormField, RadioField, SelectField, StringField, 
 from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 
-from app.applications.domain import checking, differences, refusals, tailoring
-from app.applications.domain.answering import YES_NO_WORDS, numbers_in, read_answers
+from app.applications.domain import merging, refusals, tailoring
+from app.applications.domain.answers import YES_NO_WORDS, numbers_in, read_answers
 from app.applications.domain.form import Answers, Field, Section, Sort
+from app.applications.domain.refusals import KIND_CODE
 from app.kernel import db, partly, reading
 from app.kernel.forms import LONG_TEXT, Day, Form, LongText, Money, Text, Ticks, Version, Whole
 
@@ -102,7 +103,7 @@ _MANY = 6  # choices; more are a list, fewer stand in sight
 
 def packed(answers: Answers) -> str:
     """Return the fingerprints of answers as the page carries them."""
-    return json.dumps(differences.fingerprints(answers), sort_keys=True)
+    return json.dumps(merging.fingerprints(answers), sort_keys=True)
 
 
 class RowForm(PlainForm):
@@ -171,7 +172,7 @@ class SectionForm(Form):
     def point_out(self, lacks: Sequence[refusals.Lack]) -> None:
         """Put what cannot stand, rather than is missing, beside the field where it was chosen."""
         for lack in lacks:
-            if lack.code == checking.KIND_CODE:
+            if lack.code == KIND_CODE:
                 self[lack.field].errors = [lack.text]
 
     def show(self, faults: Sequence[refusals.Fault]) -> None:

@@ -3,13 +3,22 @@
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from sqlalchemy import Select, select
+from sqlalchemy import ColumnElement, and_, false, or_, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.applications import models
-from app.applications.domain import Access, ApplicationState, CompletionState, WriterPart
+from app.applications import domain, models
+from app.applications.domain import (
+    Access,
+    ApplicationKind,
+    CompletionState,
+    WriterPart,
+    changes,
+    form,
+)
+from app.applications.domain.differences import FieldChange, asked_otherwise
 from app.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.kernel import db
+from app.kernel.actor import Actor, applicant, auditor, board, office
 from app.kernel.history import AuditEntry
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
@@ -20,17 +29,6 @@ def application(session: Session, application_id: int) -> Application:
     """Return the application with its case; raises NotFound."""
     with_case = [joinedload(Application.case)]
     return db.required(session.get(Application, application_id, options=with_case))
-
-
-def cases_of(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
-    """Return some applications' ids, each with its case's."""
-    asked = select(Application.id, Application.case_id).where(Application.id.in_(list(ids)))
-    return [(one, case_id) for one, case_id in session.execute(asked.order_by(Application.id))]
-
-
-def cases_to_register() -> Select[int | None]:
-    """Ask for the cases of applications that have come in and are not registered yet."""
-    return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
 
 
 def application_of_case(session: Session, case_id: int) -> Application | None:
@@ -118,12 +116,6 @@ def submissions(session: Session, application_id: int) -> Sequence[Submission]:
     ).all()
 
 
-def submission(session: Session, application_id: int, number: int) -> Submission:
-    """Return one sending; raises NotFound."""
-    asked = select(Submission).filter_by(application_id=application_id, number=number)
-    return db.required(session.scalar(asked))
-
-
 def counting_answers(session: Session, application_id: int) -> dict[str, Any]:
     """Return the answers that count, by section key: what was sent last, or those of a draft.
 
@@ -141,14 +133,6 @@ def completion_requests(
     asked = select(models.CompletionRequest).filter_by(application_id=application_id, **only)
     asked = asked.options(joinedload(models.CompletionRequest.points))
     return list(session.scalars(asked.order_by(models.CompletionRequest.number.desc())).unique())
-
-
-def completion_request(
-    session: Session, application_id: int, number: int
-) -> models.CompletionRequest:
-    """Return one request; raises NotFound."""
-    found = completion_requests(session, application_id, number=number)
-    return db.required(next(iter(found), None))
 
 
 def open_request(session: Session, application_id: int) -> models.CompletionRequest | None:
@@ -191,7 +175,70 @@ def counting_files(session: Session, access: Access) -> list[ApplicationFile]:
     return files_sent(session, sent[0]) if sent else attached_files(session, access.application_id)
 
 
-def attachment(session: Session, application_id: int, file_id: int) -> ApplicationFile:
-    """Return one attachment that has not been taken off this application; raises NotFound."""
-    found = (one for one in attached_files(session, application_id) if one.id == file_id)
-    return db.required(next(found, None))
+def visible(actor: Actor) -> ColumnElement[bool]:
+    """Hold for the applications that READ_APPLICATION lets somebody read."""
+    registered = and_(
+        Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None)
+    )
+    ways: list[ColumnElement[bool]] = [false()]
+    if office(actor, None):
+        ways += [registered, Application.on_paper.is_(True)]
+    if auditor(actor, None):
+        ways.append(registered)
+    if board(actor, None):
+        ways.append(Application.state.in_(domain.BOARD_SEES))
+    if bodies := [body_id for _, body_id in actor.seats if body_id is not None]:
+        assigned = select(models.Preparation.application_id).where(
+            models.Preparation.body_id.in_(bodies)
+        )
+        ways.append(
+            and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned))
+        )
+    if applicant(actor, None):
+        own = models.Collaborator.person_id == actor.person_id
+        ways.append(Application.id.in_(select(models.Collaborator.application_id).where(own)))
+    return and_(~Application.moved_in, or_(*ways))
+
+
+def readable(session: Session, actor: Actor, application_ids: Collection[int]) -> set[int]:
+    """Return which of some applications somebody may open."""
+    asked = select(Application.id).where(Application.id.in_(application_ids), visible(actor))
+    return set(session.scalars(asked))
+
+
+def case_id_of(application: Application) -> int:
+    """Return the id of the application's case; raises NotFound before it has one."""
+    return db.required(application.case_id)
+
+
+def chain(session: Session, application: Application) -> list[Application]:
+    """Return the application and those that it goes on from, itself first."""
+    found = [application]
+    while found[-1].extends_id is not None:
+        found.append(session.get_one(Application, found[-1].extends_id))
+    return found
+
+
+def inherited(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
+    """Return the answers that go on from a granted application, with the time that it was given."""
+    found = answers(session, earlier.id)
+    if earlier.topic:
+        days = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
+        found["initiative"] = found["initiative"] | days
+    return {
+        key: one
+        for key, one in found.items()
+        if key not in {form.BUDGET, changes.CHANGE, changes.AMOUNTS}
+    }
+
+
+def asked_changes(session: Session, application: Application) -> tuple[FieldChange, ...]:
+    """Return what an extension or a change would change in what it goes on from."""
+    if application.extends is None or application.topic:
+        return ()
+    before = inherited(session, application.extends)
+    now = answers(session, application.id)
+    if application.kind is ApplicationKind.EXTENSION:  # its time begins where the earlier one ends
+        starts_on = now.get("initiative", {}).get("starts_on")
+        before["initiative"] = {**before.get("initiative", {}), "starts_on": starts_on}
+    return asked_otherwise(application.form, before, now)

@@ -9,8 +9,6 @@ from sqlalchemy import Integer, case, cast, extract, func, null, select, union, 
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.domain import hash_token
-from app.applications.models import ApplicationDecision, GrantLine
-from app.applications.queries.deciding import IN_EFFECT
 from app.association import queries as association
 from app.association.models import MemberOrganisation
 from app.books import queries as books
@@ -27,6 +25,8 @@ from app.kernel.errors import NotFound
 from app.kernel.money import summed
 from app.registry.domain import MeetingAhead
 from app.registry.services import meetings_ahead
+from app.rulings.models import ApplicationDecision, GrantLine
+from app.rulings.queries import IN_EFFECT
 
 R = TypeVar("R")
 

@@ -8,8 +8,7 @@ from typing import Any, Self
 from sqlalchemy import BigInteger, Label, cast, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from app.applications.models import Application, GrantLine
-from app.applications.queries import frame as frame_queries
+from app.applications.models import Application
 from app.books import queries as books
 from app.books.domain.lines import RESULTS, BookLine, StatementSection
 from app.books.domain.outcome import BookOutcome
@@ -28,6 +27,8 @@ from app.followup import queries as followup
 from app.followup.models import Initiative
 from app.kernel import clock, db
 from app.reports.models import ProgressReport, ReportVersion
+from app.rulings.models import GrantLine
+from app.rulings.queries import frame as frame_queries
 
 _Posts = Iterator[tuple[int, OutlookPost]]  # each with its year
 _INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not under way

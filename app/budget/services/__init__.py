@@ -7,7 +7,6 @@ from collections.abc import Collection
 
 from sqlalchemy.orm import Session
 
-from app.applications.queries import frame as frame_queries
 from app.books import queries as books
 from app.books.domain.lines import INDIVIDUAL
 from app.books.domain.outcome import whole_kronor
@@ -24,6 +23,7 @@ from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 from app.kernel.words import listed
 from app.registry import services as registry
+from app.rulings.queries import frame as frame_queries
 
 _note = history.Noting("budget")
 

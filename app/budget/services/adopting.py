@@ -4,9 +4,6 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain.granting import same_words
-from app.applications.queries import frame as frame_queries
-from app.applications.services import calls
 from app.budget import documents, queries
 from app.budget.domain import consulting
 from app.budget.domain.plan import BudgetPlan, BudgetState
@@ -22,6 +19,9 @@ from app.planning import services as planning
 from app.planning.domain import DutyKind
 from app.registry import services as registry
 from app.registry.domain import AgendaMatter, DecisionRecorded, MatterPaper
+from app.rulings.domain import same_words
+from app.rulings.queries import frame as frame_queries
+from app.rulings.services import frame
 
 
 def _open_plan(session: Session, row: Budget) -> BudgetPlan:
@@ -214,9 +214,9 @@ def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -
         what = "Budget" if plan.year == year else "Plan i budget"
         ore, source = plan.frame(year), f"{what} {plan.year}, {plan.reference}, {plan.decided_on}"
         version = had.version_id if had else 0
-        calls.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
+        frame.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
     elif had and had.source.startswith((f"Budget {changed},", f"Plan i budget {changed},")):
-        calls.remove_frame(session, actor=actor, found=had)
+        frame.remove_frame(session, actor=actor, found=had)
 
 
 def freeze(session: Session, *, actor: Actor | None, year: int) -> int | None:

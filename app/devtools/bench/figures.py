@@ -8,7 +8,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain.moving_in import EarlierGrant
+from app.agreements.domain.earlier_grants import EarlierGrant
 from app.budget import queries as budgets
 from app.budget import services
 from app.budget.domain.plan import BudgetItem

@@ -25,6 +25,8 @@ from app.minutes.models import DecisionClause, MinutesVersion, Paragraph
 from app.publication.models import Posting
 from app.registry.domain import CaseState, RecordDirection
 from app.registry.models import Case, Record
+from app.rulings.domain import Stage
+from app.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 
 MEETINGS, PARAGRAPHS, CASES, RECORDS, ENTRIES = 6, 20, 120, 1000, 3000
 _SHA = "0" * 64
@@ -205,7 +207,7 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
         )
         if not pending:
             yield _row(
-                models.RecordedDecision,
+                RecordedDecision,
                 case_id=case_id,
                 record_id=record_id,
                 round=1,
@@ -249,11 +251,11 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
         yield _row(models.ApplicationPlace, application_id=key, municipality=_PLACES[n % 2])
         if not pending:
             yield _row(
-                models.ApplicationDecision,
+                ApplicationDecision,
                 id=key,
                 application_id=key,
                 round=1,
-                stage=domain.Stage.DECISION,
+                stage=Stage.DECISION,
                 kind=domain.DecisionKind.GRANT if granted else domain.DecisionKind.REJECT,
                 reasons="" if granted else "Ramen räcker inte.",
                 record_id=record_id,
@@ -262,4 +264,4 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
                 version_id=1,
             )
             if granted:
-                yield _row(models.GrantLine, decision_id=key, year=start.year, position=0, ore=_ORE)
+                yield _row(GrantLine, decision_id=key, year=start.year, position=0, ore=_ORE)

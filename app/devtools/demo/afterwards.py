@@ -7,7 +7,6 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.applications.services import lettering
 from app.correction import services as correction
 from app.correction.domain import WantedCorrection
 from app.devtools import seed_people
@@ -27,6 +26,7 @@ from app.minutes import queries as minutes
 from app.minutes.models import Paragraph
 from app.minutes.services import freezing
 from app.review import services as review
+from app.rulings.services import letters
 
 _S = MeetingState
 _PUBLISHED_AFTER = timedelta(days=2)  # days from the last signature
@@ -204,5 +204,5 @@ def _attest_immediately(player: Player) -> None:
             player.sign(version, signer.person_id)
     with at(meeting.held_on + timedelta(days=1)):
         player.post(meeting, paragraph.id)
-        lettering.send_letter(**player.cast.about(player.desk.made["vaxtplats"]))
+        letters.send_letter(**player.cast.about(player.desk.made["vaxtplats"]))
         player.mail_has_left()

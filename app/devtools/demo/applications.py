@@ -5,26 +5,15 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
 
-from app.applications.domain import ApplicationOutcome, DecisionKind, SignedBy, Stance, WriterPart
-from app.applications.domain.granting import Cell, Ruling, in_full
-from app.applications.domain.preparing import Ground
+from app.agreements import services as agreement_services
+from app.agreements.domain import SignedBy
+from app.applications.domain import ApplicationOutcome, DecisionKind, Stance, WriterPart
 from app.applications.models import Application, Preparation
-from app.applications.queries import deciding as rulings
-from app.applications.queries import preparing as rounds
-from app.applications.services import (
-    agreeing,
-    calls,
-    collaborating,
-    completing,
-    deciding,
-    drafting,
-    handling,
-    lettering,
-    opinions,
-    preparing,
-    proposing,
-    submitting,
-)
+from app.applications.services import Colleague
+from app.applying.services import collaborators, completions, drafts, submissions
+from app.calls import services as call_services
+from app.calls.services import CallFacts
+from app.casework.services import intake
 from app.devtools.demo import OnApplication, at
 from app.devtools.demo.people import Cast, acting
 from app.devtools.demo.plans import Plan, plans
@@ -36,7 +25,14 @@ from app.kernel import clock, db
 from app.kernel.actor import Actor, Role
 from app.kernel.settings import settings
 from app.meetings.models import Meeting
+from app.preparation import queries as rounds
+from app.preparation.domain import Ground
+from app.preparation.services import agenda, briefs, opinions
+from app.preparation.services import rounds as round_services
 from app.registry.domain import MatterPaper
+from app.rulings import queries as rulings
+from app.rulings.domain import Cell, Ruling, in_full
+from app.rulings.services import decisions, frame, letters, proposals
 
 # Days after the submission; the proposal is ready before the agenda is written.
 _REGISTERED, _ASSIGNED, _OPINIONS, _GROUP_MEETS, _READY, _PROPOSED = 1, 5, 12, 20, 22, 30
@@ -62,7 +58,7 @@ class Desk:
     def frames_and_calls(self) -> None:
         """Set the years' frames, and open a call."""
         for year in [2017, *range(self.today.year, self.today.year + 4)]:
-            calls.set_frame(
+            frame.set_frame(
                 **self.cast.office,
                 year=year,
                 ore=_FRAME * 100,
@@ -72,7 +68,7 @@ class Desk:
             (f"Medel för insatser {self.today.year + 1}", -40, 35),
             (f"Medel för insatser {self.today.year}", -300, -240),
         ):
-            facts = calls.CallFacts(
+            facts = CallFacts(
                 title=title,
                 text="Parterna och andra som arbetar för förbundets målgrupp kan söka pengar "
                 "till insatser som ger samordnat stöd till arbete, studier och hälsa.",
@@ -82,8 +78,8 @@ class Desk:
                 closes_on=self.today + timedelta(days=closes),
                 open_to_all=True,
             )
-            call = calls.create_call(**self.cast.office, facts=facts)
-            calls.publish_call(**self.cast.office, call_id=call.id)
+            call = call_services.create_call(**self.cast.office, facts=facts)
+            call_services.publish_call(**self.cast.office, call_id=call.id)
 
     def pending(self) -> None:
         """Play what is not on any agenda yet: asked to complete, in a group, just in, a draft."""
@@ -100,7 +96,7 @@ class Desk:
         if plan.asked:
             due_on = self.today + timedelta(days=5)
             with at(came + timedelta(days=2)):
-                completing.request(**self.cast.about(made), points=list(plan.asked), due_on=due_on)
+                completions.request(**self.cast.about(made), points=list(plan.asked), due_on=due_on)
         elif came + timedelta(days=_REGISTERED) <= self.today:
             self._go_on(made, plan, came)
         return made
@@ -110,13 +106,13 @@ class Desk:
         made = self._hand_in(VAGEN_VIDARE, VAGEN_VIDARE_CAME)
         self.made["vagen"] = made
         with at(VAGEN_VIDARE_CAME + timedelta(days=3)):
-            handling.register(**self.cast.about(made))
+            intake.register(**self.cast.about(made))
         round_ = self.assign(made, "lsg", VAGEN_VIDARE_CAME + timedelta(days=6), VAGEN_VIDARE_MET)
         people = ("lena", "mikael", "cecilia", "hakan", "maj")
         self.opinions(round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_MET)
         self.position(made, Stance.GRANT, VAGEN_VIDARE_MET, people)
         with at(VAGEN_VIDARE_MET):
-            preparing.close(**self.cast.about(made))
+            round_services.close(**self.cast.about(made))
         self.propose(made, VAGEN_VIDARE_MET, DecisionKind.GRANT)
         return made
 
@@ -126,8 +122,8 @@ class Desk:
         with at(came - timedelta(days=2)):
             made = self._write(answers, actor, on_paper=on_paper)
         with at(came):
-            scan = submitting.Scan("ansokan.pdf", one_page_pdf("Ansökan")) if on_paper else None
-            submitting.submit(
+            scan = submissions.Scan("ansokan.pdf", one_page_pdf("Ansökan")) if on_paper else None
+            submissions.submit(
                 self.session,
                 actor=actor,
                 application_id=made.id,
@@ -137,10 +133,10 @@ class Desk:
         return made
 
     def _write(self, answers: Answers, actor: Actor, *, on_paper: bool = False) -> Application:
-        made = drafting.create_draft(self.session, actor=actor, on_paper=on_paper)
+        made = drafts.create_draft(self.session, actor=actor, on_paper=on_paper)
         which = OnApplication(session=self.session, actor=actor, application_id=made.id)
         for key, content in answers.items():
-            drafting.save_section(**which, key=key, version=0, content=content)
+            drafts.save_section(**which, key=key, version=0, content=content)
         return made
 
     def _draft(self) -> None:
@@ -150,11 +146,11 @@ class Desk:
         kept = {key: answers[key] for key in ("organisation", "contacts", "initiative", "need")}
         made = self._write(kept, self.applicant)
         person, base = self.cast.people["mikael"], settings().base_url
-        collaborating.add_collaborator(
+        collaborators.add_collaborator(
             self.session,
             actor=self.applicant,
             application_id=made.id,
-            colleague=collaborating.Colleague(
+            colleague=Colleague(
                 person.given_name, person.family_name, person.email, WriterPart.WRITE
             ),
             link_of=lambda token: f"{base}/inbjudan/{token}",
@@ -163,9 +159,9 @@ class Desk:
 
     def _go_on(self, made: Application, plan: Plan, came: date) -> None:
         with at(came + timedelta(days=_REGISTERED)):
-            handling.register(**self.cast.about(made))
+            intake.register(**self.cast.about(made))
         if plan.reserved:
-            handling.set_reserved(**self.cast.about(made), reserved=True)
+            intake.set_reserved(**self.cast.about(made), reserved=True)
         if not plan.group:
             return
         meets = came + timedelta(days=_GROUP_MEETS)
@@ -179,7 +175,7 @@ class Desk:
             present = [key for key, _ in plan.stances]
             self.position(made, plan.position, meets, present, share=plan.share)
             with at(came + timedelta(days=_READY)):
-                preparing.close(**self.cast.about(made))
+                round_services.close(**self.cast.about(made))
         if plan.proposal is not None:
             day = came + timedelta(days=_PROPOSED)
             self.propose(made, day, plan.proposal, share=plan.share, reasons=plan.reasons)
@@ -187,8 +183,8 @@ class Desk:
     def place(self, key: str, meeting: Meeting) -> None:
         """Put a prepared application on the agenda of a meeting, with its papers."""
         made, plan = self.made.get(key) or self.prepare(key), self.plans.get(key)
-        brief = lettering.make_brief(**self.cast.about(made))
-        proposing.put_on_agenda(
+        brief = briefs.make_brief(**self.cast.about(made))
+        agenda.put_on_agenda(
             **self.cast.about(made),
             meeting_id=meeting.id,
             background=plan.seed.summary if plan else VAGEN_VIDARE["initiative"]["summary"],
@@ -200,7 +196,7 @@ class Desk:
         """Write what the board decided about an application."""
         made, plan = self.made[key], self.plans.get(key)
         kind = db.required(plan.decision) if plan else DecisionKind.GRANT
-        deciding.state_decision(
+        decisions.state_decision(
             **self.cast.about(made),
             version=0,
             wanted=Ruling(
@@ -214,14 +210,14 @@ class Desk:
         """Send the letter, and agree about what was granted; the initiative begins on its day."""
         made = self.made[key]
         with at(day):
-            lettering.send_letter(**self.cast.about(made))
+            letters.send_letter(**self.cast.about(made))
             if made.outcome is ApplicationOutcome.REJECTED:
                 return
             self._agree(made)
-            agreeing.offer_agreement(**self.cast.about(made))
+            agreement_services.offer_agreement(**self.cast.about(made))
         signed = day + timedelta(days=10)
         with at(signed):
-            agreeing.sign_agreement(
+            agreement_services.sign_agreement(
                 **self.cast.about(made),
                 signed_on=signed,
                 signed_by=SignedBy.ON_PAPER,
@@ -231,13 +227,15 @@ class Desk:
         self._run(made)
 
     def _agree(self, made: Application) -> None:
-        row = agreeing.begin_agreement(**self.cast.about(made))
+        row = agreement_services.begin_agreement(**self.cast.about(made))
         terms = replace(
-            agreeing.terms_of(row),
+            agreement_services.terms_of(row),
             our_signatory=f"{self.cast.people['ingrid'].name}, ordförande",
             owner_signatory="Birger Norlander, förvaltningschef",
         )
-        agreeing.save_agreement(**self.cast.about(made), version=row.version_id, terms=terms)
+        agreement_services.save_agreement(
+            **self.cast.about(made), version=row.version_id, terms=terms
+        )
 
     def _run(self, made: Application) -> None:
         found = initiatives.initiative_of(self.session, made.id)
@@ -252,7 +250,7 @@ class Desk:
     def assign(self, made: Application, group: str, day: date, meets: date) -> Preparation:
         """Give it to a group that meets on a day."""
         with at(day):
-            return preparing.assign(
+            return round_services.assign(
                 **self.cast.about(made),
                 body_id=self.cast.groups[group].id,
                 meets_on=meets,
@@ -300,7 +298,7 @@ class Desk:
         round_ = db.required(rounds.open_preparation(self.session, made.id))
         part = made.applied_ore * share // 100 // 100 * 100
         with at(day):
-            preparing.set_position(
+            round_services.set_position(
                 **self.cast.about(made),
                 version=round_.version_id,
                 stance=stance,
@@ -338,7 +336,7 @@ class Desk:
     ) -> None:
         """Write the proposal to the board."""
         with at(day):
-            proposing.save_proposal(
+            proposals.save_proposal(
                 **self.cast.about(made),
                 version=0,
                 wanted=Ruling(kind, amounts=self.amounts(made, share), reasons=reasons),

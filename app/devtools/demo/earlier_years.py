@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.applications.domain.moving_in import EarlierGrant
+from app.agreements.domain.earlier_grants import EarlierGrant
 from app.devtools.demo import at
 from app.devtools.seed_files import read, row_of
 from app.economy import queries as economy

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.applications.domain.answering import check_bankgiro, check_plusgiro
+from app.applications.domain.answers import check_bankgiro, check_plusgiro
 from app.economy.domain.account import Key
 from app.followup.domain import owner, owns
 from app.kernel.actor import Role, auditor, board, has_role, office, permission

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain.agreeing import SignedAgreement
+from app.agreements.domain import SignedAgreement
 from app.association import queries as association
 from app.economy import notifications, queries, services
 from app.economy.domain import PaymentKind, account_number, refuse_personal_numbers

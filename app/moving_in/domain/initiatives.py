@@ -5,8 +5,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from datetime import date
 from typing import Any
 
+from app.agreements.domain.earlier_grants import EarlierGrant
 from app.applications.domain import DIRECTION_WORDS, InitiativeDirection
-from app.applications.domain.moving_in import EarlierGrant
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 from app.moving_in.domain import grant_tables, grant_texts

@@ -4,8 +4,8 @@ from itertools import count
 
 from sqlalchemy.orm import Session
 
+from app.agreements.domain.earlier_grants import EarlierGrant
 from app.applications import queries as applications
-from app.applications.domain.moving_in import EarlierGrant
 from app.followup import queries as followup_queries
 from app.followup import services as followup
 from app.kernel import clock, counters

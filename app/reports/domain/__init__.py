@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
 
-from app.applications.domain.agreeing import ReportDay
+from app.agreements.domain import ReportDay
 from app.followup.domain import owner, owns
 from app.kernel.actor import auditor, board, office, permission
 from app.kernel.machine import Machine, Transition

@@ -9,7 +9,7 @@ from hashlib import sha256
 from itertools import accumulate
 from typing import Any
 
-from app.applications.domain.agreeing import GrantedLine
+from app.agreements.domain import GrantedLine
 from app.figures import domain
 from app.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
 from app.figures.domain import goals as judging

@@ -13,9 +13,10 @@ from sqlalchemy import ColumnElement, Select, and_, false, func, not_, or_, sele
 
 from app.accounts.domain import SEE_PEOPLE
 from app.accounts.models import Person
+from app.applications import queries as application_queries
 from app.applications.models import Application, Call
 from app.applications.policies import MANAGE_CALLS
-from app.applications.queries import applicant, applications
+from app.calls import queries as call_queries
 from app.delegation.domain import READ_DELEGATED
 from app.disclosure import queries as disclosure
 from app.disclosure.models import PublishedParagraph, PublishedVersion
@@ -56,7 +57,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
         .where(disclosure.shown(today))
     )
     found: dict[Kind, Ids | None] = {
-        Kind.CALL: select(Call.id).where(applicant.shown_to_all(today)),
+        Kind.CALL: select(Call.id).where(call_queries.shown_to_all(today)),
         Kind.PUBLISHED: published,
     }
     if actor is None:
@@ -75,7 +76,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
     found[Kind.PARAGRAPH] = select(Paragraph.id).where(Paragraph.meeting_id.in_(read))
     found |= _agendas(actor, _meetings(READ_AGENDA, actor, bodies), read)
     found |= _earlier(actor, bodies)
-    found[Kind.APPLICATION] = select(Application.id).where(applications.visible(actor))
+    found[Kind.APPLICATION] = select(Application.id).where(application_queries.visible(actor))
     found[Kind.INITIATIVE] = select(Initiative.id).where(_initiatives(actor))
     found |= _of_initiatives(actor)
     found[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_per_capsulam(actor))

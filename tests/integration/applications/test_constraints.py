@@ -9,7 +9,7 @@ from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError, IntegrityError
 
 from app.applications.domain import ApplicationOutcome, ApplicationState
-from app.applications.services import completing
+from app.applying.services import completions
 from app.kernel import clock
 from app.kernel.actor import Role
 from tests.factories.applications import create_application
@@ -60,7 +60,7 @@ def test_a_submission_is_never_changed(db_session, decided):
 def asked(db_session):
     world = create_world(db_session, logins=False)
     found = create_application(db_session, state=ApplicationState.SUBMITTED)
-    return completing.request(
+    return completions.request(
         db_session,
         actor=world.actor(world.administrator, Role.ADMINISTRATOR),
         application_id=found.id,

@@ -8,13 +8,13 @@ import pytest
 from sqlalchemy import select
 
 from app.applications.domain import ApplicationState
-from app.applications.services import drafting
+from app.applying.services import drafts
 from app.kernel.actor import Role
 from app.kernel.history import AuditEntry
 from tests.factories.applications import create_application
 from tests.factories.people import create_person, create_world
-from tests.integration.applications.applicant_acts import PDF
-from tests.integration.applications.preparing_acts import in_preparation, opinion_of
+from tests.integration.applying.applicant_acts import PDF
+from tests.integration.preparation.preparing_acts import in_preparation, opinion_of
 
 pytestmark = pytest.mark.usefixtures("clock")
 NUMBER = "811228-9874"
@@ -109,7 +109,7 @@ def test_the_office_says_what_a_number_is(client, sign_in, world, application, p
 
 
 def test_a_number_in_the_name_of_an_attachment_is_asked_about(client, sign_in, db_session):
-    made = drafting.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
+    made = drafts.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
     address = f"/ansokningar/{made.id}/bilagor"
 
     def add(**typed):
@@ -123,7 +123,7 @@ def test_a_number_in_the_name_of_an_attachment_is_asked_about(client, sign_in, d
 
 
 def test_the_log_keeps_what_the_applicant_says_that_a_number_is(client, sign_in, db_session):
-    made = drafting.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
+    made = drafts.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
     address = f"/ansokningar/{made.id}/del/need"
     typed = client.get(address).form() | {"need": f"Se {NUMBER}", "do": "save"}
 

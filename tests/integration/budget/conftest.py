@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from app.applications.queries import frame as frame_queries
 from app.budget import queries
 from app.planning import queries as planning
+from app.rulings.queries import frame as frame_queries
 from tests.factories import cycle
 from tests.factories.people import create_world
 

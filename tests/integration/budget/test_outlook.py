@@ -6,7 +6,6 @@ from datetime import date
 import openpyxl
 import pytest
 
-from app.applications.queries import frame as frame_queries
 from app.books import queries as books
 from app.books import services as bookkeeping
 from app.books.domain import AccountChart
@@ -16,6 +15,7 @@ from app.budget.domain.outlook import OutlookColumn
 from app.budget.queries import outlook
 from app.economy import queries as economy
 from app.economy.services import adjusting
+from app.rulings.queries import frame as frame_queries
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.reports import create_initiative, send_report
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from app.applications.queries import granted as grants
 from app.association.models import Setting
 from app.correction import services as correction
 from app.correction.domain import WantedCorrection
@@ -12,6 +11,7 @@ from app.kernel import clock as now
 from app.kernel.actor import Role
 from app.kernel.ui import long_date, swedish_date
 from app.publication import queries as publication
+from app.rulings.queries import open_data as grants
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import strong

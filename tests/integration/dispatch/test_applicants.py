@@ -7,11 +7,11 @@ from datetime import time
 import pytest
 
 from app.applications.domain import DecisionKind
-from app.applications.services import lettering
 from app.dispatch import queries, services
 from app.dispatch.domain import Way
 from app.dispatch.services import Choice
 from app.minutes.services import freezing, session, writing
+from app.rulings.services import letters
 from tests.factories import board, cycle
 from tests.factories.people import create_world
 
@@ -68,7 +68,7 @@ def test_an_applicant_with_a_decision_letter_is_shown_so_and_is_not_waited_for(
     number = queries.recipients(db_session, meeting.id)[0].paragraph.number
     assert "Sökanden" not in office.get(f"{page}/skicka?p={number}").words
 
-    lettering.send_letter(db_session, actor=cycle.office(world), application_id=application.id)
+    letters.send_letter(db_session, actor=cycle.office(world), application_id=application.id)
     after = office.get(page)
     assert after.words.count("Får ett beslutsmeddelande, skickat ") == 2
     hrefs = [a.get("href") for a in after.tree.iter("a")]

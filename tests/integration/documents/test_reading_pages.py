@@ -44,19 +44,19 @@ from tests.support.page_lint import problems, text_of
 ROOT = Path(__file__).parents[3]
 PAGES = {
     KALLELSE: "meetings/_summons_document.html",
-    BESLUTSMEDDELANDE: "applications/_letter_document.html",
+    BESLUTSMEDDELANDE: "agreements/_letter_document.html",
     DELEGATIONSBESLUT: "delegation/_decision_document.html",
-    OVERENSKOMMELSE: "applications/_agreement_document.html",
+    OVERENSKOMMELSE: "agreements/_agreement_document.html",
     PROTOKOLL: "minutes/_minutes_document.html",
     PROTOKOLLSUTDRAG: "minutes/_extract_document.html",
     OMEDELBAR_JUSTERING: "minutes/_immediate_document.html",
     RATTELSE: "correction/_document.html",
     ANSLAGSBEVIS: "publication/_proof_document.html",
     ANSLAGSTID: "publication/_closing_document.html",
-    ANSOKNINGSBLANKETT: "applications/_blank_document.html",
-    ANSOKAN: "applications/_application_document.html",
-    BEREDNINGSUNDERLAG: "applications/_brief_document.html",
-    GRUPPRAPPORT: "applications/_report_document.html",
+    ANSOKNINGSBLANKETT: "calls/_blank_document.html",
+    ANSOKAN: "applying/_application_document.html",
+    BEREDNINGSUNDERLAG: "preparation/_brief_document.html",
+    GRUPPRAPPORT: "preparation/_report_document.html",
 }
 # Lists whose own page shows the same rows; reports, published minutes and decisions per capsulam
 # have tests of their pages elsewhere.

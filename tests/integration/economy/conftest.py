@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from app.applications.queries import frame as frame_queries
 from app.economy import queries
 from app.economy.domain import Asked
 from app.economy.services import requesting
+from app.rulings.queries import frame as frame_queries
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.people import create_world
 

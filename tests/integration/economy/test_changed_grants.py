@@ -6,14 +6,16 @@ from datetime import date
 
 import pytest
 
-from app.applications.queries import deciding
-from app.applications.queries import frame as frame_queries
-from app.applications.services import agreeing, drafting, proposing
+from app.agreements import services
+from app.applying.services import drafts
 from app.economy import queries
 from app.economy.domain import Asked
 from app.economy.domain.account import Key
 from app.economy.services import adjusting, requesting
 from app.kernel.errors import DomainError
+from app.preparation.services import agenda
+from app.rulings import queries as ruling_queries
+from app.rulings.queries import frame as frame_queries
 from tests.factories import board
 from tests.factories.applications import full_answers
 from tests.factories.economy import KR
@@ -74,7 +76,7 @@ def test_rule_pay_a_change_is_not_signed_below_what_has_been_approved(story):
     with pytest.raises(DomainError, match="paid"):
         story.offer(change)
     requesting.stop(story.session, actor=story.actor, row=row, version=row.version_id, note="Nej")
-    agreeing.offer_agreement(story.session, actor=story.actor, application_id=change.id)
+    services.offer_agreement(story.session, actor=story.actor, application_id=change.id)
     assert story.sign(change).status_code == 303
     assert "0 kr finns kvar" in story.owner.get(f"/insatser/{row.initiative_id}/pengar").words
 
@@ -110,7 +112,7 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
         for r in ("contact", "signatory")
     ]
     for key, values in (("organisation", new), ("contacts", {"people": people})):
-        drafting.save_section(story.session, key=key, content=answers[key] | values, **own)
+        drafts.save_section(story.session, key=key, content=answers[key] | values, **own)
     story.decide(story.send(change))
     story.agree(change)
     story.sign_in(story.office, story.world.chair)
@@ -204,10 +206,10 @@ def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
     story.run("2019-02-01")
     change = story.send(story.write("end", {"ore_2020_1": "0"}, ends_on="2019-12-31"))
     board.propose(session, story.world, change)
-    ruling = deciding.ruling_of(deciding.proposal(session, change.id))
+    ruling = ruling_queries.ruling_of(ruling_queries.proposal(session, change.id))
 
     facts = frame_queries.frame_facts(session, application=change, ruling=ruling)
     assert (facts.decided[2020], facts.here) == (140_000 * KR, {2020: -140_000 * KR})
     meeting = create_meeting(session, story.world, held_on=date(2019, 2, 20))
-    proposing.call_up(session, story.actor, change.case_id, meeting.id)
+    agenda.call_up(session, story.actor, change.case_id, meeting.id)
     assert frame_queries.frame_facts(session).on_agenda == {2020: -140_000 * KR}

@@ -11,30 +11,19 @@ import pytest
 from docx import Document
 from sqlalchemy import select, text
 
-from app.applications import exchange
-from app.applications.domain import (
-    ApplicationEvent,
-    ApplicationKind,
-    DecisionKind,
-    SignedBy,
-    WriterPart,
-)
-from app.applications.domain.changing import Topic
+from app.agreements import queries as agreement_queries
+from app.agreements import services as agreement_services
+from app.agreements.domain import SignedBy
+from app.applications import services as application_services
+from app.applications.domain import ApplicationEvent, ApplicationKind, DecisionKind, WriterPart
+from app.applications.domain.changes import Topic
 from app.applications.models import Application
-from app.applications.queries import afterwards as afterwards_queries
-from app.applications.queries import deciding
-from app.applications.queries import frame as frame_queries
-from app.applications.queries import granted as granted_queries
-from app.applications.queries.changing import declined_unnoted
-from app.applications.services import (
-    advance,
-    agreeing,
-    changing,
-    collaborating,
-    drafting,
-    lettering,
-    proposing,
-)
+from app.applications.services import advance
+from app.applying import queries as applying_queries
+from app.applying.queries import declined_unnoted
+from app.applying.services import changes, drafts
+from app.casework import exchange
+from app.casework.queries import after_decision
 from app.economy import queries as economy
 from app.economy.models import LineChange
 from app.followup import queries, services
@@ -43,6 +32,10 @@ from app.kernel import clock as time
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 from app.kernel.json_files import ImportRefused
+from app.preparation.services import agenda
+from app.rulings.queries import frame as frame_queries
+from app.rulings.queries import open_data as open_data_queries
+from app.rulings.services import letters
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
@@ -77,7 +70,7 @@ def decided(session, world, made, kind=DecisionKind.GRANT, **values):
     """Take an application through a meeting in nine days, and return the meeting."""
     meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
     board.propose(session, world, made)
-    proposing.call_up(session, cycle.office(world), made.case_id, meeting.id)
+    agenda.call_up(session, cycle.office(world), made.case_id, meeting.id)
     board.opened(session, world, meeting)
     board.state(session, world, made, kind, **values)
     board.attested(session, world, meeting)
@@ -91,12 +84,12 @@ def agreed(session):
     decided(session, world, first, conditions=["Styrgruppen möts varje kvartal."])
     own = {"actor": cycle.office(world), "application_id": first.id}
     with time.stopped_at(time.now() + timedelta(days=9)):
-        row = agreeing.begin_agreement(session, **own)
-        terms = replace(agreeing.terms_of(row), our_signatory="Maj Ek")
-        agreeing.save_agreement(session, version=row.version_id, terms=terms, **own)
-        agreeing.offer_agreement(session, **own)
+        row = agreement_services.begin_agreement(session, **own)
+        terms = replace(agreement_services.terms_of(row), our_signatory="Maj Ek")
+        agreement_services.save_agreement(session, version=row.version_id, terms=terms, **own)
+        agreement_services.offer_agreement(session, **own)
         paper = {"signed_by": SignedBy.ON_PAPER, "filename": "sida.pdf", "content": PDF}
-        agreeing.sign_agreement(session, signed_on=time.today(), **paper, **own)
+        agreement_services.sign_agreement(session, signed_on=time.today(), **paper, **own)
     return world, user, first
 
 
@@ -160,11 +153,11 @@ class Story:
 
     def offer(self, made):
         own = {"actor": self.actor, "application_id": made.id}
-        row = agreeing.begin_agreement(self.session, **own)
+        row = agreement_services.begin_agreement(self.session, **own)
         assert self.office.get(f"/ansokningar/{made.id}/overenskommelse").status_code == 200
-        terms = replace(agreeing.terms_of(row), **self.signatories)
-        agreeing.save_agreement(self.session, version=row.version_id, terms=terms, **own)
-        return agreeing.offer_agreement(self.session, **own)
+        terms = replace(agreement_services.terms_of(row), **self.signatories)
+        agreement_services.save_agreement(self.session, version=row.version_id, terms=terms, **own)
+        return agreement_services.offer_agreement(self.session, **own)
 
     def sign(self, made):
         data = {"signed_on": str(time.today()), "signed_by": "on_paper"}
@@ -186,7 +179,7 @@ class Story:
         assert found.granted_ore == total
         assert sum(one.ore for one in queries.granted_lines(self.session, found)) == total
         assert sum(one.ore for one in queries.planned_payments(self.session, found)) == total
-        assert sum(one.granted_ore for one in granted_queries.granted(self.session)) == total
+        assert sum(one.granted_ore for one in open_data_queries.granted(self.session)) == total
 
 
 @pytest.fixture
@@ -305,8 +298,8 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
     assert "Organisationens namn" in story.check(made)
     own = {"actor": story.actor, "application_id": made.id, "version": 0}
     organisation = answers["organisation"] | new
-    drafting.save_section(story.session, key="organisation", content=organisation, **own)
-    drafting.save_section(story.session, key="contacts", content={"people": people}, **own)
+    drafts.save_section(story.session, key="organisation", content=organisation, **own)
+    drafts.save_section(story.session, key="contacts", content={"people": people}, **own)
 
     assert story.decide(story.send(made))[0] == (
         "godkänna Älvby kommun (222000-1933) som huvudman för insatsen Vägen vidare i stället för "
@@ -345,7 +338,7 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
     public = plain(story.owner.get("/beviljade-insatser").words)
     assert "Sökande Medlefors folkhögskola Ny huvudman Älvby kommun" in public
     assert public.count("med Älvby kommun som huvudman") == 2
-    collaborating.add(story.session, story.actor, made, story.user.person, WriterPart.WRITE)
+    application_services.add(story.session, story.actor, made, story.user.person, WriterPart.WRITE)
     assert story.owner.get(f"/insatser/{found.id}").status_code == 200
 
 
@@ -366,7 +359,7 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     story.holds(FIRST | {2019: 180_000})
     assert "Insatsen har ändrats sedan" in story.owner.get(f"/ansokningar/{waiting.id}").words
 
-    whole = drafting.create_draft(
+    whole = drafts.create_draft(
         story.session,
         actor=story.actor,
         collaborator_id=story.user.person_id,
@@ -374,8 +367,8 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
         extends_id=story.first.id,
     )
     assert (whole.topic, whole.extends, whole.ends_on) == (None, more, date(2020, 9, 30))
-    assert deciding.changes_nothing(story.session, whole)
-    assert deciding.last_report_before(story.session, whole) == date(2020, 11, 29)
+    assert applying_queries.changes_nothing(story.session, whole)
+    assert agreement_queries.last_report_before(story.session, whole) == date(2020, 11, 29)
     assert "Inget saknas" in story.check(whole)
 
     longer = story.send(story.write("time", ends_on="2020-12-31"))
@@ -452,12 +445,12 @@ def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story
 def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
     session, own = story.session, {"actor": story.actor, "application_id": story.first.id}
     cancel, late = story.write("cancel"), story.write("time", ends_on="2021-03-31")
-    on_paper = changing.begin_change(session, topic=Topic.END, on_paper=True, **own)
+    on_paper = changes.begin_change(session, topic=Topic.END, on_paper=True, **own)
     assert story.owner.get(f"/ansokningar/{on_paper.id}").status_code == 200
     story.run("2020-09-30")
     assert "kan inte ställas in" in story.check(cancel)
     with pytest.raises(DomainError, match=r"change\.begun"):
-        changing.begin_change(session, topic=Topic.CANCEL, **own)
+        changes.begin_change(session, topic=Topic.CANCEL, **own)
     assert "Inget saknas" in story.check(late)
 
     story.on("2020-10-01")
@@ -469,7 +462,7 @@ def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
             page = client.post(address, data=typed, follow_redirects=True)
             assert "Insatsen slutade 2020-03-31" in page.words
     with pytest.raises(DomainError, match=r"change\.too_late"):
-        changing.begin_change(session, topic=Topic.TIME, **own)
+        changes.begin_change(session, topic=Topic.TIME, **own)
     assert len(session.scalars(select(Application)).all()) == 4
 
     services.end(session, actor=story.actor, initiative_id=story.initiative.id)
@@ -486,7 +479,7 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
         services.start(story.session, actor=story.actor, initiative_id=story.initiative.id)
     (clause,) = story.decide(cancel, DecisionKind.REJECT, reasons="Insatsen behövs.")
     assert clause.startswith("avslå ansökan från Medlefors folkhögskola om ändring av insatsen")
-    lettering.send_letter(story.session, actor=story.actor, application_id=cancel.id)
+    letters.send_letter(story.session, actor=story.actor, application_id=cancel.id)
     words = story.owner.get(f"/ansokningar/{cancel.id}").words
     assert "söktes men genomförs inte" in words
     assert "Överenskommelsen gäller oförändrad" in words
@@ -512,12 +505,12 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     assert "Återremitterad" in story.owner.get("/ansokningar").words
     assert "återremittera ärendet för att beskriva målgruppen" in story.owner.get(here).words
     assert story.owner.post(f"{here}/avsta", data={"reason": "Nej."}).status_code == 422
-    lettering.send_letter(story.session, **own)
+    letters.send_letter(story.session, **own)
     advance(story.session, story.actor, made, ApplicationEvent.MAKE_READY, "gick vidare")
     story.decide(made)
     assert "Läs beslutet" not in story.owner.get(here).words  # only the referral has been sent
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
-        changing.begin_change(story.session, topic=Topic.TIME, **own)
+        changes.begin_change(story.session, topic=Topic.TIME, **own)
     agreement = story.offer(made)
     assert story.frame == FIRST
 
@@ -534,12 +527,10 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     (mail,) = (one for one in outbox() if one.heading == "Ni har avstått: Vägen vidare")
     assert mail.attachments[0]["filename"] == "Anmälan om avstående Vägen vidare.docx"
     assert (
-        afterwards_queries.without_letter(story.session)
-        == afterwards_queries.to_agree(story.session)
-        == []
+        after_decision.without_letter(story.session) == after_decision.to_agree(story.session) == []
     )
     with pytest.raises(DomainError, match=r"change\.declined"):
-        agreeing.begin_agreement(story.session, **own)
+        agreement_services.begin_agreement(story.session, **own)
 
 
 @pytest.mark.both_databases
@@ -579,11 +570,13 @@ def test_the_public_reads_of_changes_without_new_money_unless_the_initiative_is_
 def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(story):
     made = story.send(story.write("lines", **KINDS["lines"][0]))
     story.decide(made)
-    row = agreeing.begin_agreement(story.session, actor=story.actor, application_id=made.id)
-    row.budget = deciding.agreement(story.session, story.first.id).budget
+    row = agreement_services.begin_agreement(
+        story.session, actor=story.actor, application_id=made.id
+    )
+    row.budget = agreement_queries.agreement(story.session, story.first.id).budget
     page = story.office.get(f"/ansokningar/{made.id}/overenskommelse")
     assert "Tolk 2018 ska vara 40 000 kr" in plain(page.words)
 
     made.extends_id = board.ready(story.session, story.world).id  # as after an import
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
-        agreeing.usual_terms(story.session, made)
+        agreement_services.usual_terms(story.session, made)

@@ -10,12 +10,13 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
 from app.accounts.models import Person
-from app.applications.domain import ApplicationKind, InitiativeDirection, SignedBy
-from app.applications.domain.agreeing import SignedAgreement
-from app.applications.models import Agreement, Application
-from app.applications.queries import deciding
-from app.applications.services import agreeing
-from app.applications.services.agreeing import terms_of
+from app.agreements import services as agreement_services
+from app.agreements.domain import SignedAgreement, SignedBy
+from app.agreements.models import Agreement
+from app.agreements.services import terms_of
+from app.applications import queries as application_queries
+from app.applications.domain import ApplicationKind, InitiativeDirection
+from app.applications.models import Application
 from app.disclosure import services as disclosure
 from app.disclosure.domain import Kind, Verdict
 from app.followup import queries, services
@@ -46,18 +47,18 @@ def agreed(session, world, clock, application: Application) -> Agreement:
 @kept
 def signed(session, world, application: Application) -> Agreement:
     actor, own = cycle.office(world), {"application_id": application.id}
-    row = agreeing.begin_agreement(session, actor=actor, **own)
+    row = agreement_services.begin_agreement(session, actor=actor, **own)
     terms = terms_of(row)
     values = {name: getattr(terms, name) for name in ("budget", "reports", "payments", "terms")}
-    agreeing.save_agreement(
+    agreement_services.save_agreement(
         session,
         actor=actor,
         version=row.version_id,
         terms=type(terms)(**values, owner_signatory="Gunvor", our_signatory="Maj"),
         **own,
     )
-    agreeing.offer_agreement(session, actor=actor, **own)
-    return agreeing.sign_agreement(
+    agreement_services.offer_agreement(session, actor=actor, **own)
+    return agreement_services.sign_agreement(
         session,
         actor=actor,
         signed_on=application.decided_on,
@@ -102,7 +103,7 @@ def test_rule_agr_a_signed_agreement_begins_the_initiative(initiative):
 def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
     """Rule AGR: around the service, by SQL, with an agreement that is only offered."""
     application = board.decided(db_session, world)
-    row = agreeing.begin_agreement(
+    row = agreement_services.begin_agreement(
         db_session, actor=cycle.office(world), application_id=application.id
     )
     db_session.add(
@@ -285,7 +286,10 @@ def test_an_extension_of_nothing_is_refused(db_session, world):
         answers=full_answers(initiative={"kind": "extension"}),
         extends_id=first.id,
     )
-    assert [one.id for one in deciding.chain(db_session, second)] == [second.id, first.id]
+    assert [one.id for one in application_queries.chain(db_session, second)] == [
+        second.id,
+        first.id,
+    ]
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
         services.begin_or_extend(
             db_session, cycle.office(world), _signed(db_session, world, second)

@@ -11,7 +11,6 @@ import pytest
 from sqlalchemy import func, select, text
 
 from app.applications.models import Application
-from app.applications.queries import frame as frame_queries
 from app.economy import queries as economy
 from app.economy.domain.account import Key
 from app.followup import queries
@@ -20,6 +19,7 @@ from app.kernel.actor import Role
 from app.registry import queries as register
 from app.reminders.services import send_due
 from app.reports import queries as reports
+from app.rulings.queries import frame as frame_queries
 from tests.factories import cycle
 from tests.factories.moving import DATA, bring, press
 from tests.factories.people import create_login, create_person, create_seat, create_world

@@ -10,10 +10,10 @@ from openpyxl import load_workbook
 
 from app.annual_report.domain import PaperKind
 from app.annual_report.services import writing
-from app.applications.services import calls
 from app.association import queries, services
 from app.kernel.actor import Role
 from app.overview.queries import log
+from app.rulings.services import frame
 from tests.factories import cycle, year_documents
 from tests.factories.people import create_world
 
@@ -24,9 +24,9 @@ def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, cl
     raised = replace(before, move_percent=50, per_capsulam=True, closing_items="Övrigt")
     for charter in (raised, raised, before):
         services.change_settings(db_session, actor=actor, charter=charter)
-    calls.set_frame(db_session, actor=actor, year=2017, ore=100)
+    frame.set_frame(db_session, actor=actor, year=2017, ore=100)
     clock.stop("2018-01-01T00:30")
-    calls.set_frame(db_session, actor=actor, year=2018, ore=100)
+    frame.set_frame(db_session, actor=actor, year=2018, ore=100)
     sign_in(client, Role.AUDITOR)
 
     assert "/oversikt/logg-2017.xlsx" in client.get("/oversikt/nytt").text

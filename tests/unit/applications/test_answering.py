@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from app.applications.domain.answering import MAX_ROWS, read_answers, read_value
+from app.applications.domain.answers import MAX_ROWS, read_answers, read_value
 from app.applications.domain.budget import answers_of, budget_of
 from app.applications.domain.form import Field, Sort
 from app.applications.domain.refusals import AnswersRefused, Faults

@@ -9,17 +9,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.applications.domain import DecisionKind, changing
-from app.applications.domain.agreeing import (
-    PlannedPayment,
-    changed_payments,
-    changed_reports,
-    usual_reports,
-)
-from app.applications.domain.changing import Change, Grant, Topic
-from app.applications.domain.granting import Matter, Ruling, changed_lines, check_ruling, with_end
+from app.agreements.domain import PlannedPayment, changed_payments, changed_reports, usual_reports
+from app.applications.domain import DecisionKind, changes
+from app.applications.domain.changes import Change, Grant, Topic
 from app.applications.domain.tailoring import Rhythm
 from app.kernel.errors import DomainError
+from app.rulings.domain import Matter, Ruling, changed_lines, check_ruling, with_end
 
 LINES = ((("Personal", 2017), 30_000), (("Personal", 2018), 50_000), (("Resor", 2018), 20_000))
 BEFORE = Grant("Älvby kommun", "222000-1933", date(2017, 4, 3), date(2018, 12, 31), LINES)
@@ -29,9 +24,9 @@ PLAN = (PlannedPayment(date(2017, 4, 3), 30_000), PlannedPayment(date(2018, 9, 1
 def lacks(topic, paid=None, **typed) -> list[str]:
     change = Change(Topic(topic), BEFORE)
     days = {name: typed.pop(name) for name in ("starts_on", "ends_on") if name in typed}
-    amounts = changing.first_amounts(change) | typed if change.has_amounts else {}
+    amounts = changes.first_amounts(change) | typed if change.has_amounts else {}
     content = {"change": days, "amounts": amounts, "organisation": typed}
-    return [" ".join(one.text.split()) for one in changing.lacks(change, content, paid or {})]
+    return [" ".join(one.text.split()) for one in changes.lacks(change, content, paid or {})]
 
 
 @pytest.mark.parametrize(
@@ -73,12 +68,12 @@ def test_the_whole_form_refuses_what_it_would_not_carry_out():
         "initiative": {"kind": "change", "starts_on": "2017-05-01", "ends_on": "2018-06-30"},
         "organisation": {"organisation_number": "894701-8480"},
     }
-    found = changing.whole_form_lacks(BEFORE, content, starts_as=BEFORE.starts_on)
+    found = changes.whole_form_lacks(BEFORE, content, starts_as=BEFORE.starts_on)
     assert [one.field for one in found] == ["organisation_number", "starts_on", "ends_on"]
 
 
 def test_less_than_is_reported_as_used_is_pointed_out():
-    (one,) = changing.remarks(Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100})
+    (one,) = changes.remarks(Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100})
     assert (one.level, one.text[:16]) == ("warning", "Resor 2018 sänks")
 
 
@@ -94,8 +89,8 @@ def test_the_boards_own_end_has_to_fit(ends_on, code):
 
 
 def test_the_amounts_of_a_new_cost_are_shown_by_its_name():
-    _, page = changing.pages(Change(Topic.MONEY, BEFORE), ())
-    labels = {one.name: one.label for one in changing.named_costs(page, {"text_3": "Tolk"})}
+    _, page = changes.pages(Change(Topic.MONEY, BEFORE), ())
+    labels = {one.name: one.label for one in changes.named_costs(page, {"text_3": "Tolk"})}
     assert labels["ore_2018_3"] == "Tolk, ny kostnad 1, 2018"
     assert labels["ore_2018_1"] == "Personal, 2018"
 
@@ -142,7 +137,7 @@ def test_payments_follow_an_early_end():
 )
 def test_differences_and_payments_always_add_up_to_what_is_asked(amounts):
     after = replace(BEFORE, lines=tuple(amounts.items()))
-    assert BEFORE.plus(changing.difference(BEFORE, after)).amounts == amounts
+    assert BEFORE.plus(changes.difference(BEFORE, after)).amounts == amounts
     found = changed_payments(PLAN, BEFORE, after, today=date(2017, 6, 1))
     assert sum(one.ore for one in found) == after.total
     assert all(one.ore > 0 for one in found)

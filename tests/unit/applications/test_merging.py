@@ -3,10 +3,10 @@
 import pytest
 from werkzeug.datastructures import MultiDict
 
-from app.applications.domain import place_name
-from app.applications.domain.differences import both_texts, fingerprints, merge
+from app.applications.domain.merging import both_texts, fingerprints, merge
 from app.applications.domain.tailoring import TailoredForm, section
-from app.applications.forms.budget import act_on_rows
+from app.applications.forms.rows import act_on_rows
+from app.applying.domain import place_name
 
 NEED, INITIATIVE = section(TailoredForm(1), "need"), section(TailoredForm(1), "initiative")
 PURPOSE, BUDGET = section(TailoredForm(1), "purpose"), section(TailoredForm(1), "budget")

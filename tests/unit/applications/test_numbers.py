@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.applications.domain.answering import (
+from app.applications.domain.answers import (
     check_bankgiro,
     check_cfar,
     check_organisation_number,

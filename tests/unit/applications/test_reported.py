@@ -7,8 +7,8 @@ from datetime import date
 import pytest
 
 from app.applications.domain.budget import answers_of, budget_of
-from app.applications.domain.checking import missing
 from app.applications.domain.tailoring import TailoredForm
+from app.applying.domain.checks import missing
 from app.devtools.seed_applications import VAGEN_VIDARE, answers_for
 from tests.factories.reported import REPORTED_2021, REPORTED_2024
 

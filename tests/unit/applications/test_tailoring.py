@@ -7,9 +7,7 @@ from datetime import date
 
 import pytest
 
-from app.applications.domain import asking
-from app.applications.domain.agreeing import usual_reports
-from app.applications.domain.checking import missing
+from app.agreements.domain import usual_reports
 from app.applications.domain.differences import shown
 from app.applications.domain.tailoring import (
     FILES,
@@ -25,6 +23,8 @@ from app.applications.domain.tailoring import (
     sections,
     stored,
 )
+from app.applying.domain.checks import missing
+from app.calls.domain import questions
 
 
 def words(form, content):
@@ -60,13 +60,13 @@ def test_a_ready_form_asks_what_is_needed_and_survives_being_saved_as_shown(star
     asked = {(page.key, one.name) for page in sections(form) for one in page.fields}
     assert always_asked(start) <= asked
     assert read(form.version, stored(form)) == form
-    assert asking.with_parts(form, asking.answers_about_parts(form)) == form
-    for page in asking.parts(form):
-        assert asking.with_part(form, page, asking.answers_about_part(form, page)) == form
+    assert questions.with_parts(form, questions.answers_about_parts(form)) == form
+    for page in questions.parts(form):
+        assert questions.with_part(form, page, questions.answers_about_part(form, page)) == form
 
 
 def test_the_budget_takes_no_questions_that_its_page_would_not_show():
-    page = asking.about_part(TailoredForm(), section(TailoredForm(), "budget"))
+    page = questions.about_part(TailoredForm(), section(TailoredForm(), "budget"))
     assert [one.label for one in page.fields] == ["Kostnader", "Andra som betalar"]
 
 
@@ -82,7 +82,7 @@ def test_what_is_no_form_is_refused():
 
 
 def test_the_agreement_begins_with_the_calls_kinds_of_costs_and_rhythm():
-    form = asking.with_parts(
+    form = questions.with_parts(
         TailoredForm(), {"categories": "Löner\n\n Hyra \nlöner", "reports": "quarter"}
     )
     assert list(cost_categories(form).values()) == ["Löner", "Hyra"]

@@ -9,7 +9,7 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.applications.domain.agreeing import PlannedReport, usual_reports
+from app.agreements.domain import PlannedReport, usual_reports
 from app.reports.domain import ReportState, closed, periods
 
 FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)

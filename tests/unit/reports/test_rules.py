@@ -7,7 +7,7 @@ from datetime import date
 
 import pytest
 
-from app.applications.domain.agreeing import GrantedLine
+from app.agreements.domain import GrantedLine
 from app.figures.domain import BreakdownChoice, Listing, with_usual
 from app.figures.domain.goals import reaches, recounted, summary, typed
 from app.figures.domain.showing import without_small

@@ -1,0 +1,85 @@
+"""Choosing what to change in an initiative, and declining what was granted."""
+
+from flask import url_for
+
+from app.agreements import services as agreement_services
+from app.agreements.queries import in_force
+from app.applications import domain, models, policies, queries
+from app.applications.domain.changes import TOPIC_HELP, Topic, declined
+from app.applications.routes import ONE, opened, pages, see_page, view
+from app.applying.forms import WHOLE_FORM, DeclineForm, TopicForm
+from app.applying.routes import see_part
+from app.applying.services import changes
+from app.applying.services import declines as services
+from app.kernel import db
+from app.kernel.actor import office
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound, sentence
+from app.kernel.web import BOTH, Answer, see_other
+from app.rulings import queries as ruling_queries
+
+
+def to_change(application_id: int) -> tuple[models.Application, in_force.InForce | None]:
+    """Return an application and its initiative to the office and the owner's writers."""
+    session, actor = db.session(), acting()
+    found = queries.application(session, application_id)
+    now = in_force.in_force(session, found)
+    if office(actor, None):
+        if not found.moved_in:
+            opened(application_id, policies.READ_APPLICATION)
+    elif now is None:
+        opened(application_id, policies.WRITE_APPLICATION)
+    elif not now.is_written_by(actor):
+        raise NotFound
+    return found, now
+
+
+@pages.route(f"{ONE}/andra", methods=BOTH)
+@requires(policies.APPLY)
+def change(application_id: int) -> Answer:
+    """Show what holds and ask what shall change."""
+    found, now = to_change(application_id)
+    obstacle = in_force.obstacle(db.session(), found, now)
+    form = TopicForm.offering(begun=bool(now and now.begun))
+    if obstacle is None and form.topic.data == WHOLE_FORM:
+        return see_other("applications.start", utgar_fran=found.id)
+    if (
+        obstacle is None
+        and form.validate_on_submit()
+        and (
+            made := form.makes(
+                changes.begin_change,
+                actor=acting(),
+                application_id=found.id,
+                topic=Topic(form.topic.data),
+                on_paper=office(acting(), None),
+            )
+        )
+    ):
+        return see_part(made.id, "change", "Ansökan är påbörjad. Allt sparas medan du skriver.")
+    session = db.session()
+    drafts = in_force.drafts(session, [now.applications[-1].id if now else found.id])
+    own = queries.readable(session, acting(), [one.id for one in drafts])
+    initiative = next(filter(None, agreement_services.leads_to(session, found.id, acting())), None)
+    return form.rendered(
+        "applying/change.html",
+        drafts=[one for one in drafts if one.id in own],
+        application=found,
+        grant=now and now.grant,
+        obstacle=obstacle and sentence(obstacle),
+        helps={**TOPIC_HELP, WHOLE_FORM: "Hela ansökan öppnas med era tidigare svar."},
+        on_paper=office(acting(), None),
+        back=initiative.href
+        if initiative
+        else url_for("applications.workspace", application_id=found.id),
+    )
+
+
+@view(f"{ONE}/avsta", policies.DECLINE_GRANT, BOTH)
+def decline(found: models.Application, _: domain.Access) -> Answer:
+    """Ask, and then note that the applicant says no to what was granted."""
+    form = DeclineForm()
+    if form.saves(services.decline, found):
+        return see_page("applications.workspace", found.id, "Avståendet är registrerat.")
+    table = declined(ruling_queries.granted_by_year(db.session(), [found.id]))
+    return form.rendered("applying/decline.html", application=found, comparison=table)

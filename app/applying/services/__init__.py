@@ -1,0 +1,1 @@
+"""Writing, sending, completing and changing an application, and declining a grant."""

@@ -1,0 +1,1 @@
+"""Pages of calls, for the office and for everybody."""

@@ -1,0 +1,1 @@
+"""The way of an application and the list of them. Pure."""

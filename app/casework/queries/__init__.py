@@ -1,0 +1,1 @@
+"""Questions across all parts: lists, one application's page, tasks and reminders."""

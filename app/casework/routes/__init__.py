@@ -1,0 +1,1 @@
+"""Pages that show all parts of an application at once, lists and tasks."""

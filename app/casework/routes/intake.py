@@ -1,0 +1,73 @@
+"""What the office does with a submitted application: register, dismiss, reserve, overrule."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, Concatenate, ParamSpec
+
+from flask import flash, request
+from sqlalchemy.orm import Session
+
+from app.applications import policies, queries, routes
+from app.applications.domain import SETTLED, Access
+from app.applications.models import Application
+from app.casework.forms import DismissForm, PartiesForm
+from app.casework.services import intake
+from app.kernel import db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import DomainError, NotFound, sentences
+from app.kernel.web import BOTH, Answer
+
+P = ParamSpec("P")
+
+
+def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.kwargs) -> bool:
+    """Do what a button asks for; what refuses it is told on the next page."""
+    try:
+        with db.transaction() as session:
+            act(session, *args, **given)
+    except DomainError as error:
+        flash(" ".join(sentences(error)), "error")
+        return False
+    return True
+
+
+@routes.view(f"{routes.ONE}/registrera", policies.HANDLE_APPLICATION, routes.POST)
+def register(found: Application, _: Access) -> Answer:
+    """Take the application up for preparation."""
+    registered = done(intake.register, actor=acting(), application_id=found.id)
+    told = "Ansökan är registrerad." if registered else ""
+    return routes.see_page("applications.workspace", found.id, told)
+
+
+@routes.view(f"{routes.ONE}/avskriv", policies.HANDLE_APPLICATION, BOTH)
+def dismiss(found: Application, _: Access) -> Answer:
+    """Ask why, then write the application off."""
+    form = DismissForm()
+    if form.saves(intake.dismiss, found):
+        return routes.see_page("applications.workspace", found.id, "Ansökan är avskriven.")
+    return form.rendered("casework/dismiss.html", application=found)
+
+
+@routes.view(f"{routes.ONE}/reservera", policies.HANDLE_APPLICATION, routes.POST)
+def reserve(found: Application, _: Access) -> Answer:
+    """Count the amount as reserved in the frame, or no longer (rule FRAME)."""
+    reserved = request.form.get("reserverad") == "ja"
+    told = "Beloppet räknas " + ("" if reserved else "inte längre ") + "som reserverat i ramen."
+    if not done(intake.set_reserved, actor=acting(), application_id=found.id, reserved=reserved):
+        told = ""
+    return routes.see_page("applications.workspace", found.id, told)
+
+
+@routes.pages.route(f"{routes.ONE}/parter", methods=BOTH)
+@requires(policies.OVERRULE_APPLICATION)
+def override_parties(application_id: int) -> Answer:
+    """Ask why, then let one slag of parties through (rule F5); drafts too, by their name only."""
+    found = queries.application(db.session(), application_id)
+    if found.state in SETTLED:
+        raise NotFound
+    form = PartiesForm(reason=found.parties_override)
+    if form.submits(intake.override_parties, application_id=application_id):
+        told = "Ansökan kan nu skickas in med ett slags part."
+        return routes.back_from("applications.override_parties", found, told)
+    return form.rendered("casework/parties.html", application=found)

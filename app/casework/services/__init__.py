@@ -1,0 +1,1 @@
+"""Taking applications in, reminding, and saved views."""

@@ -1,0 +1,1 @@
+"""Pages of rounds, opinions, group meetings and the way to the agenda."""

@@ -1,0 +1,79 @@
+"""The office's letter to the board, and the way to and from its agenda."""
+
+from flask import flash
+from sqlalchemy.orm import Session
+
+from app.applications.domain import Access, ApplicationState
+from app.applications.models import Application
+from app.applications.policies import HANDLE_APPLICATION
+from app.applications.routes import ONE, POST, filled, see_page, view
+from app.documents import kinds
+from app.kernel import db
+from app.kernel.authz import acting
+from app.kernel.web import BOTH, Answer, see_other
+from app.preparation.forms import AgendaForm
+from app.preparation.services import agenda, briefs
+from app.rulings import queries as ruling_queries
+from app.rulings.queries import frame as frame_queries
+from app.rulings.services import proposals
+from app.rulings.services.proposals import agenda_notices, worded
+
+
+@view(f"{ONE}/forslag/tjansteskrivelse", HANDLE_APPLICATION)
+def proposal_document(found: Application, _: Access) -> Answer:
+    """Download the official letter to the board in Word, from the saved proposal."""
+    return filled(kinds.TJANSTESKRIVELSE, briefs.official_letter(db.session(), found))
+
+
+@view(f"{ONE}/dagordning", HANDLE_APPLICATION, BOTH)
+def put_on_agenda(found: Application, access: Access) -> Answer:
+    """Choose the meeting and put the case on its agenda."""
+    session = db.session()
+    ahead, standing = proposals.meetings_ahead(session), proposals.standing_on(session, found)
+    form = AgendaForm(data={"background": agenda.background(session, found)})
+    here = {one.meeting_id for one in standing}
+    on_agenda = found.state is ApplicationState.ON_AGENDA
+    form.offer([one for one in ahead if one.meeting_id in here] if on_agenda else ahead)
+    if form.validate_on_submit() and form.does(_place, form, found):
+        done = "Ärendet står på dagordningen med förslaget."
+        for text, category in agenda_notices(db.session(), found, done, placed=True):
+            flash(text, category)
+        return see_other("applications.put_on_agenda", application_id=found.id)
+    row = ruling_queries.proposal(session, found.id)
+    ruling = ruling_queries.ruling_of(row) if row else None
+    years = frame_queries.room(session, application=found, ruling=ruling)
+    return form.rendered(
+        "preparation/put_on_agenda.html",
+        application=found,
+        row=row,
+        clauses=worded(session, found, row),
+        standing=standing,
+        on_agenda=on_agenda,
+        ready=on_agenda or found.state is ApplicationState.READY_FOR_BOARD,
+        completion_open=access.completion_open,
+        frame=years,
+    )
+
+
+def _place(session: Session, form: AgendaForm, application: Application) -> None:
+    papers = [agenda.brief_paper(session, acting(), application)] if form.with_brief.data else []
+    if form.with_application.data:
+        papers += agenda.application_paper(session, application)
+    agenda.put_on_agenda(
+        session,
+        actor=acting(),
+        application_id=application.id,
+        meeting_id=form.meeting_id.data,
+        background=form.background.data or "",
+        presenter=form.presenter.data or "",
+        papers=papers,
+    )
+
+
+@view(f"{ONE}/dagordning/ta-av", HANDLE_APPLICATION, POST)
+def take_off_agenda(found: Application, _: Access) -> Answer:
+    """Take the case off the agenda."""
+    with db.transaction() as session:
+        agenda.take_off_agenda(session, actor=acting(), application_id=found.id)
+    done = "Ärendet är borttaget från dagordningen och åter klart för styrelsen."
+    return see_page("applications.put_on_agenda", found.id, done)

@@ -1,0 +1,1 @@
+"""Rounds, opinions, the brief, and the way to the board's agenda."""

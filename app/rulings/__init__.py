@@ -1,0 +1,22 @@
+"""What the board rules on an application: proposal, decision, letter, and the year's frame."""
+
+from flask import Flask
+
+from app.applications import policies
+from app.kernel import errors, menu
+from app.registry import services as registry
+from app.rulings import domain
+from app.rulings.domain import frame as frame_rules
+from app.rulings.routes import board, frame
+from app.rulings.services import decisions
+
+
+def init_app(app: Flask) -> None:
+    """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)
+    errors.add_sentences(frame_rules.SENTENCES)
+    registry.decision_recorded.subscribe(decisions.record)
+    registry.returns_itself.subscribe(decisions.returns_itself)
+    menu.add_place(
+        app, "Ekonomi", "Ram", "applications.frame", order=40, needed=policies.FOLLOW_MONEY
+    )

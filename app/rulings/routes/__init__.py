@@ -1,0 +1,1 @@
+"""Pages of the proposal, the decision and the frame."""

@@ -1,0 +1,1 @@
+"""Proposing, stating what the board decided, telling the applicant, setting the frame."""
