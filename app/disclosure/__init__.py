@@ -7,7 +7,6 @@ from app.kernel import audit, errors, hooks, menu, worker
 from app.kernel.authz import PUBLIC
 from app.meetings.services import workspace_panels
 from app.registry.services import case_panels, decisions_published
-from app.rulings.queries.open_data import masked_paragraphs
 
 
 def init_app(app: Flask) -> None:
@@ -21,7 +20,6 @@ def init_app(app: Flask) -> None:
     workspace_panels.subscribe(routes.published_panel)
     case_panels.subscribe(routes.marked_panel)
     decisions_published.subscribe(routes.published_decisions)
-    masked_paragraphs.subscribe(queries.masked_paragraphs)
     hooks.tasks.subscribe(routes.publishing_tasks)
     menu.add_place(
         app,

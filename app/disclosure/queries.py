@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session, aliased, joinedload
 from app.correction.models import Correction
 from app.disclosure.domain import Decision, Passage
 from app.disclosure.models import Masking, PublishedParagraph, PublishedVersion
-from app.kernel import db, lemmas, searching
+from app.kernel import db, lemmas, search_terms, searching
 from app.kernel.history import AuditEntry
 from app.meetings.models import Meeting
 from app.minutes.domain.terms import ATTESTED
@@ -105,10 +105,10 @@ def search(session: Session, typed: str, today: date) -> list[Hit]:
     """
     number = registry.sought(session, " ".join(typed.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
-    words = map(lemmas.stem, searching.words(number))
+    words = map(lemmas.stem, search_terms.words(number))
     holds_every_word = and_(*(searching.contains_anyhow(session, word, *texts) for word in words))
     of_day = and_(
-        PublishedVersion.meeting_on == searching.day_in(number),
+        PublishedVersion.meeting_on == search_terms.day_in(number),
         PublishedParagraph.position == 0,
     )
     of_case = _OF_CASE[session.get_bind().dialect.name].bindparams(number=number)

@@ -27,7 +27,7 @@ from app.disclosure.forms import HandForm, PublishForm, UnpublishForm, VerdictFo
 from app.disclosure.models import PublishedVersion
 from app.documents import services as documents
 from app.documents.domain import PDF
-from app.kernel import clock, db, history, lemmas, searching, texts, ui
+from app.kernel import clock, db, history, lemmas, search_terms, texts, ui
 from app.kernel.actor import Actor, office, permission
 from app.kernel.authz import PUBLIC, acting, authorize, requires
 from app.kernel.errors import NotFound
@@ -122,8 +122,8 @@ def _found(wanted: str) -> Answer:
         more=len(hits) > queries.MOST_HITS,
         marked=[
             way
-            for word in searching.words(wanted)
-            for way in dict.fromkeys((*searching.spellings(word), lemmas.stem(word)))
+            for word in search_terms.words(wanted)
+            for way in dict.fromkeys((*search_terms.spellings(word), lemmas.stem(word)))
         ],
         highlighted=domain.highlighted,
         title_of=title_of,

@@ -2,25 +2,24 @@
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
+from itertools import chain
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, and_, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import Person
-from app.applications import models
-from app.applications.domain import WriterPart
 from app.correction.models import Correction
 from app.dispatch.domain import Known, Sent, Way, is_applicant
 from app.dispatch.models import Dispatch, DispatchRecipient
 from app.documents.models import FileVersion
 from app.kernel import db
 from app.kernel.finding import Find, in_data, marked
+from app.kernel.hooks import Hook
 from app.kernel.outbox import OutboxMessage
 from app.meetings.models import AgendaItem, Meeting
 from app.minutes.models import Dissent, Extract, MinutesVersion, Motion, Paragraph, Statement
 from app.registry.models import Case
-from app.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
 
 
 class WaitingLine(NamedTuple):
@@ -54,6 +53,13 @@ class CaseRow(NamedTuple):
     sent_at: datetime | None
     failed_at: datetime | None
     last_error: str | None
+
+
+applicant_letters: Hook[[Session, Sequence[int]], list[LetterRow]] = Hook("applicant_letters")
+"""The decision letters about some cases. Their applicants need no extract."""
+
+applicant_contacts: Hook[[Session], list[Known]] = Hook("applicant_contacts")
+"""The people behind each application, to suggest as recipients."""
 
 
 def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[Find]:
@@ -260,32 +266,8 @@ def applicants_letter(
 
 def decision_letters(session: Session, case_ids: Iterable[int]) -> list[LetterRow]:
     """Return the attested decisions about applications on some cases, with their letters."""
-    wanted = sorted(case_ids)
-    if not wanted:
-        return []
-    return db.read(
-        session,
-        LetterRow,
-        select(
-            RecordedDecision.case_id,
-            RecordedDecision.meeting_on.label("held_on"),
-            models.Application.id.label("application_id"),
-            models.Application.organisation,
-            DecisionLetter.sent_at,
-        )
-        .join(models.Application, models.Application.case_id == RecordedDecision.case_id)
-        # The office may not have stated yet what the § decided about the application.
-        .outerjoin(
-            ApplicationDecision,
-            ApplicationDecision.record_id == RecordedDecision.record_id,
-        )
-        .outerjoin(
-            DecisionLetter,
-            DecisionLetter.decision_id == ApplicationDecision.id,
-        )
-        .where(RecordedDecision.case_id.in_(wanted))
-        .order_by(RecordedDecision.id),
-    )
+    ids = sorted(case_ids)
+    return list(chain.from_iterable(applicant_letters(session, ids))) if ids else []
 
 
 def known(session: Session) -> list[Known]:
@@ -295,14 +277,7 @@ def known(session: Session) -> list[Known]:
         .where(Person.email != "")
         .order_by(Person.sort_key, Person.id)
     )
-    applicants = (
-        select(models.Application.name, models.Application.organisation, Person.email)
-        .join(models.Collaborator, models.Collaborator.application_id == models.Application.id)
-        .join(Person, Person.id == models.Collaborator.person_id)
-        .where(Person.email != "", models.Collaborator.part != WriterPart.FORMER)
-        .order_by(models.Application.id.desc(), models.Collaborator.id)
-    )
-    return db.read(session, Known, people) + db.read(session, Known, applicants)
+    return [*db.read(session, Known, people), *chain.from_iterable(applicant_contacts(session))]
 
 
 def about_case(session: Session, case_id: int) -> list[CaseRow]:

@@ -14,6 +14,7 @@ from lxml import etree
 
 from app.kernel import tables
 from app.kernel.errors import DomainError
+from app.kernel.safe_xml import parse_untrusted_xml
 from app.kernel.words import capfirst
 
 MAX_UPLOAD = 25 * 1024 * 1024  # bytes
@@ -326,7 +327,7 @@ def _sniff_zip(content: bytes) -> str:
 
 def _sniff_ooxml(content_types_xml: bytes) -> str:
     """Detect the media type from the main part listed in [Content_Types].xml."""
-    root = strangers_xml(content_types_xml)
+    root = parse_untrusted_xml(content_types_xml)
     types = {element.get("ContentType", "") for element in root.iter("{*}Override", "{*}Default")}
     if any(
         "macroenabled" in content_type.lower() or "vbaproject" in content_type.lower()
@@ -334,12 +335,6 @@ def _sniff_ooxml(content_types_xml: bytes) -> str:
     ):
         return "macros"
     return next((media_type for part, media_type in _MAIN_PARTS.items() if part in types), "")
-
-
-def strangers_xml(xml: bytes) -> etree._Element:
-    """Parse XML with entities, DTDs and network access disabled. Raises XMLSyntaxError."""
-    parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False)
-    return etree.fromstring(xml, parser)
 
 
 def _is_text(content: bytes) -> bool:

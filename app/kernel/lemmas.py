@@ -12,7 +12,7 @@ from typing import NamedTuple
 from simplemma.strategies import DefaultStrategy
 
 from app.kernel.reading import MONTHS
-from app.kernel.searching import DAY, MONTH, ROUNDED, day_in, spellings
+from app.kernel.search_terms import DAY, MONTH, ROUNDED, day_in, spellings
 from app.kernel.texts import SEARCHABLE
 
 _TOKEN = re.compile(

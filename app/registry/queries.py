@@ -13,7 +13,7 @@ from app.association import queries as association
 from app.association.domain import Charter
 from app.documents.domain import size_words
 from app.documents.models import FileVersion
-from app.kernel import clock, db, history, searching
+from app.kernel import clock, db, history, search_terms, searching
 from app.kernel.db import Base, Statement, prepared
 from app.kernel.errors import NotFound
 from app.registry import domain
@@ -198,7 +198,7 @@ def _listed(year: int | None, state: CaseState | None, start: int, number: int) 
 
 
 def _narrowing(session: Session, wanted: CaseFilter) -> Iterator[ColumnElement[bool]]:
-    for word in searching.words(sought(session, wanted.text)):
+    for word in search_terms.words(sought(session, wanted.text)):
         in_record = searching.contains_anyhow(session, word, Record.content, Record.counterpart)
         yield or_(
             searching.contains_anyhow(session, word, Case.number, Case.heading, Case.counterpart),

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from typing import Any
 
-from app.applications.domain.differences import TextPiece, marked
 from app.kernel.clock import STOCKHOLM
+from app.kernel.word_diff import TextPiece, diff_words
 from app.kernel.words import listed
 from app.minutes.domain.freezing import AttestationDates
 
@@ -154,7 +154,7 @@ def differences(place: int, before: Data | None, after: Data) -> list[Difference
     """Return what reads differently in a part, label by label; all of it when it is new."""
     old, new = texts(place, before or {}), texts(place, after)
     return [
-        Difference(label, *marked(old.get(label, ""), new.get(label, "")))
+        Difference(label, *diff_words(old.get(label, ""), new.get(label, "")))
         for label in dict.fromkeys([*new, *old])
         if old.get(label) != new.get(label)
     ]

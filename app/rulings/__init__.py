@@ -3,10 +3,12 @@
 from flask import Flask
 
 from app.applications import policies
+from app.dispatch.queries import applicant_contacts, applicant_letters
 from app.kernel import errors, menu
 from app.registry import services as registry
 from app.rulings import domain
 from app.rulings.domain import frame as frame_rules
+from app.rulings.queries import extracts
 from app.rulings.routes import board, frame
 from app.rulings.services import decisions
 
@@ -17,6 +19,8 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(frame_rules.SENTENCES)
     registry.decision_recorded.subscribe(decisions.record)
     registry.returns_itself.subscribe(decisions.returns_itself)
+    applicant_letters.subscribe(extracts.list_decision_letters)
+    applicant_contacts.subscribe(extracts.list_applicant_contacts)
     menu.add_place(
         app, "Ekonomi", "Ram", "applications.frame", order=40, needed=policies.FOLLOW_MONEY
     )

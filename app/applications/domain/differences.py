@@ -1,10 +1,8 @@
 """The answers in words, and what changed between versions. Pure."""
 
-import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from difflib import SequenceMatcher
 from typing import Any
 
 from app.applications.domain import answers, budget
@@ -140,34 +138,3 @@ _WORDS: Mapping[Sort, Callable[[Field, Any], str]] = {
     Sort.CHOICES: _choices,
     Sort.MUNICIPALITIES: lambda _field, value: ", ".join(value),
 }
-
-
-_PIECES = re.compile(r"\S+|\s+")
-_MOST = 4_000  # words and spaces; longer texts are shown whole, which is read faster than compared
-
-
-@dataclass(frozen=True, slots=True)
-class TextPiece:
-    """A piece of text, and whether it differs from the other version."""
-
-    text: str
-    changed: bool = False
-
-
-def marked(before: str, after: str) -> tuple[tuple[TextPiece, ...], tuple[TextPiece, ...]]:
-    """Return the two texts in parts, where what was taken away and what was put in are changed."""
-    old, new = _PIECES.findall(before), _PIECES.findall(after)
-    if len(old) + len(new) > _MOST or not old or not new:
-        return _whole(before), _whole(after)
-    steps = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
-    left = _parts((tag != "equal", old[i:j]) for tag, i, j, _, _ in steps)
-    right = _parts((tag != "equal", new[i:j]) for tag, _, _, i, j in steps)
-    return left, right
-
-
-def _whole(text: str) -> tuple[TextPiece, ...]:
-    return (TextPiece(text, changed=True),) if text else ()
-
-
-def _parts(pieces: Iterator[tuple[bool, Sequence[str]]]) -> tuple[TextPiece, ...]:
-    return tuple(TextPiece("".join(words), changed) for changed, words in pieces if words)

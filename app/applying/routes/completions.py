@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.applications import notifications, policies, routes
 from app.applications import queries as application_queries
 from app.applications.domain import Access, CompletionState, tailoring
-from app.applications.domain.differences import changed, marked
+from app.applications.domain.differences import changed
 from app.applications.models import Application, CompletionRequest, Submission
 from app.applications.queries import calls as call_queries
 from app.applying import queries
@@ -18,6 +18,7 @@ from app.applying.services import completions, submissions
 from app.kernel import clock, db
 from app.kernel.authz import acting
 from app.kernel.web import BOTH, Answer
+from app.kernel.word_diff import diff_words
 from app.kernel.words import day_words
 
 _ONE = f"{routes.ONE}/komplettering/<int:number>"
@@ -198,7 +199,7 @@ def _sections(before: Submission, after: Submission) -> list[dict[str, Any]]:
     return [
         {
             "title": one.title,
-            "rows": [(field.label, *marked(field.before, field.after)) for field in one.fields],
+            "rows": [(field.label, *diff_words(field.before, field.after)) for field in one.fields],
         }
         for one in found
     ]

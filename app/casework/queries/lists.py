@@ -18,7 +18,7 @@ from app.applications.models import Application, AppliedYear, Call, Submission
 from app.applications.queries import visible
 from app.casework.domain.lists import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
 from app.casework.models import SavedView
-from app.kernel import db, searching, texts
+from app.kernel import db, search_terms, searching, texts
 from app.kernel.actor import Actor
 from app.kernel.db import Statement, prepared
 from app.registry import queries as registry
@@ -89,7 +89,7 @@ def _listed(actor: Actor, wanted: Wanted, page: int | None) -> Statement:
 
 def _with_words(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
     columns = (Application.name, Application.organisation, Case.number)
-    for word in searching.words(registry.sought(session, text)) if text else ():
+    for word in search_terms.words(registry.sought(session, text)) if text else ():
         yield searching.contains_anyhow(session, word, *columns)
 
 

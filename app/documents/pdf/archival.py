@@ -21,8 +21,8 @@ from typing import TYPE_CHECKING, Any
 
 from lxml import etree
 
-from app.documents.domain import strangers_xml
 from app.documents.pdf.office import PdfUnavailable, to_pdf
+from app.kernel.safe_xml import parse_untrusted_xml
 
 if TYPE_CHECKING:
     import pikepdf
@@ -162,7 +162,7 @@ def _main_part(archive: zipfile.ZipFile) -> str:
 
 def _parse_xml(xml: bytes) -> etree._Element:
     try:
-        return strangers_xml(xml)
+        return parse_untrusted_xml(xml)
     except etree.XMLSyntaxError as error:
         raise PdfUnavailable("documents.pdf_failed") from error
 

@@ -4,9 +4,9 @@ import re
 import zipfile
 from collections.abc import Iterator
 
-from app.documents.domain import strangers_xml
 from app.documents.engine.blocks import inside, text_of
 from app.documents.engine.package import Element
+from app.kernel.safe_xml import parse_untrusted_xml
 from app.moving_in.domain import source
 
 _W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
@@ -23,7 +23,7 @@ def read(name: str, archive: zipfile.ZipFile) -> source.Source | None:
         return None
 
     def part(path: str) -> Element:
-        return strangers_xml(archive.read(path) if path in names else b"<none/>")
+        return parse_untrusted_xml(archive.read(path) if path in names else b"<none/>")
 
     reader = _Reader(part("word/styles.xml"), part("word/numbering.xml"))
     blocks = tuple(reader.blocks(part(main)))

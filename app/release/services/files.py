@@ -19,6 +19,7 @@ from app.documents.domain import CSV, PDF
 from app.documents.pdf.shown import as_shown, names_of_unseen
 from app.kernel import clock, db
 from app.kernel.finding import What, in_text
+from app.kernel.safe_xml import parse_untrusted_xml
 from app.release import queries
 from app.release.models import FileLook
 
@@ -79,7 +80,7 @@ def _scan_office(content: bytes) -> Iterator[Seen]:
             if part.file_size > _MAX_PART_SIZE:
                 yield What.UNREAD, "", ""
                 continue
-            yield from _scan_xml_part(part.filename, domain.strangers_xml(archive.read(part)))
+            yield from _scan_xml_part(part.filename, parse_untrusted_xml(archive.read(part)))
 
 
 def _scan_xml_part(name: str, root: etree._Element) -> Iterator[Seen]:

@@ -8,18 +8,14 @@ from sqlalchemy.orm import Session
 
 from app.applications import domain
 from app.applications.models import Application, Submission
+from app.disclosure.queries import masked_paragraphs
 from app.kernel import finding
-from app.kernel.hooks import Hook
-from app.registry.domain import DecisionCited
 from app.registry.models import Case
 from app.rulings.domain.open_data import Granted, amount_stands
 
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
 
 _UNNAMED = "Insats med sekretess"
-
-masked_paragraphs: Hook[[Session], dict[DecisionCited, str]] = Hook("applications.masked")
-"""Answers with what is left to read of the §§ that were last published with something masked."""
 
 
 def years(session: Session) -> list[int]:
@@ -80,7 +76,7 @@ def masked(session: Session) -> set[int]:
 
 def _left_to_read(session: Session) -> dict[Application, str]:
     """Return the applications that a masked § decided, with the text of that §."""
-    texts = {key: text for found in masked_paragraphs(session) for key, text in found.items()}
+    texts = masked_paragraphs(session)
     records = {key.record_id for key in texts}
     decided = select(Application).where(Application.decision_record_id.in_(records))
     return {

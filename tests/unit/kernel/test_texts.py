@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.kernel import searching
+from app.kernel import search_terms
 from app.kernel.texts import att_clauses, clean, folded, one_line
 
 
@@ -51,7 +51,7 @@ def test_searching_takes_every_space_and_hyphen_for_one():
     ],
 )
 def test_what_is_typed_in_a_search_is_parted_into_words(typed, words):
-    assert searching.words(typed) == words
+    assert search_terms.words(typed) == words
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_what_is_typed_in_a_search_is_parted_into_words(typed, words):
     ],
 )
 def test_a_sum_and_a_day_are_looked_for_as_texts_write_them(word, spelt):
-    assert searching.spellings(word) == spelt
+    assert search_terms.spellings(word) == spelt
 
 
 @given(st.text())
