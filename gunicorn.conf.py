@@ -32,8 +32,8 @@ def on_starting(_server: Any) -> None:
     from app.documents import services  # noqa: PLC0415
     from app.kernel import schema  # noqa: PLC0415
 
-    schema.refuse_faulty(Settings.from_env(os.environ).database_url)
-    services.refuse_faulty_templates()
+    schema.exit_on_mismatch(Settings.from_env(os.environ).database_url)
+    services.exit_on_invalid_templates()
 
 
 def post_worker_init(worker: Any) -> None:
@@ -47,6 +47,6 @@ def when_ready(_server: Any) -> None:
     """Leave what was loaded before the fork out of garbage collection: it never becomes garbage."""
     from app.kernel import lemmas  # noqa: PLC0415 -- as above
 
-    lemmas.prepare()
+    lemmas.load_dictionary()
     gc.collect()
     gc.freeze()

@@ -72,7 +72,7 @@ from app.kernel import (
     ui,
     web,
 )
-from app.kernel.db import PatientFlask
+from app.kernel.db import RetryingFlask
 
 CAPABILITIES = (
     accounts,
@@ -131,9 +131,9 @@ def create_app(settings: Settings | None = None) -> Flask:
     from_environment = settings is None
     if settings is None:
         environment.tidy(os.environ)
-        own_address.heed_flask_run(os.environ)
-        settings = starting.read(os.environ)
-    app = PatientFlask(
+        own_address.use_flask_run_port(os.environ)
+        settings = starting.load_settings(os.environ)
+    app = RetryingFlask(
         "app", template_folder=str(ROOT / "templates"), static_folder=str(ROOT / "static")
     )
     app.extensions["settings"] = settings
@@ -149,7 +149,7 @@ def create_app(settings: Settings | None = None) -> Flask:
     db.init_app(app, settings.database_url)
     storage.init_app(app, settings.storage_dir)
     authz.init_app(app)
-    errors.add_sentences(money.SENTENCES)
+    errors.register_messages(money.SENTENCES)
     ui.init_app(app)
     menu.init_app(app)
     web.init_app(app)
@@ -162,7 +162,7 @@ def create_app(settings: Settings | None = None) -> Flask:
 
 
 def _configure(app: Flask, settings: Settings) -> None:
-    app.url_map.converters["int"] = web.NumberConverter
+    app.url_map.converters["int"] = web.BoundedIntConverter
     app.config.update(
         SECRET_KEY=settings.secret_key,
         SESSION_COOKIE_NAME="__Host-klubba" if settings.production else "klubba",

@@ -28,7 +28,7 @@ def _render(kind: str, item: Any, _context: Any) -> str | bool:
     return False
 
 
-def _listed(*heads: str) -> list[append_only.Listed]:
+def _listed(*heads: str) -> list[append_only.MigrationTriggers]:
     """Return what the migrations up to these heads say about triggers, the first one first."""
     revisions = context.script.iterate_revisions(heads, "base") if heads else ()
     return [getattr(revision.module, "TRIGGERS", {}) for revision in revisions][::-1]
@@ -44,21 +44,23 @@ def _migrate(connection: Connection) -> None:
         connection.exec_driver_sql("BEGIN IMMEDIATE")
     context.configure(
         connection=connection,
-        target_metadata=schema.metadata(CAPABILITIES),
+        target_metadata=schema.load_metadata(CAPABILITIES),
         render_as_batch=sqlite,
         compare_type=_same_type,
         render_item=_render,
         transaction_per_migration=False,
         # The first migration makes its triggers itself, and the next may rebuild their tables.
-        on_version_apply=lambda **_: append_only.take_away(connection, known),
+        on_version_apply=lambda **_: append_only.drop_triggers(connection, known),
     )
     dialect = connection.dialect.name
-    known = append_only.names(_listed(*context.script.get_heads()), dialect)
-    append_only.take_away(connection, known)
+    known = append_only.list_names(_listed(*context.script.get_heads()), dialect)
+    append_only.drop_triggers(connection, known)
     with context.begin_transaction():
         context.run_migrations()
     reached = context.get_context().get_current_heads()
-    append_only.put_back(connection, append_only.of_migrations(_listed(*reached), dialect), known)
+    append_only.create_triggers(
+        connection, append_only.ddl_from_migrations(_listed(*reached), dialect), known
+    )
     if sqlite:
         broken = connection.exec_driver_sql("PRAGMA foreign_key_check").fetchall()
         if broken:

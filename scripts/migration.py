@@ -32,7 +32,7 @@ def main(message: str, renamed: Sequence[str]) -> None:
     """Write the migration against an empty database that has all the earlier ones."""
     if not message:
         sys.exit('Say what it does: make migration m="add the number of a case"')
-    models = schema.metadata(CAPABILITIES)
+    models = schema.load_metadata(CAPABILITIES)
     said: list[str] = []
     risks: list[str] = []
 
@@ -82,17 +82,17 @@ def _apply(renames: Sequence[migrations.Rename], address: str) -> None:
         engine.dispose()
 
 
-def _listed(script: ScriptDirectory) -> list[append_only.Listed]:
+def _listed(script: ScriptDirectory) -> list[append_only.MigrationTriggers]:
     return [getattr(r.module, "TRIGGERS", {}) for r in script.walk_revisions()][::-1]
 
 
-def _with_triggers(text: str, earlier: list[append_only.Listed]) -> str:
+def _with_triggers(text: str, earlier: list[append_only.MigrationTriggers]) -> str:
     """Add the triggers that are new, changed or gone; migrations/env.py makes them so."""
     lines = []
     for dialect in append_only.DRIVERS:
-        before = append_only.of_migrations(earlier, dialect)
-        after = append_only.of_models(schema.metadata(CAPABILITIES), dialect)
-        if changed := append_only.changes(before, after):
+        before = append_only.ddl_from_migrations(earlier, dialect)
+        after = append_only.ddl_from_models(schema.load_metadata(CAPABILITIES), dialect)
+        if changed := append_only.diff_ddl(before, after):
             lines += [f'    "{dialect}": [', *(f'        """{s}""",' for s in changed), "    ],"]
     if not lines:
         return text

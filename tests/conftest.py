@@ -52,9 +52,9 @@ def pytest_configure(config: pytest.Config) -> None:
     """Make the directory that the worker processes share; read what is read once per process."""
     postgres.make_run_directory()
     db.PRAGMAS = (*db.PRAGMAS, "synchronous=OFF")  # no test waits for a power cut
-    db.COMPILED = 5000  # tests ask every question that there is
+    db.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
     strong.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
-    ui.swedish_date(NOON)
+    ui.full_date(NOON)
     occasion.is_day_off(NOON.date())
 
 
@@ -260,7 +260,7 @@ class Clock:
             moment = datetime.fromisoformat(moment)
         if moment.tzinfo is None:
             moment = moment.replace(tzinfo=kernel_clock.STOCKHOLM)
-        self._stack.enter_context(kernel_clock.stopped_at(moment))
+        self._stack.enter_context(kernel_clock.frozen_at(moment))
         return kernel_clock.now()
 
     def move(self, **delta: float) -> datetime:

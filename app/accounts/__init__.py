@@ -12,7 +12,7 @@ from app.kernel import errors, health, menu, worker
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(SENTENCES)
+    errors.register_messages(SENTENCES)
     manager = LoginManager()
     manager.init_app(app, add_context_processor=False)  # pages are given the actor
     # A stolen cookie is met by sessions that can be revoked; a changed address is nothing odd.
@@ -21,14 +21,14 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.before_request(routes.ask_for_second_factor)
     app.cli.add_command(cli.accounts)
-    worker.now_and_then.subscribe(sessions.tidy)
-    health.conditions.subscribe(strong.authenticator_apps)
-    menu.add_place(
+    worker.periodic_tasks.subscribe(sessions.tidy)
+    health.health_checks.subscribe(strong.authenticator_apps)
+    menu.add_item(
         app,
-        menu.OWN,
+        menu.USER_MENU,
         "Mitt konto",
         "accounts.account",
         order=71,
-        needed=OWN_ACCOUNT,
+        permission=OWN_ACCOUNT,
         covers=("accounts.",),
     )

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.accounts import queries, services
 from app.accounts.services import factors
 from app.kernel import db
-from app.kernel.errors import DomainError, sentence
+from app.kernel.errors import DomainError, format_error
 
 accounts = AppGroup("accounts", help="Inloggningar.")
 
@@ -51,4 +51,4 @@ def _for_person(email: str) -> Iterator[tuple[Session, queries.PersonRow]]:
         try:
             yield session, found
         except DomainError as error:
-            raise click.ClickException(sentence(error)) from None
+            raise click.ClickException(format_error(error)) from None

@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta
 from enum import StrEnum
 from urllib.parse import quote, urlencode, urlsplit
 
-from app.kernel.actor import auditor, office, permission, signed_in
+from app.kernel.actor import is_auditor, is_office, is_signed_in, permission
 
 ABSOLUTE_LIFE = timedelta(days=14)
 IDLE_LIFE = timedelta(hours=8)
@@ -341,6 +341,6 @@ def device_words(user_agent: str) -> str:
     return f"{browser} på {machine}" if machine else browser
 
 
-SEE_PEOPLE = permission("accounts.see_people", office, auditor)
-MANAGE_PEOPLE = permission("accounts.manage_people", office)
-OWN_ACCOUNT = permission("accounts.own_account", signed_in)
+SEE_PEOPLE = permission("accounts.see_people", is_office, is_auditor)
+MANAGE_PEOPLE = permission("accounts.manage_people", is_office)
+OWN_ACCOUNT = permission("accounts.own_account", is_signed_in)

@@ -7,25 +7,25 @@ from wtforms.validators import InputRequired
 from wtforms.widgets import EmailInput, HiddenInput, TelInput
 
 from app.kernel import forms
-from app.kernel.errors import DomainError, sentence
+from app.kernel.errors import DomainError, format_error
 
 
 class ForgottenForm(forms.Form):
     """The address that one logs in with."""
 
-    email = forms.Text("E-postadress", "Fyll i din e-postadress.", widget=EmailInput())
+    email = forms.TextField("E-postadress", "Fyll i din e-postadress.", widget=EmailInput())
 
 
 class LoginForm(ForgottenForm):
     """E-mail address and password."""
 
-    password = forms.Password("Lösenord", "Fyll i ditt lösenord.")
+    password = forms.RequiredPasswordField("Lösenord", "Fyll i ditt lösenord.")
 
 
 class SecondStepForm(forms.Form):
     """A code, a recovery code or a passkey's answer, after the right password."""
 
-    code = forms.Text("Kod från kodappen, eller en reservkod", limit=60)
+    code = forms.TextField("Kod från kodappen, eller en reservkod", limit=60)
     assertion = StringField(widget=HiddenInput())
     step = StringField(widget=HiddenInput(), default="2")
 
@@ -37,13 +37,13 @@ class SecondStepForm(forms.Form):
 class AppPasswordForm(forms.Form):
     """The password, before an authenticator app is added."""
 
-    password = forms.Password("Ditt lösenord", "Fyll i ditt lösenord.")
+    password = forms.RequiredPasswordField("Ditt lösenord", "Fyll i ditt lösenord.")
 
 
 class AppCodeForm(forms.Form):
     """The first code that an authenticator app shows."""
 
-    code = forms.Text(
+    code = forms.TextField(
         "Kod från kodappen",
         "Skriv de sex siffror som kodappen visar.",
         limit=20,
@@ -54,7 +54,7 @@ class AppCodeForm(forms.Form):
 class PasskeyForm(AppPasswordForm):
     """A new passkey: what the person calls it, and what the browser made."""
 
-    name = forms.Text(
+    name = forms.TextField(
         "Namn på passnyckeln",
         "Ge passnyckeln ett namn, så att du känner igen den.",
         limit=60,
@@ -66,29 +66,33 @@ class PasskeyForm(AppPasswordForm):
 class InvitationForm(forms.Form):
     """A new password, written twice: what the person behind a one-time link chooses."""
 
-    password = forms.Password(
+    password = forms.RequiredPasswordField(
         "Nytt lösenord",
         "Välj ett lösenord.",
         description="Minst 12 tecken. Några ord efter varandra är lätta att minnas.",
     )
-    again = forms.Password("Samma lösenord en gång till", "Skriv lösenordet en gång till.")
+    again = forms.RequiredPasswordField(
+        "Samma lösenord en gång till", "Skriv lösenordet en gång till."
+    )
 
-    def validate_again(self, field: forms.Password) -> None:
+    def validate_again(self, field: forms.RequiredPasswordField) -> None:
         """Refuse two passwords that differ."""
         if self.password.data and self.password.data != field.data:
-            raise forms.ValidationError(sentence(DomainError("accounts.passwords_differ")))
+            raise forms.ValidationError(format_error(DomainError("accounts.passwords_differ")))
 
 
 class PasswordForm(InvitationForm):
     """A change of one's own password."""
 
-    present = forms.Password("Ditt nuvarande lösenord", "Fyll i ditt nuvarande lösenord.")
+    present = forms.RequiredPasswordField(
+        "Ditt nuvarande lösenord", "Fyll i ditt nuvarande lösenord."
+    )
 
 
 class InviteForm(forms.Form):
     """Where an invitation goes."""
 
-    email = forms.EmailAddress(
+    email = forms.EmailField(
         "E-postadress",
         "Fyll i en e-postadress. Personen loggar in med den.",
         description="Inbjudan skickas hit, och personen loggar in med adressen.",
@@ -98,12 +102,14 @@ class InviteForm(forms.Form):
 class PersonForm(forms.EditForm):
     """What the register keeps about a person."""
 
-    given_name = forms.Text("Förnamn", "Fyll i förnamnet.", limit=100)
-    family_name = forms.Text("Efternamn", "Fyll i efternamnet.", limit=100)
-    title = forms.Text("Titel", limit=100, description="Till exempel rektor eller kommunalråd.")
-    organisation = forms.Text("Arbetsplats", limit=200)
-    email = forms.EmailAddress("E-postadress")
-    telephone = forms.Text("Telefon", limit=50, widget=TelInput())
+    given_name = forms.TextField("Förnamn", "Fyll i förnamnet.", limit=100)
+    family_name = forms.TextField("Efternamn", "Fyll i efternamnet.", limit=100)
+    title = forms.TextField(
+        "Titel", limit=100, description="Till exempel rektor eller kommunalråd."
+    )
+    organisation = forms.TextField("Arbetsplats", limit=200)
+    email = forms.EmailField("E-postadress")
+    telephone = forms.TextField("Telefon", limit=50, widget=TelInput())
 
 
 class InviteAllForm(forms.Form):

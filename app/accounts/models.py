@@ -9,8 +9,8 @@ from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.domain import Purpose
-from app.kernel.counters import never_reused
-from app.kernel.db import Base, in_enum
+from app.kernel.counters import prevent_id_reuse
+from app.kernel.db import Base, enum_check
 
 
 class Person(Base):
@@ -153,7 +153,7 @@ class PasskeyChallenge(Base):
 
     __tablename__ = "passkey_challenge"
     __table_args__ = (
-        in_enum("purpose", Purpose),
+        enum_check("purpose", Purpose),
         CheckConstraint(
             "(purpose = 'sign') = (length(bound_to) = 64)", name="signing_is_about_bytes"
         ),
@@ -182,4 +182,4 @@ class RecoveryCode(Base):
     used_at: Mapped[datetime | None]
 
 
-never_reused(Person, User)
+prevent_id_reuse(Person, User)

@@ -7,8 +7,8 @@ from sqlalchemy.orm import Session
 from app.accounts import queries
 from app.accounts.models import Invitation, User
 from app.kernel import clock, outbox
-from app.kernel.settings import full_address
-from app.kernel.words import day_words
+from app.kernel.settings import absolute_url
+from app.kernel.words import format_day
 
 _INVITATION = """Hej {name}
 
@@ -46,7 +46,7 @@ def _send(
 
 def invitation_link(token: str) -> str:
     """Return the whole address of a one-time link."""
-    return full_address(f"/inbjudan/{token}")
+    return absolute_url(f"/inbjudan/{token}")
 
 
 def relinked(body: str, token: str) -> str:
@@ -58,7 +58,7 @@ def send_invitation(session: Session, invitation: Invitation, *, link: str, by: 
     """Put the invitation in the outbox; the link is nowhere else. ``by`` is who invites."""
     heading = "Din inloggning till {association}"
     given = f"{by} har gett dig" if by else "Du har fått"
-    last_day = day_words(clock.day_of(invitation.expires_at))
+    last_day = format_day(clock.local_date(invitation.expires_at))
     _send(session, invitation, heading, _INVITATION, given=given, link=link, last_day=last_day)
 
 

@@ -110,12 +110,12 @@ def _people() -> Select[*tuple[Any, ...]]:
 
 def people(session: Session) -> list[PersonRow]:
     """Return everybody in the register, by Swedish alphabet."""
-    return db.read(session, PersonRow, _people())
+    return db.fetch_all(session, PersonRow, _people())
 
 
 def person(session: Session, person_id: int) -> PersonRow:
     """Return one person; raises NotFound."""
-    return db.required(db.read_one(session, PersonRow, _people().where(Person.id == person_id)))
+    return db.or_404(db.fetch_first(session, PersonRow, _people().where(Person.id == person_id)))
 
 
 def same_person(session: Session, name: str, email: str) -> PersonRow | None:
@@ -143,7 +143,7 @@ def _undotted(words: set[str]) -> set[str]:
 
 def person_entity(session: Session, person_id: int) -> Person:
     """Return the person's row with its login, for changing it; raises NotFound."""
-    return db.required(session.get(Person, person_id, options=[joinedload(Person.user)]))
+    return db.or_404(session.get(Person, person_id, options=[joinedload(Person.user)]))
 
 
 def former_names(session: Session, since: datetime) -> dict[int, str]:
@@ -175,7 +175,7 @@ def user_by_email(session: Session, email: str) -> User | None:
 
 def user(session: Session, user_id: int) -> User:
     """Return one login with its person; raises NotFound."""
-    return db.required(session.get(User, user_id, options=[joinedload(User.person)]))
+    return db.or_404(session.get(User, user_id, options=[joinedload(User.person)]))
 
 
 def open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
@@ -185,7 +185,7 @@ def open_session(session: Session, token: str, *, now: datetime) -> OpenSession 
         opened=now - domain.ABSOLUTE_LIFE,
         seen=now - domain.IDLE_LIFE,
     )
-    return db.read_one(session, OpenSession, behind)
+    return db.fetch_first(session, OpenSession, behind)
 
 
 @prepared
@@ -235,7 +235,7 @@ def session_of(session: Session, user_id: int, session_id: int) -> LoginSession:
     found = session.scalar(
         select(LoginSession).where(LoginSession.id == session_id, LoginSession.user_id == user_id)
     )
-    return db.required(found)
+    return db.or_404(found)
 
 
 def previous_login(session: Session, user_id: int) -> datetime | None:

@@ -8,4 +8,4 @@ from app.kernel import errors
 
 def init_app(_app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)

@@ -11,9 +11,9 @@ from app.applications.documents import Context, head
 from app.applications.domain.budget import ApplicationBudget
 from app.applications.domain.changes import Topic
 from app.applications.models import Application
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.kernel import money
-from app.kernel.words import day_words, listed
+from app.kernel.words import format_day, join_words
 from app.rulings import queries as ruling_queries
 from app.rulings.documents import _by_year, _compared, _period
 
@@ -48,7 +48,7 @@ def agreement_context(
         "inriktning": application.direction_words,
         "period": "Genomförs inte" if cancels else _period(application),
         "beslutet": _decision(application),
-        "beviljat": money.kronor(sum(granted.values())),
+        "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": _by_year(granted) or [nothing_new],
         "forlanger": _follows(session, application) + _moves(moved),
         "andring": _compared(table),
@@ -67,12 +67,12 @@ def agreement_context(
             }
         ],
         "utbetalningar": [
-            {"dag": one.due_on.isoformat(), "belopp": money.kronor(one.ore)}
+            {"dag": one.due_on.isoformat(), "belopp": money.format_kronor(one.ore)}
             for one in terms.payments
         ]
         or [nothing_new],
-        "utbetalningar_summa": money.kronor(sum(one.ore for one in terms.payments)),
-        "villkor": prose(terms.terms, pasted=True),
+        "utbetalningar_summa": money.format_kronor(sum(one.ore for one in terms.payments)),
+        "villkor": parse_prose(terms.terms, pasted=True),
         "underskrifter": [
             {"part": top["forbund"]["namn"], "ort_datum": "", "namn": terms.our_signatory},
             {"part": application.organisation, "ort_datum": "", "namn": terms.owner_signatory},
@@ -85,19 +85,19 @@ def _follows(session: Session, application: Application) -> str:
     earlier = queries.chain(session, application)[:0:-1]
     if not earlier:
         return ""
-    cited = listed(map(_decision, earlier))
+    cited = join_words(map(_decision, earlier))
     does = "ersätter" if application.topic else "ändrar"
     return f"Överenskommelsen om insatsen {earlier[-1].name} enligt {cited}, som den {does}."
 
 
 def _decision(application: Application) -> str:
     label, decided_on = application.paragraph_label, application.decided_on
-    return f"{label} den {day_words(decided_on)}" if decided_on else label
+    return f"{label} den {format_day(decided_on)}" if decided_on else label
 
 
 def _moves(moved: Mapping[tuple[str, int], int]) -> str:
-    told = listed(
-        f"{money.kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
+    told = join_words(
+        f"{money.format_kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
         for (text, year), ore in sorted(moved.items(), key=lambda one: (one[0][1], one[1]))
     )
     return (
@@ -123,10 +123,10 @@ def _budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
             {
                 "ar": year,
                 "kostnad": cost.words,
-                "belopp": money.kronor(cost.amounts[year]),
+                "belopp": money.format_kronor(cost.amounts[year]),
             }
             for cost in costs
         ]
         total = sum(cost.amounts[year] for cost in costs)
-        rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": money.kronor(total)})
+        rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": money.format_kronor(total)})
     return rows

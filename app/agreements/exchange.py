@@ -24,7 +24,7 @@ def carry(
     session: Session, *, actor: Actor | None, grant: earlier_grants.EarlierGrant, case_id: int
 ) -> Agreement:
     """Keep a grant with its amounts and terms; the caller writes the log."""
-    total, by = sum(grant.ore.values()), actor.name if actor else history.SYSTEM
+    total, by = sum(grant.ore.values()), actor.name if actor else history.SYSTEM_NAME
     carrier = models.Application(
         moved_in=True,
         case_id=case_id,

@@ -20,15 +20,15 @@ from app.kernel import forms
 class ReportRow(Plain):
     """A day when the owner reports."""
 
-    due_on = forms.Day("Senast")
+    due_on = forms.DateField("Senast")
     final = BooleanField("Slutrapport")
 
 
 class PaymentRow(Plain):
     """A planned payment."""
 
-    due_on = forms.Day("Tidigast")
-    ore = forms.Money("Belopp")
+    due_on = forms.DateField("Tidigast")
+    ore = forms.MoneyField("Belopp")
 
 
 class AgreementForm(NumbersForm, forms.EditForm):
@@ -39,12 +39,12 @@ class AgreementForm(NumbersForm, forms.EditForm):
     costs: FieldList[Any]
     reports = FieldList(FormField(ReportRow), "Rapporter")
     payments = FieldList(FormField(PaymentRow), "Utbetalningar")
-    terms = forms.LongText(
+    terms = forms.LongTextField(
         "Villkor",
         description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik.",
     )
-    owner_signatory = forms.Text("Undertecknar för huvudmannen", description="Namn och titel.")
-    our_signatory = forms.Text("Undertecknar för förbundet", description="Namn och titel.")
+    owner_signatory = forms.TextField("Undertecknar för huvudmannen", description="Namn och titel.")
+    our_signatory = forms.TextField("Undertecknar för förbundet", description="Namn och titel.")
 
     years: Sequence[int] = ()
     granted: Mapping[int, int] = {}
@@ -71,7 +71,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
         )
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the service wants it."""
         return {"terms": self.to_terms(), "version": self.version.data or 0}
 
@@ -108,8 +108,8 @@ def agreement_form(
     present = {cost.category: category_words(cost.category) for cost in terms.budget.costs}
     row_fields: dict[str, Any] = {
         "category": SelectField("Kostnadsslag", [Optional()], choices={**categories, **present}),
-        "text": forms.Text("Kostnad"),
-        **{f"ore_{year}": forms.Money(str(year)) for year in years},
+        "text": forms.TextField("Kostnad"),
+        **{f"ore_{year}": forms.MoneyField(str(year)) for year in years},
     }
     row = type("CostRow", (Plain,), row_fields)
     costs: FieldList[Any] = FieldList(FormField(row), "Budget")
@@ -140,13 +140,13 @@ def _data(terms: Terms) -> dict[str, Any]:
 class LetOutForm(forms.Form):
     """What somebody decides about a letter that may have to stay inside."""
 
-    release_reason = forms.ReleaseReason()
+    release_reason = forms.ApprovalReasonField()
 
 
 class SigningForm(forms.Form):
     """When and how both parties signed, with the signed pages."""
 
-    signed_on = forms.Day("Undertecknad den", "Ange dagen då den sista skrev under.")
+    signed_on = forms.DateField("Undertecknad den", "Ange dagen då den sista skrev under.")
     signed_by = RadioField(
         "Så skrev parterna under",
         [InputRequired("Välj hur överenskommelsen undertecknades.")],

@@ -11,8 +11,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.agreements.domain import AgreementState, SignedBy
 from app.applications.models import Application, one_at_a_time
 from app.documents.models import FileVersion
-from app.kernel.append_only import stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import freeze_once_set
+from app.kernel.db import Base, enum_check
 
 
 class Agreement(Base):
@@ -20,8 +20,8 @@ class Agreement(Base):
 
     __tablename__ = "agreement"
     __table_args__ = (
-        in_enum("state", AgreementState),
-        in_enum("signed_by", SignedBy),
+        enum_check("state", AgreementState),
+        enum_check("signed_by", SignedBy),
         UniqueConstraint("application_id", "number"),
         UniqueConstraint("id", "signed_on"),  # what an initiative points at (rule AGR)
         CheckConstraint("(state = 'signed') = (signed_on IS NOT NULL)", name="signed_when"),
@@ -85,7 +85,7 @@ class AgreementPayment(Base):
 
 
 # Rule AGR: what has been signed is neither changed nor taken back.
-stay_once_set(
+freeze_once_set(
     Agreement,
     "signed_on",
     "signed_by",

@@ -21,11 +21,11 @@ from app.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
 from app.documents import kinds
 from app.kernel import db, settings
 from app.kernel.actor import Actor
-from app.kernel.authz import acting
-from app.kernel.errors import DomainError, NotFound, sentence
-from app.kernel.finding import Find, in_data
+from app.kernel.authz import require_actor
+from app.kernel.errors import DomainError, NotFound, format_error
+from app.kernel.finding import SensitiveFinding, scan_data
 from app.kernel.forms import VersionForm
-from app.kernel.web import BOTH, Answer
+from app.kernel.web import GET_POST, ViewResponse
 from app.release import queries as release_queries
 from app.release import services as release
 from app.rulings import queries as ruling_queries
@@ -39,8 +39,8 @@ _AGREEMENT = f"{routes.ONE}/overenskommelse"
 _RELEASE = "release"
 
 
-@routes.view(f"{routes.ONE}/beslutsmeddelande", HANDLE_APPLICATION, BOTH)
-def letter(found: Application, _: Access) -> Answer:
+@routes.view(f"{routes.ONE}/beslutsmeddelande", HANDLE_APPLICATION, GET_POST)
+def letter(found: Application, _: Access) -> ViewResponse:
     """Read the letter about the decision, and send it."""
     session = db.session()
     if request.form.get("do") == _RELEASE:
@@ -48,7 +48,7 @@ def letter(found: Application, _: Access) -> Answer:
         return routes.see_page("applications.letter", found.id)
     if request.method == "POST":
         with db.transaction() as writing:
-            letters.send_letter(writing, actor=acting(), application_id=found.id)
+            letters.send_letter(writing, actor=require_actor(), application_id=found.id)
         told = routes.if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
         return routes.see_page("applications.letter", found.id, told)
     row, context = _letter(found)
@@ -66,13 +66,13 @@ def letter(found: Application, _: Access) -> Answer:
     )
 
 
-def _finds(application: Application, context: documents.Context) -> list[Find]:
+def _finds(application: Application, context: documents.Context) -> list[SensitiveFinding]:
     place = notifications.letter_place(application)
-    return list(in_data(context, place=place, where="Brevet"))
+    return list(scan_data(context, place=place, where="Brevet"))
 
 
-def _inside(application: Application, context: documents.Context) -> list[Find]:
-    return release_queries.undecided(db.session(), _finds(application, context))
+def _inside(application: Application, context: documents.Context) -> list[SensitiveFinding]:
+    return release_queries.list_unapproved_findings(db.session(), _finds(application, context))
 
 
 def _let_out(application: Application, context: documents.Context) -> None:
@@ -80,8 +80,10 @@ def _let_out(application: Application, context: documents.Context) -> None:
     form = LetOutForm()
     if form.validate_on_submit():
         finds, reason = _finds(application, context), form.release_reason.data or ""
-        form.does(release.still_inside, actor=acting(), finds=finds, reason=reason)
-    form.flash_refusals()
+        form.run_service(
+            release.approve_or_list_findings, actor=require_actor(), findings=finds, reason=reason
+        )
+    form.flash_errors()
 
 
 def _letter(application: Application) -> tuple[ApplicationDecision, documents.Context]:
@@ -92,7 +94,7 @@ def _letter(application: Application) -> tuple[ApplicationDecision, documents.Co
 
 
 @routes.view(f"{routes.ONE}/beslutsmeddelande/word", READ_APPLICATION)
-def letter_document(found: Application, access: Access) -> Answer:
+def letter_document(found: Application, access: Access) -> ViewResponse:
     """Download the letter in Word: as sent, or for the office as it would be now."""
     row, context = _letter(found)
     sent = ruling_queries.letter(db.session(), row.id)
@@ -101,19 +103,19 @@ def letter_document(found: Application, access: Access) -> Answer:
     return _as_now(access, kinds.BESLUTSMEDDELANDE, context)
 
 
-def _as_now(access: Access, kind: kinds.DocumentKind, context: documents.Context) -> Answer:
+def _as_now(access: Access, kind: kinds.DocumentKind, context: documents.Context) -> ViewResponse:
     """Answer the office with a document that is not sent yet."""
-    if not acting().may(HANDLE_APPLICATION, access):
+    if not require_actor().may(HANDLE_APPLICATION, access):
         raise NotFound
     return routes.filled(kind, context)
 
 
 def _agreement(application: Application) -> Agreement:
-    return db.required(queries.agreement(db.session(), application.id))
+    return db.or_404(queries.agreement(db.session(), application.id))
 
 
-@routes.view(_AGREEMENT, HANDLE_APPLICATION, BOTH)
-def agreement(found: Application, _: Access) -> Answer:
+@routes.view(_AGREEMENT, HANDLE_APPLICATION, GET_POST)
+def agreement(found: Application, _: Access) -> ViewResponse:
     """Begin, write and read the agreement."""
     session = db.session()
     row = queries.agreement(session, found.id)
@@ -139,33 +141,35 @@ def agreement(found: Application, _: Access) -> Answer:
     return _writing(found, row, form)
 
 
-def _begin(application: Application) -> Answer:
+def _begin(application: Application) -> ViewResponse:
     if request.method == "POST":
         with db.transaction() as session:
-            services.begin_agreement(session, actor=acting(), application_id=application.id)
+            services.begin_agreement(session, actor=require_actor(), application_id=application.id)
         return routes.see_page("applications.agreement", application.id)
     may = application.outcome in domain.GRANTED and not application.declined_on
     return render_template("agreements/agreement_begin.html", application=application, may=may)
 
 
-def _writing(application: Application, row: Agreement, form: AgreementForm) -> Answer:
+def _writing(application: Application, row: Agreement, form: AgreementForm) -> ViewResponse:
     session = db.session()
     faults = [] if form.is_submitted() else services.faults(session, application, row)
-    return form.rendered(
+    return form.render(
         "agreements/agreement.html",
         application=application,
         granted=services.granted(session, application),
         comparison=ruling_queries.comparison(session, application),
         sums=form.to_terms().budget.by_period(),
         planned=sum(one.ore for one in form.to_terms().payments),
-        faults=[sentence(fault) for fault in faults],
+        faults=[format_error(fault) for fault in faults],
         inside=_inside(application, services.agreement_context(session, application, row)),
         let_out_form=LetOutForm(formdata=None),
     )
 
 
-def _reading(application: Application, row: Agreement) -> Answer:
-    leads = services.leads_to(db.session(), application.extends_id or application.id, acting())
+def _reading(application: Application, row: Agreement) -> ViewResponse:
+    leads = services.leads_to(
+        db.session(), application.extends_id or application.id, require_actor()
+    )
     return render_template(
         "agreements/agreement_read.html",
         application=application,
@@ -187,7 +191,7 @@ _STEPS: dict[str, tuple[Callable[..., Agreement], str]] = {
 
 
 @routes.view(f"{_AGREEMENT}/steg", HANDLE_APPLICATION, routes.POST)
-def agreement_step(found: Application, _: Access) -> Answer:
+def agreement_step(found: Application, _: Access) -> ViewResponse:
     """Offer the agreement, or take it back."""
     act = request.form.get("do", "")
     if act == _RELEASE:
@@ -196,16 +200,16 @@ def agreement_step(found: Application, _: Access) -> Answer:
         return routes.see_page("applications.agreement", found.id)
     if act not in _STEPS:
         raise NotFound
-    if act == "offer" and VersionForm(version=_agreement(found).version_id).overtaken():
+    if act == "offer" and VersionForm(version=_agreement(found).version_id).is_stale():
         return routes.see_page("applications.agreement", found.id)
     step, told = _STEPS[act]
     with db.transaction() as session:
-        step(session, actor=acting(), application_id=found.id)
+        step(session, actor=require_actor(), application_id=found.id)
     return routes.see_page("applications.agreement", found.id, routes.if_sent(found, told))
 
 
-@routes.view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, BOTH)
-def give_up_agreement(found: Application, _: Access) -> Answer:
+@routes.view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, GET_POST)
+def give_up_agreement(found: Application, _: Access) -> ViewResponse:
     """Ask, then give the agreement up."""
     row = _agreement(found)
     if row.state is AgreementState.SIGNED:
@@ -215,23 +219,23 @@ def give_up_agreement(found: Application, _: Access) -> Answer:
         offered = row.state is AgreementState.OFFERED
         return render_template(page, application=found, offered=offered)
     with db.transaction() as session:
-        services.give_up_agreement(session, actor=acting(), application_id=found.id)
+        services.give_up_agreement(session, actor=require_actor(), application_id=found.id)
     told = "Överenskommelsen har fallit. En ny kan skrivas när parterna är överens."
     return routes.see_page("applications.agreement", found.id, told)
 
 
-@routes.view(f"{_AGREEMENT}/underskrift", HANDLE_APPLICATION, BOTH)
-def sign_agreement(found: Application, _: Access) -> Answer:
+@routes.view(f"{_AGREEMENT}/underskrift", HANDLE_APPLICATION, GET_POST)
+def sign_agreement(found: Application, _: Access) -> ViewResponse:
     """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
     if _agreement(found).state is not AgreementState.OFFERED:
         return routes.see_page("applications.agreement", found.id)
     form = SigningForm()
-    if form.submits(_sign, application_id=found.id):
+    if form.run_on_submit(_sign, application_id=found.id):
         told = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
         if found.extends_id:
             told = "Överenskommelsen är undertecknad, och ändringen gäller."
         return routes.see_page("applications.agreement", found.id, told)
-    return form.rendered("agreements/agreement_sign.html", application=found)
+    return form.render("agreements/agreement_sign.html", application=found)
 
 
 def _sign(
@@ -243,14 +247,14 @@ def _sign(
     }
     services.sign_agreement(session, actor=actor, application_id=application_id, **signed)
     initiative = next(filter(None, services.leads_to(session, application_id, actor)))
-    page = settings.full_address(initiative.href)
+    page = settings.absolute_url(initiative.href)
     welcome_owner(
         session, actor=actor, application_id=application_id, link_of=routes.login_link, page=page
     )
 
 
 @routes.view(f"{_AGREEMENT}/word", READ_APPLICATION)
-def agreement_document(found: Application, access: Access) -> Answer:
+def agreement_document(found: Application, access: Access) -> ViewResponse:
     """Download the agreement in Word: as offered, or for the office the draft."""
     row = _agreement(found)
     if row.state is not AgreementState.DRAFT and row.file_version is not None:
@@ -260,6 +264,6 @@ def agreement_document(found: Application, access: Access) -> Answer:
 
 
 @routes.view(f"{_AGREEMENT}/undertecknad", READ_APPLICATION)
-def signed_document(found: Application, _: Access) -> Answer:
+def signed_document(found: Application, _: Access) -> ViewResponse:
     """Download the signed pages."""
     return routes.stored(_agreement(found).signed_file)

@@ -202,7 +202,7 @@ def save_agreement(
         DomainError: ``agreement.not_draft``, ``agreement.report_twice``, and on ``terms`` (F4).
         EditConflict: when somebody else saved another text since ``version``.
     """
-    row = db.required(queries.agreement(session, application_id))
+    row = db.or_404(queries.agreement(session, application_id))
     if row.state is not AgreementState.DRAFT:
         raise DomainError("agreement.not_draft")
     services.refuse_personal_numbers(
@@ -259,7 +259,7 @@ def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
     )
     decided, written = after.amounts, _lines(row)
     return [
-        DomainError("agreement.line", text=text, year=year, decided=money.kronor(ore))
+        DomainError("agreement.line", text=text, year=year, decided=money.format_kronor(ore))
         for (text, year), ore in decided.items()
         if written.get((text, year)) != ore
     ]
@@ -292,13 +292,13 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         NotFound: when there is none.
         DomainError: the first thing that does not add up; what the agreement's machine says no to.
     """
-    row = db.required(queries.agreement(session, application_id))
+    row = db.or_404(queries.agreement(session, application_id))
     application = row.application
-    AGREEMENT_MACHINE.next(row.state, AgreementEvent.OFFER, None)
+    AGREEMENT_MACHINE.next_state(row.state, AgreementEvent.OFFER, None)
     for fault in faults(session, application, row):
         raise fault
     context = agreement_context(session, application, row)
-    file = row.file_version = documents.make(
+    file = row.file_version = documents.render_and_store(
         session,
         kinds.OVERENSKOMMELSE,
         context,
@@ -335,7 +335,7 @@ def recall_agreement(session: Session, *, actor: Actor, application_id: int) -> 
         NotFound: when there is none.
         DomainError: when it is not offered.
     """
-    row = db.required(queries.agreement(session, application_id))
+    row = db.or_404(queries.agreement(session, application_id))
     sentence = "tog tillbaka överenskommelsen för att ändra den"
     _step(session, actor, row, AgreementEvent.RECALL, "recalled", sentence)
     _mail(session, row.application, "Vi skickar en ny överenskommelse när den är ändrad.")
@@ -351,7 +351,7 @@ def give_up_agreement(session: Session, *, actor: Actor, application_id: int) ->
         NotFound: when there is none.
         DomainError: when it has been signed.
     """
-    row = db.required(queries.agreement(session, application_id))
+    row = db.or_404(queries.agreement(session, application_id))
     offered = row.state is AgreementState.OFFERED
     _step(session, actor, row, AgreementEvent.GIVE_UP, "given_up", "lät överenskommelsen falla")
     if offered:
@@ -387,9 +387,9 @@ def sign_agreement(
         DomainError: on ``signed_on`` or ``file``; when it is not offered; what those who
             subscribe to :data:`agreement_signed` say no to.
     """
-    row = db.required(queries.agreement(session, application_id))
+    row = db.or_404(queries.agreement(session, application_id))
     application = row.application
-    AGREEMENT_MACHINE.next(row.state, AgreementEvent.SIGN, None)
+    AGREEMENT_MACHINE.next_state(row.state, AgreementEvent.SIGN, None)
     _check_signing(application, signed_on)
     media_type = _scan_type(filename, content)
     title = f"Undertecknad överenskommelse, {application.name}"
@@ -449,7 +449,7 @@ def _step(
     session: Session, actor: Actor, row: Agreement, event: AgreementEvent, done: str, sentence: str
 ) -> None:
     """Take a step of the agreement's machine, and tell it in the application's log too."""
-    history.Stepping(AGREEMENT_MACHINE)(session, actor, row, event, sentence)
+    history.Transitioner(AGREEMENT_MACHINE)(session, actor, row, event, sentence)
     services.note(session, actor, row.application, f"agreement_{done}", sentence)
 
 

@@ -18,7 +18,7 @@ from app.statements.queries import frozen_tables, signed_tables
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(SENTENCES)
+    errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     registry.decision_recorded.subscribe(adopting.record)
     registry.matters_waiting.subscribe(adopting.waiting)
@@ -35,14 +35,14 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(routes.tasks)
     may_read_pdf.subscribe(routes.may_read_pdf)
     awaited.subscribe(notifications.awaited)
-    worker.now_and_then.subscribe(worker.seldom(signing.finish_after_ended_terms))
-    worker.now_and_then.subscribe(worker.seldom(sending.close_answered))
-    menu.add_place(
+    worker.periodic_tasks.subscribe(worker.throttle(signing.finish_after_ended_terms))
+    worker.periodic_tasks.subscribe(worker.throttle(sending.close_answered))
+    menu.add_item(
         app,
         "Året",
         "Dokument",
         "annual_report.index",
         order=49,
-        needed=READ_DOCUMENT,
+        permission=READ_DOCUMENT,
         covers=("annual_report.",),
     )

@@ -12,7 +12,15 @@ from app.annual_report.services import Upload
 from app.annual_report.services.sending import Answer, Recipient
 from app.documents.domain import ACCEPT
 from app.kernel import forms
-from app.kernel.forms import Day, EmailAddress, Form, LongText, StrongForm, Text, chosen_id
+from app.kernel.forms import (
+    DateField,
+    EmailField,
+    Form,
+    LongTextField,
+    ReauthForm,
+    TextField,
+    coerce_id,
+)
 
 
 def _several(label: str, *validators: Any, **more: Any) -> SelectMultipleField:
@@ -26,10 +34,12 @@ class _FileForm(Form):
     """A form with the field ``file``."""
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what is filled in, with the file as the services want it."""
         sent = self["file"].data
-        return super().given | {"file": Upload(sent.filename, sent.read()) if sent else None}
+        return super().service_kwargs | {
+            "file": Upload(sent.filename, sent.read()) if sent else None
+        }
 
 
 class SectionForm(forms.EditForm):
@@ -37,36 +47,36 @@ class SectionForm(forms.EditForm):
 
     autosaved = True
 
-    heading = Text("Rubrik", "Skriv en rubrik.", limit=200)
-    text = forms.RunningText("Text")
+    heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
+    text = forms.RichTextField("Text")
 
 
 class NewSectionForm(Form):
     """A section of the association's own, and where it stands."""
 
-    makes_new = True
+    prevent_double_submit = True
 
-    heading = Text("Rubrik", "Skriv en rubrik.", limit=200)
-    after_id = SelectField("Efter avsnittet", coerce=chosen_id)
+    heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
+    after_id = SelectField("Efter avsnittet", coerce=coerce_id)
     level = RadioField(
         "Nivå",
         choices={"1": "Eget kapitel", "2": "Del av kapitlet ovanför"},
-        coerce=chosen_id,
+        coerce=coerce_id,
         default=1,
     )
 
 
-class AnnexForm(forms.StoredForm):
+class AnnexForm(forms.InlineConflictForm):
     """The annexes that follow the document."""
 
     annexes = _several("Bilagor")
 
 
-class ExplainForm(forms.StoredForm):
+class ExplainForm(forms.InlineConflictForm):
     """The note on one failed check."""
 
     key = HiddenField()
-    text = LongText(
+    text = LongTextField(
         "Förklaring",
         limit=2000,
         description="Skrivs ut i dokumentet efter meningen ovan. Töm rutan för att ta bort den.",
@@ -76,14 +86,14 @@ class ExplainForm(forms.StoredForm):
 class FreezeForm(Form):
     """Freezing; a reason is asked for only when something looks like a personnummer."""
 
-    release_reason = forms.ReleaseReason()
+    release_reason = forms.ApprovalReasonField()
 
 
 class PlaceForm(Form):
     """The meeting that takes the document up."""
 
     meeting_id = RadioField(
-        "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=chosen_id
+        "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=coerce_id
     )
 
 
@@ -100,7 +110,7 @@ class DecisionForm(forms.VersionForm):
     )
 
 
-class SignForm(StrongForm):
+class SignForm(ReauthForm):
     """A signature under the bytes that the page showed."""
 
     sha256 = HiddenField()
@@ -110,9 +120,9 @@ class PaperForm(_FileForm):
     """Signatures on paper."""
 
     person_ids = _several(
-        "Vilka har skrivit under?", InputRequired("Välj minst en ledamot."), coerce=chosen_id
+        "Vilka har skrivit under?", InputRequired("Välj minst en ledamot."), coerce=coerce_id
     )
-    day = Day("Dag då den sista av dem skrev under", "Ange den dag då sidan skrevs under.")
+    day = DateField("Dag då den sista av dem skrev under", "Ange den dag då sidan skrevs under.")
     file = FileField(
         "Skannad underskriven sida",
         [FileRequired("Välj den skannade sidan.")],
@@ -123,8 +133,8 @@ class PaperForm(_FileForm):
 class ExcuseForm(Form):
     """A regular who does not sign."""
 
-    person_id = RadioField("Ledamot", [InputRequired("Välj en ledamot.")], coerce=chosen_id)
-    reason = Text(
+    person_id = RadioField("Ledamot", [InputRequired("Välj en ledamot.")], coerce=coerce_id)
+    reason = TextField(
         "Skäl",
         "Skriv varför ledamoten inte skriver under.",
         description="Skrivs ut vid namnet, till exempel ”har förhinder”. Skriv inget om hälsa.",
@@ -134,7 +144,7 @@ class ExcuseForm(Form):
 class CorrectionForm(Form):
     """Why an adopted document is made anew."""
 
-    reason = Text(
+    reason = TextField(
         "Skäl",
         "Skriv varför dokumentet rättas.",
         description="Styrelsen, revisorerna och de som har fått dokumentet får läsa skälet.",
@@ -144,7 +154,7 @@ class CorrectionForm(Form):
 class SendForm(Form):
     """Who gets the document; :func:`send_form` gives it a row for each."""
 
-    message = LongText("Eget meddelande", limit=4000, description="Står sist i brevet.")
+    message = LongTextField("Eget meddelande", limit=4000, description="Står sist i brevet.")
     offered: Mapping[str, Recipient]
 
     def recipients(self) -> list[Recipient]:
@@ -166,14 +176,14 @@ def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str]) -> SendFo
     rows: dict[str, Any] = {"offered": offered}
     for key, one in offered.items():
         rows[f"to_{key}"] = BooleanField(one.name, [_needed_when_ticked], default=key in ticked)
-        rows[f"address_{key}"] = EmailAddress(f"E-postadress till {one.name}", default=one.address)
+        rows[f"address_{key}"] = EmailField(f"E-postadress till {one.name}", default=one.address)
     return SendForm.with_fields(rows)
 
 
 class AuditForm(_FileForm, forms.VersionForm):
     """The revisionsberättelse."""
 
-    day = Day("Berättelsens datum", "Ange den dag då revisionsberättelsen skrevs under.")
+    day = DateField("Berättelsens datum", "Ange den dag då revisionsberättelsen skrevs under.")
     file = FileField(
         "Revisionsberättelse",
         [FileRequired("Välj filen med revisionsberättelsen.")],
@@ -182,7 +192,7 @@ class AuditForm(_FileForm, forms.VersionForm):
     )
 
 
-class DischargeForm(_FileForm, forms.StoredForm):
+class DischargeForm(_FileForm, forms.InlineConflictForm):
     """One member's decision on ansvarsfrihet."""
 
     granted = RadioField(
@@ -190,8 +200,8 @@ class DischargeForm(_FileForm, forms.StoredForm):
         [InputRequired("Välj vad medlemmen beslutade.")],
         choices={"yes": "Ansvarsfrihet beviljas", "no": "Ansvarsfrihet beviljas inte"},
     )
-    day = Day("Beslutsdag", "Ange den dag då medlemmen beslutade.")
-    remark = LongText(
+    day = DateField("Beslutsdag", "Ange den dag då medlemmen beslutade.")
+    remark = LongTextField(
         "Anmärkning eller skäl", limit=2000, description="Behövs när ansvarsfrihet inte beviljas."
     )
     file = FileField(
@@ -202,8 +212,8 @@ class DischargeForm(_FileForm, forms.StoredForm):
     )
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed as one answer."""
-        one = super().given
+        one = super().service_kwargs
         answer = Answer(one["day"], one["granted"] == "yes", one["remark"], one["file"])
-        return {"answer": answer, "version": self.seen}
+        return {"answer": answer, "version": self.expected_version}

@@ -10,8 +10,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.annual_report import domain
 from app.annual_report.domain import DocumentState, PaperKind, SignatureAnswer
 from app.documents.models import FileVersion
-from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set
+from app.kernel.db import Base, enum_check
 from app.kernel.outbox import OutboxMessage
 from app.registry.models import Case
 
@@ -23,8 +23,8 @@ class YearDocument(Base):
 
     __tablename__ = "year_document"
     __table_args__ = (
-        in_enum("kind", PaperKind),
-        in_enum("state", DocumentState),
+        enum_check("kind", PaperKind),
+        enum_check("state", DocumentState),
         Index(
             "uq_year_document_current",
             "kind",
@@ -116,7 +116,7 @@ class YearSignature(Base):
 
     __tablename__ = "year_signature"
     __table_args__ = (
-        in_enum("way", SignatureAnswer),
+        enum_check("way", SignatureAnswer),
         UniqueConstraint("document_id", "person_id"),
         CheckConstraint("(way = 'paper') = (paper_id IS NOT NULL)", name="paper_has_file"),
     )
@@ -170,5 +170,5 @@ class Discharge(Base):
 
 
 append_only(YearSending)
-stay_once_set(YearDocument, "adopted_on", "frozen_id", "chapters", "record_id", "paragraph_label")
-stay_once_set(YearDocument, "final_id", "signed_on")
+freeze_once_set(YearDocument, "adopted_on", "frozen_id", "chapters", "record_id", "paragraph_label")
+freeze_once_set(YearDocument, "final_id", "signed_on")

@@ -13,8 +13,8 @@ from app.annual_report.models import YearDocument, YearSending
 from app.association.queries import get_association, seats_at
 from app.association.services import name_of
 from app.kernel import db
-from app.kernel.settings import full_address
-from app.kernel.words import day_words, listed
+from app.kernel.settings import absolute_url
+from app.kernel.words import format_day, join_words
 from app.reminders.services import Awaited, ReminderLetter
 
 _DAYS_TO_SIGN = timedelta(days=7)
@@ -28,7 +28,7 @@ def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -
         f"Skriv under: {found.title}",
         f"Styrelsen har fastställt årsredovisningen för {found.year}. "
         "Läs den och skriv under inom en vecka:\n\n"
-        f"{full_address(f'{found.path}/skriv-under')}\n\n"
+        f"{absolute_url(f'{found.path}/skriv-under')}\n\n"
         "Du behöver ditt lösenord och din kodapp eller passnyckel. Har du ingen inloggning, eller "
         "vill du hellre skriva under på papper, hör du av dig till kansliet.",
         "du är ordinarie ledamot i styrelsen",
@@ -41,8 +41,8 @@ def exchanged(session: Session, found: YearDocument, body_id: int, held_on: date
     return ReminderLetter(
         [(one.name, accounts.person(session, one.person_id).email) for one in seats],
         f"Ny version: {found.title}",
-        f"{found.title} har ändrats sedan kallelsen till sammanträdet den {day_words(held_on)}. "
-        f"Det är den nya versionen som styrelsen ska besluta om:\n\n{full_address(found.path)}",
+        f"{found.title} har ändrats sedan kallelsen till sammanträdet den {format_day(held_on)}. "
+        f"Det är den nya versionen som styrelsen ska besluta om:\n\n{absolute_url(found.path)}",
         "du är kallad till sammanträdet",
     )
 
@@ -77,9 +77,9 @@ def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:
     if member_id is None:
         return (
             "Saldon, utbetalningar och protokoll finns här:\n"
-            f"{full_address(f'/aret/{found.year}/revision')}\n\n"
+            f"{absolute_url(f'/aret/{found.year}/revision')}\n\n"
             "Revisionsberättelsen lämnar du här, eller till kansliet:\n"
-            f"{full_address(f'{found.path}/revisionsberattelse')}"
+            f"{absolute_url(f'{found.path}/revisionsberattelse')}"
         )
     return "Revisionsberättelsen skickas när revisorerna är klara."
 
@@ -91,7 +91,7 @@ def _answer(session: Session, found: YearDocument) -> str:
     return (
         "Varje medlem prövar frågan om ansvarsfrihet för styrelsen. Skicka ett protokollsutdrag "
         f"med ert beslut till {where or 'förbundets kansli'}. "
-        f"Ange diarienummer {db.required(found.case).number}."
+        f"Ange diarienummer {db.or_404(found.case).number}."
     )
 
 
@@ -128,7 +128,7 @@ def _signatures(
         subject=found,
         title=found.title,
         thing="underskriften",
-        who=listed(one.name for one in board),
+        who=join_words(one.name for one in board),
         since=adopted_on,
         due_on=adopted_on + _DAYS_TO_SIGN,
         letter=lambda _day: to_sign(session, found, board),

@@ -51,18 +51,18 @@ def document(session: Session, document_id: int, *, locked: bool = False) -> Yea
     if locked:
         session.flush()
     found = session.get(YearDocument, document_id, with_for_update=locked, populate_existing=locked)
-    if db.required(found).replaced_on:
+    if db.or_404(found).replaced_on:
         raise DomainError("year_document.replaced")
-    return db.required(found)
+    return db.or_404(found)
 
 
 def of_year(session: Session, year: int) -> dict[PaperKind, YearDocument]:
     """Return the documents about a year that somebody has begun."""
 
     def ask() -> dict[PaperKind, YearDocument]:
-        return {one.kind: one for one in db.ask(session, _of_year(year=year)).scalars()}
+        return {one.kind: one for one in db.execute(session, _of_year(year=year)).scalars()}
 
-    return db.remembered(session, f"documents of {year}", ask)
+    return db.memoize(session, f"documents of {year}", ask)
 
 
 def documents(session: Session) -> Sequence[YearDocument]:
@@ -159,7 +159,7 @@ def discharges(session: Session, year: int) -> list[DischargeRow]:
         .where(or_(member.joined_on.is_(None), member.joined_on <= date(year, 12, 31)))
         .order_by(member.position, member.id)
     )
-    return db.read(session, DischargeRow, statement)
+    return db.fetch_all(session, DischargeRow, statement)
 
 
 def members_answers(session: Session, found: YearDocument) -> list[DischargeRow]:
@@ -200,7 +200,7 @@ def _under_way() -> Select[YearDocument]:
 
 def under_way(session: Session) -> Sequence[YearDocument]:
     """Return the documents that have been frozen and have not come to their end."""
-    return db.ask(session, _under_way()).scalars().all()
+    return db.execute(session, _under_way()).scalars().all()
 
 
 def final_ones(session: Session, year: int) -> Sequence[YearDocument]:
@@ -232,7 +232,11 @@ def withdrawn(session: Session, found: YearDocument | None) -> str:
 
 
 def _logged(session: Session, found: YearDocument, action: str, detail: str) -> str:
-    log = (one for one in history.events(session, found) if one.action == f"year_document.{action}")
+    log = (
+        one
+        for one in history.list_entries(session, found)
+        if one.action == f"year_document.{action}"
+    )
     return str(next((one.details.get(detail, "") for one in log), ""))
 
 
@@ -243,7 +247,7 @@ def published(session: Session) -> Sequence[YearDocument]:
 
 def section(found: YearDocument, section_id: int) -> YearSection:
     """Return a section of this very document; raises NotFound."""
-    return db.required(next((one for one in found.sections if one.id == section_id), None))
+    return db.or_404(next((one for one in found.sections if one.id == section_id), None))
 
 
 def frozen_paper(found: YearDocument) -> exhibits.WholeDocument:
@@ -277,7 +281,7 @@ def made_of(session: Session, ends_on: date) -> str:
 
 def sealed(session: Session, found: YearDocument) -> PdfExport | None:
     """Return the making of the sealed PDF, once the document is final."""
-    return sealing.export_of(session, found.final_id, sealed=True) if found.final_id else None
+    return sealing.find_export(session, found.final_id, sealed=True) if found.final_id else None
 
 
 def file_of(session: Session, found: YearDocument, file_id: int) -> FileVersion:
@@ -319,12 +323,12 @@ def paragraph(session: Session, found: YearDocument) -> DecisionRecorded | None:
 def best_file(session: Session, found: YearDocument) -> FileVersion:
     """Return the sealed PDF of a final document; its Word file while there is none."""
     export = sealed(session, found)
-    return db.required((export.file_version if export else None) or found.final)
+    return db.or_404((export.file_version if export else None) or found.final)
 
 
 def meeting(session: Session, found: YearDocument) -> Meeting | None:
     """Return the meeting whose agenda a proposal stands on."""
     if found.meeting_on is None:
         return None
-    about = meetings.meetings_about(session, db.required(found.case_id))
+    about = meetings.meetings_about(session, db.or_404(found.case_id))
     return next((one for one in about if one.held_on == found.meeting_on), None)

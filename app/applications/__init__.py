@@ -10,8 +10,8 @@ from app.kernel import errors
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(changes.SENTENCES)
-    errors.add_sentences(refusals.SENTENCES)
+    errors.register_messages(changes.SENTENCES)
+    errors.register_messages(refusals.SENTENCES)
     # The parts add their pages on import, and the factory imports them all before it gets here.
     app.register_blueprint(routes.pages)
     app.add_template_filter(applied_words, "applied")

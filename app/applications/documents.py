@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.domain import letterhead
 from app.association.queries import get_association
-from app.documents.domain import in_a_name
+from app.documents.domain import clean_filename_part
 from app.kernel import clock
 
 Context = dict[str, Any]
@@ -45,4 +45,4 @@ def table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> Context:
 
 def board_filename(context: Context) -> str:
     """Return the name of the file: "Beslutsmeddelande Vägen vidare.docx"."""
-    return f"{context['dokumenttyp']} {in_a_name(context['insats'])}".strip() + ".docx"
+    return f"{context['dokumenttyp']} {clean_filename_part(context['insats'])}".strip() + ".docx"

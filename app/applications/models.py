@@ -24,8 +24,8 @@ from app.applications.domain.form import LATEST_FORM
 from app.applications.domain.opinions import Tally, Voice
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
-from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set
+from app.kernel.db import Base, enum_check
 from app.registry.domain import DecisionCited
 from app.registry.models import Case
 
@@ -74,10 +74,10 @@ class Application(Base):
 
     __tablename__ = "application"
     __table_args__ = (
-        in_enum("state", domain.ApplicationState),
-        in_enum("kind", domain.ApplicationKind),
-        in_enum("direction", domain.InitiativeDirection),
-        in_enum("outcome", domain.ApplicationOutcome),
+        enum_check("state", domain.ApplicationState),
+        enum_check("kind", domain.ApplicationKind),
+        enum_check("direction", domain.InitiativeDirection),
+        enum_check("outcome", domain.ApplicationOutcome),
         CheckConstraint(
             "state IN ('draft', 'withdrawn') OR case_id IS NOT NULL", name="case_once_submitted"
         ),
@@ -259,7 +259,7 @@ class Collaborator(Base):
 
     __tablename__ = "application_collaborator"
     __table_args__ = (
-        in_enum("part", domain.WriterPart),
+        enum_check("part", domain.WriterPart),
         UniqueConstraint("application_id", "person_id"),
     )
 
@@ -325,7 +325,7 @@ class CompletionRequest(Base):
 
     __tablename__ = "completion_request"
     __table_args__ = (
-        in_enum("state", domain.CompletionState),
+        enum_check("state", domain.CompletionState),
         UniqueConstraint("application_id", "number"),
         CheckConstraint("(state = 'answered') = (answered_at IS NOT NULL)", name="answered_when"),
         CheckConstraint("(answered_at IS NULL) = (answer_number IS NULL)", name="answered_by"),
@@ -398,7 +398,7 @@ class Preparation(Base):
 
     __tablename__ = "preparation"
     __table_args__ = (
-        in_enum("position", domain.Stance),
+        enum_check("position", domain.Stance),
         UniqueConstraint("application_id", "number"),
         CheckConstraint("(position IS NULL) = (position_at IS NULL)", name="position_when"),
         CheckConstraint(
@@ -476,8 +476,8 @@ class Opinion(Base):
 
     __tablename__ = "opinion"
     __table_args__ = (
-        in_enum("state", domain.OpinionState),
-        in_enum("stance", domain.Stance),
+        enum_check("state", domain.OpinionState),
+        enum_check("stance", domain.Stance),
         UniqueConstraint("preparation_id", "member_organisation_id"),
         CheckConstraint("(state = 'open') = (sent_at IS NULL)", name="sent_when"),
         CheckConstraint("state <> 'sent' OR stance IS NOT NULL", name="sent_has_stance"),
@@ -515,7 +515,7 @@ class Opinion(Base):
 
 
 # Rule PREP: what has been sent is locked; the database itself says no.
-stay_once_set(
+freeze_once_set(
     Opinion,
     "sent_at",
     "preparation_id",

@@ -103,7 +103,7 @@ def page_of(application: Application, path: str = "") -> str:
 
 def link_to(application: Application, path: str = "") -> str:
     """Return the same address as it is written in a letter."""
-    return settings.full_address(page_of(application, path))
+    return settings.absolute_url(page_of(application, path))
 
 
 def mail(
@@ -127,7 +127,9 @@ def mail(
     """
     place = letter_place(application)
     attachments = [{name: getattr(file, name) for name in _ATTACHED}] if file else []
-    if release.undecided(session, release.in_generated(session, attachments, place=place)):
+    if release.list_unapproved_findings(
+        session, release.scan_generated_documents(session, attachments, place=place)
+    ):
         attachments, attached = [], _READ_INSIDE
     text = "\n\n".join(filter(None, [text, attached, last]))
     association = association_queries.find_association(session)

@@ -6,20 +6,22 @@ from app.kernel.actor import (
     Actor,
     Predicate,
     Role,
-    anyone,
-    applicant,
-    auditor,
-    board,
+    allow_anyone,
     has_role,
-    office,
+    is_applicant,
+    is_auditor,
+    is_board,
+    is_office,
+    is_preparatory_member,
     permission,
-    preparatory,
 )
 
 
 def sees_others(actor: Actor | None, obj: object | None) -> bool:
     """Hold for those who read others' applications; an applicant's list is her own."""
-    return any(holds(actor, obj) for holds in (office, board, preparatory, auditor))
+    return any(
+        holds(actor, obj) for holds in (is_office, is_board, is_preparatory_member, is_auditor)
+    )
 
 
 # A chair of a group prepares as its members do; which group it is ``in_its_group`` looks at.
@@ -77,60 +79,62 @@ def sits_in(actor: Actor | None, obj: object | None) -> bool:
 
 
 # The list of applications: each sees those that READ_APPLICATION lets through.
-SEE_APPLICATIONS = permission("applications.see", office, board, preparatory, auditor, applicant)
+SEE_APPLICATIONS = permission(
+    "applications.see", is_office, is_board, is_preparatory_member, is_auditor, is_applicant
+)
 # One application: a draft is its writers' own.
 READ_APPLICATION = permission(
     "applications.read",
-    (office, handed_in),
-    (office, on_paper),
+    (is_office, handed_in),
+    (is_office, on_paper),
     takes_part,
     handed_over,
     (group_seat, in_its_group, handed_in),
-    (board, before_the_board),
-    (auditor, handed_in),
+    (is_board, before_the_board),
+    (is_auditor, handed_in),
 )
 # Begin an application; the office does it for one that came on paper.
-APPLY = permission("applications.apply", applicant, office)
+APPLY = permission("applications.apply", is_applicant, is_office)
 # Change the answers, the attachments.
-WRITE_APPLICATION = permission("applications.write", writes, (office, on_paper))
+WRITE_APPLICATION = permission("applications.write", writes, (is_office, on_paper))
 # Remarks between those who write.
-COMMENT_APPLICATION = permission("applications.comment", takes_part, (office, on_paper))
+COMMENT_APPLICATION = permission("applications.comment", takes_part, (is_office, on_paper))
 # Invite colleagues, submit, answer a request for completion, withdraw.
-SUBMIT_APPLICATION = permission("applications.submit", leads, (office, on_paper))
+SUBMIT_APPLICATION = permission("applications.submit", leads, (is_office, on_paper))
 # Say no to what was granted; the office does it for an applicant who has said so in another way.
-DECLINE_GRANT = permission("applications.decline", leads, (office, handed_in))
+DECLINE_GRANT = permission("applications.decline", leads, (is_office, handed_in))
 # Register, ask for completion, assign, propose, put on the agenda, letters and agreements.
-HANDLE_APPLICATION = permission("applications.handle", (office, handed_in))
+HANDLE_APPLICATION = permission("applications.handle", (is_office, handed_in))
 # Let through what a rule stops; of a draft the office sees no more than its name (rule F5).
-OVERRULE_APPLICATION = permission("applications.overrule", office)
+OVERRULE_APPLICATION = permission("applications.overrule", is_office)
 # Let somebody else answer for an application when its contact has left; of a draft no more is seen.
-REPLACE_CONTACT = permission("applications.replace_contact", office)
+REPLACE_CONTACT = permission("applications.replace_contact", is_office)
 # Questions to the office and its answers; of a draft the office sees no more than its name.
-READ_QUESTIONS = permission("applications.read_questions", takes_part, office)
+READ_QUESTIONS = permission("applications.read_questions", takes_part, is_office)
 ASK_OFFICE = permission("applications.ask_office", takes_part)
-ANSWER_QUESTION = permission("applications.answer_question", office)
+ANSWER_QUESTION = permission("applications.answer_question", is_office)
 # What the office and the preparing people see of the handling, beside the application itself.
 READ_PREPARATION = permission(
     "applications.read_preparation",
-    (office, handed_in),
+    (is_office, handed_in),
     (group_seat, in_its_group, handed_in),
-    (board, before_the_board),
-    (auditor, handed_in),
+    (is_board, before_the_board),
+    (is_auditor, handed_in),
 )
 # The board reads the opinions when the application has come to it.
-READ_AS_BOARD = permission("applications.read_as_board", (board, before_the_board))
+READ_AS_BOARD = permission("applications.read_as_board", (is_board, before_the_board))
 # Give one's own organisation's opinion.
 GIVE_OPINION = permission("applications.give_opinion", (group_seat, in_its_group, handed_in))
 # The meetings of the preparatory groups: notes and reports. The office writes them.
-READ_GROUPS = permission("applications.read_groups", office, auditor, (group_seat, sits_in))
-KEEP_GROUPS = permission("applications.keep_groups", office)
+READ_GROUPS = permission("applications.read_groups", is_office, is_auditor, (group_seat, sits_in))
+KEEP_GROUPS = permission("applications.keep_groups", is_office)
 # Calls, frames, exports, saved views of the whole.
-MANAGE_CALLS = permission("applications.manage_calls", office)
-MANAGE_FRAME = permission("applications.manage_frame", office)
-SEE_MONEY = permission("applications.see_money", office, board, auditor)
+MANAGE_CALLS = permission("applications.manage_calls", is_office)
+MANAGE_FRAME = permission("applications.manage_frame", is_office)
+SEE_MONEY = permission("applications.see_money", is_office, is_board, is_auditor)
 # The list as a file.
-EXPORT_APPLICATIONS = permission("applications.export", office, board, auditor)
+EXPORT_APPLICATIONS = permission("applications.export", is_office, is_board, is_auditor)
 # Who has the door to money in the menu; the board meets sums where it decides.
-FOLLOW_MONEY = permission("applications.follow_money", office, auditor)
+FOLLOW_MONEY = permission("applications.follow_money", is_office, is_auditor)
 # The public's pages.
-READ_PUBLIC = permission("applications.read_public", anyone)
+READ_PUBLIC = permission("applications.read_public", allow_anyone)

@@ -14,12 +14,12 @@ from app.applications.documents import board_filename
 from app.applications.domain import Access, ApplicationState, WriterPart, tailoring
 from app.documents.domain import DOCX
 from app.documents.kinds import DocumentKind
-from app.documents.services import RenderedFile, fill
+from app.documents.services import RenderedFile, render_document
 from app.kernel import db, settings
 from app.kernel.actor import Permission
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, View, download, download_stored, see_other
+from app.kernel.web import View, ViewResponse, download, download_stored, redirect_to
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -39,7 +39,7 @@ def opened(application_id: int, needed: Permission) -> tuple[models.Application,
     session = db.session()
     found = queries.application(session, application_id)
     facts = queries.access(session, found)
-    if found.moved_in or not acting().may(needed, facts):
+    if found.moved_in or not require_actor().may(needed, facts):
         raise NotFound(_removed(session, found, facts))
     return found, facts
 
@@ -54,7 +54,7 @@ def view(
 
     def add(show: View) -> View:
         @wraps(show)
-        def opening(application_id: int, **rest: Any) -> Answer:
+        def opening(application_id: int, **rest: Any) -> ViewResponse:
             return show(*opened(application_id, needed), **rest)
 
         return pages.route(rule, methods=methods)(requires(needed)(opening))
@@ -64,7 +64,7 @@ def view(
 
 def _removed(session: Session, application: models.Application, facts: Access) -> str:
     """Say whom to ask, to somebody who wrote the application until a colleague said otherwise."""
-    person_id = acting().person_id
+    person_id = require_actor().person_id
     if person_id in facts.parts or not queries.was_removed(session, application, person_id):
         return ""
     name = f"ansökan {application.name}" if application.name else "ansökan"
@@ -89,7 +89,7 @@ def see_page(endpoint: str, application_id: int, told: str = "", **values: Any) 
     """Send the browser on to a page of an application, where ``told`` stands above it."""
     if told:
         flash(told, "success")
-    return see_other(endpoint, application_id=application_id, **values)
+    return redirect_to(endpoint, application_id=application_id, **values)
 
 
 def if_sent(application: models.Application, told: str) -> str:
@@ -113,7 +113,7 @@ def back_from(endpoint: str, application: models.Application, told: str) -> Resp
 
 def stored(file: FileVersion | None) -> Response:
     """Answer with a stored file; raises NotFound when there is none."""
-    return download_stored(db.required(file))
+    return download_stored(db.or_404(file))
 
 
 def word(made: RenderedFile) -> Response:
@@ -123,12 +123,12 @@ def word(made: RenderedFile) -> Response:
 
 def filled(kind: DocumentKind, context: documents.Context) -> Response:
     """Answer with a document of the board's as it would be now."""
-    return word(RenderedFile(board_filename(context), fill(db.session(), kind, context)))
+    return word(RenderedFile(board_filename(context), render_document(db.session(), kind, context)))
 
 
 def page_address(endpoint: str, **values: object) -> str:
     """Return the whole address of a page."""
-    return settings.full_address(url_for(endpoint, **values))  # type: ignore[arg-type]
+    return settings.absolute_url(url_for(endpoint, **values))  # type: ignore[arg-type]
 
 
 def application_page(application_id: int) -> str:

@@ -34,9 +34,9 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 
-note = history.Noting("application")
-_step = history.Stepping(domain.APPLICATION_MACHINE)
-advance_request = history.Stepping(domain.COMPLETION_MACHINE)
+note = history.Recorder("application")
+_step = history.Transitioner(domain.APPLICATION_MACHINE)
+advance_request = history.Transitioner(domain.COMPLETION_MACHINE)
 
 
 def advance(
@@ -70,7 +70,7 @@ def join(
 ) -> Collaborator:
     """Make somebody one of those who write an application."""
     made = Collaborator(application_id=application.id, person_id=person_id, part=part)
-    made.added_at, made.added_by = clock.now(), actor.name if actor else history.SYSTEM
+    made.added_at, made.added_by = clock.now(), actor.name if actor else history.SYSTEM_NAME
     session.add(made)
     return made
 
@@ -171,8 +171,10 @@ def refuse_personal_numbers(session: Session, place: str, code: str, **texts: st
 def _undecided(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:
     """Yield what looks like a personnummer and that nobody has explained."""
     found = [text[start:end] for start, end in finding.personal_number_spans(text)]
-    for number in found if mailed else finding.personal_numbers(text):
-        if release_queries.undecided(session, finding.in_text(number, place=place, where="")):
+    for number in found if mailed else finding.find_personal_numbers(text):
+        if release_queries.list_unapproved_findings(
+            session, finding.scan_text(number, place=place, where="")
+        ):
             yield number
 
 
@@ -187,8 +189,10 @@ def explain(
         DomainError: ``release.holds_number`` on ``what_number``.
     """
     refuse_number_in_reason(reason)
-    finds = finding.in_data(dict(texts), place=place, where=where)
-    release.still_inside(session, actor=actor, finds=finds, reason=reason, is_none=True)
+    finds = finding.scan_data(dict(texts), place=place, where=where)
+    release.approve_or_list_findings(
+        session, actor=actor, findings=finds, reason=reason, is_false_positive=True
+    )
 
 
 def masked(session: Session, text: str, *, place: str) -> str:

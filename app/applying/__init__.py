@@ -20,7 +20,7 @@ from app.registry import services as registry
 
 def init_app(_app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(checks.SENTENCES)
-    errors.add_sentences(completion_rules.SENTENCES)
+    errors.register_messages(checks.SENTENCES)
+    errors.register_messages(completion_rules.SENTENCES)
     registry.matters_waiting.subscribe(declines.declines_waiting)
     registry.matter_called.subscribe(declines.call_up_decline)

@@ -22,11 +22,11 @@ from app.applications.domain.form import BUDGET, Content, Field, Section, ShownT
 from app.applications.models import Application, CompletionRequest, Submission
 from app.applying.domain import completions
 from app.association import queries as association_queries
-from app.documents.domain import in_a_name
-from app.documents.engine import prose
+from app.documents.domain import clean_filename_part
+from app.documents.engine import parse_prose
 from app.kernel import clock
-from app.kernel.money import HARD_SPACE, kronor
-from app.kernel.words import capfirst, day_words, moment_words
+from app.kernel.money import NBSP, format_kronor
+from app.kernel.words import capfirst, format_datetime, format_day
 from app.rulings import queries as ruling_queries
 
 OURS = "Samordningsförbundet"
@@ -49,7 +49,7 @@ def budget_parts(answers: Mapping[str, Any]) -> list[Context]:
 
 def amount(ore: int) -> str:
     """Return an amount without its unit, which the table's caption says."""
-    return kronor(ore, unit=False)
+    return format_kronor(ore, unit=False)
 
 
 def _by_category(budget: ApplicationBudget) -> list[Context]:
@@ -130,7 +130,7 @@ def _share(ore: int, budget: ApplicationBudget) -> str:
     if not budget.total_cost:
         return ""
     hundredths = (ore * _SHARE * 2 + budget.total_cost) // (budget.total_cost * 2)
-    return f"{hundredths // 100},{hundredths % 100:02d}{HARD_SPACE}%"
+    return f"{hundredths // 100},{hundredths % 100:02d}{NBSP}%"
 
 
 def _adds_up(budget: ApplicationBudget) -> str:
@@ -138,7 +138,10 @@ def _adds_up(budget: ApplicationBudget) -> str:
     if not left:
         return "Kostnader och finansiering går ihop."
     word = "saknas" if left > 0 else "är för mycket"
-    return f"Kostnader och finansiering går inte ihop: {kronor(abs(left))} {word} i finansieringen."
+    return (
+        "Kostnader och finansiering går inte ihop: "
+        f"{format_kronor(abs(left))} {word} i finansieringen."
+    )
 
 
 def _applied(budget: ApplicationBudget) -> list[Context]:
@@ -197,7 +200,7 @@ def _fact(parts: list[Context], label: str, text: str) -> None:
 
 def _part(field: Field, value: Any) -> Context:
     if field.sort is Sort.TEXT:
-        return {"text": prose(value, pasted=True) if value else [{"stycke": _EMPTY}]}
+        return {"text": parse_prose(value, pasted=True) if value else [{"stycke": _EMPTY}]}
     rows = [row for row in value or () if isinstance(row, Mapping)]
     if not rows:
         return {"text": [{"stycke": _EMPTY}]}
@@ -230,7 +233,7 @@ def answer(field: Field, value: Any) -> str:
     if value is None or value in ("", []):
         return _EMPTY
     if field.sort in {Sort.WHOLE, Sort.EURO}:
-        return f"{value:,}".replace(",", HARD_SPACE)
+        return f"{value:,}".replace(",", NBSP)
     return str(value) if field.sort is Sort.DAY else differences.words(field, value)
 
 
@@ -264,7 +267,7 @@ def application_context(
     """Return the data of the application in the vocabulary of ANSOKAN; without sending a draft."""
     kind = application.about if sending else "Utkast till ansökan"
     name, by = application.name or "Ansökan utan namn", application.applicant or "Sökande"
-    day = clock.day_of(sending.at) if sending else None
+    day = clock.local_date(sending.at) if sending else None
     return {
         **head(session, kind, name, application.case_number, by=by, day=day),
         "utkast": "" if sending else _draft_words(application),
@@ -313,7 +316,7 @@ def declining_context(
         "sammanfattning": [{"etikett": label, "text": text} for label, text in facts.items()],
         "sektioner": [
             _compared(changes.declined(ruling_queries.granted_by_year(session, [application.id]))),
-            {"rubrik": "Skäl", "svar": [{"rubrik": "", "text": prose(reason, pasted=True)}]},
+            {"rubrik": "Skäl", "svar": [{"rubrik": "", "text": parse_prose(reason, pasted=True)}]},
         ],
     }
 
@@ -332,7 +335,10 @@ def _summary(application: Application) -> list[dict[str, str]]:
         ("Ansökan gäller", application.kind_words),
         ("Inriktning", application.direction_words),
         ("Period", "" if application.topic else span(application.starts_on, application.ends_on)),
-        ("Sökt belopp", kronor(application.applied_ore) if application.applied_ore > 0 else ""),
+        (
+            "Sökt belopp",
+            format_kronor(application.applied_ore) if application.applied_ore > 0 else "",
+        ),
         ("Ärendenummer", application.case_number),
         ("Utlysning", application.call.title if application.call else ""),
     )
@@ -350,7 +356,7 @@ def _sending(sending: Sending | None) -> Mapping[str, str]:
 
     return {
         "nummer": str(sending.number),
-        "tid": moment_words(sending.at),
+        "tid": format_datetime(sending.at),
         "av": sending.by,
         "sha256": sending.sha256,
     }
@@ -358,7 +364,7 @@ def _sending(sending: Sending | None) -> Mapping[str, str]:
 
 def application_filename(application: Application, number: int) -> str:
     """Return "Ansökan Vägen vidare.docx"; a later sending carries its number, a draft the word."""
-    name = in_a_name(application.name) or "utan namn"
+    name = clean_filename_part(application.name) or "utan namn"
     tail = " utkast" if not number else f" {number}" if number > 1 else ""
     return f"Ansökan {name}{tail}.docx"
 
@@ -392,22 +398,22 @@ def completion_context(
     association = association_queries.get_association(session)
     known = completions.every_title(application.form_version)
     heading = f"Komplettera {application.about.lower()}: {application.name}"
-    day = clock.day_of(made.sent_at)
+    day = clock.local_date(made.sent_at)
     return {
         **head(session, "Begäran om komplettering", heading, application.case_number, day=day),
         "mottagare": application.organisation,
         "insats": application.name,
         "svar_senast": made.due_on.isoformat(),
-        "inledning": completions.lead_in(day_words(made.due_on)),
+        "inledning": completions.lead_in(format_day(made.due_on)),
         "punkter": [
             {
                 "nr": str(point.position),
                 "del": known[point.key],
-                "text": prose(point.text, pasted=True),
+                "text": parse_prose(point.text, pasted=True),
             }
             for point in made.points
         ],
-        "meddelande": prose(made.message, pasted=True),
+        "meddelande": parse_prose(made.message, pasted=True),
         "svara": list(_HOW_TO_ANSWER),
         "handlaggare": made.sent_by,
         "kontakt": ", ".join(filter(None, (association.email, association.telephone))),

@@ -102,7 +102,7 @@ def unsettled_comments(session: Session, application_id: int) -> dict[str, int]:
 def comment(session: Session, application_id: int, comment_id: int) -> SectionComment:
     """Return one remark on this application; raises NotFound."""
     asked = select(SectionComment).filter_by(id=comment_id, application_id=application_id)
-    return db.required(session.scalar(asked))
+    return db.or_404(session.scalar(asked))
 
 
 def places(session: Session, day: date) -> list[str]:
@@ -135,13 +135,13 @@ def questions(session: Session, application_id: int) -> Sequence[Question]:
 def question(session: Session, application_id: int, question_id: int) -> Question:
     """Return one question about this application, locked where one writes; raises NotFound."""
     asked = select(Question).filter_by(id=question_id, application_id=application_id)
-    return db.required(session.scalar(asked.with_for_update()))
+    return db.or_404(session.scalar(asked.with_for_update()))
 
 
 def submission(session: Session, application_id: int, number: int) -> Submission:
     """Return one sending; raises NotFound."""
     asked = select(Submission).filter_by(application_id=application_id, number=number)
-    return db.required(session.scalar(asked))
+    return db.or_404(session.scalar(asked))
 
 
 def completion_request(
@@ -149,13 +149,13 @@ def completion_request(
 ) -> models.CompletionRequest:
     """Return one request; raises NotFound."""
     found = completion_requests(session, application_id, number=number)
-    return db.required(next(iter(found), None))
+    return db.or_404(next(iter(found), None))
 
 
 def attachment(session: Session, application_id: int, file_id: int) -> ApplicationFile:
     """Return one attachment that has not been taken off this application; raises NotFound."""
     found = (one for one in attached_files(session, application_id) if one.id == file_id)
-    return db.required(next(found, None))
+    return db.or_404(next(found, None))
 
 
 def declined_unnoted(session: Session) -> Sequence[Application]:

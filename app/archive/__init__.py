@@ -8,16 +8,16 @@ from app.kernel import errors, hooks, menu
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
     hooks.tasks.subscribe(routes.trust_tasks)
-    menu.add_place(
+    menu.add_item(
         app,
         "Diarium",
         "Arkiv och kontroll",
         "archive.index",
         order=69,
-        needed=domain.READ_TRUST,
+        permission=domain.READ_TRUST,
         covers=("archive.",),
     )

@@ -8,8 +8,8 @@ from flask.cli import AppGroup
 from app.archive import services
 from app.config import data_home
 from app.kernel import db
-from app.kernel.errors import DomainError, sentence
-from app.kernel.words import counted
+from app.kernel.errors import DomainError, format_error
+from app.kernel.words import pluralize
 
 commands = AppGroup("archive", help="Archive packages of attested documents.")
 
@@ -31,8 +31,8 @@ def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- c
         with db.new_session(read_only=True) as session:
             exported = services.export(session, year=year, out=out, incomplete=incomplete)
     except DomainError as error:
-        raise click.ClickException(sentence(error)) from error
-    with db.own_transaction() as session:
+        raise click.ClickException(format_error(error)) from error
+    with db.new_transaction() as session:
         services.note_export(session, actor=None, exported=exported)
     _print_exported(exported)
 
@@ -41,7 +41,9 @@ def _print_exported(exported: services.Exported) -> None:
     package = exported.package
     records = sum(len(one.records) for one in package.aggregations)
     files = sum(1 for _ in package.files)
-    held = f"{counted(records, 'en handling', 'handlingar')} i {counted(files, 'en fil', 'filer')}"
+    held = (
+        f"{pluralize(records, 'en handling', 'handlingar')} i {pluralize(files, 'en fil', 'filer')}"
+    )
     click.echo(f"{exported.path}: {held}, kontrollerat.")
     click.echo(f"Kontrollsummor: {exported.checksums}")
     for missing in package.missing:

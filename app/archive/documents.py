@@ -257,7 +257,9 @@ def _environment() -> Environment:
         lstrip_blocks=True,
     )
     made.filters.update(
-        long_date=ui.long_date, iso=ui.iso, month=lambda day: ui.long_date(day).partition(" ")[2]
+        long_date=ui.long_date,
+        iso=ui.iso_date,
+        month=lambda day: ui.long_date(day).partition(" ")[2],
     )
     return made
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from enum import StrEnum
 
-from app.kernel.actor import auditor, office, permission
+from app.kernel.actor import is_auditor, is_office, permission
 
 
 class RecordKind(StrEnum):
@@ -170,6 +170,6 @@ SENTENCES = {
 
 
 # See the last verification, the newest seal and the packages that have been made.
-READ_TRUST = permission("archive.read", office, auditor)
+READ_TRUST = permission("archive.read", is_office, is_auditor)
 # Be told in "Att göra" when a verification has found something.
-MEND = permission("archive.mend", office)
+MEND = permission("archive.mend", is_office)

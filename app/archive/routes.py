@@ -11,8 +11,8 @@ from app.kernel import audit, clock, db
 from app.kernel.actor import Actor
 from app.kernel.authz import requires
 from app.kernel.hooks import Task
-from app.kernel.web import Answer
-from app.kernel.words import counted
+from app.kernel.web import ViewResponse
+from app.kernel.words import pluralize
 
 pages = Blueprint("archive", __name__, url_prefix="/arkiv")
 
@@ -22,10 +22,10 @@ _GROUP = 8  # letters of a SHA-256 that are read together
 
 @pages.get("")
 @requires(domain.READ_TRUST)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show the last verification, the newest seal, and the packages that have been made."""
     session = db.session()
-    check, head = audit.last_check(session), audit.head(session)
+    check, head = audit.get_last_check(session), audit.get_head(session)
     return render_template(
         "archive/index.html",
         check=check,
@@ -41,12 +41,12 @@ def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return one task, late from the start, when the last verification found something."""
     if not actor.may(domain.MEND):
         return []
-    last = audit.last_check(session)
+    last = audit.get_last_check(session)
     if last is None or not last.findings:
         return []
-    fault = counted(len(last.findings), "ett fel", "fel")
+    fault = pluralize(len(last.findings), "ett fel", "fel")
     # It should never have become so: the task is late already the day it is found.
-    due = clock.day_of(last.checked_at) - timedelta(days=1)
+    due = clock.local_date(last.checked_at) - timedelta(days=1)
     return [
         Task(
             f"Ta reda på vad som har hänt: kontrollen av handlingar och logg fann {fault}",

@@ -10,7 +10,7 @@ from app.association.routes import numbers, papers, parts
 from app.kernel import db, errors, menu, starting, ui
 from app.kernel.hooks import tasks
 from app.kernel.settings import settings
-from app.sealing.services import sealing_name
+from app.sealing.services import certificate_name
 
 _PEOPLE = (
     "people",
@@ -26,24 +26,24 @@ _PEOPLE = (
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(SENTENCES)
+    errors.register_messages(SENTENCES)
     accounts.seats_of.subscribe(queries.seats_of_person)
     accounts.assignments.subscribe(queries.assignments)
     accounts.login_factor.subscribe(queries.login_factor)
     accounts.association_name.subscribe(services.name_of)
     ui.association_of_page.subscribe(routes.association_of_page)
     tasks.subscribe(routes.association_tasks)
-    sealing_name.subscribe(services.name_of)
+    certificate_name.subscribe(services.name_of)
     app.before_request(routes.set_up_first)
     app.register_blueprint(routes.pages)
     app.cli.add_command(set_up_code)
-    menu.add_place(
+    menu.add_item(
         app,
-        menu.OWN,
+        menu.USER_MENU,
         "Förbundet",
         "association.index",
         order=72,
-        needed=SEE_ASSOCIATION,
+        permission=SEE_ASSOCIATION,
         covers=("association.", *(f"accounts.{name}" for name in _PEOPLE)),
     )
 
@@ -58,4 +58,4 @@ def set_up_code() -> None:
         raise click.ClickException(
             "Utan KLUBBA_ENV=production behövs ingen kod. Kör kommandot med serverns inställningar."
         )
-    click.echo(starting.invitation(settings()))
+    click.echo(starting.format_set_up_message(settings()))

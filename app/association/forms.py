@@ -21,8 +21,17 @@ from app.association.services import SeatValues
 from app.kernel import clock, forms, reading
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.kernel.forms import Day, EmailAddress, Form, LongText, Password, StoredForm, Text, Whole
-from app.kernel.texts import unmarked
+from app.kernel.forms import (
+    DateField,
+    EmailField,
+    Form,
+    InlineConflictForm,
+    LongTextField,
+    RequiredPasswordField,
+    TextField,
+    WholeNumberField,
+)
+from app.kernel.texts import strip_list_marker
 
 _ADDRESS = 300
 _LINES = 1000
@@ -40,33 +49,35 @@ def _one_of(
 class SetUpAssociationForm(Form):
     """What is known about the legal person."""
 
-    name = Text(
+    name = TextField(
         "Förbundets namn",
         "Fyll i förbundets namn.",
         description="Som det står i förbundsordningen.",
     )
-    organisation_number = Text(
+    organisation_number = TextField(
         "Organisationsnummer",
         "Fyll i organisationsnumret.",
         limit=20,
         description="Tio siffror, till exempel 222000-0000.",
     )
-    town = Text("Ort", "Fyll i orten.", limit=100, description="Står i kallelser och protokoll.")
-    postal_address = LongText("Postadress", limit=_ADDRESS)
-    visiting_address = LongText("Besöksadress", limit=_ADDRESS)
-    telephone = Text("Telefon", limit=50, widget=TelInput())
-    email = EmailAddress("E-postadress")
-    web_page = Text("Webbplats", limit=200, widget=URLInput())
+    town = TextField(
+        "Ort", "Fyll i orten.", limit=100, description="Står i kallelser och protokoll."
+    )
+    postal_address = LongTextField("Postadress", limit=_ADDRESS)
+    visiting_address = LongTextField("Besöksadress", limit=_ADDRESS)
+    telephone = TextField("Telefon", limit=50, widget=TelInput())
+    email = EmailField("E-postadress")
+    web_page = TextField("Webbplats", limit=200, widget=URLInput())
 
 
 class AssociationForm(SetUpAssociationForm, forms.EditForm):
     """A change of the same facts."""
 
 
-class MemberForm(StoredForm):
+class MemberForm(InlineConflictForm):
     """One member organisation."""
 
-    name = Text("Namn", "Fyll i medlemmens namn.", limit=200)
+    name = TextField("Namn", "Fyll i medlemmens namn.", limit=200)
     party_type = _one_of(
         "Slag av medlem", "Välj vilket slag av medlem det är.", PartyType, domain.PARTY_WORDS
     )
@@ -75,17 +86,19 @@ class MemberForm(StoredForm):
 class MemberEditForm(MemberForm):
     """One member organisation that may have left."""
 
-    joined_on = Day(
+    joined_on = DateField(
         "Första dag som medlem",
         description="Bara om den kom med senare. Den prövar inte ansvarsfrihet för åren innan.",
     )
-    left_on = Day("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
+    left_on = DateField(
+        "Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller."
+    )
 
 
-class BoardForm(StoredForm):
+class BoardForm(InlineConflictForm):
     """The board: it neither ends nor becomes anything else."""
 
-    name = Text("Namn", "Fyll i organets namn.", limit=200)
+    name = TextField("Namn", "Fyll i organets namn.", limit=200)
 
 
 class NewBodyForm(BoardForm):
@@ -102,14 +115,14 @@ class NewBodyForm(BoardForm):
 class BodyForm(NewBodyForm):
     """A body that may have ended."""
 
-    ended_on = Day("Sista dag", description="Lämna tomt så länge organet finns.")
+    ended_on = DateField("Sista dag", description="Lämna tomt så länge organet finns.")
 
 
-class NewNoticeBoardForm(StoredForm):
+class NewNoticeBoardForm(InlineConflictForm):
     """A board on which the association announces (rule F7)."""
 
-    name = Text("Namn", "Fyll i anslagstavlans namn.", limit=200)
-    place = Text(
+    name = TextField("Namn", "Fyll i anslagstavlans namn.", limit=200)
+    place = TextField(
         "Plats",
         "Skriv var anslagstavlan finns.",
         limit=300,
@@ -121,14 +134,14 @@ class NewNoticeBoardForm(StoredForm):
 class NoticeBoardForm(NewNoticeBoardForm):
     """A notice board that may be used no longer."""
 
-    ended_on = Day("Sista dag", description="Lämna tomt så länge anslagstavlan används.")
+    ended_on = DateField("Sista dag", description="Lämna tomt så länge anslagstavlan används.")
 
 
 def _number_or_none(value: Any) -> int | None:
     return int(value) if value not in (None, "", "None") else None
 
 
-class AssignmentForm(StoredForm):
+class AssignmentForm(InlineConflictForm):
     """A role outside bodies; the choices depend on where it is."""
 
     nobody = "Ingen"
@@ -136,13 +149,13 @@ class AssignmentForm(StoredForm):
     person_id: Any = SelectField("Person", [InputRequired("Välj en person.")])
     role = _one_of("Roll", "Välj en roll.", Role, {})
     member_organisation_id = SelectField("Medlem", [Optional()], coerce=_number_or_none)
-    appointed_by = Text(
+    appointed_by = TextField(
         "Utsedd av",
         limit=300,
         description="Till exempel Norrsele kommunfullmäktige 2022-12-12, § 90.",
     )
-    valid_from = Day("Från och med", "Fyll i från vilken dag uppdraget gäller.")
-    valid_to = Day("Till och med")
+    valid_from = DateField("Från och med", "Fyll i från vilken dag uppdraget gäller.")
+    valid_to = DateField("Till och med")
 
     def offer(
         self,
@@ -161,15 +174,17 @@ class AssignmentForm(StoredForm):
 
     def to_values(self, body_id: int | None) -> SeatValues:
         """Return what was typed, as the services want it."""
-        person_id = int(self.given.get("person_id", 0))  # a newcomer has none yet
-        order = self.given.get("order_of_call") or 0
-        return self.to(SeatValues, person_id=person_id, body_id=body_id, order_of_call=order)
+        person_id = int(self.service_kwargs.get("person_id", 0))  # a newcomer has none yet
+        order = self.service_kwargs.get("order_of_call") or 0
+        return self.to_dataclass(
+            SeatValues, person_id=person_id, body_id=body_id, order_of_call=order
+        )
 
 
 class SeatForm(AssignmentForm):
     """A seat in a body."""
 
-    order_of_call = Whole(
+    order_of_call = WholeNumberField(
         "Ordning",
         [Optional()],
         description="Ersättare kallas in i den här ordningen, med början på 1.",
@@ -191,10 +206,10 @@ class NewcomerForm(SeatForm):
     """A person who is not in the register yet, with a seat in a body."""
 
     person_id = None
-    given_name = Text("Förnamn", "Fyll i förnamnet.", limit=100)
-    family_name = Text("Efternamn", "Fyll i efternamnet.", limit=100)
-    email = EmailAddress("E-postadress")
-    telephone = Text("Telefon", limit=50, widget=TelInput())
+    given_name = TextField("Förnamn", "Fyll i förnamnet.", limit=100)
+    family_name = TextField("Efternamn", "Fyll i efternamnet.", limit=100)
+    email = EmailField("E-postadress")
+    telephone = TextField("Telefon", limit=50, widget=TelInput())
 
     def to_values(self, body_id: int | None) -> SeatValues:
         """Return the seat; the order that was suggested is for a substitute only."""
@@ -209,18 +224,20 @@ class BoardNewcomerForm(NewcomerForm, BoardSeatForm):
 class SetUpCodeForm(Form):
     """What only the one who runs the server knows."""
 
-    code = Text("Kod", "Skriv koden.", limit=40, description="Tolv tecken, som ABCD-EFGH-IJKL.")
+    code = TextField(
+        "Kod", "Skriv koden.", limit=40, description="Tolv tecken, som ABCD-EFGH-IJKL."
+    )
 
 
 class SetUpMembersForm(Form):
     """The members, written all at once when the association is set up."""
 
-    employment = Text("Arbetsförmedlingen", limit=100)
-    insurance = Text("Försäkringskassan", limit=100)
-    regions = LongText(
+    employment = TextField("Arbetsförmedlingen", limit=100)
+    insurance = TextField("Försäkringskassan", limit=100)
+    regions = LongTextField(
         "Region", limit=300, description="Regionens hela namn. Är de flera, en på varje rad."
     )
-    municipalities = LongText(
+    municipalities = LongTextField(
         "Kommuner", limit=1200, description="Kommunernas hela namn, en på varje rad."
     )
 
@@ -237,11 +254,11 @@ class SetUpMembersForm(Form):
             for field, party_type in groups
             for written in (field.data or "").splitlines()
             for line in re.split(r"[,;]| och " if "," in written else r"[,;]", written)
-            if (name := unmarked(line.strip()).strip())
+            if (name := strip_list_marker(line.strip()).strip())
         ]
 
 
-class _Serial(Whole):
+class _Serial(WholeNumberField):
     """The serial of a number, also when it is typed as the papers have it."""
 
     def __init__(self, label: str, first: Any, year: int | None = None, **kwargs: Any) -> None:
@@ -249,11 +266,11 @@ class _Serial(Whole):
         super().__init__(label, [first, within], **kwargs)
         self.year = year or clock.today().year
 
-    def read(self, text: str) -> int:
+    def parse(self, text: str) -> int:
         """Read "57", "§ 57" or "2025-14"."""
         found = serial_in(text, self.year)
         if found is None:
-            raise reading.UnreadableError(f"Skriv löpnumret för {self.year}, till exempel 57.")
+            raise reading.ParseError(f"Skriv löpnumret för {self.year}, till exempel 57.")
         return found
 
     def pre_validate(self, _form: Any) -> None:
@@ -262,7 +279,7 @@ class _Serial(Whole):
             raise StopValidation
 
 
-class NextNumbersForm(StoredForm):
+class NextNumbersForm(InlineConflictForm):
     """The next number of each series in a year (rule NUM)."""
 
     series: Sequence[NumberSeries] = ()
@@ -285,7 +302,7 @@ class NextNumbersForm(StoredForm):
 class SetUpBoardForm(Form):
     """What the board is called, and how far its §§ and the register have come this year."""
 
-    board_name = Text(
+    board_name = TextField(
         "Vad kallas styrelsen?",
         "Fyll i vad styrelsen kallas.",
         limit=100,
@@ -309,31 +326,31 @@ class SetUpBoardForm(Form):
 class SetUpDirectorForm(Form):
     """Who sets up the association and becomes its director."""
 
-    given_name = Text("Förnamn", "Fyll i ditt förnamn.", limit=100)
-    family_name = Text("Efternamn", "Fyll i ditt efternamn.", limit=100)
-    email = EmailAddress(
+    given_name = TextField("Förnamn", "Fyll i ditt förnamn.", limit=100)
+    family_name = TextField("Efternamn", "Fyll i ditt efternamn.", limit=100)
+    email = EmailField(
         "E-postadress", "Fyll i din e-postadress.", description="Du loggar in med den."
     )
-    telephone = Text("Telefon", limit=50, widget=TelInput())
+    telephone = TextField("Telefon", limit=50, widget=TelInput())
 
 
 class SetUpPasswordForm(Form):
     """The director's password; the last thing, so that it is kept nowhere on the way."""
 
-    password = Password(
+    password = RequiredPasswordField(
         "Välj ett lösenord",
         "Välj ett lösenord.",
         description="Minst 12 tecken. Några ord efter varandra är lätta att minnas.",
     )
-    again = Password("Samma lösenord en gång till", "Skriv lösenordet en gång till.")
+    again = RequiredPasswordField("Samma lösenord en gång till", "Skriv lösenordet en gång till.")
 
 
 class ParagraphPatternForm(Form):
     """How one body's § numbers are written from a year on (rule NUM)."""
 
     body = SelectField("Organ", coerce=int)
-    from_year = Whole("Från år", [InputRequired("Skriv ett årtal.")])
-    pattern = Text(
+    from_year = WholeNumberField("Från år", [InputRequired("Skriv ett årtal.")])
+    pattern = TextField(
         "Så skrivs paragrafens nummer",
         "Skriv ett mönster.",
         limit=60,
@@ -353,13 +370,13 @@ def _called(name: str) -> str:
     return SETTINGS[name].label
 
 
-def _count(name: str, help_text: str = "", required: str = "") -> Whole:
+def _count(name: str, help_text: str = "", required: str = "") -> WholeNumberField:
     """Return the field of a setting that is a number, which asks for it in its unit."""
     required = required or f"Skriv ett antal {SETTINGS[name].unit.split()[0]}."
-    return Whole(_called(name), [InputRequired(required)], description=help_text)
+    return WholeNumberField(_called(name), [InputRequired(required)], description=help_text)
 
 
-class SettingsForm(StoredForm):
+class SettingsForm(InlineConflictForm):
     """What the charter and the rules of procedure decide; field names are the Charter's."""
 
     summons_days = _count("summons_days", "Så många dagar före sammanträdet ska den vara skickad.")
@@ -370,24 +387,24 @@ class SettingsForm(StoredForm):
     )
     application_days = _count("application_days", "Så många dagar före sammanträdet.")
     group_days = _count("group_days", "Så många dagar före sammanträdet.")
-    opening_items = LongText(
+    opening_items = LongTextField(
         _called("opening_items"), limit=_LINES, description="En punkt på varje rad."
     )
-    closing_items = LongText(
+    closing_items = LongTextField(
         _called("closing_items"), limit=_LINES, description="En punkt på varje rad."
     )
-    proposal_words = Text(
+    proposal_words = TextField(
         _called("proposal_words"), "Skriv orden som inleder ett förslag till beslut."
     )
-    decision_words = Text(_called("decision_words"), "Skriv orden som inleder ett beslut.")
+    decision_words = TextField(_called("decision_words"), "Skriv orden som inleder ett beslut.")
     decision_first = BooleanField(_called("decision_first"))
-    paragraph_pattern = Text(
+    paragraph_pattern = TextField(
         _called("paragraph_pattern"),
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} blir löpnumret, {år} året och {år:2} de två sista siffrorna i det.",
     )
-    qualified_majorities = LongText(
+    qualified_majorities = LongTextField(
         _called("qualified_majorities"),
         limit=_LINES,
         description=(
@@ -399,14 +416,16 @@ class SettingsForm(StoredForm):
     attestation_reminder_days = _count(
         "attestation_reminder_days", "Så många dagar efter sammanträdet."
     )
-    minutes_kept_at = Text(_called("minutes_kept_at"), "Skriv var protokollen förvaras.")
+    minutes_kept_at = TextField(_called("minutes_kept_at"), "Skriv var protokollen förvaras.")
     board_seats = _count(
         "board_seats",
         "Vakanta platser räknas med. 0 betyder så många som är tillsatta.",
         "Skriv ett antal, eller 0.",
     )
-    appeal_text = LongText(_called("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000)
-    appeal_court = LongText(
+    appeal_text = LongTextField(
+        _called("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000
+    )
+    appeal_court = LongTextField(
         _called("appeal_court"),
         limit=_ADDRESS,
         description=(
@@ -474,24 +493,24 @@ class SettingsForm(StoredForm):
         "Sedan avpubliceras de av sig själva. 0 betyder tills vidare.",
         "Skriv ett antal månader, eller 0.",
     )
-    data_protection_contact = LongText(
+    data_protection_contact = LongTextField(
         _called("data_protection_contact"),
         limit=_ADDRESS,
         description="Vem man frågar, och hur. Lämnas det tomt gäller förbundets egna uppgifter.",
     )
-    data_protection_officer = LongText(
+    data_protection_officer = LongTextField(
         _called("data_protection_officer"),
         limit=_ADDRESS,
         description="Namn, e-postadress och telefon. Visas för alla på sidan om personuppgifter.",
     )
-    case_pattern = Text(
+    case_pattern = TextField(
         _called("case_pattern"),
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} är löpnumret, {år} året. {nummer:4} ger fyra siffror och {år:2} två.",
     )
     term_years = _count("term_years")
-    term_starts = Text(
+    term_starts = TextField(
         _called("term_starts"),
         "Skriv månad och dag.",
         limit=30,
@@ -500,7 +519,7 @@ class SettingsForm(StoredForm):
 
     def to_charter(self) -> Charter:
         """Return what was typed, as the services want it."""
-        return domain.as_kept(self.to(Charter))
+        return domain.as_kept(self.to_dataclass(Charter))
 
 
 class PapersForm(Form):
@@ -520,5 +539,5 @@ class PapersForm(Form):
         """Return name and content of the files that were chosen, and say so when none was."""
         files = {name: self[name].data for name in names if self[name].data}
         if not files:
-            self.refuse(DomainError("documents.no_file", field=names[0]))
+            self.add_domain_error(DomainError("documents.no_file", field=names[0]))
         return {name: (file.filename or "", file.read()) for name, file in files.items()}

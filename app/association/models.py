@@ -9,8 +9,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.accounts.models import Person
 from app.association.domain import BodyKind, PartyType
 from app.kernel.actor import Role
-from app.kernel.counters import never_reused
-from app.kernel.db import Base, in_enum
+from app.kernel.counters import prevent_id_reuse
+from app.kernel.db import Base, enum_check
 
 
 class Association(Base):
@@ -37,7 +37,7 @@ class MemberOrganisation(Base):
     """A member of the association, of one of the four party types (rule F1)."""
 
     __tablename__ = "member_organisation"
-    __table_args__ = (in_enum("party_type", PartyType),)
+    __table_args__ = (enum_check("party_type", PartyType),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str] = mapped_column(unique=True)
@@ -51,7 +51,7 @@ class Body(Base):
     """A body of the association: the board, LSG, a preparatory group."""
 
     __tablename__ = "body"
-    __table_args__ = (in_enum("kind", BodyKind),)
+    __table_args__ = (enum_check("kind", BodyKind),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str] = mapped_column(unique=True)
@@ -64,7 +64,7 @@ class Seat(Base):
 
     __tablename__ = "seat"
     __table_args__ = (
-        in_enum("role", Role),
+        enum_check("role", Role),
         CheckConstraint("valid_to IS NULL OR valid_to >= valid_from", name="ends_after_start"),
         CheckConstraint(
             "(body_id IS NOT NULL) = "
@@ -129,4 +129,4 @@ class NoticeBoard(Base):
     ended_on: Mapped[date | None]
 
 
-never_reused(Seat)
+prevent_id_reuse(Seat)

@@ -18,10 +18,10 @@ from app.association.domain import BodyKind, BodyPattern, Charter, PartyType
 from app.association.domain.seats import SeatFacts
 from app.association.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
 from app.kernel import clock, db
-from app.kernel.actor import OFFICE, Role
+from app.kernel.actor import OFFICE_ROLES, Role
 from app.kernel.db import Base, Statement, prepared
 from app.kernel.history import AuditEntry
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 R = TypeVar("R", bound=Base)
 
@@ -73,7 +73,7 @@ def find_association(session: Session) -> Association | None:
 
 def page_head(session: Session) -> PageHead | None:
     """Return the name and addresses that pages show of the association, or None before set-up."""
-    return db.read_one(session, PageHead, _page_head())
+    return db.fetch_first(session, PageHead, _page_head())
 
 
 @prepared
@@ -85,7 +85,7 @@ def _page_head() -> Statement:
 
 def one(session: Session, kind: type[R], row_id: int) -> R:
     """Return one row of a kind, such as a seat; raises NotFound."""
-    return db.required(session.get(kind, row_id))
+    return db.or_404(session.get(kind, row_id))
 
 
 def get_association(session: Session) -> Association:
@@ -118,7 +118,7 @@ def body(session: Session, body_id: int) -> Body:
 
 def board(session: Session) -> Body:
     """Return the association's board; raises NotFound before the set-up."""
-    return db.required(db.remembered(session, "board", lambda: session.scalar(_board())))
+    return db.or_404(db.memoize(session, "board", lambda: session.scalar(_board())))
 
 
 @cache
@@ -164,7 +164,7 @@ def _seats() -> Select[*tuple[Any, ...]]:
 
 
 def _rows(session: Session, *where: ColumnElement[bool]) -> list[SeatRow]:
-    return db.read(session, SeatRow, _seats().where(*where))
+    return db.fetch_all(session, SeatRow, _seats().where(*where))
 
 
 def seats_at(session: Session, *, body_id: int, day: date) -> list[SeatRow]:
@@ -172,7 +172,7 @@ def seats_at(session: Session, *, body_id: int, day: date) -> list[SeatRow]:
 
     In order: chair, vice chair, regulars, substitutes (by order of call, then by name), members.
     """
-    return db.read(session, SeatRow, _seats_at(body_id=body_id, day=day))
+    return db.fetch_all(session, SeatRow, _seats_at(body_id=body_id, day=day))
 
 
 @prepared
@@ -182,7 +182,7 @@ def _seats_at(*, body_id: int, day: date) -> Statement:
 
 def office_at(session: Session, day: date) -> list[SeatRow]:
     """Return the director and the administrators on a day."""
-    return _rows(session, Seat.role.in_(sorted(OFFICE)), _valid(day))
+    return _rows(session, Seat.role.in_(sorted(OFFICE_ROLES)), _valid(day))
 
 
 def all_seats_at(session: Session, day: date) -> list[SeatRow]:
@@ -223,7 +223,7 @@ def term_words(session: Session, person_id: int, day: date) -> str:
 
 def _term(which: str, verb: str, day: date, seat: SeatRow) -> str:
     where = f" i {domain.in_text(seat.body_name)}" if seat.body_name else ""
-    return f"{which} uppdrag som {seat.role_word}{where} {verb} den {day_words(day)}."
+    return f"{which} uppdrag som {seat.role_word}{where} {verb} den {format_day(day)}."
 
 
 def seats_of_person(
@@ -235,7 +235,7 @@ def seats_of_person(
     """
     return frozenset(
         (Role.MEMBER if row.kind is BodyKind.PREPARATORY else row.role, row.body_id)
-        for row in db.rows(session, _seats_of(person_id=person_id, day=day))
+        for row in db.fetch_rows(session, _seats_of(person_id=person_id, day=day))
     )
 
 
@@ -294,12 +294,12 @@ def _settings() -> Statement:
 
 def charter(session: Session) -> Charter:
     """Return what the charter and the rules of procedure decide; asked once where nobody writes."""
-    return db.remembered(session, "charter", lambda: _charter(session))
+    return db.memoize(session, "charter", lambda: _charter(session))
 
 
 def _charter(session: Session) -> Charter:
     """Return the defaults with what is stored."""
-    stored = db.rows(session, _settings()).all()
+    stored = db.fetch_rows(session, _settings()).all()
     values = {
         row.name: row.value for row in stored if not row.id and row.name in domain.SETTING_NAMES
     }

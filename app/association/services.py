@@ -14,12 +14,12 @@ from app.association.domain import Series, fields_in, settings
 from app.association.domain.numbers import Numbered, NumberSeries, check_next
 from app.association.domain.seats import SeatFacts, check_seat, organisation_number
 from app.kernel import clock, counters, db, editing, history
-from app.kernel.actor import OFFICE, Actor, Role
+from app.kernel.actor import OFFICE_ROLES, Actor, Role
 from app.kernel.db import Base
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
 
-_note = history.Noting("association")
+_note = history.Recorder("association")
 
 
 def _free(
@@ -212,7 +212,7 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
     """
     seat = queries.one(session, models.Seat, seat_id)
     name = _check(session, values, seat_id=seat_id)
-    of_office = seat.role in OFFICE
+    of_office = seat.role in OFFICE_ROLES
     before = _change(seat, asdict(values))
     session.flush()
     if of_office:
@@ -259,7 +259,7 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
     _note(session, actor, seat, "remove_seat", sentence, before=before, gone=True)
     session.delete(seat)
     session.flush()
-    if seat.role in OFFICE:
+    if seat.role in OFFICE_ROLES:
         _keep_office(session)
 
 
@@ -281,7 +281,7 @@ def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
         _role_exists(values.role, domain.ROLES_IN[body.kind], body.name)
         if body.kind is domain.BodyKind.BOARD and values.member_organisation_id is None:
             raise DomainError("association.seat_needs_member", field="member_organisation_id")
-    new = db.part(SeatFacts, values, name=person.name, member_organisation=None)
+    new = db.from_row(SeatFacts, values, name=person.name, member_organisation=None)
     check_seat(new, [row for row in others if row.id != seat_id])
     return person.name
 
@@ -402,7 +402,7 @@ def set_next_numbers(
     """
     association = queries.get_association(session)
     for series, number in wanted:
-        counter = counters.locked(session, series.counter)
+        counter = counters.lock(session, series.counter)
         check_next(series, number, used=counter.used)
         before, counter.said = counter.last + 1, number - 1
         if number != before:

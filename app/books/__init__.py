@@ -8,16 +8,16 @@ from app.kernel import errors, menu
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    menu.add_place(
+    menu.add_item(
         app,
         "Ekonomi",
         "Bokföring",
         "books.index",
         order=39,
-        needed=domain.SEE_BOOKS,
+        permission=domain.SEE_BOOKS,
         lists=("books.bring",),
         covers=("books.",),
     )

@@ -11,9 +11,9 @@ from app.books import documents
 from app.books.domain import CHART_WORDS, charts, checks, outcome
 from app.books.domain.ledger import Balances, Ledger
 from app.books.domain.lines import all_lines
-from app.documents.domain import MAX_UPLOAD
-from app.kernel.errors import DomainError, sentence
-from app.kernel.money import kronor, to_kronor
+from app.documents.domain import MAX_UPLOAD_SIZE
+from app.kernel.errors import DomainError, format_error
+from app.kernel.money import format_kronor, to_kronor
 
 commands = AppGroup("books", help="The books that somebody else keeps.")
 
@@ -24,9 +24,9 @@ commands = AppGroup("books", help="The books that somebody else keeps.")
 def read(file: IO[bytes], *, as_json: bool) -> None:
     """Show what is understood of a SIE file or a balance list. - is standard input."""
     try:
-        ledger = documents.read(file.read(MAX_UPLOAD + 1))
+        ledger = documents.read(file.read(MAX_UPLOAD_SIZE + 1))
     except DomainError as error:
-        raise click.ClickException(sentence(error)) from error
+        raise click.ClickException(format_error(error)) from error
     if as_json:
         click.echo(json.dumps(_as_json(ledger), ensure_ascii=False, indent=2, default=str))
     else:
@@ -121,4 +121,4 @@ def _as_text(ledger: Ledger) -> Iterator[str]:
             for key, parts in sorted(year.parts.items()):
                 if account in parts:
                     yield f"    varav {ledger.called(key):<42.42}{_amount(parts[account]):>16}"
-        yield f"  Årets resultat: {kronor(_result(ledger, year))}"
+        yield f"  Årets resultat: {format_kronor(_result(ledger, year))}"

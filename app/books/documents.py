@@ -5,10 +5,10 @@ from dataclasses import replace
 
 from app.books.domain import balance_list, checks, sie
 from app.books.domain.ledger import Ledger
-from app.documents.domain import MAX_UPLOAD
+from app.documents.domain import MAX_UPLOAD_SIZE
 from app.kernel import finding, tables, texts
 from app.kernel.errors import DomainError
-from app.kernel.reading import UnreadableError
+from app.kernel.reading import ParseError
 
 _WEB_PAGE = re.compile(rb"<!doctype html|<html", re.IGNORECASE)
 _SIE_5 = re.compile(rb"<Sie(?:Entry)?\b")
@@ -23,7 +23,7 @@ def read(content: bytes) -> Ledger:
     Raises:
         DomainError: it cannot be read, or does not balance; the sentence names the cause.
     """
-    if len(content) > MAX_UPLOAD:
+    if len(content) > MAX_UPLOAD_SIZE:
         raise DomainError("books.too_large")
     if not content.strip():
         raise DomainError("books.empty")
@@ -48,12 +48,12 @@ def _list(content: bytes) -> Ledger:
     if start.startswith(_OTHER):
         raise DomainError("books.other_kind")
     try:
-        sheets = tables.sheets(content)
-    except UnreadableError as error:
+        sheets = tables.read_sheets(content)
+    except ParseError as error:
         raise DomainError("books.not_read", cause=error) from error
     return balance_list.read([(sheet.name, sheet.rows) for sheet in sheets])
 
 
 def _name(text: str) -> str:
     """Return a name as it is kept: on one line, and without a personnummer (rule GDPR)."""
-    return finding.without_numbers(texts.one_line(_UNSEEN.sub(" ", text[:_LONGEST_NAME])))
+    return finding.mask_personal_numbers(texts.clean_line(_UNSEEN.sub(" ", text[:_LONGEST_NAME])))

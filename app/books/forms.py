@@ -17,15 +17,15 @@ from app.books.models import Book
 from app.books.queries import PlaceNames
 from app.books.services import NEW_LINE, TYPED_WORDS, Period
 from app.kernel.forms import (
-    Day,
+    DateField,
     EditForm,
     Form,
-    Money,
-    StoredForm,
-    Text,
+    InlineConflictForm,
+    MoneyField,
+    TextField,
     VersionForm,
-    Whole,
-    chosen_id,
+    WholeNumberField,
+    coerce_id,
 )
 
 _PLANNED = "budget:"
@@ -59,7 +59,7 @@ class PeriodForm(VersionForm):
     """Whose books, which year and how far; what the file leaves no doubt of is not asked."""
 
     year_index = RadioField("Året i filen som ska användas", coerce=int)
-    ends_on = Day(
+    ends_on = DateField(
         "Bokfört till och med",
         "Skriv den sista dag som är bokförd.",
         description="Den 31 december för ett helt år. En tidigare dag ger en del av året.",
@@ -96,13 +96,13 @@ class PeriodForm(VersionForm):
             del self.dimension
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was answered."""
         index = self.year_index.data if "year_index" in self else 0
         ends_on: Any = self.book.ledger.years[index].ends_on if index else self.ends_on.data
         dimension = self.dimension.data if "dimension" in self else self.book.dimension
         return {
-            "version": self.seen,
+            "version": self.expected_version,
             "period": Period(ends_on, AccountChart(self.chart.data), dimension, index),
         }
 
@@ -124,7 +124,7 @@ class PlaceRow:
         return bool(dimension_of(self.key))
 
 
-class PlacingForm(StoredForm):
+class PlacingForm(InlineConflictForm):
     """A line, and for costs an initiative, for every account and object; see ``placing_form``."""
 
     everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
@@ -132,15 +132,19 @@ class PlacingForm(StoredForm):
     planned: Mapping[str, str]
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was chosen."""
         places = {row.key: self._place(row) for row in self.rows if row.line.raw_data}
-        return {"version": self.seen, "places": places, "everywhere": self.everywhere.data}
+        return {
+            "version": self.expected_version,
+            "places": places,
+            "everywhere": self.everywhere.data,
+        }
 
     def _place(self, row: PlaceRow) -> Belonging:
         line, chosen = row.line.data or None, (row.initiative and row.initiative.data) or ""
         if not chosen.startswith(_PLANNED):
-            return Belonging(line, chosen_id(chosen) or None)
+            return Belonging(line, coerce_id(chosen) or None)
         name = chosen.removeprefix(_PLANNED)
         return Belonging(self.planned.get(name, line), None, name)  # or the two would never meet
 
@@ -218,10 +222,10 @@ def _line_choices(book: Book, key: str, names: PlaceNames) -> list[SelectChoice]
     return choices
 
 
-class NameForm(StoredForm):
+class NameForm(InlineConflictForm):
     """The name of an own line."""
 
-    name = Text("Radens namn", "Skriv vad raden ska heta.", limit=120)
+    name = TextField("Radens namn", "Skriv vad raden ska heta.", limit=120)
 
 
 class LineForm(NameForm):
@@ -238,20 +242,22 @@ class LineForm(NameForm):
 class TypedYearForm(EditForm):
     """Key figures of one year."""
 
-    income = Money(TYPED_WORDS["income"], _NOT_NEGATIVE)
-    cost = Money(TYPED_WORDS["cost"], _ANY, description="Med eller utan minustecken.")
-    result = Money(TYPED_WORDS["result"], _ANY, description="Ett underskott skrivs med minus.")
-    equity = Money(TYPED_WORDS["equity"], _ANY, description="Vid årets slut, med årets resultat.")
-    assets = Money(TYPED_WORDS["assets"], _NOT_NEGATIVE, description="Ger soliditeten.")
-    staff = Whole(
+    income = MoneyField(TYPED_WORDS["income"], _NOT_NEGATIVE)
+    cost = MoneyField(TYPED_WORDS["cost"], _ANY, description="Med eller utan minustecken.")
+    result = MoneyField(TYPED_WORDS["result"], _ANY, description="Ett underskott skrivs med minus.")
+    equity = MoneyField(
+        TYPED_WORDS["equity"], _ANY, description="Vid årets slut, med årets resultat."
+    )
+    assets = MoneyField(TYPED_WORDS["assets"], _NOT_NEGATIVE, description="Ger soliditeten.")
+    staff = WholeNumberField(
         TYPED_WORDS["staff"],
         _NOT_NEGATIVE,
         description="Personer vid årets slut, inte årsarbetare.",
     )
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed; reports print costs with either sign."""
         found = {name: self[name].data for name in TYPED_WORDS if name in self}
         found |= {"cost": abs(cost)} if (cost := found.get("cost")) else {}
-        return {"version": self.seen, "figures": found}
+        return {"version": self.expected_version, "figures": found}

@@ -19,7 +19,7 @@ from app.books.domain import STATE_TAGS, AccountChart, BookState, charts
 from app.books.domain.ledger import Ledger, dimension_of
 from app.books.domain.lines import NOTES, StatementSection, as_read
 from app.books.domain.outcome import Belonging, period_words
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 
 _IN_USE = text("state = 'in_use'")
 
@@ -29,8 +29,8 @@ class Book(Base):
 
     __tablename__ = "book"
     __table_args__ = (
-        in_enum("state", BookState),
-        in_enum("chart", AccountChart),
+        enum_check("state", BookState),
+        enum_check("chart", AccountChart),
         CheckConstraint("state = 'read' OR ends_on IS NOT NULL", name="confirmed"),
         Index(
             "uq_book_in_use", "ends_on", unique=True, sqlite_where=_IN_USE, postgresql_where=_IN_USE
@@ -133,7 +133,7 @@ class OwnLine(Base):
     """A line that the association has added to a note. Budgets name it too, so it stays."""
 
     __tablename__ = "book_line"
-    __table_args__ = (in_enum("section", StatementSection), UniqueConstraint("section", "name"))
+    __table_args__ = (enum_check("section", StatementSection), UniqueConstraint("section", "name"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str]

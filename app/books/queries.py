@@ -38,11 +38,11 @@ def lines(session: Session) -> dict[str, BookLine]:
     """Return every line by its key, in the order of print: the members' and the own ones too."""
 
     def added() -> Iterator[BookLine]:
-        for one in db.rows(session, _added_lines()):
+        for one in db.fetch_rows(session, _added_lines()):
             own = one.section and BookLine(own_key(one.id), one.name, one.section)
             yield own or member_line(one.id, one.name)
 
-    return db.remembered(session, "book lines", lambda: all_lines(added()))
+    return db.memoize(session, "book lines", lambda: all_lines(added()))
 
 
 @db.prepared
@@ -85,13 +85,13 @@ def _placements(*, book_ids: Sequence[int]) -> db.Statement:
 
 def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
     """Return the books in use of some years, in order; a page reads each year's once."""
-    read: dict[int, list[_Placed]] = db.remembered(session, "books in use", dict)
+    read: dict[int, list[_Placed]] = db.memoize(session, "books in use", dict)
     if unread := [year for year in range(first, last + 1) if year not in read]:
         asked = _used(first=date(unread[0], 1, 1), last=date(unread[-1], 12, 31))
-        found = db.ask(session, asked).scalars().all()
+        found = db.execute(session, asked).scalars().all()
         places: dict[int, dict[str, Belonging]] = {one.id: {} for one in found}
         place = cache(Belonging)  # most accounts stand on the same few lines
-        for one in db.rows(session, _placements(book_ids=[*places])):
+        for one in db.fetch_rows(session, _placements(book_ids=[*places])):
             places[one.book_id][one.key] = place(one.line, one.initiative_id, one.planned)
         for year in unread:
             own = (book for book in found if book.ends_on.year == year)
@@ -136,7 +136,7 @@ def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]
     known = lines(session) if books else {}
     found: dict[date, BookOutcome] = {}
     for before, used in product((False, True), reversed(books)):
-        own = db.required(used.book.ends_on)
+        own = db.or_404(used.book.ends_on)
         day = date(own.year - 1, 12, 31) if before else own
         if day.year in years and day not in found and (one := _outcome(used, known, before=before)):
             found[day] = one
@@ -157,7 +157,7 @@ def key_figures(session: Session, years: Iterable[int]) -> dict[int, KeyFigures]
     """Return the overview of every year asked for: whole books count before what is typed."""
     found = {year: KeyFigures(year) for year in years}
     for row in session.scalars(select(TypedYear).where(TypedYear.year.in_(found))):
-        found[row.year] = db.part(KeyFigures, row)
+        found[row.year] = db.from_row(KeyFigures, row)
     for year, booked in outcomes(session, found).items():
         if booked.whole_year:
             found[year] = replace(
@@ -187,7 +187,7 @@ def first_years(session: Session) -> tuple[int | None, int | None]:
 
 def book(session: Session, book_id: int) -> Book:
     """Return one book; raises NotFound."""
-    return db.required(session.get(Book, book_id))
+    return db.or_404(session.get(Book, book_id))
 
 
 def version(session: Session, book_id: int) -> int | None:
@@ -215,7 +215,7 @@ def same_in_use(session: Session, found: Book) -> Book | None:
 def waiting(session: Session, year: int) -> Book | None:
     """Return the latest file of a year that has been read and is not used yet."""
     asked = _waiting(first=date(year, 1, 1), last=date(year, 12, 31))
-    return db.ask(session, asked).scalars().first()
+    return db.execute(session, asked).scalars().first()
 
 
 @db.prepared
@@ -292,7 +292,9 @@ def _initiatives(session: Session) -> list[_InitiativeRow]:
         Initiative.starts_on,
         Initiative.ends_on,
     )
-    return db.read(session, _InitiativeRow, asked.order_by(Initiative.name, Initiative.starts_on))
+    return db.fetch_all(
+        session, _InitiativeRow, asked.order_by(Initiative.name, Initiative.starts_on)
+    )
 
 
 def initiatives_near(session: Session, found: Book) -> dict[int, str]:
@@ -351,7 +353,7 @@ def own_lines(session: Session) -> Sequence[OwnLine]:
 
 def own_line(session: Session, line_id: int) -> OwnLine:
     """Return one of them; raises NotFound."""
-    return db.required(session.get(OwnLine, line_id))
+    return db.or_404(session.get(OwnLine, line_id))
 
 
 def breaks(session: Session, year: int) -> list[checks.OpeningGap]:
@@ -384,5 +386,5 @@ def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:
         ]
         return checks.breaks(closed, opened, last.ledger.names | found.ledger.names, equity)
     # Somebody else keeps the books now, on other accounts: only the sums can be compared.
-    was, now = db.required(_outcome(earlier[0], known)), db.required(_outcome(placed, known))
-    return checks.breaks_by_section(was, db.required(now.opening))
+    was, now = db.or_404(_outcome(earlier[0], known)), db.or_404(_outcome(placed, known))
+    return checks.breaks_by_section(was, db.or_404(now.opening))

@@ -11,15 +11,22 @@ from app.books import domain, forms, queries, services
 from app.books.domain import KEEP_BOOKS, SEE_BOOKS, WAITING, BookState, checks, outcome, showing
 from app.books.domain.lines import EQUITY_BROUGHT, NOTES, SECTION_WORDS, StatementSection
 from app.books.models import Book
-from app.documents.domain import MAX_UPLOAD
+from app.documents.domain import MAX_UPLOAD_SIZE
 from app.figures.domain.exhibits import Table
 from app.figures.services import as_workbook
 from app.kernel import clock, db, history, web
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import VersionForm
-from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other, too_large_words
-from app.kernel.words import capfirst, counted, day_words, listed
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    download_xlsx,
+    flash_and_redirect,
+    redirect_to,
+    too_large_message,
+)
+from app.kernel.words import capfirst, format_day, join_words, pluralize
 
 pages = Blueprint("books", __name__, url_prefix="/bokforing")
 
@@ -30,33 +37,33 @@ _TOO_LARGE = domain.SENTENCES["books.too_large"]
 
 @pages.get("")
 @requires(SEE_BOOKS)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List the files, and offer the office to read in one more."""
     return _index(forms.FileForm())
 
 
 @pages.post("")
 @requires(KEEP_BOOKS)
-@too_large_words(_TOO_LARGE)
-def bring() -> Answer:
+@too_large_message(_TOO_LARGE)
+def bring() -> ViewResponse:
     """Read a file; nothing is kept of one that is refused."""
     form = forms.FileForm()
     if form.validate_on_submit():
-        with form.refusals():
+        with form.catch_domain_errors():
             file = form.file.data
             brought = services.read(file.filename, file.read(), keep=form.keep.data)
             with db.transaction() as session:
-                book = services.add(session, actor=acting(), brought=brought)
+                book = services.add(session, actor=require_actor(), brought=brought)
             if same := queries.same_in_use(db.session(), book):
                 flash(f"Samma fil är redan inläst, och används som {same.called}.", "warning")
             return _onwards(book)
     return _index(form)
 
 
-def _index(form: forms.FileForm) -> Answer:
+def _index(form: forms.FileForm) -> ViewResponse:
     books = queries.books(db.session())
     used = [one for one in books if one.state is BookState.IN_USE]
-    return form.rendered(
+    return form.render(
         "books/index.html",
         waiting=[_listed(one, one.place) for one in books if one.state in WAITING],
         used=[
@@ -64,7 +71,7 @@ def _index(form: forms.FileForm) -> Answer:
             for day, one in sorted(((b.ends_on, b) for b in used if b.ends_on), reverse=True)
         ],
         replaced=[_listed(one, one.place) for one in books if one.state is BookState.REPLACED],
-        most=MAX_UPLOAD,
+        most=MAX_UPLOAD_SIZE,
         too_large=_TOO_LARGE,
     )
 
@@ -73,29 +80,29 @@ def _listed(book: Book, href: str) -> dict[str, str]:
     return {
         "href": href,
         "text": outcome.period_words(book.ends_on) if book.ends_on else "År inte angivet",
-        "note": f"{book.filename}, inläst {day_words(book.read_on)} av {book.read_by}",
+        "note": f"{book.filename}, inläst {format_day(book.read_on)} av {book.read_by}",
         "kind": book.tag[0],
         "state": book.tag[1] if book.state in WAITING else "",  # the heading says it of the others
     }
 
 
-def _onwards(book: Book) -> Answer:
+def _onwards(book: Book) -> ViewResponse:
     """Lead to the step that the book has come to."""
     step = ".period" if book.ends_on is None else ".place" if book.new else ".show"
-    return see_other(step, book_id=book.id)
+    return redirect_to(step, book_id=book.id)
 
 
-@pages.route(f"{_FILE}/period", methods=BOTH)
+@pages.route(f"{_FILE}/period", methods=GET_POST)
 @requires(KEEP_BOOKS)
-def period(book_id: int) -> Answer:
+def period(book_id: int) -> ViewResponse:
     """Ask whether these are the association's books, and how far they reach."""
     book = queries.book(db.session(), book_id)
     if book.state not in WAITING:
-        return see_other(".show", book_id=book_id)
+        return redirect_to(".show", book_id=book_id)
     form = forms.PeriodForm(book)
-    if form.submits(services.confirm, book=book):
+    if form.run_on_submit(services.confirm, book=book):
         return _onwards(book)
-    return form.rendered(
+    return form.render(
         "books/period.html",
         book=book,
         likely=checks.likely_end(book.ledger),
@@ -103,9 +110,9 @@ def period(book_id: int) -> Answer:
     )
 
 
-@pages.route(f"{_FILE}/konton", methods=BOTH)
+@pages.route(f"{_FILE}/konton", methods=GET_POST)
 @requires(KEEP_BOOKS)
-def place(book_id: int) -> Answer:
+def place(book_id: int) -> ViewResponse:
     """Ask where the new accounts and objects belong, and let the others be moved."""
     session = db.session()
     book = queries.book(session, book_id)
@@ -120,22 +127,26 @@ def place(book_id: int) -> Answer:
         planned,
     )
     sent = form.validate_on_submit()
-    others = form.makes(services.place, actor=acting(), book=book, **form.given) if sent else None
+    others = (
+        form.run_for_result(services.place, actor=require_actor(), book=book, **form.service_kwargs)
+        if sent
+        else None
+    )
     if others is not None:
         if others:
-            also = listed(sorted({one.called for one in others}))
+            also = join_words(sorted({one.called for one in others}))
             flash(f"Placeringen är ändrad också i {also}.", "info")
         if left := len(book.unplaced):
-            flash(f"Sparat. {counted(left, 'Ett konto', 'konton')} saknar ännu rad.", "warning")
+            flash(f"Sparat. {pluralize(left, 'Ett konto', 'konton')} saknar ännu rad.", "warning")
         else:
             flash("Placeringen är sparad.", "success")
         return _onwards(book)
-    return form.rendered("books/place.html", book=book, exact=showing.exact)
+    return form.render("books/place.html", book=book, exact=showing.exact)
 
 
 @pages.get(_FILE)
 @requires(SEE_BOOKS)
-def show(book_id: int) -> Answer:
+def show(book_id: int) -> ViewResponse:
     """Show what a file gives, before it is used and after."""
     session = db.session()
     book, lines = queries.book(session, book_id), queries.lines(session)
@@ -153,56 +164,60 @@ def show(book_id: int) -> Answer:
         stranger=queries.stranger(session, book),
         chart=domain.CHART_WORDS[book.chart],
         standing=checks.STANDING_WORDS[checks.standing(book.ledger.years[book.year_index])],
-        events=history.events(session, book),
+        events=history.list_entries(session, book),
     )
 
 
 @pages.get(f"{_FILE}/fil")
 @requires(domain.FETCH_FILE)
-def original(book_id: int) -> Answer:
+def original(book_id: int) -> ViewResponse:
     """Give the file as it came."""
     book = queries.book(db.session(), book_id)
-    content = zlib.decompress(db.required(book.packed))
+    content = zlib.decompress(db.or_404(book.packed))
     return web.download(content, filename=book.filename, media_type="application/octet-stream")
 
 
 def _did(act: Callable[..., Any], book_id: int) -> Book:
     book, form = queries.book(db.session(), book_id), VersionForm()
     with db.transaction() as session:
-        act(session, actor=acting(), book=book, version=form.seen)
+        act(session, actor=require_actor(), book=book, version=form.expected_version)
     return book
 
 
 @pages.post(f"{_FILE}/anvand")
 @requires(KEEP_BOOKS)
-def use(book_id: int) -> Answer:
+def use(book_id: int) -> ViewResponse:
     """Take a book into use."""
     book = _did(services.use, book_id)
-    day = db.required(book.ends_on)
-    return see_done(f"{capfirst(book.called)} används nu.", ".year", year=day.year, till=day)
+    day = db.or_404(book.ends_on)
+    return flash_and_redirect(
+        f"{capfirst(book.called)} används nu.", ".year", year=day.year, till=day
+    )
 
 
 @pages.post(f"{_FILE}/sluta-anvanda")
 @requires(KEEP_BOOKS)
-def withdraw(book_id: int) -> Answer:
+def withdraw(book_id: int) -> ViewResponse:
     """Take a book out of use."""
     _did(services.withdraw, book_id)
-    return see_done("Filen används inte längre.", ".show", book_id=book_id)
+    return flash_and_redirect("Filen används inte längre.", ".show", book_id=book_id)
 
 
 @pages.post(f"{_FILE}/gallra")
 @requires(KEEP_BOOKS)
-def forget(book_id: int) -> Answer:
+def forget(book_id: int) -> ViewResponse:
     """Remove the file itself, and keep its balances."""
     _did(services.forget_file, book_id)
-    return see_done("Själva filen är gallrad. Saldona finns kvar.", ".show", book_id=book_id)
+    return flash_and_redirect(
+        "Själva filen är gallrad. Saldona finns kvar.", ".show", book_id=book_id
+    )
 
 
 @pages.post(f"{_FILE}/ta-bort")
 @requires(KEEP_BOOKS)
-def remove(book_id: int) -> Answer:
+def remove(book_id: int) -> ViewResponse:
     """Remove a file that is not used."""
-    return see_done(f"{_did(services.remove, book_id).filename} är borttagen.", ".index")
+    return flash_and_redirect(f"{_did(services.remove, book_id).filename} är borttagen.", ".index")
 
 
 _YEAR = "/<int(min=2000, max=2100):year>"
@@ -246,7 +261,7 @@ def _tables(shown: _Shown, names: queries.PlaceNames) -> list[Table]:
 
 @pages.get(_YEAR)
 @requires(SEE_BOOKS)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """Show the year line by line; ``till`` picks one of its part-year books."""
     session, shown = db.session(), _Shown.of(year)
     waiting = queries.waiting(session, year)
@@ -276,10 +291,10 @@ def year(year: int) -> Answer:
 
 @pages.get(f"{_YEAR}/bokforing.xlsx")
 @requires(SEE_BOOKS)
-def workbook(year: int) -> Answer:
+def workbook(year: int) -> ViewResponse:
     """Give the year's tables, and every account with its place."""
     shown, names = _Shown.of(year), queries.PlaceNames.of(db.session())
-    found = db.required(next(iter(shown.years), None))
+    found = db.or_404(next(iter(shown.years), None))
     title = f"Bokföring {outcome.period_words(found.ends_on)}"
     tables = [*_tables(shown, names), showing.every_account(found, names.initiatives)]
     return download_xlsx(as_workbook(title, tables), title)
@@ -287,7 +302,7 @@ def workbook(year: int) -> Answer:
 
 @pages.get(f"{_YEAR}/rader/<key>")
 @requires(SEE_BOOKS)
-def line(year: int, key: str) -> Answer:
+def line(year: int, key: str) -> ViewResponse:
     """Show the accounts behind a line, or behind all lines of a section."""
     if found := queries.lines(db.session()).get(key):
         return _behind(
@@ -308,9 +323,9 @@ def line(year: int, key: str) -> Answer:
 
 @pages.get(f"{_YEAR}/insatser/<int:initiative_id>")
 @requires(SEE_BOOKS)
-def initiative(year: int, initiative_id: int) -> Answer:
+def initiative(year: int, initiative_id: int) -> ViewResponse:
     """Show the accounts behind what is booked on an initiative."""
-    name = db.required(queries.PlaceNames.of(db.session()).initiatives.get(initiative_id))
+    name = db.or_404(queries.PlaceNames.of(db.session()).initiatives.get(initiative_id))
     return _behind(
         year,
         name,
@@ -322,7 +337,7 @@ def initiative(year: int, initiative_id: int) -> Answer:
 
 def _behind(
     year: int, name: str, wanted: Callable[[outcome.AccountPost], bool], *, equity: bool = False
-) -> Answer:
+) -> ViewResponse:
     shown = _Shown.of(year)
     if not shown.years:
         return render_template("books/no_year.html", year=year, waiting=None)
@@ -341,40 +356,40 @@ def _behind(
 _OVERVIEW = 5  # years
 
 
-@pages.route("/egna-rader", methods=BOTH)
+@pages.route("/egna-rader", methods=GET_POST)
 @requires(KEEP_BOOKS)
-def own_lines() -> Answer:
+def own_lines() -> ViewResponse:
     """List the association's own lines, and add one."""
     form = forms.LineForm()
-    if form.submits(services.add_line):
-        return see_done("Raden är tillagd. Nu kan konton placeras på den.", ".own_lines")
+    if form.run_on_submit(services.add_line):
+        return flash_and_redirect("Raden är tillagd. Nu kan konton placeras på den.", ".own_lines")
     rows = queries.own_lines(db.session())
-    return form.rendered("books/own_lines.html", rows=rows, notes=NOTES, sections=SECTION_WORDS)
+    return form.render("books/own_lines.html", rows=rows, notes=NOTES, sections=SECTION_WORDS)
 
 
-@pages.route("/egna-rader/<int:line_id>", methods=BOTH)
+@pages.route("/egna-rader/<int:line_id>", methods=GET_POST)
 @requires(KEEP_BOOKS)
-def own_line(line_id: int) -> Answer:
+def own_line(line_id: int) -> ViewResponse:
     """Give an own line another name."""
     row = queries.own_line(db.session(), line_id)
     form = forms.NameForm(obj=row)
-    if form.submits(services.rename_line, row=row):
-        return see_done("Namnet är sparat.", ".own_lines")
-    return form.rendered("books/own_line.html", row=row)
+    if form.run_on_submit(services.rename_line, row=row):
+        return flash_and_redirect("Namnet är sparat.", ".own_lines")
+    return form.render("books/own_line.html", row=row)
 
 
 @pages.post("/egna-rader/<int:line_id>/ta-bort")
 @requires(KEEP_BOOKS)
-def remove_line(line_id: int) -> Answer:
+def remove_line(line_id: int) -> ViewResponse:
     """Remove an own line on which nothing stands."""
     with db.transaction() as session:
-        services.remove_line(session, actor=acting(), row=queries.own_line(session, line_id))
-    return see_done("Raden är borttagen.", ".own_lines")
+        services.remove_line(session, actor=require_actor(), row=queries.own_line(session, line_id))
+    return flash_and_redirect("Raden är borttagen.", ".own_lines")
 
 
 @pages.get("/nyckeltal")
 @requires(SEE_BOOKS)
-def key_figures() -> Answer:
+def key_figures() -> ViewResponse:
     """List the years that an overview may reach back to."""
     session, this = db.session(), clock.today().year
     booked, typed = queries.first_years(session)
@@ -385,9 +400,9 @@ def key_figures() -> Answer:
     )
 
 
-@pages.route("/nyckeltal/<int:year>", methods=BOTH)
+@pages.route("/nyckeltal/<int:year>", methods=GET_POST)
 @requires(KEEP_BOOKS)
-def type_year(year: int) -> Answer:
+def type_year(year: int) -> ViewResponse:
     """Type a year's key figures; of a year with books only the employees."""
     if not checks.FIRST_YEAR <= year <= clock.today().year:
         raise NotFound
@@ -397,7 +412,7 @@ def type_year(year: int) -> Answer:
     form = forms.TypedYearForm(obj=row, version=row.version_id if row else 0)
     for name in services.TYPED_WORDS.keys() - {"staff"} if booked else ():
         del form[name]
-    if form.submits(services.type_year, year=year):
-        return see_done(f"Nyckeltalen för {year} är sparade.", ".key_figures")
-    events = history.events(session, row) if row else ()
-    return form.rendered("books/type_year.html", year=year, booked=booked, events=events)
+    if form.run_on_submit(services.type_year, year=year):
+        return flash_and_redirect(f"Nyckeltalen för {year} är sparade.", ".key_figures")
+    events = history.list_entries(session, row) if row else ()
+    return form.render("books/type_year.html", year=year, booked=booked, events=events)

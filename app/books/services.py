@@ -21,8 +21,8 @@ from app.kernel import clock, counters, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
-from app.kernel.money import kronor
-from app.kernel.words import counted, listed
+from app.kernel.money import format_kronor
+from app.kernel.words import join_words, pluralize
 
 NEW_LINE = "new"  # in the place of a line's key: an own line, called as the account or object
 TYPED_WORDS = {
@@ -40,7 +40,7 @@ line_users: Hook[[Session, str], str] = Hook("line_users")
 planned_initiatives: Hook[[Session, int], Mapping[str, str]] = Hook("planned_initiatives")
 # Asked with a book's last day: the title of a locked document that is made of it, or nothing.
 book_users: Hook[[Session, date], str] = Hook("book_users")
-_note = history.Noting("book")
+_note = history.Recorder("book")
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,13 +68,13 @@ def planned(session: Session, book: Book) -> dict[str, str]:
 
 def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
     """Let one at a time change the books, and only from a page that shows them as they are."""
-    counters.locked(session, "books")
+    counters.lock(session, "books")
     if book is not None and queries.version(session, book.id) != version:
         raise DomainError("books.changed")
 
 
 def _advance(session: Session, actor: Actor, book: Book, event: BookEvent, did: str) -> None:
-    history.Stepping(domain.BOOK)(session, actor, book, event, did, len(book.unplaced))
+    history.Transitioner(domain.BOOK)(session, actor, book, event, did, len(book.unplaced))
 
 
 def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
@@ -214,7 +214,7 @@ def _move(
     for key, to in places.items():
         _put(book, key, to)
     flag_modified(book, "state")  # a page that shows the former places is out of date
-    what = counted(len(places), book.ledger.called(next(iter(places))), "konton och objekt")
+    what = pluralize(len(places), book.ledger.called(next(iter(places))), "konton och objekt")
     now = {key: names(to) for key, to in places.items()}
     _note(session, actor, book, "placed", f"placerade {what}", replaced=replaced, now=now)
     return True
@@ -223,7 +223,7 @@ def _move(
 def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Let the tables read this book, instead of any other that ends on the same day."""
     _lock(session, book, version)
-    domain.BOOK.next(book.state, BookEvent.USE, len(book.unplaced))
+    domain.BOOK.next_state(book.state, BookEvent.USE, len(book.unplaced))
     if former := queries.in_use_to(session, book.ends_on):
         _advance(session, actor, former, BookEvent.REPLACE, f"ersatte filen med {book.filename}")
     _advance(session, actor, book, BookEvent.USE, f"började använda {book.called}")
@@ -287,7 +287,7 @@ def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:
     key = own_key(row.id)
     books = [one for one in queries.books(session) if key in {p.line for p in one.placements}]
     if users := [*(one.called for one in books), *filter(None, line_users(session, key))]:
-        raise DomainError("books.line_used", where=listed(dict.fromkeys(users)))
+        raise DomainError("books.line_used", where=join_words(dict.fromkeys(users)))
     _note(session, actor, row, "line_removed", f"tog bort raden {row.name}", gone=True)
     session.delete(row)
 
@@ -311,4 +311,8 @@ def type_year(
 
 
 def _typed(name: str, value: int | None) -> str:
-    return editing.shown(value) if value is None or name == "staff" else kronor(value, unit=False)
+    return (
+        editing.format_value(value)
+        if value is None or name == "staff"
+        else format_kronor(value, unit=False)
+    )

@@ -20,7 +20,7 @@ _PLACES = (
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     for part in (routes, versions, contributions, consulting):
         app.register_blueprint(part.pages)
     budgeted.subscribe(queries.adopted_words)
@@ -30,13 +30,13 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(versions.tasks)
     case_panels.subscribe(versions.case_panel)
     for label, name, order, more in _PLACES:
-        menu.add_place(
+        menu.add_item(
             app,
             "Ekonomi",
             label,
             f"{name}.index",
             order=order,
-            needed=domain.SEE_BUDGET,
+            permission=domain.SEE_BUDGET,
             lists=(f"{name}.year",),
             covers=(f"{name}.", *more),
         )

@@ -10,11 +10,11 @@ from app.budget import queries
 from app.budget.domain.sharing import MemberShare, Request
 from app.budget.models import Budget, BudgetYear, ContributionYear
 from app.budget.queries import outlook
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.figures.domain.exhibits import Chapter, Table, WholeDocument
 from app.kernel import clock
-from app.kernel.money import kronor
-from app.kernel.words import capfirst, day_words
+from app.kernel.money import format_kronor
+from app.kernel.words import capfirst, format_day
 
 
 def _case_number(year: BudgetYear | None) -> str:
@@ -72,17 +72,18 @@ def request_context(
         "dnr": found.case.number if found.case else "",
         "rubrik": f"Begäran om medlemsbidrag för {found.year}",
         "mottagare": member.name,
-        "belopp": kronor(ore),
-        "senast": day_words(request.due_on),
+        "belopp": format_kronor(ore),
+        "senast": format_day(request.due_on),
         "konto": found.giro,
         "referens": f"Medlemsbidrag {found.year}, {member.name}",
         "beslutet": decided and f"Budget {found.year}, {decided}",
-        "meddelande": prose(request.message),
-        "bidrag": kronor(member.decided),
-        "tidigare": kronor(member.decided - member.to_request),
-        "kvar": kronor(member.to_request - ore),
+        "meddelande": parse_prose(request.message),
+        "bidrag": format_kronor(member.decided),
+        "tidigare": format_kronor(member.decided - member.to_request),
+        "kvar": format_kronor(member.to_request - ore),
         "medlemmar": [
-            {"namn": one.name, "andel": one.share, "belopp": kronor(one.decided)} for one in every
+            {"namn": one.name, "andel": one.share, "belopp": format_kronor(one.decided)}
+            for one in every
         ],
-        "summa": kronor(sum(one.decided for one in every)),
+        "summa": format_kronor(sum(one.decided for one in every)),
     }

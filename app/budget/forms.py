@@ -14,17 +14,17 @@ from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, MemberShare, R
 from app.economy.domain import GIROS
 from app.kernel import clock, money, reading
 from app.kernel.forms import (
-    Day,
+    DateField,
     EditForm,
-    EmailAddress,
+    EmailField,
     Form,
-    LongText,
-    Money,
-    StoredForm,
-    Text,
+    InlineConflictForm,
+    LongTextField,
+    MoneyField,
+    TextField,
     ValidationError,
     VersionForm,
-    chosen_id,
+    coerce_id,
 )
 
 Sent: TypeAlias = "MultiDict[str, str] | None"
@@ -36,12 +36,12 @@ _TWICE = "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett an
 class BudgetForm(EditForm):
     """The amounts of a draft: its rows, and some empty ones to name."""
 
-    comment = LongText(
+    comment = LongTextField(
         "Kommentar till styrelsen",
         limit=_VIEW,
         description="Vad budgeten bygger på, eller varför den revideras. Står i dokumentet.",
     )
-    pasted = LongText(
+    pasted = LongTextField(
         "Rader från Excel",
         description="Kopiera tabellen med namnen och rubrikraden. Summarader hoppas över.",
     )
@@ -107,7 +107,7 @@ class BudgetForm(EditForm):
             for at, ore in row.amounts.items():
                 name = item.field(at) if item else f"{rows[row.label, row.odd]}-{at}"
                 sums[name] = sums.get(name, 0) + abs(ore)
-                typed[name] = money.kronor(sums[name], unit=False) if sums[name] else ""
+                typed[name] = money.format_kronor(sums[name], unit=False) if sums[name] else ""
         return typed
 
 
@@ -121,7 +121,7 @@ def _whole_kronor(_form: Form, field: Field) -> None:
         raise ValidationError("Skriv hela kronor utan minustecken, också för en kostnad.")
 
 
-class _Amount(Money):
+class _Amount(MoneyField):
     """A cell of a table: what is wrong with it is said above the form, so it names itself."""
 
     def post_validate(self, form: Any, validation_stopped: bool) -> None:  # noqa: ARG002, FBT001
@@ -143,7 +143,7 @@ def budget_form(
     **data: Any,
 ) -> BudgetForm:
     """Return the form with a row for each of ``amounts``, and at least ``more`` new rows."""
-    numbers = [chosen_id(name.split("-")[1]) for name in sent or () if name.startswith("new-")]
+    numbers = [coerce_id(name.split("-")[1]) for name in sent or () if name.startswith("new-")]
     extra = range(min(max(numbers, default=-1) + 1 + more, plan.MOST_ROWS))
     fields = {
         item.field(at): _cell(f"{item.label(lines)} {year + at}", years[at])
@@ -158,7 +158,7 @@ def budget_form(
         fields[f"own-{item.key}"] = BooleanField(item.name, default=item.name in reserved)
     for number in extra:
         fields[f"new-{number}-own"] = BooleanField("En insats som inte söks")
-        fields[f"new-{number}-name"] = Text(f"Namn på ny rad {number + 1}", limit=_NAME)
+        fields[f"new-{number}-name"] = TextField(f"Namn på ny rad {number + 1}", limit=_NAME)
         fields[f"new-{number}-line"] = SelectField("Hör till", choices=choices, default="")
         fields |= {
             f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in plan.YEARS
@@ -168,19 +168,19 @@ def budget_form(
     return form
 
 
-class TieForm(StoredForm):
+class TieForm(InlineConflictForm):
     """What a row of the budget is called by a § or in the books."""
 
     same_as = SelectField("Är samma insats som", default="")
 
 
-class ForecastForm(StoredForm):
+class ForecastForm(InlineConflictForm):
     """What the office expects of a row."""
 
-    ore = Money(
+    ore = MoneyField(
         "Prognos för hela året", description="Utan minustecken. Lämna tomt, så räknar Klubba."
     )
-    why = Text(
+    why = TextField(
         "Vad den bygger på", limit=_MESSAGE, description="Syns för styrelsen och revisorerna."
     )
 
@@ -188,20 +188,22 @@ class ForecastForm(StoredForm):
 class ProposeForm(VersionForm):
     """Which meeting decides."""
 
-    meeting = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=chosen_id)
+    meeting = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=coerce_id)
 
 
 class DecisionForm(VersionForm):
     """A decision that was taken outside Klubba."""
 
-    day = Day("Beslutsdag", "Ange dagen då styrelsen beslutade.")
-    reference = Text("Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME)
+    day = DateField("Beslutsdag", "Ange dagen då styrelsen beslutade.")
+    reference = TextField(
+        "Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME
+    )
 
 
-class KeyForm(StoredForm):
+class KeyForm(InlineConflictForm):
     """A year's total, and the key of those who share a part."""
 
-    total = Money(
+    total = MoneyField(
         "Bidragen sammanlagt",
         [InputRequired("Skriv vad medlemmarna bidrar med sammanlagt.")],
         description="Från alla medlemmar för hela året, alltså dubbelt så mycket som statens del.",
@@ -211,7 +213,7 @@ class KeyForm(StoredForm):
         choices={str(key): word for key, word in BASIS_WORDS.items()},
         default=Basis.PER_CENT,
     )
-    inseparable = ("basis", "key-")
+    linked_prefixes = ("basis", "key-")
     members: Sequence[Member]
 
     def keys(self) -> dict[int, int]:
@@ -221,7 +223,7 @@ class KeyForm(StoredForm):
             field = self[f"key-{member.id}"]
             try:
                 found[member.id] = sharing.read_key(field.data, Basis(self.basis.data))
-            except reading.UnreadableError as error:
+            except reading.ParseError as error:
                 field.errors = [f"{member.name}: {error}"]
         return found
 
@@ -229,7 +231,7 @@ class KeyForm(StoredForm):
 def key_form(members: Sequence[Member], typed: Mapping[int, str], **data: Any) -> KeyForm:
     """Return the form with a field for each member that needs a key."""
     fields = {
-        f"key-{one.id}": Text(
+        f"key-{one.id}": TextField(
             one.name, f"Skriv nyckeltalet för {one.name}.", default=typed.get(one.id)
         )
         for one in members
@@ -240,10 +242,10 @@ def key_form(members: Sequence[Member], typed: Mapping[int, str], **data: Any) -
 class RequestForm(VersionForm):
     """What is asked of each member, by when and to which account."""
 
-    due_on = Day("Sista dag att betala", "Ange sista dag att betala.")
+    due_on = DateField("Sista dag att betala", "Ange sista dag att betala.")
     giro_kind = RadioField("Förbundets konto", choices={one: one for one in GIROS})
-    giro = Text("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME)
-    message = LongText("Egna ord i brevet", limit=_MESSAGE)
+    giro = TextField("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME)
+    message = LongTextField("Egna ord i brevet", limit=_MESSAGE)
 
     def asking(self, standings: Iterable[MemberShare]) -> Request:
         """Return the request; a member without an amount is not asked."""
@@ -262,31 +264,31 @@ def request_form(
     """Return the form filled with the next of some equal parts of each contribution."""
     fields: dict[str, Field] = {}
     for one in standings:
-        fields[f"ore-{one.member_id}"] = Money("Belopp", default=one.part(parts) or None)
-        fields[f"email-{one.member_id}"] = EmailAddress("E-post", default=emails.get(one.member_id))
+        fields[f"ore-{one.member_id}"] = MoneyField("Belopp", default=one.part(parts) or None)
+        fields[f"email-{one.member_id}"] = EmailField("E-post", default=emails.get(one.member_id))
     return RequestForm.with_fields(fields, **data)
 
 
 class ReceiveForm(VersionForm):
     """Money that has come."""
 
-    ore = Money("Inbetalt belopp", [InputRequired("Skriv hur mycket som har kommit in.")])
-    day = Day("Betalningsdag", "Ange dagen då pengarna kom in.")
+    ore = MoneyField("Inbetalt belopp", [InputRequired("Skriv hur mycket som har kommit in.")])
+    day = DateField("Betalningsdag", "Ange dagen då pengarna kom in.")
 
 
-class DecidedForm(StoredForm):
+class DecidedForm(InlineConflictForm):
     """What a member has decided itself."""
 
-    decided = Money("Beslutat belopp", [InputRequired("Skriv vad medlemmen bidrar med.")])
-    reference = Text("Medlemmens beslut", description="Till exempel Kommunfullmäktige § 112.")
+    decided = MoneyField("Beslutat belopp", [InputRequired("Skriv vad medlemmen bidrar med.")])
+    reference = TextField("Medlemmens beslut", description="Till exempel Kommunfullmäktige § 112.")
 
 
 class SendOutForm(Form):
     """The proposal to every member."""
 
     whole = BooleanField("Skicka hela Verksamhetsplan och budget, inte bara budgeten", default=True)
-    due_on = Day("Sista dag att svara", "Ange sista dag att svara.")
-    message = LongText(
+    due_on = DateField("Sista dag att svara", "Ange sista dag att svara.")
+    message = LongTextField(
         "Egna ord till medlemmarna",
         limit=_MESSAGE,
         description="Till exempel tid och plats, om ni också träffas.",
@@ -294,26 +296,26 @@ class SendOutForm(Form):
     members: Sequence[Member]
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what is filled in, with the addresses by the members' ids."""
-        found = super().given
+        found = super().service_kwargs
         emails = {one.id: found.pop(f"email-{one.id}") for one in self.members}
         return found | {"emails": emails}
 
 
 def send_out_form(members: Iterable[Member], emails: Mapping[int, str], **data: Any) -> SendOutForm:
     """Return the form with an address for each member."""
-    fields = {f"email-{m.id}": EmailAddress(m.name, default=emails.get(m.id)) for m in members}
+    fields = {f"email-{m.id}": EmailField(m.name, default=emails.get(m.id)) for m in members}
     return SendOutForm.with_fields(fields | {"members": members}, **data)
 
 
 class AddressForm(VersionForm):
     """Where a reminder or a new link goes."""
 
-    email = EmailAddress("E-post", "Skriv adressen som mejlet ska gå till.")
+    email = EmailField("E-post", "Skriv adressen som mejlet ska gå till.")
 
 
-class AnswerForm(StoredForm):
+class AnswerForm(InlineConflictForm):
     """A member's view, by its link."""
 
     stance = RadioField(
@@ -321,10 +323,12 @@ class AnswerForm(StoredForm):
         [InputRequired("Välj ett svar.")],
         choices={str(key): word for key, word in STANCE_WORDS.items()},
     )
-    text = LongText(
+    text = LongTextField(
         "Synpunkter", limit=_VIEW, description="Svaret går till styrelsen och är allmän handling."
     )
-    answered_by = Text("Namn och befattning", "Skriv vem som svarar för medlemmen.", limit=_NAME)
+    answered_by = TextField(
+        "Namn och befattning", "Skriv vem som svarar för medlemmen.", limit=_NAME
+    )
 
     @property
     def answer(self) -> Answer:
@@ -338,4 +342,4 @@ class AnswerForm(StoredForm):
 class TypedAnswerForm(AnswerForm):
     """The same when it came by letter, or was said at a meeting."""
 
-    answered_on = Day("Dag då svaret kom", "Ange dagen då svaret kom.")
+    answered_on = DateField("Dag då svaret kom", "Ange dagen då svaret kom.")

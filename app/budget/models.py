@@ -13,8 +13,8 @@ from app.budget.domain.consulting import Answer, Stance
 from app.budget.domain.plan import STATE_TAGS, BudgetItem, BudgetState
 from app.budget.domain.sharing import ENTRY_WORDS, Basis, EntryKind
 from app.documents.models import FileVersion
-from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set
+from app.kernel.db import Base, enum_check
 from app.registry.domain import DecisionCited
 from app.registry.models import Case
 
@@ -39,7 +39,7 @@ class Budget(Base):
 
     __tablename__ = "budget"
     __table_args__ = (
-        in_enum("state", BudgetState),
+        enum_check("state", BudgetState),
         UniqueConstraint("year", "number"),
         CheckConstraint(
             "state <> 'adopted' OR (decided_on IS NOT NULL AND reference <> '')",
@@ -131,7 +131,7 @@ class ContributionYear(Base):
     """What the members give in one year together, and how it is shared."""
 
     __tablename__ = "contribution_year"
-    __table_args__ = (in_enum("basis", Basis),)
+    __table_args__ = (enum_check("basis", Basis),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(unique=True)
@@ -184,7 +184,7 @@ class ContributionEntry(Base):
     """A part of a contribution that was requested, or came. What is wrong is struck."""
 
     __tablename__ = "contribution_entry"
-    __table_args__ = (in_enum("kind", EntryKind), CheckConstraint("ore > 0", name="positive"))
+    __table_args__ = (enum_check("kind", EntryKind), CheckConstraint("ore > 0", name="positive"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     contribution_id: Mapped[int] = mapped_column(ForeignKey("contribution.id"), index=True)
@@ -235,7 +235,7 @@ class MemberView(Base):
 
     __tablename__ = "member_view"
     __table_args__ = (
-        in_enum("stance", Stance),
+        enum_check("stance", Stance),
         UniqueConstraint("consultation_id", "member_id"),
         CheckConstraint("(stance IS NULL) = (answered_on IS NULL)", name="answered_some_day"),
     )
@@ -264,4 +264,4 @@ class MemberView(Base):
 
 
 append_only(ContributionEntry, mutable=("struck_on",))
-stay_once_set(Budget, "adopted_by_id", "state", "reference", "decided_on")
+freeze_once_set(Budget, "adopted_by_id", "state", "reference", "decided_on")

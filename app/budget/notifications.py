@@ -9,9 +9,9 @@ from sqlalchemy.orm import Session
 
 from app.budget.models import ContributionEntry, ContributionYear, MemberView
 from app.kernel import clock
-from app.kernel.money import kronor
-from app.kernel.settings import full_address
-from app.kernel.words import day_words
+from app.kernel.money import format_kronor
+from app.kernel.settings import absolute_url
+from app.kernel.words import format_day
 from app.reminders.services import ReminderLetter, queue_letter
 
 if TYPE_CHECKING:
@@ -55,7 +55,7 @@ def mail_reminder(
         said["mottagare"],
         email,
         f"Påminnelse om medlemsbidrag för {found.year}",
-        f"{kronor(ore)} av ert bidrag för {found.year} skulle ha betalats senast den "
+        f"{format_kronor(ore)} av ert bidrag för {found.year} skulle ha betalats senast den "
         f"{said['senast']}, men har inte kommit in. Betala till {found.giro.lower()} och märk "
         f"betalningen ”{said['referens']}”.",
         f"Bortse från det här om ni redan har betalat. Begäran är bifogad. {_contact(said)}",
@@ -68,7 +68,10 @@ def mail_withdrawn(
 ) -> None:
     """Tell a member not to pay by a request that is struck."""
     heading = f"Begäran om medlemsbidrag för {found.year} är återkallad"
-    text = f"Vår begäran den {day_words(entry.dated)} om {kronor(entry.ore)} gäller inte längre."
+    text = (
+        f"Vår begäran den {format_day(entry.dated)} om "
+        f"{format_kronor(entry.ore)} gäller inte längre."
+    )
     queue_letter(session, _to_member(member, entry.sent_to, heading, text), found)
 
 
@@ -76,7 +79,7 @@ def mail_proposal(session: Session, view: MemberView, token: str) -> None:
     """Mail a member the proposal, and the link by which it answers."""
     found = view.consultation
     late = found.due_on < clock.today()
-    when = "så snart ni kan" if late else f"senast den {day_words(found.due_on)}"
+    when = "så snart ni kan" if late else f"senast den {format_day(found.due_on)}"
     letter = _to_member(
         view.member.name,
         view.email,
@@ -84,7 +87,7 @@ def mail_proposal(session: Session, view: MemberView, token: str) -> None:
         f"Inför styrelsens beslut vill förbundet veta vad ni anser om förslaget till budget för "
         f"{found.year}. Förslaget är bifogat. Svara {when}.",
         found.message,
-        f"Läs förslaget och svara här, utan att logga in: {full_address(f'/samrad/svar/{token}')}",
+        f"Läs förslaget och svara här, utan att logga in: {absolute_url(f'/samrad/svar/{token}')}",
         f"Länken gäller bara {view.member.name}. Skicka den vidare till den som ska svara för er.",
     )
     queue_letter(session, letter, found, _attached(found.proposal))

@@ -15,27 +15,27 @@ from app.kernel.authz import PUBLIC
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
-    errors.add_sentences(question_rules.SENTENCES)
-    errors.add_sentences(word_form_rules.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(question_rules.SENTENCES)
+    errors.register_messages(word_form_rules.SENTENCES)
     app.register_blueprint(calls.funding)
-    worker.now_and_then.subscribe(sign_ups.tidy)
-    worker.now_and_then.subscribe(worker.seldom(queue_pdfs))
-    menu.add_place(
+    worker.periodic_tasks.subscribe(sign_ups.tidy)
+    worker.periodic_tasks.subscribe(worker.throttle(queue_pdfs))
+    menu.add_item(
         app,
         "Insatser",
         "Utlysningar",
         "applications.calls",
         order=32,
-        needed=policies.MANAGE_CALLS,
+        permission=policies.MANAGE_CALLS,
         covers=("applications.call",),
     )
-    menu.add_place(
+    menu.add_item(
         app,
         menu.PUBLIC_PAGES,
         "Sök medel",
         "funding.public_calls",
         order=80,
-        needed=PUBLIC,
+        permission=PUBLIC,
         covers=("funding.",),
     )

@@ -13,9 +13,9 @@ from app.applications.models import Call
 from app.applying.queries import places
 from app.calls.domain.questions import RHYTHM_WORDS
 from app.calls.domain.word_form import OPTIONAL, printed
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.kernel import clock
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 _HOW = (
     (
@@ -45,7 +45,7 @@ def blank_context(session: Session, form: TailoredForm, call: Call | None) -> Co
     return {
         # Not today: the same questions give the same bytes, by which their PDF is found.
         **head(session, "Ansökningsblankett", heading, "", day=call.opens_on if call else None),
-        "sista_dag": f"Sista dag att söka är den {day_words(closes_on)}." if closes_on else "",
+        "sista_dag": f"Sista dag att söka är den {format_day(closes_on)}." if closes_on else "",
         "anvisning": list(_HOW),
         "delar": [
             {"rubrik": page.title, "inledning": page.lead, "fragor": list(_questions(page))}
@@ -54,7 +54,7 @@ def blank_context(session: Session, form: TailoredForm, call: Call | None) -> Co
         "bilagor": [
             ": ".join(filter(None, (_label(one.field), one.help))) for one in attachments(form)
         ],
-        "villkor": prose(terms),
+        "villkor": parse_prose(terms),
     }
 
 

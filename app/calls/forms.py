@@ -8,7 +8,7 @@ from wtforms.validators import InputRequired
 
 from app.applications.domain.tailoring import START_WORDS, Start
 from app.calls.services import CallFacts
-from app.kernel.forms import Day, EditForm, Form, LongText, Text
+from app.kernel.forms import DateField, EditForm, Form, LongTextField, TextField
 
 
 class FilledInForm(Form):
@@ -35,30 +35,32 @@ class StartingForm(Form):
 class CallForm(EditForm):
     """What the office writes about a call."""
 
-    title = Text(
+    title = TextField(
         "Rubrik",
         "Skriv vad utlysningen heter.",
         limit=200,
         description="Till exempel Insatser 2027.",
     )
-    text = LongText(
+    text = LongTextField(
         "Vad man kan söka för",
         "Skriv vad man kan söka medel för. Texten visas öppet.",
         limit=10_000,
         description="En tom rad delar stycken. Börja en rad med - för en punkt.",
     )
-    criteria = LongText(
+    criteria = LongTextField(
         "Vad som vägs in",
         limit=10_000,
         description="Det som styrelsen och beredningen ser till när de bedömer ansökningarna.",
     )
-    opens_on = Day("Första ansökningsdag", "Fyll i första dagen att söka.")
-    closes_on = Day("Sista ansökningsdag", description="Lämna tomt om man kan söka hela tiden.")
+    opens_on = DateField("Första ansökningsdag", "Fyll i första dagen att söka.")
+    closes_on = DateField(
+        "Sista ansökningsdag", description="Lämna tomt om man kan söka hela tiden."
+    )
     open_to_all = BooleanField("Öppen för alla. Visas på de öppna sidorna.", default=True)
 
     def to_facts(self) -> CallFacts:
         """Return what was typed, as the service wants it."""
-        given = self.given
+        given = self.service_kwargs
         return CallFacts(**{one.name: given[one.name] for one in fields(CallFacts)})
 
 
@@ -75,5 +77,5 @@ class NewCallForm(CallForm):
 class ReopenForm(Form):
     """Until when a draft may be sent after the last day, and why."""
 
-    until = Day("Öppen till och med", "Fyll i vilken dag ansökan senast ska vara inskickad.")
-    reason = LongText("Skäl", "Skriv skälet. Det antecknas i loggen.", limit=2000)
+    until = DateField("Öppen till och med", "Fyll i vilken dag ansökan senast ska vara inskickad.")
+    reason = LongTextField("Skäl", "Skriv skälet. Det antecknas i loggen.", limit=2000)

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association_queries
 from app.calls.models import SignUp
 from app.kernel import clock, outbox
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 _SIGN_UP = """Hej {name}
 
@@ -30,7 +30,7 @@ def send_sign_up(session: Session, asked: SignUp, *, name: str, link: str, known
     """Mail the one-time link, or where to log in; the link is nowhere else."""
     association = association_queries.find_association(session)
     title = asked.call.title
-    last_day = day_words(clock.day_of(asked.expires_at))
+    last_day = format_day(clock.local_date(asked.expires_at))
     text = (
         f"Du har redan en inloggning hos oss. Logga in och börja på er ansökan till {title} här:"
         if known

@@ -27,29 +27,29 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(tasks.board_tasks)
     hooks.tasks.subscribe(tasks.applicant_tasks)
     reminders.awaited.subscribe(awaited)
-    menu.add_place(
+    menu.add_item(
         app,
         "Insatser",
         "Ansökningar",
         "applications.index",
         order=30,
-        needed=policies.SEE_APPLICATIONS,
+        permission=policies.SEE_APPLICATIONS,
         covers=("applications.",),
     )
-    menu.add_place(
+    menu.add_item(
         app,
         "Ekonomi",
         "Statistik",
         "applications.statistics",
         order=41,
-        needed=policies.FOLLOW_MONEY,
+        permission=policies.FOLLOW_MONEY,
     )
-    menu.add_place(
+    menu.add_item(
         app,
         menu.PUBLIC_PAGES,
         "Beviljat",
         "grants.index",
         order=85,
-        needed=PUBLIC,
+        permission=PUBLIC,
         covers=("grants.", "initiatives."),
     )

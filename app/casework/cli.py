@@ -8,7 +8,7 @@ from flask.cli import AppGroup
 
 from app.casework import exchange
 from app.kernel import cli, db
-from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.errors import DomainError, NotFound, format_error
 
 commands = AppGroup("application", help="Whole applications (docs/application.schema.json).")
 
@@ -23,7 +23,7 @@ def export(name: str) -> None:
         except NotFound:
             raise click.ClickException(f"Det finns ingen ansökan {name}.") from None
         except DomainError as error:
-            raise click.ClickException(sentence(error)) from None
+            raise click.ClickException(format_error(error)) from None
     click.echo(content, nl=False)
 
 
@@ -31,7 +31,7 @@ def export(name: str) -> None:
 @click.argument("file", type=click.File("rb"))
 def import_file(file: BinaryIO) -> None:
     """Read an application from FILE ("-" is standard input); all of it or nothing."""
-    with cli.importing() as session:
+    with cli.import_transaction() as session:
         made = exchange.import_application(session, actor=None, content=file)
         name = made.name
     click.echo(f"Ansökan {name} är inläst.")

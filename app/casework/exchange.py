@@ -49,11 +49,11 @@ def answers() -> exchange.Json:
     more = {f"^{MORE}$": found.pop(MORE)}
     day = {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$"}
     more[f"^{CHANGE}$"] = _saved(
-        exchange.closed({"starts_on": day, "ends_on": day, "reason": _TEXT}, ())
+        exchange.object_schema({"starts_on": day, "ends_on": day, "reason": _TEXT}, ())
     )
     cells = {r"^ore_\d+_\d+$": _ORE, r"^text_\d+$": _TEXT}
-    more[f"^{AMOUNTS}$"] = _saved(exchange.closed({}, ()) | {"patternProperties": cells})
-    return exchange.closed(found, ()) | {"patternProperties": more}
+    more[f"^{AMOUNTS}$"] = _saved(exchange.object_schema({}, ()) | {"patternProperties": cells})
+    return exchange.object_schema(found, ()) | {"patternProperties": more}
 
 
 def _section(section: Section) -> exchange.Json:
@@ -63,11 +63,11 @@ def _section(section: Section) -> exchange.Json:
 
 def _saved(content: exchange.Json) -> exchange.Json:
     fields = {"content": content, "saved_at": {"$ref": "#/$defs/moment"}, "saved_by": _TEXT}
-    return exchange.closed(fields, fields)
+    return exchange.object_schema(fields, fields)
 
 
 def _rows(fields: Iterable[Field]) -> exchange.Json:
-    return exchange.closed({one.name: _answer(one) for one in fields}, ())
+    return exchange.object_schema({one.name: _answer(one) for one in fields}, ())
 
 
 def _answer(question: Field) -> exchange.Json:
@@ -84,11 +84,11 @@ def _budget() -> exchange.Json:
     paid = {"financier": _TEXT, "form": _TEXT, "ore": _ORE}
     whole = {
         "periods": {"type": "array", "items": _WORDS},
-        "costs": {"type": "array", "items": exchange.closed(cost, cost)},
-        "financing": {"type": "array", "items": exchange.closed(paid, paid)},
+        "costs": {"type": "array", "items": exchange.object_schema(cost, cost)},
+        "financing": {"type": "array", "items": exchange.object_schema(paid, paid)},
         "applied": amounts,
     }
-    return exchange.closed(whole, whole)
+    return exchange.object_schema(whole, whole)
 
 
 class _Earlier(exchange.Reference):
@@ -96,17 +96,17 @@ class _Earlier(exchange.Reference):
 
     shape: exchange.Json = BODY.shape
 
-    def written(self, file: moving.Writing, own: Any) -> str:
+    def serialize(self, file: moving.Exporter, own: Any) -> str:
         """Return the number."""
         number = select(Case.number).join(models.Application).where(models.Application.id == own)
         return file.session.scalars(number).one()
 
-    def missing(self, file: exchange.FileSurvey, given: Any) -> str | None:
+    def check_in_database(self, file: exchange.ValidationContext, given: Any) -> str | None:
         """Say that it is not here."""
         found = file.session.scalar(_by_number(given))
         return None if found else f"ansökan {given} finns inte här. Läs in den först."
 
-    def read(self, file: moving.FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: moving.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the application here."""
         return int(file.session.scalars(_by_number(given)).one())
 
@@ -115,12 +115,12 @@ def _by_number(number: str) -> Any:
     return select(models.Application.id).join(Case).where(Case.number == number)
 
 
-class _Record(exchange.Inline):
+class _Record(exchange.InlineReference):
     """A record of the application's case, which is registered here; no hook is called."""
 
-    def read(self, file: moving.FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: moving.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the record with these facts, or of a new one."""
-        case = ONE_CASE.read(file, file.document["application"]["case"], None)
+        case = ONE_CASE.resolve(file, file.document["application"]["case"], None)
         facts = read_row(RECORD, given)
         for record in registry_queries.records(file.session, case):
             if (record.content, record.dated) == (facts["content"], facts["dated"]):
@@ -131,7 +131,7 @@ class _Record(exchange.Inline):
 
 
 _NOT_MOVED = {
-    "moved_in": exchange.LeftOut("a grant from before the move is no application, and has no file")
+    "moved_in": exchange.Omitted("a grant from before the move is no application, and has no file")
 }
 
 
@@ -213,12 +213,12 @@ APPLICATION = exchange.Format(
     links={
         models.Application: _Earlier(),
         Body: BODY,
-        models.Call: exchange.Inline(
+        models.Call: exchange.InlineReference(
             exchange.FilePart(model=models.Call), same=("title", "opens_on")
         ),
         Case: ONE_CASE,
         FileVersion: SINGLE_FILES,
-        models.GroupMeeting: exchange.Inline(
+        models.GroupMeeting: exchange.InlineReference(
             exchange.FilePart(model=models.GroupMeeting), same=("body_id", "held_on")
         ),
         MemberOrganisation: MEMBER,
@@ -246,15 +246,15 @@ def export_application(session: Session, name: str) -> bytes:
         NotFound: when there is none.
         DomainError: when several have the name.
     """
-    return moving.write(session, APPLICATION, _named(session, name))
+    return moving.export_file(session, APPLICATION, _named(session, name))
 
 
 def _named(session: Session, name: str) -> models.Application:
-    wanted = texts.folded(name).casefold()
+    wanted = texts.fold_for_search(name).casefold()
     made_here = select(models.Application).where(~models.Application.moved_in)
     numbered = made_here.join(Case).where(searching.contains(session, name, Case.number))
     for one in session.scalars(numbered):
-        if one.case and texts.folded(one.case.number).casefold() == wanted:
+        if one.case and texts.fold_for_search(one.case.number).casefold() == wanted:
             return one
     rows = session.scalars(
         made_here.where(models.Application.name == name).order_by(models.Application.id)
@@ -277,15 +277,15 @@ def import_application(
     Raises:
         ImportRefused: with the path and what was expected, for everything that is wrong.
     """
-    document = moving.read(
+    document = moving.parse_file(
         session,
         APPLICATION,
         content,
         rules=(_form, _head),
         here=lambda found: _taken(session, found),
     )
-    made: models.Application = moving.FileReading(session, actor, APPLICATION, document).run()
-    history.note(
+    made: models.Application = moving.Importer(session, actor, APPLICATION, document).run()
+    history.record(
         session,
         actor=actor,
         action="applications.imported",

@@ -10,8 +10,8 @@ from app.applications import domain
 from app.applications.domain import ApplicationKind, InitiativeDirection
 from app.applications.forms import NumbersForm
 from app.casework.domain.lists import STANDING_WORDS, StateGroup, Wanted
-from app.kernel.forms import Form, LongText, Text
-from app.kernel.texts import searched
+from app.kernel.forms import Form, LongTextField, TextField
+from app.kernel.texts import clean_query
 
 _MOST = 2_000
 
@@ -21,7 +21,7 @@ class DismissForm(NumbersForm):
 
     where = "skälet"
 
-    reason = LongText(
+    reason = LongTextField(
         "Skäl",
         "Skriv varför ansökan avskrivs. Den sökande får läsa det.",
         limit=_MOST,
@@ -32,7 +32,7 @@ class DismissForm(NumbersForm):
 class PartiesForm(Form):
     """Why one slag of parties is enough (rule F5)."""
 
-    reason = LongText(
+    reason = LongTextField(
         "Skäl",
         "Skriv varför det räcker med ett slags part.",
         limit=_MOST,
@@ -54,7 +54,9 @@ def _words(first: str, words: dict[Any, str]) -> dict[str, str]:
 class ListForm(Form):
     """The filters; sent by GET, so it never fails."""
 
-    text = SearchField("Sök", filters=[searched], description="Namn, sökande eller ärendenummer.")
+    text = SearchField(
+        "Sök", filters=[clean_query], description="Namn, sökande eller ärendenummer."
+    )
     year = SelectField("Inkommen år", validate_choice=False)
     standing = SelectField("Läge", choices=_words("Alla", STANDING_WORDS), validate_choice=False)
     kind = SelectField("Slag", choices=_words("Alla", domain.KIND_WORDS), validate_choice=False)
@@ -88,7 +90,7 @@ class ListForm(Form):
 class ViewForm(Form):
     """The name of a choice to come back to."""
 
-    name = Text(
+    name = TextField(
         "Namn på urvalet",
         "Ge urvalet ett namn, till exempel Förstudier i Norsjö.",
         limit=60,

@@ -52,7 +52,7 @@ def _reason(error: Exception) -> str | None:
     given = None
     with suppress(Exception):  # they may be what failed
         given = Settings.from_env(os.environ)
-    return causes.explained(error, given)
+    return causes.explain_error(error, given)
 
 
 @click.group(cls=_Commands, create_app=_create_app, add_version_option=False)

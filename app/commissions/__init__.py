@@ -9,7 +9,7 @@ from app.minutes.services import attested, attested_immediately, paragraph_leavi
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     paragraph_panels.subscribe(routes.given_panel)
     paragraph_leaving.subscribe(services.keep_paragraph)
@@ -18,13 +18,13 @@ def init_app(app: Flask) -> None:
     attested.subscribe(services.report_treated)
     attested_immediately.subscribe(services.report_treated)
     hooks.tasks.subscribe(routes.commission_tasks)
-    worker.now_and_then.subscribe(services.bring_up_due)
-    menu.add_place(
+    worker.periodic_tasks.subscribe(services.bring_up_due)
+    menu.add_item(
         app,
         "Möten",
         "Uppdrag",
         "commissions.index",
         order=22,
-        needed=domain.SEE_COMMISSIONS,
+        permission=domain.SEE_COMMISSIONS,
         covers=("commissions.",),
     )

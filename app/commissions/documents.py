@@ -6,7 +6,7 @@ from datetime import date
 from app.association.domain import Letterhead, letterhead
 from app.commissions.domain import STATE_WORDS, CommissionRow, CommissionState
 from app.documents.engine import Value
-from app.kernel.words import capfirst, counted
+from app.kernel.words import capfirst, pluralize
 
 Context = dict[str, Value]
 
@@ -35,8 +35,8 @@ def _summary(left: list[CommissionRow], today: date) -> str:
     late = sum(row.state(today) is CommissionState.LATE for row in left)
     if not left:
         return "Alla uppdrag är redovisade."
-    words = counted(len(left), "ett uppdrag är öppet", "uppdrag är öppna")
-    of_them = f", varav {counted(late, 'ett försenat', 'försenade')}" if late else ""
+    words = pluralize(len(left), "ett uppdrag är öppet", "uppdrag är öppna")
+    of_them = f", varav {pluralize(late, 'ett försenat', 'försenade')}" if late else ""
     return capfirst(f"{words}{of_them}.")
 
 

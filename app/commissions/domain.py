@@ -7,8 +7,8 @@ from datetime import date, timedelta
 from enum import StrEnum
 
 from app.kernel import reading
-from app.kernel.actor import Actor, auditor, board, office, permission, signed_in
-from app.kernel.words import capfirst, day_words
+from app.kernel.actor import Actor, is_auditor, is_board, is_office, is_signed_in, permission
+from app.kernel.words import capfirst, format_day
 
 SENTENCES = {
     "commission.no_what": "Skriv vad som ska göras.",
@@ -103,7 +103,7 @@ class CommissionRow:
     @property
     def given_at(self) -> str:
         """Return "§ 63, 24 februari 2017", or the meeting before the § has its number."""
-        day = day_words(self.meeting_on)
+        day = format_day(self.meeting_on)
         return f"{self.paragraph}, {day}" if self.paragraph else f"sammanträdet den {day}"
 
     @property
@@ -120,7 +120,7 @@ def task_words(what: str) -> str:
 def commission_clause(to_words: str, what: str, due_on: date | None) -> str:
     """Return "uppdra till förbundschefen att … och återrapportera senast den 31 maj 2017"."""
     clause = f"uppdra till {to_words} att {what}"
-    return f"{clause} och återrapportera senast den {day_words(due_on)}" if due_on else clause
+    return f"{clause} och återrapportera senast den {format_day(due_on)}" if due_on else clause
 
 
 def decided_as(rows: Sequence[CommissionRow], clauses: Sequence[str]) -> list[str | None]:
@@ -146,8 +146,8 @@ def as_worded(row: CommissionRow, clause: str) -> tuple[str, date | None]:
     if not (worded := _WORDED.fullmatch(clause)):
         return row.what, row.due_on
     try:
-        return worded["what"], reading.day(worded["due"]) if worded["due"] else None
-    except reading.UnreadableError:  # "senast före sommaren"
+        return worded["what"], reading.parse_date(worded["due"]) if worded["due"] else None
+    except reading.ParseError:  # "senast före sommaren"
         return worded["what"], None
 
 
@@ -169,9 +169,13 @@ def has_it(actor: Actor | None, obj: object | None) -> bool:
 
 
 # The list; before the § is attested only the office sees what it gives.
-SEE_COMMISSIONS = permission("commissions.see", office, board, auditor)
+SEE_COMMISSIONS = permission("commissions.see", is_office, is_board, is_auditor)
 READ_COMMISSION = permission(
-    "commissions.read", office, (board, stands), (auditor, stands), (signed_in, has_it, stands)
+    "commissions.read",
+    is_office,
+    (is_board, stands),
+    (is_auditor, stands),
+    (is_signed_in, has_it, stands),
 )
 # Tell what was done, for oneself or for whoever has it.
-REPORT_COMMISSION = permission("commissions.report", office, (signed_in, has_it, stands))
+REPORT_COMMISSION = permission("commissions.report", is_office, (is_signed_in, has_it, stands))

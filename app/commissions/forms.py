@@ -7,7 +7,7 @@ from wtforms import BooleanField, SelectField
 from wtforms.validators import Optional
 
 from app.accounts.queries import PersonRow
-from app.kernel.forms import Day, Form, LongText, Text, chosen_id
+from app.kernel.forms import DateField, Form, LongTextField, TextField, coerce_id
 
 NOBODY = 0
 
@@ -15,15 +15,15 @@ NOBODY = 0
 class CommissionForm(Form):
     """Who is asked to do what, by when."""
 
-    makes_new = True
-    to_words = Text(
+    prevent_double_submit = True
+    to_words = TextField(
         "Uppdraget ges till",
         limit=200,
         description="Som det ska stå i beslutet, till exempel förbundschefen.",
     )
-    person = SelectField("Person som följer upp uppdraget", [Optional()], coerce=chosen_id)
-    what = LongText("Att", "Skriv vad som ska göras.", limit=2000)
-    due_on = Day("Redovisas senast")
+    person = SelectField("Person som följer upp uppdraget", [Optional()], coerce=coerce_id)
+    what = LongTextField("Att", "Skriv vad som ska göras.", limit=2000)
+    due_on = DateField("Redovisas senast")
 
     @classmethod
     def of(cls, people: Iterable[PersonRow]) -> Self:
@@ -35,15 +35,15 @@ class CommissionForm(Form):
         return form
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        typed = super().given
+        typed = super().service_kwargs
         return {"person_id": typed.pop("person") or None, **typed}
 
 
 class ReportForm(Form):
     """What was done, and when it was told."""
 
-    text = LongText("Vad har gjorts?", "Skriv vad som har gjorts.", limit=20_000)
-    reported_on = Day("Redovisat den", "Ange vilken dag uppdraget redovisades.")
+    text = LongTextField("Vad har gjorts?", "Skriv vad som har gjorts.", limit=20_000)
+    reported_on = DateField("Redovisat den", "Ange vilken dag uppdraget redovisades.")
     register = BooleanField("Registrera redovisningen i ärendet")

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.accounts.models import Person
-from app.kernel.append_only import stay_once_set
+from app.kernel.append_only import freeze_once_set
 from app.kernel.db import Base
 from app.minutes.models import Paragraph
 from app.registry.models import Record
@@ -40,7 +40,7 @@ class Commission(Base):
     record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
 
 
-stay_once_set(
+freeze_once_set(
     Commission,
     *("reported_on", "report", "reported_by", "what", "to_words", "due_on", "paragraph_id"),
 )

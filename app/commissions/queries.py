@@ -74,7 +74,7 @@ def _row(
 
 def commission(session: Session, commission_id: int) -> CommissionRow:
     """Return one commission; raises NotFound."""
-    return db.required(next(iter(commissions(session, Commission.id == commission_id)), None))
+    return db.or_404(next(iter(commissions(session, Commission.id == commission_id)), None))
 
 
 def given_at(session: Session, paragraph_id: int) -> list[CommissionRow]:
@@ -102,12 +102,12 @@ def to_bring_up(session: Session, today: date) -> list[CommissionRow]:
 def entity(session: Session, commission_id: int) -> Commission:
     """Return one commission's row, held for this transaction; raises NotFound."""
     wanted = select(Commission).where(Commission.id == commission_id).with_for_update()
-    return db.required(session.scalar(wanted))
+    return db.or_404(session.scalar(wanted))
 
 
 def events(session: Session, commission_id: int) -> Sequence[history.AuditEntry]:
     """Return what has been done with a commission, newest first."""
-    return history.events_of(session, Commission.__tablename__, commission_id)
+    return history.list_entries_for_row(session, Commission.__tablename__, commission_id)
 
 
 def source_of(commission_id: int) -> str:

@@ -16,10 +16,10 @@ from app.documents.domain import DOCX
 from app.documents.kinds import UPPDRAGSLISTA
 from app.kernel import clock, db
 from app.kernel.actor import Actor, Permission
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import BOTH, Answer, download, see_done, see_other
+from app.kernel.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
 from app.kernel.words import capfirst
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
@@ -40,7 +40,7 @@ _FILTERS = {
 
 @pages.get("/uppdrag")
 @requires(domain.SEE_COMMISSIONS)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List the commissions: those left, the late ones, the reported; one person's or all."""
     today = clock.today()
     every = _readable()
@@ -64,7 +64,7 @@ def index() -> Answer:
 
 def _readable() -> list[CommissionRow]:
     every = queries.commissions(db.session())
-    return [row for row in every if acting().may(domain.READ_COMMISSION, row)]
+    return [row for row in every if require_actor().may(domain.READ_COMMISSION, row)]
 
 
 def _shown(state: CommissionState, chosen: str) -> bool:
@@ -77,12 +77,12 @@ def _shown(state: CommissionState, chosen: str) -> bool:
 
 @pages.get("/uppdrag/uppdragslista.docx")
 @requires(domain.SEE_COMMISSIONS)
-def word() -> Answer:
+def word() -> ViewResponse:
     """Give the list as a Word document."""
     session, today = db.session(), clock.today()
     head = association.get_association(session)
     body = association.board(session).name
-    rendered = documents.fill(
+    rendered = documents.render_document(
         session, UPPDRAGSLISTA, list_context(_readable(), head, body=body, today=today)
     )
     filename = f"uppdragslista-{today.isoformat()}.docx"
@@ -92,14 +92,14 @@ def word() -> Answer:
 def _opened(commission_id: int, needed: Permission) -> CommissionRow:
     """Return the commission for one who may; another's does not exist."""
     found = queries.commission(db.session(), commission_id)
-    if not acting().may(needed, found):
+    if not require_actor().may(needed, found):
         raise NotFound
     return found
 
 
 @pages.get("/uppdrag/<int:commission_id>")
 @requires(domain.READ_COMMISSION)
-def commission(commission_id: int) -> Answer:
+def commission(commission_id: int) -> ViewResponse:
     """Show one commission, with the form to report it."""
     return _page(
         _opened(commission_id, domain.READ_COMMISSION), ReportForm(reported_on=clock.today())
@@ -108,21 +108,21 @@ def commission(commission_id: int) -> Answer:
 
 @pages.post("/uppdrag/<int:commission_id>")
 @requires(domain.REPORT_COMMISSION)
-def report(commission_id: int) -> Answer:
+def report(commission_id: int) -> ViewResponse:
     """Tell what was done."""
     row = _opened(commission_id, domain.REPORT_COMMISSION)
     form = ReportForm(reported_on=clock.today())
-    if form.submits(services.report, commission_id=row.id):
+    if form.run_on_submit(services.report, commission_id=row.id):
         words = "Uppdraget är redovisat. Det tas upp vid nästa sammanträde."
-        return see_done(words, "commissions.commission", commission_id=row.id)
+        return flash_and_redirect(words, "commissions.commission", commission_id=row.id)
     return _page(row, form)
 
 
-def _page(row: CommissionRow, form: ReportForm) -> Answer:
-    session, actor = db.session(), acting()
+def _page(row: CommissionRow, form: ReportForm) -> ViewResponse:
+    session, actor = db.session(), require_actor()
     state = row.state(clock.today())
     meeting = meetings.meeting_on(session, row.meeting_on)
-    return form.rendered(
+    return form.render(
         "commissions/commission.html",
         row=row,
         heading=capfirst(row.what),
@@ -140,37 +140,37 @@ def _page(row: CommissionRow, form: ReportForm) -> Answer:
 
 @pages.post("/uppdrag/<int:commission_id>/ta-bort")
 @requires(WRITE_MINUTES)
-def take_back(commission_id: int) -> Answer:
+def take_back(commission_id: int) -> ViewResponse:
     """Remove a commission while its § is being written."""
     row = _opened(commission_id, domain.READ_COMMISSION)
     authorize(WRITE_MINUTES, meetings.meeting_on(db.session(), row.meeting_on))
     with db.transaction() as session:
-        services.take_back(session, actor=acting(), commission_id=row.id)
-    return see_done(
+        services.take_back(session, actor=require_actor(), commission_id=row.id)
+    return flash_and_redirect(
         "Uppdraget är borttaget. Läs igenom beslutet.", "minutes.edit", day=row.meeting_on
     )
 
 
 @pages.route(
-    "/sammantraden/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>/uppdrag", methods=BOTH
+    "/sammantraden/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>/uppdrag", methods=GET_POST
 )
 @requires(WRITE_MINUTES)
-def give(day: date, place: int) -> Answer:
+def give(day: date, place: int) -> ViewResponse:
     """Give a commission at a §; its att-sats is written into the decision."""
     session = db.session()
     meeting = meetings.meeting_on(session, day)
     authorize(WRITE_MINUTES, meeting)
     facts = minutes.minutes_whole(session, meeting.id)
     if not facts.writable:
-        return see_other("minutes.read", day=day)
+        return redirect_to("minutes.read", day=day)
     if not 1 <= place <= len(facts.paragraphs):
         raise NotFound
     one = facts.paragraph(request.form.get("paragraph", 0, type=int)) or facts.at(place)
     form = CommissionForm.of(accounts.people(session))
-    if form.submits(services.give, meeting=meeting, paragraph_id=one.id):
+    if form.run_on_submit(services.give, meeting=meeting, paragraph_id=one.id):
         words = "Uppdraget är inskrivet i beslutet."
-        return see_done(words, "minutes.edit", day=day, place=one.place)
-    return form.rendered("commissions/give.html", meeting=meeting, paragraph=one)
+        return flash_and_redirect(words, "minutes.edit", day=day, place=one.place)
+    return form.render("commissions/give.html", meeting=meeting, paragraph=one)
 
 
 _NOT_GIVEN = "har ingen egen att-sats med ”uppdra” och följs därför inte upp efter justeringen"

@@ -15,7 +15,7 @@ from app.commissions.models import Commission
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import capfirst, day_words
+from app.kernel.words import capfirst, format_day
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
@@ -28,7 +28,7 @@ from app.registry import services as registry
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
-_note = history.Noting("commission")
+_note = history.Recorder("commission")
 
 
 def give(
@@ -57,7 +57,7 @@ def give(
     if not whom:
         raise DomainError("commission.no_one", field="to_words")
     if due_on is not None and due_on <= meeting.held_on:
-        day = day_words(meeting.held_on)
+        day = format_day(meeting.held_on)
         raise DomainError("commission.due_passed", field="due_on", day=day)
     paragraph = minutes.add_clause(
         session,
@@ -185,7 +185,7 @@ def _check_report(row: CommissionRow, text: str, reported_on: date, *, register:
     if not text.strip():
         raise DomainError("commission.no_report", field="text")
     if reported_on < row.meeting_on:
-        day = day_words(row.meeting_on)
+        day = format_day(row.meeting_on)
         raise DomainError("commission.reported_early", field="reported_on", day=day)
     if reported_on > clock.today():
         raise DomainError("commission.reported_late", field="reported_on")
@@ -226,7 +226,7 @@ def report_treated(session: Session, _actor: Actor | None, attested: AttestedMin
         for commission_id in _brought_up(session, one.agenda_item_id):
             made = queries.entity(session, commission_id)
             if made.reported_on is None:
-                day = day_words(attested.meeting_on)
+                day = format_day(attested.meeting_on)
                 made.reported_on, made.reported_by = attested.meeting_on, capfirst(made.to_words)
                 made.report = f"Redovisat på sammanträdet den {day}, {one.label}."
                 _note(session, None, made, "reported", f"redovisade uppdraget att {made.what}")
@@ -245,7 +245,7 @@ def _brought_up(session: Session, item_id: int) -> Iterator[int]:
 
 
 def _origin(row: CommissionRow) -> str:
-    due = f" Det ska redovisas senast den {day_words(row.due_on)}." if row.due_on else ""
+    due = f" Det ska redovisas senast den {format_day(row.due_on)}." if row.due_on else ""
     return f"{row.whom} har i uppdrag att {row.what} ({row.given_at}).{due}"
 
 

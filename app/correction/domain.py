@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any, Self
 
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 LAW = "36 § förvaltningslagen (2017:900)"
 APPROVED = "I Klubba, efter ny inloggning i två steg"
@@ -104,6 +104,6 @@ def sentence(
 ) -> str:
     """Return the rättelse in one sentence and by whom and when it was made."""
     return (
-        f"Rättelse av {label} den {day_words(held_on)}: ”{wanted.was}” ska rätteligen vara "
-        f"”{wanted.should_be}”. Rättelsen är gjord av {made_by}, den {day_words(made_on)}."
+        f"Rättelse av {label} den {format_day(held_on)}: ”{wanted.was}” ska rätteligen vara "
+        f"”{wanted.should_be}”. Rättelsen är gjord av {made_by}, den {format_day(made_on)}."
     )

@@ -3,27 +3,27 @@
 from wtforms import HiddenField
 
 from app.correction.domain import LONGEST, WantedCorrection
-from app.kernel.forms import Form, LongText, StrongForm, Text
+from app.kernel.forms import Form, LongTextField, ReauthForm, TextField
 
 
 class CorrectionForm(Form):
     """What is wrong in a §, what it should be, and why."""
 
-    was = LongText(
+    was = LongTextField(
         "Vad är fel i paragrafen?",
         "Skriv av det som är fel, så som det står i paragrafen.",
         limit=LONGEST,
         description="Skriv av det ordagrant ur paragrafen, bara det som är fel.",
     )
-    should_be = LongText("Vad ska det stå?", "Skriv vad det ska stå i stället.", limit=LONGEST)
-    reason = Text(
+    should_be = LongTextField("Vad ska det stå?", "Skriv vad det ska stå i stället.", limit=LONGEST)
+    reason = TextField(
         "Varför är det ett uppenbart fel?",
         "Skriv varför det är ett uppenbart skrivfel, räknefel eller liknande.",
         description="Till exempel: Juni har 30 dagar.",
     )
 
 
-class SignCorrectionForm(StrongForm):
+class SignCorrectionForm(ReauthForm):
     """Sign the very bytes that the page shows, showing again who one is."""
 
     was = HiddenField()

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
 from app.documents.models import FileVersion
-from app.kernel.append_only import append_only, refuse_unless
+from app.kernel.append_only import append_only, reject_unless
 from app.kernel.db import Base
 from app.meetings.models import Meeting
 from app.minutes.models import MinutesVersion, Paragraph
@@ -51,7 +51,7 @@ class Correction(Base):
 
 
 append_only(Correction)
-refuse_unless(
+reject_unless(
     Correction,
     "of_attested_minutes",
     """EXISTS (

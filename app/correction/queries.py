@@ -59,7 +59,7 @@ def of_paragraphs(session: Session, paragraph_ids: Iterable[int]) -> dict[int, l
     found: dict[int, list[CorrectionRow]] = {}
     if not wanted:
         return found
-    for row in db.read(session, CorrectionRow, _of_paragraphs(wanted=wanted)):
+    for row in db.fetch_all(session, CorrectionRow, _of_paragraphs(wanted=wanted)):
         found.setdefault(row.paragraph_id, []).append(row)
     return found
 
@@ -71,12 +71,12 @@ def _of_paragraphs(*, wanted: Sequence[int]) -> Statement:
 
 def of_meeting(session: Session, meeting_id: int) -> list[CorrectionRow]:
     """Return the rättelser of a meeting's minutes."""
-    return db.read(session, CorrectionRow, _rows(Correction.meeting_id == meeting_id))
+    return db.fetch_all(session, CorrectionRow, _rows(Correction.meeting_id == meeting_id))
 
 
 def of_case(session: Session, case_id: int) -> list[CorrectionRow]:
     """Return the rättelser of the §§ about a case."""
-    return db.read(session, CorrectionRow, _rows(Paragraph.case_id == case_id))
+    return db.fetch_all(session, CorrectionRow, _rows(Paragraph.case_id == case_id))
 
 
 def correction(session: Session, *, meeting_id: int, number: int) -> Correction:
@@ -89,7 +89,7 @@ def correction(session: Session, *, meeting_id: int, number: int) -> Correction:
             joinedload(Correction.file_version).joinedload(FileVersion.document),
         )
     )
-    return db.required(found)
+    return db.or_404(found)
 
 
 def last_number(session: Session, meeting_id: int) -> int:

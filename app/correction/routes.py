@@ -16,11 +16,11 @@ from app.correction.domain import title
 from app.correction.forms import CorrectionForm, SignCorrectionForm, wanted
 from app.correction.models import Correction
 from app.kernel import db, ui
-from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, download_stored, see_done
+from app.kernel.web import ViewResponse, download_stored, flash_and_redirect
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel
 from app.meetings.policies import chairs_its_body, in_its_body
@@ -38,7 +38,7 @@ pages = Blueprint("correction", __name__, url_prefix="/sammantraden/<day:day>")
 # Correct an obvious clerical error: the chair of the body, or the director (FL 36 §).
 MAKE_CORRECTIONS = permission("correction.make", has_role(Role.DIRECTOR), chairs_its_body)
 # Read the rättelser of attested minutes, which are public records (rule O5).
-READ_CORRECTIONS = permission("correction.read", office, (board, in_its_body), auditor)
+READ_CORRECTIONS = permission("correction.read", is_office, (is_board, in_its_body), is_auditor)
 
 
 _ONE = "/rattelser/<int(max=999999):number>"
@@ -66,7 +66,7 @@ def _numbers(session: Session, meeting: Meeting) -> set[int]:
 
 @pages.get("/rattelser")
 @requires(READ_CORRECTIONS)
-def index(day: date) -> Answer:
+def index(day: date) -> ViewResponse:
     """List the rättelser of a meeting's minutes, and the §§ that one can be made of."""
     meeting = _meeting(day)
     session = db.session()
@@ -82,7 +82,7 @@ def index(day: date) -> Answer:
                 "href": url_for("correction.correction", day=day, number=row.number),
                 "text": f"{title(row.number)} av {services.paragraph_label(charter, row)}",
                 "note": f"”{row.was}” ska vara ”{row.should_be}”, {row.made_by}",
-                "when": ui.swedish_date(row.made_at),
+                "when": ui.full_date(row.made_at),
             }
             for row in queries.of_meeting(session, meeting.id)
         ],
@@ -93,28 +93,28 @@ def index(day: date) -> Answer:
             }
             for row in rows
         ],
-        may_make=acting().may(MAKE_CORRECTIONS, meeting),
+        may_make=require_actor().may(MAKE_CORRECTIONS, meeting),
     )
 
 
 @pages.get(_NEW)
 @requires(MAKE_CORRECTIONS)
-def new(day: date, number: int) -> Answer:
+def new(day: date, number: int) -> ViewResponse:
     """Show the § as it was frozen, and ask what is wrong in it."""
     return _form_page(_correctable(day, number), number, CorrectionForm(formdata=None))
 
 
 @pages.post(_NEW)
 @requires(MAKE_CORRECTIONS)
-def review(day: date, number: int) -> Answer:
+def review(day: date, number: int) -> ViewResponse:
     """Show the rättelse as it will be signed, or what is wrong with it."""
     meeting = _correctable(day, number)
     form = CorrectionForm()
     if form.validate_on_submit():
-        with form.refusals():
+        with form.catch_domain_errors():
             said = wanted(form)
             made = services.prepare(
-                db.session(), actor=acting(), meeting=meeting, number=number, wanted=said
+                db.session(), actor=require_actor(), meeting=meeting, number=number, wanted=said
             )
             signing = SignCorrectionForm(formdata=None, obj=said, sha256=made.sha256)
             return _review_page(meeting, number, made, signing)
@@ -123,29 +123,29 @@ def review(day: date, number: int) -> Answer:
 
 @pages.post(f"{_NEW}/underteckna")
 @requires(MAKE_CORRECTIONS)
-def sign(day: date, number: int) -> Answer:
+def sign(day: date, number: int) -> ViewResponse:
     """Sign the rättelse."""
     meeting = _correctable(day, number)
     form = SignCorrectionForm()
     for row in queries.of_meeting(db.session(), meeting.id):
         if row.sha256 == form.sha256.data:
             sentence = f"{title(row.number)} är redan undertecknad."
-            return see_done(sentence, "correction.correction", day=day, number=row.number)
+            return flash_and_redirect(sentence, "correction.correction", day=day, number=row.number)
     if form.validate_on_submit() and (
-        kept := form.makes(
+        kept := form.run_for_result(
             services.correct,
-            actor=acting(),
+            actor=require_actor(),
             meeting=meeting,
             number=number,
             wanted=wanted(form),
             sha256=form.sha256.data or "",
-            strong=form.strong,
+            strong=form.credentials,
         )
     ):
         sentence = f"{title(kept.number)} är undertecknad och registrerad i diariet."
-        return see_done(sentence, "correction.correction", day=day, number=kept.number)
+        return flash_and_redirect(sentence, "correction.correction", day=day, number=kept.number)
     made = services.prepare(
-        db.session(), actor=acting(), meeting=meeting, number=number, wanted=wanted(form)
+        db.session(), actor=require_actor(), meeting=meeting, number=number, wanted=wanted(form)
     )
     form.sha256.data = made.sha256
     return _review_page(meeting, number, made, form)
@@ -160,9 +160,9 @@ def _correctable(day: date, number: int) -> Meeting:
     return meeting
 
 
-def _form_page(meeting: Meeting, number: int, form: CorrectionForm) -> Answer:
+def _form_page(meeting: Meeting, number: int, form: CorrectionForm) -> ViewResponse:
     _, version, row = services.attested_paragraph(db.session(), meeting, number)
-    return form.rendered(
+    return form.render(
         "correction/new.html",
         meeting=meeting,
         number=number,
@@ -173,15 +173,15 @@ def _form_page(meeting: Meeting, number: int, form: CorrectionForm) -> Answer:
 
 def _review_page(
     meeting: Meeting, number: int, made: services.Prepared, form: SignCorrectionForm
-) -> Answer:
+) -> ViewResponse:
     session = db.session()
-    return form.rendered(
+    return form.render(
         "correction/review.html",
         meeting=meeting,
         number=number,
         d=made.context,
         sha256=made.sha256,
-        has=accounts.second_factors(session, acting().user_id),
+        has=accounts.second_factors(session, require_actor().user_id),
     )
 
 
@@ -192,7 +192,7 @@ def _made(day: date, number: int) -> Correction:
 
 @pages.get(_ONE)
 @requires(READ_CORRECTIONS)
-def correction(day: date, number: int) -> Answer:
+def correction(day: date, number: int) -> ViewResponse:
     """Show a rättelse as it was signed, with its § and the hash of its bytes."""
     made = _made(day, number)
     return render_template(
@@ -201,7 +201,7 @@ def correction(day: date, number: int) -> Answer:
         meeting=made.meeting,
         d=made.file_version.data,
         strong=domain.assurance_words(made.assurance),
-        sealed=sealing.export_of(db.session(), made.file_version_id, sealed=True),
+        sealed=sealing.find_export(db.session(), made.file_version_id, sealed=True),
         href=_paragraph_address(made),
     )
 
@@ -218,18 +218,18 @@ def _paragraph_address(made: Correction) -> str:
 
 @pages.get(f"{_ONE}.docx")
 @requires(READ_CORRECTIONS)
-def word(day: date, number: int) -> Answer:
+def word(day: date, number: int) -> ViewResponse:
     """Give the Word document, byte by byte as it was signed."""
     return download_stored(_made(day, number).file_version)
 
 
 @pages.get(f"{_ONE}.pdf")
 @requires(READ_CORRECTIONS)
-def sealed_pdf(day: date, number: int) -> Answer:
+def sealed_pdf(day: date, number: int) -> ViewResponse:
     """Give the sealed PDF, once the worker has made it."""
     made = _made(day, number)
-    export = sealing.export_of(db.session(), made.file_version_id, sealed=True)
-    return download_stored(db.required(db.required(export).file_version))
+    export = sealing.find_export(db.session(), made.file_version_id, sealed=True)
+    return download_stored(db.or_404(db.or_404(export).file_version))
 
 
 def meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:

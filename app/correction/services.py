@@ -19,7 +19,7 @@ from app.documents import domain, kinds
 from app.documents import services as documents
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor, Role
-from app.kernel.audit import Finding, Verified
+from app.kernel.audit import Finding, Verification
 from app.kernel.errors import DomainError
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
     from app.minutes.models import MinutesVersion, Paragraph
 
-_note = history.Noting("correction")
+_note = history.Recorder("correction")
 
 
 class Prepared(NamedTuple):
@@ -55,7 +55,7 @@ def attested_paragraph(
         DomainError: ``correction.not_attested``. NotFound: when there is no such §.
     """
     rows = minutes.paragraphs_of(session, meeting.id)
-    paragraph = db.required(next((row for row in rows if row.number == number), None))
+    paragraph = db.or_404(next((row for row in rows if row.number == number), None))
     version = minutes.current_version(session, meeting.id)
     if version is None or meeting.state not in ATTESTED:
         version = minutes.current_version(session, meeting.id, paragraph.id)
@@ -92,7 +92,9 @@ def prepare(
         name=actor.name,
         role=ROLE_WORDS[Role.CHAIR if chairs else Role.DIRECTOR],
     )
-    made = documents.fill(session, kinds.RATTELSE, context, correction_properties(context, today))
+    made = documents.render_document(
+        session, kinds.RATTELSE, context, correction_properties(context, today)
+    )
     return Prepared(following, context, made.content, made.sha256, paragraph, version)
 
 
@@ -147,7 +149,7 @@ def correct(
     session.add(kept)
     session.flush()
     _register(session, actor, meeting, kept, made)
-    sealing.ask(session, source=file_version, sealed=True)
+    sealing.request_pdf(session, source=file_version, sealed=True)
     return kept
 
 
@@ -190,7 +192,7 @@ def paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[Para
 def _sentence(row: queries.CorrectionRow, name: str) -> str:
     wanted, made_on = (
         WantedCorrection(row.was, row.should_be, row.reason),
-        clock.day_of(row.made_at),
+        clock.local_date(row.made_at),
     )
     return sentence(name, row.held_on, wanted, made_by=row.made_by, made_on=made_on)
 
@@ -201,12 +203,12 @@ def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
     return label(charter.pattern_of(row.body_id, year), row.paragraph_number, year)
 
 
-def verify_corrections(session: Session) -> list[Verified]:
+def verify_corrections(session: Session) -> list[Verification]:
     """Look whether every rättelse still has the bytes that were signed (rules UNL, O4)."""
     rows = queries.all_corrections(session)
     findings = tuple(
         Finding(f"correction {row.id}", f"{title(row.number)} har inte den fil som skrevs under.")
         for row in rows
-        if row.file_version.sha256 != row.sha256 or documents.fault(row.sha256)
+        if row.file_version.sha256 != row.sha256 or documents.describe_file_damage(row.sha256)
     )
-    return [Verified(f"{len(rows)} rättelser", findings)]
+    return [Verification(f"{len(rows)} rättelser", findings)]

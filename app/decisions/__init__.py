@@ -13,7 +13,7 @@ from app.registry.services import decisions_published
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.front)
     app.register_blueprint(routes.pages)
     read_at.subscribe(routes.read_at)
@@ -21,19 +21,19 @@ def init_app(app: Flask) -> None:
     decided_in.subscribe(routes.decided_in)
     decisions_published.subscribe(routes.granted_pages)
     services.announced_grants.subscribe(routes.announced_grants)
-    worker.now_and_then.subscribe(services.queue_letters)
-    worker.now_and_then.subscribe(services.tidy)
+    worker.periodic_tasks.subscribe(services.queue_letters)
+    worker.periodic_tasks.subscribe(services.tidy)
     for door, label, order in (
-        (menu.OWN, menu.PUBLIC_PAGES, 74),
+        (menu.USER_MENU, menu.PUBLIC_PAGES, 74),
         (menu.PUBLIC_PAGES, "Beslut", 75),
     ):
-        menu.add_place(
+        menu.add_item(
             app,
             door,
             label,
             "decisions.index",
             order=order,
-            needed=PUBLIC,
+            permission=PUBLIC,
             lists=("decisions.of_year",),
             covers=("decisions.",),
         )

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from app.applications import domain
 from app.applications.domain import ApplicationOutcome
 from app.disclosure.domain import MASK, anchor, plain
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 from app.kernel.words import capfirst
 from app.rulings.domain import open_data
 
@@ -45,9 +45,11 @@ class Award(NamedTuple):
             partly = "delvis " if self.outcome is ApplicationOutcome.GRANTED_IN_PART else ""
             return f"{self.name} får {partly}ja{to}" if to else ""
         part = (
-            f" av sökta {kronor(self.applied_ore)}" if self.applied_ore > self.granted_ore else ""
+            f" av sökta {format_kronor(self.applied_ore)}"
+            if self.applied_ore > self.granted_ore
+            else ""
         )
-        return f"{self.name} får {kronor(self.granted_ore)}{part}"
+        return f"{self.name} får {format_kronor(self.granted_ore)}{part}"
 
 
 def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:

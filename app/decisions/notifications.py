@@ -4,7 +4,7 @@ from sqlalchemy.orm import Session
 
 from app.decisions.models import Subscription
 from app.kernel.outbox import queue_mail
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.publication.queries import NoticeRow
 
 _QUESTION = """Hej!
@@ -57,7 +57,7 @@ def send_notice(
     text = _NOTICE.format(
         title=notice.title,
         notice=address,
-        last_day=day_words(notice.last_day),
+        last_day=format_day(notice.last_day),
         association=association,
         link=link,
     )

@@ -54,12 +54,14 @@ class AwardRow(NamedTuple):
     def award(self) -> Award:
         """Return what everybody may be told of it."""
         return Award(
-            finding.without_numbers(self.name),
-            finding.without_numbers(self.former_owner or self.organisation),
+            finding.mask_personal_numbers(self.name),
+            finding.mask_personal_numbers(self.former_owner or self.organisation),
             self.outcome,
             self.granted_ore,
             self.applied_ore,
-            finding.without_numbers(self.summary or "") if self.outcome in domain.GRANTED else "",
+            finding.mask_personal_numbers(self.summary or "")
+            if self.outcome in domain.GRANTED
+            else "",
             self.change,
         )
 
@@ -151,7 +153,7 @@ def awards(
         statement = statement.where(Meeting.held_on <= until)
     return [
         row
-        for row in db.read(session, AwardRow, statement)
+        for row in db.fetch_all(session, AwardRow, statement)
         if not (
             row.change and goes_on_from_marked(session.get_one(Application, row.application_id))
         )
@@ -185,7 +187,7 @@ def noticed(session: Session, postings: Collection[int], today: date) -> list[No
         .where(Posting.id.in_(postings))
         .order_by(Posting.id)
     )
-    return db.read(session, NoticedRow, statement)
+    return db.fetch_all(session, NoticedRow, statement)
 
 
 def subscription(session: Session, key: str) -> Subscription | None:

@@ -56,26 +56,26 @@ def ask(session: Session, *, email: str, place: str) -> None:
 
 
 def _link(subscription: Subscription) -> str:
-    return settings.full_address(PATH.format(key=subscription.key))
+    return settings.absolute_url(PATH.format(key=subscription.key))
 
 
 def confirm(session: Session, *, key: str) -> None:
     """Begin to send letters to an address, whose owner has said yes; raises NotFound."""
-    found = db.required(queries.subscription(session, key))
+    found = db.or_404(queries.subscription(session, key))
     if found.told_until is None:
         found.told_until, found.place = clock.now(), ""
 
 
 def leave(session: Session, *, key: str) -> None:
     """Forget an address, and the letters that went there; raises NotFound."""
-    session.delete(db.required(queries.subscription(session, key)))
+    session.delete(db.or_404(queries.subscription(session, key)))
     _forget_letters(session)
 
 
 def _forget_letters(session: Session) -> None:
     session.flush()
     left = select(Subscription.id)
-    outbox.forget(session, subject_type=Subscription.__tablename__, left=left)
+    outbox.delete_orphans(session, subject_type=Subscription.__tablename__, existing_ids=left)
 
 
 def tidy(session: Session) -> None:

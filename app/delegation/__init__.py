@@ -13,7 +13,7 @@ from app.registry.services import case_deadlines, case_panels
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.notified)
     attested.subscribe(services.pass_on)
@@ -23,13 +23,13 @@ def init_app(app: Flask) -> None:
     workspace_panels.subscribe(routes.notification_panel)
     case_deadlines.subscribe(routes.deadlines)
     case_panels.subscribe(routes.decisions_panel)
-    menu.add_place(
+    menu.add_item(
         app,
         "Möten",
         "Utanför sammanträde",
         "delegation.index",
         order=23,
-        needed=domain.READ_DELEGATED,
+        permission=domain.READ_DELEGATED,
         lists=("per_capsulam.index",),
         covers=("delegation.", "per_capsulam."),
     )

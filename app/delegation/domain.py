@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.kernel.actor import auditor, board, office, permission
+from app.kernel.actor import is_auditor, is_board, is_office, permission
 from app.kernel.errors import DomainError
 
 _NEW_ACT = date(2018, 1, 1)
@@ -97,5 +97,5 @@ def ground_words(kind: DecisionKind, ground: str, day: date) -> str:
     return f"6 kap. {39 if newer else 36} § kommunallagen ({'2017:725' if newer else '1991:900'})"
 
 
-READ_DELEGATED = permission("delegation.read", office, board, auditor)
-REGISTER_DELEGATED = permission("delegation.register", office)
+READ_DELEGATED = permission("delegation.read", is_office, is_board, is_auditor)
+REGISTER_DELEGATED = permission("delegation.register", is_office)

@@ -9,35 +9,43 @@ from wtforms.validators import InputRequired, Optional
 from app.accounts.queries import PersonRow
 from app.delegation.domain import KIND_WORDS, DecisionKind
 from app.kernel import forms
-from app.kernel.forms import ClauseForm, Day, LongText, OneOf, RunningText, Text, ValidationError
+from app.kernel.forms import (
+    ClauseForm,
+    DateField,
+    EnumRadioField,
+    LongTextField,
+    RichTextField,
+    TextField,
+    ValidationError,
+)
 
 
 class DecisionForm(ClauseForm):
     """A decision on delegation, or the chair's urgent one."""
 
-    kind = OneOf(
+    kind = EnumRadioField(
         "Slag av beslut", KIND_WORDS, "Välj slag av beslut.", default=DecisionKind.DELEGATED
     )
-    decided_on = Day("Beslutsdag", "Fyll i vilken dag beslutet fattades.")
+    decided_on = DateField("Beslutsdag", "Fyll i vilken dag beslutet fattades.")
     decided_by_id = SelectField(
-        "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=forms.chosen_id
+        "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=forms.coerce_id
     )
-    heading = Text("Vad beslutet gäller", "Fyll i vad beslutet gäller.")
-    ground = Text(
+    heading = TextField("Vad beslutet gäller", "Fyll i vad beslutet gäller.")
+    ground = TextField(
         "Stöd för beslutet",
         description=(
             "Till exempel: Delegationsordningen punkt 3.2. Vid ett brådskande beslut skrivs "
             "lagrummet in om rutan lämnas tom."
         ),
     )
-    urgency = LongText(
+    urgency = LongTextField(
         "Varför beslutet inte kan vänta",
         limit=4000,
         description="Behövs i ett brådskande beslut.",
     )
-    background = RunningText("Bakgrund")
-    clauses = forms.clause_rows()
-    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.chosen_id)
+    background = RichTextField("Bakgrund")
+    clauses = forms.clauses_field()
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id)
 
     def offer(self, people: Iterable[PersonRow], cases: dict[str, str]) -> None:
         """Let these people and cases be chosen; what the kind asks for is not told as optional."""
@@ -54,6 +62,6 @@ class DecisionForm(ClauseForm):
             raise ValidationError("Välj vem som har beslutat.")
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return {**self.given_but(), "clauses": self.clause_texts}
+        return {**self.service_kwargs_except(), "clauses": self.clause_texts}

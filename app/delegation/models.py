@@ -10,7 +10,7 @@ from app.association.models import Body
 from app.delegation.domain import DecisionKind, label
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.registry.models import Case
 
 
@@ -19,7 +19,7 @@ class DelegatedDecision(Base):
 
     __tablename__ = "delegated_decision"
     __table_args__ = (
-        in_enum("kind", DecisionKind),
+        enum_check("kind", DecisionKind),
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint("number > 0", name="number_counts_from_one"),
         CheckConstraint("(notified_in IS NULL) = (notified_on IS NULL)", name="notified_some_day"),

@@ -14,7 +14,7 @@ from app.meetings.models import WaitingMatter
 def decision(session: Session, decision_id: int) -> DelegatedDecision:
     """Return one decision with its case and document; raises NotFound."""
     options = (joinedload(DelegatedDecision.case), joinedload(DelegatedDecision.file_version))
-    return db.required(session.get(DelegatedDecision, decision_id, options=options))
+    return db.or_404(session.get(DelegatedDecision, decision_id, options=options))
 
 
 def decisions(

@@ -13,10 +13,10 @@ from app.delegation import domain, queries, services
 from app.delegation.forms import DecisionForm
 from app.kernel import clock, db, history, ui
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import BOTH, Answer, download_stored, see_done
-from app.kernel.words import counted
+from app.kernel.web import GET_POST, ViewResponse, download_stored, flash_and_redirect
+from app.kernel.words import pluralize
 from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, Panel, PanelLack, WaitingReason
 from app.registry.domain import CaseDeadline, CasePanel
@@ -31,7 +31,7 @@ pages = Blueprint("delegation", __name__, url_prefix="/delegationsbeslut")
 
 @pages.get("")
 @requires(domain.READ_DELEGATED)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List a year's decisions; what nobody has notified yet stands out (rules F17/K16)."""
     session = db.session()
     years = queries.years(session) or [clock.today().year]
@@ -47,28 +47,30 @@ def index() -> Answer:
         years=years,
         kind=kind,
         kinds=domain.KIND_WORDS,
-        may_register=acting().may(domain.REGISTER_DELEGATED),
+        may_register=require_actor().may(domain.REGISTER_DELEGATED),
     )
 
 
-@pages.route("/nytt", methods=BOTH)
+@pages.route("/nytt", methods=GET_POST)
 @requires(domain.REGISTER_DELEGATED)
-def new() -> Answer:
+def new() -> ViewResponse:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
     form = DecisionForm()
     form.offer(accounts.people(session), services.case_choices(session))
-    if form.sent_whole() and (
-        made := form.makes(services.register_decision, actor=acting(), **form.given)
+    if form.edit_rows_or_validate() and (
+        made := form.run_for_result(
+            services.register_decision, actor=require_actor(), **form.service_kwargs
+        )
     ):
         told = f"{made.label} är registrerat och väntar på att anmälas."
-        return see_done(told, "delegation.decision", decision_id=made.id)
-    return form.rendered("delegation/new.html", kind_help=domain.KIND_HELP)
+        return flash_and_redirect(told, "delegation.decision", decision_id=made.id)
+    return form.render("delegation/new.html", kind_help=domain.KIND_HELP)
 
 
 @pages.get("/<int:decision_id>")
 @requires(domain.READ_DELEGATED)
-def decision(decision_id: int) -> Answer:
+def decision(decision_id: int) -> ViewResponse:
     """Show one decision as it was written, and where it was notified."""
     session = db.session()
     found = queries.decision(session, decision_id)
@@ -76,13 +78,13 @@ def decision(decision_id: int) -> Answer:
         "delegation/decision.html",
         decision=found,
         context=found.file_version.data,
-        entries=history.events(session, found),
+        entries=history.list_entries(session, found),
     )
 
 
 @pages.get("/<int:decision_id>/beslut.docx")
 @requires(domain.READ_DELEGATED)
-def decision_file(decision_id: int) -> Answer:
+def decision_file(decision_id: int) -> ViewResponse:
     """Give the Word document, byte by byte as it was registered."""
     return download_stored(queries.decision(db.session(), decision_id).file_version)
 
@@ -119,7 +121,7 @@ def notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     number = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION)
     if not number:
         return Panel()
-    what = counted(number, "Ett beslut", "beslut")
+    what = pluralize(number, "Ett beslut", "beslut")
     href = url_for("meetings.agenda", day=meeting.day, _anchor="att-ta-upp")
     text = f"{what} utanför sammanträde väntar på att anmälas"
     return Panel(lacks=(PanelLack(text, href, "warning"),))
@@ -133,7 +135,7 @@ def decisions_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         PanelLink(
             text=one.label,
             href=url_for("delegation.decision", decision_id=one.id),
-            note=f"{one.heading}, {ui.swedish_date(one.decided_on)}",
+            note=f"{one.heading}, {ui.full_date(one.decided_on)}",
         )
         for one in queries.of_case(session, case.id)
     )

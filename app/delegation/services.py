@@ -20,7 +20,7 @@ from app.delegation import domain, queries
 from app.delegation.domain import DecisionFacts, DecisionKind, label
 from app.delegation.models import DelegatedDecision
 from app.documents import services as documents
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.kernel import clock, counters, history, texts, ui
 from app.kernel.actor import Actor, Role
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
     from app.registry.models import Case
 
-_note = history.Noting("delegation")
+_note = history.Recorder("delegation")
 _COMMITTEE = "committee:"  # the version of its minutes that waits to be notified
 
 
@@ -84,7 +84,7 @@ def register_decision(
         NotFound: when there is no such person or case.
     """
     grounded = bool(ground.strip())
-    wanted, ground = texts.att_clauses(clauses), domain.ground_words(kind, ground, decided_on)
+    wanted, ground = texts.split_att_clauses(clauses), domain.ground_words(kind, ground, decided_on)
     facts = DecisionFacts(kind, decided_on, heading, wanted, ground, urgency)
     domain.check_decision(facts, today=clock.today())
     body = association_queries.board(session)
@@ -100,7 +100,7 @@ def register_decision(
         ground=ground,
         urgency=urgency.strip(),
         registered_at=clock.now(),
-        registered_by=actor.name if actor else history.SYSTEM,
+        registered_by=actor.name if actor else history.SYSTEM_NAME,
     )
     made.decided_by = _decider(session, made, grounded=grounded)
     if earlier := queries.same_decision(session, made):
@@ -111,7 +111,7 @@ def register_decision(
         else registry.open_case(session, actor=actor, heading=heading)
     )
     made.case_id = case.id
-    made.number = counters.take(session, domain.series(kind, made.year))
+    made.number = counters.allocate(session, domain.series(kind, made.year))
     context = {**head(session, body, case, made.heading, made.label, decided_on), **_context(made)}
     made.file_version_id = write(session, actor, DELEGATIONSBESLUT, context).id
     session.add(made)
@@ -173,8 +173,8 @@ def _context(made: DelegatedDecision) -> dict[str, Any]:
         "dokumenttyp": "Ordförandens brådskande beslut" if urgent else "Beslut på delegation",
         "beslutsfattare": made.decided_by,
         "stod": made.ground,
-        "bakgrund": prose(made.background, marked=True),
-        "bradska": prose(made.urgency, marked=True),
+        "bakgrund": parse_prose(made.background, marked=True),
+        "bradska": parse_prose(made.urgency, marked=True),
         "beslut_inledning": "Ordföranden beslutar" if chair else f"{who} beslutar",
         "att": list(made.clauses),
     }
@@ -186,7 +186,9 @@ def write(
     """Make the document of a decision, called as the decision: "Delegationsbeslut 3-2017.docx"."""
     label = context["beteckning"]
     filename = f"{label.replace('/', '-')}.docx"
-    return documents.make(session, kind, context, actor=actor, filename=filename, title=label)
+    return documents.render_and_store(
+        session, kind, context, actor=actor, filename=filename, title=label
+    )
 
 
 def register_and_notify(
@@ -254,7 +256,7 @@ def mark_notified(
     session: Session,
     actor: Actor | None,
     attested: AttestedMinutes,
-    note: history.Noting,
+    note: history.Recorder,
     source: str,
     find: Callable[[Session, int], Decided | None],
 ) -> None:

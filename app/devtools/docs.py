@@ -18,7 +18,7 @@ from app.devtools.permission_matrix import as_csv
 from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows
 from app.documents.kinds import KINDS, DocumentKind
 from app.kernel import exchange, rules
-from app.kernel.machine import Machine
+from app.kernel.machine import StateMachine
 from app.minutes.exchange import MEETING
 
 _STATE = """# {name}
@@ -64,31 +64,31 @@ def _name(path: str, entry: Entry) -> str:
     return f"`{{{{{path}}}}}`"
 
 
-def machines() -> Iterator[tuple[str, Machine[Any, Any, Any]]]:
+def machines() -> Iterator[tuple[str, StateMachine[Any, Any, Any]]]:
     """Yield every state machine of the capabilities with the module that holds it."""
     for capability in CAPABILITIES:
         name = f"{capability.__name__}.domain"
         if find_spec(name):
             for value in vars(import_module(name)).values():
-                if isinstance(value, Machine):
+                if isinstance(value, StateMachine):
                     yield name, value
 
 
 def written(app: Flask) -> dict[Path, str]:
     """Return the content of every generated document, by its path in the repository."""
     found = {
-        Path("docs/rules.md"): rules.as_markdown(),
+        Path("docs/rules.md"): rules.render_markdown(),
         Path("docs/permissions.csv"): as_csv(app),
         _GUIDE: _guide((ROOT / _GUIDE).read_text()),
         **{
             Path(f"docs/{form.key}.schema.json"): f"{text}\n"
             for form in (APPLICATION, MEETING)
-            if (text := json.dumps(exchange.schema(form), ensure_ascii=False, indent=2))
+            if (text := json.dumps(exchange.build_schema(form), ensure_ascii=False, indent=2))
         },
     }
     for module, machine in machines():
         path = Path(f"docs/state/{machine.name}.md")
-        found[path] = _STATE.format(name=machine.name, module=module, diagram=machine.mermaid())
+        found[path] = _STATE.format(name=machine.name, module=module, diagram=machine.to_mermaid())
     return found
 
 

@@ -13,7 +13,7 @@ from alembic.autogenerate.api import AutogenContext
 from alembic.operations import ops
 from sqlalchemy.dialects import sqlite
 
-from app.kernel.append_only import SEALED
+from app.kernel.append_only import SEALED_TABLES
 from app.kernel.db import Base, UTCDateTime
 
 _LIST: object = Base.type_annotation_map[list[Any]]
@@ -189,7 +189,7 @@ def _in_turn(
                 if models is not None
                 else sa.Column(step.column_name, step.existing_type)
             )
-            if table in SEALED and column.name in SEALED[table][1]:
+            if table in SEALED_TABLES and column.name in SEALED_TABLES[table][1]:
                 said.append(
                     f"{table}.{column.name}: nothing, since they are sealed; none may be empty"
                 )

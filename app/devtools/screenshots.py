@@ -45,7 +45,7 @@ def main() -> None:
     FOLDER.mkdir(parents=True, exist_ok=True)
     with (
         tempfile.TemporaryDirectory() as folder,
-        clock.stopped_at(TODAY),
+        clock.frozen_at(TODAY),
         _serving(_demonstration(Path(folder))) as address,
     ):
         _take(address)
@@ -57,7 +57,7 @@ def _demonstration(folder: Path) -> Flask:
     app = bench.app_in(folder)
     with bench.filling(app) as session:
         loading.load(session)
-        signs.leave(session, signs.Program.WORKER)  # which `klubba run` would have started
+        signs.record(session, signs.HeartbeatSource.WORKER)  # which `klubba run` would have started
     return app
 
 

@@ -257,13 +257,14 @@ ERRORS: dict[str, dict[str, Any]] = {
     },
     "429": {},
     "500": {},
-    "503": {"cause": causes.BUSY, "posted": True},
+    "503": {"cause": causes.DATABASE_LOCKED, "posted": True},
 }
 
 
 def _kronor(*amounts: int) -> tuple[Cell, ...]:
     return tuple(
-        Cell(money.kronor(100 * one, unit=False), 100 * one, Unit.ORE, "#listor") for one in amounts
+        Cell(money.format_kronor(100 * one, unit=False), 100 * one, Unit.ORE, "#listor")
+        for one in amounts
     )
 
 

@@ -15,7 +15,17 @@ from wtforms.validators import Optional
 from app.devtools import style_examples
 from app.kernel import web
 from app.kernel.authz import PUBLIC, requires
-from app.kernel.forms import Clock, Day, Form, LongText, Money, StrongForm, Text, Version, Whole
+from app.kernel.forms import (
+    DateField,
+    Form,
+    LongTextField,
+    MoneyField,
+    ReauthForm,
+    TextField,
+    TimeField,
+    VersionField,
+    WholeNumberField,
+)
 
 blueprint = Blueprint("style_guide", __name__, url_prefix="/stilguide")
 
@@ -44,24 +54,24 @@ class ClauseRow(wtforms.Form):
     """One att-sats with the id of its row."""
 
     id = wtforms.HiddenField()
-    text = LongText("Att-sats", "Skriv vad som ska beslutas, eller ta bort raden.")
+    text = LongTextField("Att-sats", "Skriv vad som ska beslutas, eller ta bort raden.")
 
 
 class ExampleForm(Form):
     """One field of each kind."""
 
-    heading = Text(
+    heading = TextField(
         "Rubrik",
         "Skriv en rubrik för ärendet.",
         description="Så kort att den ryms på en rad i dagordningen.",
     )
     body = wtforms.SelectField("Organ", choices=_BODIES)
-    day = Day("Dag", "Välj vilken dag ni ska träffas.")
-    starts_at = Clock("Börjar", "Skriv när sammanträdet börjar.")
-    ends_at = Clock("Slutar")
-    amount = Money("Belopp", [Optional()], description="Hela kronor, till exempel 600 000.")
-    copies = Whole("Antal exemplar", [Optional()])
-    background = LongText(
+    day = DateField("Dag", "Välj vilken dag ni ska träffas.")
+    starts_at = TimeField("Börjar", "Skriv när sammanträdet börjar.")
+    ends_at = TimeField("Slutar")
+    amount = MoneyField("Belopp", [Optional()], description="Hela kronor, till exempel 600 000.")
+    copies = WholeNumberField("Antal exemplar", [Optional()])
+    background = LongTextField(
         "Bakgrund", description="Skrivs i kallelsen under rubriken. Fältet växer med texten."
     )
     mode = wtforms.RadioField("Så hålls sammanträdet", choices=_MODES)
@@ -73,7 +83,7 @@ class ExampleForm(Form):
     annex = FileField("Bilaga", [Optional()], description="Word, PDF eller Excel, högst 25 MB.")
     password = wtforms.PasswordField("Lösenord", description="Minst tolv tecken.")
     clauses = wtforms.FieldList(wtforms.FormField(ClauseRow), label="Beslut")
-    version = Version()
+    version = VersionField()
 
 
 @blueprint.get("/")
@@ -92,16 +102,16 @@ def index() -> str:
 
 @blueprint.post("/")
 @requires(PUBLIC)
-def nothing() -> web.Answer:
+def nothing() -> web.ViewResponse:
     """Take any form of the style page, keep nothing, and answer as a real page would."""
     if "order" in request.form:
         return "", 204
     if web.wants_json():
-        return web.saved(version=request.form.get("version", default=0, type=int) + 1)
+        return web.autosave_ok(version=request.form.get("version", default=0, type=int) + 1)
     return index()
 
 
-@blueprint.route("/<page>", methods=web.BOTH)
+@blueprint.route("/<page>", methods=web.GET_POST)
 @requires(PUBLIC)
 def whole_page(page: str) -> str:
     """Show one of the whole pages that are made of the components."""
@@ -111,7 +121,7 @@ def whole_page(page: str) -> str:
         f"devtools/{_PAGES[page]}.html",
         examples=style_examples,
         form=_filled(),
-        strong=StrongForm(formdata=None, prefix="stark-", meta={"csrf": False}),
+        strong=ReauthForm(formdata=None, prefix="stark-", meta={"csrf": False}),
         actor=SimpleNamespace(name="Karin Öberg"),
         conflict=style_examples.CONFLICT,
     )

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.disclosure import domain, queries, routes, services
+from app.disclosure import domain, routes, services
 from app.kernel import audit, errors, hooks, menu, worker
 from app.kernel.authz import PUBLIC
 from app.meetings.services import workspace_panels
@@ -11,22 +11,22 @@ from app.registry.services import case_panels, decisions_published
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.public)
     app.register_blueprint(routes.pages)
-    worker.now_and_then.subscribe(services.unpublish_ended)
-    worker.now_and_then.subscribe(services.seal_published)
+    worker.periodic_tasks.subscribe(services.unpublish_ended)
+    worker.periodic_tasks.subscribe(services.seal_published)
     audit.verifications.subscribe(services.verify_published)
     workspace_panels.subscribe(routes.published_panel)
     case_panels.subscribe(routes.marked_panel)
     decisions_published.subscribe(routes.published_decisions)
     hooks.tasks.subscribe(routes.publishing_tasks)
-    menu.add_place(
+    menu.add_item(
         app,
         menu.PUBLIC_PAGES,
         "Protokoll",
         "published.index",
         order=91,
-        needed=PUBLIC,
+        permission=PUBLIC,
         covers=("published.",),
     )

@@ -9,7 +9,7 @@ from xml.sax.saxutils import escape
 
 from app.disclosure.domain.masking import reasons_for_masks
 from app.documents.engine import Properties, Value
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 _EPOCH = datetime(1980, 1, 1, tzinfo=UTC)  # the earliest that a zip knows
 _HEAD = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
@@ -20,7 +20,7 @@ def word_context(data: Mapping[str, Any], *, number: int, published_on: date) ->
     """Return what the Word template is filled with: the masked snapshot and what it is."""
     return {
         **data,
-        "utgava": f"Publicerad version {number}, den {day_words(published_on)}. Det justerade "
+        "utgava": f"Publicerad version {number}, den {format_day(published_on)}. Det justerade "
         f"originalet förvaras hos förbundet.",
         "maskat": list(reasons_for_masks(data)),
     }

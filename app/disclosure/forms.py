@@ -6,7 +6,7 @@ from typing import Any, Self
 from wtforms import HiddenField, RadioField, SelectField
 
 from app.disclosure.domain import BY_HAND, FIELD_WORDS, KIND_WORDS, Kind, SecrecyFinding
-from app.kernel.forms import Day, Form, LongText, Text
+from app.kernel.forms import DateField, Form, LongTextField, TextField
 
 FRONT = "front"
 _LIMIT = 1000
@@ -15,12 +15,12 @@ _LIMIT = 1000
 class VerdictForm(Form):
     """What is decided about one finding; two buttons say which."""
 
-    provision = Text(
+    provision = TextField(
         "Bestämmelse",
         limit=200,
         description="Till exempel 26 kap. 1 § OSL. Den visas där texten är maskad.",
     )
-    reason = LongText("Skäl för att låta uppgiften stå kvar", limit=_LIMIT)
+    reason = LongTextField("Skäl för att låta uppgiften stå kvar", limit=_LIMIT)
 
     @classmethod
     def about(cls, finding: SecrecyFinding, mark: str, *, sent: bool) -> Self:
@@ -41,7 +41,7 @@ class HandForm(Form):
 
     place = SelectField("Paragraf")
     part = SelectField("Del av paragrafen", choices={"": "Alla delar", **FIELD_WORDS})
-    text = Text(
+    text = TextField(
         "Text som ska maskas",
         "Skriv den text som ska maskas.",
         limit=_LIMIT,
@@ -53,12 +53,12 @@ class HandForm(Form):
         coerce=Kind,
         default=BY_HAND[0],
     )
-    provision = Text(
+    provision = TextField(
         "Bestämmelse",
         limit=200,
         description="Behövs för sekretess, till exempel 26 kap. 1 § OSL.",
     )
-    reason = Text("Skäl", limit=_LIMIT, description="Syns bara här och i loggen.")
+    reason = TextField("Skäl", limit=_LIMIT, description="Syns bara här och i loggen.")
 
     def offer(self, data: Mapping[str, Any]) -> None:
         """Fill the choice of §§."""
@@ -68,16 +68,18 @@ class HandForm(Form):
         self.place.choices = {FRONT: "Första sidan"} | rows
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what is filled in, with the index of the §; None for the front page."""
-        return super().given | {"place": None if self.place.data == FRONT else int(self.place.data)}
+        return super().service_kwargs | {
+            "place": None if self.place.data == FRONT else int(self.place.data)
+        }
 
 
 class PublishForm(Form):
     """What was previewed, and until when it is published."""
 
     sha256 = HiddenField()
-    unpublish_on = Day(
+    unpublish_on = DateField(
         "Avpubliceras av sig självt",
         description="Första dagen då protokollet inte längre visas. Lämna tomt för tills vidare.",
     )
@@ -86,7 +88,7 @@ class PublishForm(Form):
 class UnpublishForm(Form):
     """Why the minutes are taken away."""
 
-    reason = LongText(
+    reason = LongTextField(
         "Skäl",
         "Skriv varför protokollet avpubliceras.",
         limit=_LIMIT,

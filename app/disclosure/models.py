@@ -10,8 +10,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.disclosure.domain import Kind, Verdict
 from app.documents.models import FileVersion
-from app.kernel.append_only import append_only, refuse_unless, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set, reject_unless
+from app.kernel.db import Base, enum_check
 from app.minutes.models import MinutesVersion
 
 
@@ -23,8 +23,8 @@ class Masking(Base):
 
     __tablename__ = "masking"
     __table_args__ = (
-        in_enum("kind", Kind),
-        in_enum("verdict", Verdict),
+        enum_check("kind", Kind),
+        enum_check("verdict", Verdict),
         CheckConstraint("verdict <> 'stand' OR reason <> ''", name="standing_has_reason"),
         CheckConstraint(
             "NOT (kind = 'confidentiality' AND verdict = 'mask' AND provision = '')",
@@ -104,10 +104,10 @@ class PublishedParagraph(Base):
 _TAKEN_AWAY = ("unpublished_at", "unpublished_by", "unpublish_reason")
 append_only(Masking)
 append_only(PublishedVersion, mutable=_TAKEN_AWAY)
-stay_once_set(PublishedVersion, *_TAKEN_AWAY)
+freeze_once_set(PublishedVersion, *_TAKEN_AWAY)
 append_only(PublishedParagraph)
 # Rule O5: only what everybody has signed and nobody has voided becomes public.
-refuse_unless(
+reject_unless(
     PublishedVersion,
     "of_attested_minutes",
     """EXISTS (

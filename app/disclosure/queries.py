@@ -105,10 +105,12 @@ def search(session: Session, typed: str, today: date) -> list[Hit]:
     """
     number = registry.sought(session, " ".join(typed.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
-    words = map(lemmas.stem, search_terms.words(number))
-    holds_every_word = and_(*(searching.contains_anyhow(session, word, *texts) for word in words))
+    words = map(lemmas.stem, search_terms.split_query(number))
+    holds_every_word = and_(
+        *(searching.contains_any_spelling(session, word, *texts) for word in words)
+    )
     of_day = and_(
-        PublishedVersion.meeting_on == search_terms.day_in(number),
+        PublishedVersion.meeting_on == search_terms.try_parse_date(number),
         PublishedParagraph.position == 0,
     )
     of_case = _OF_CASE[session.get_bind().dialect.name].bindparams(number=number)
@@ -128,7 +130,7 @@ def search(session: Session, typed: str, today: date) -> list[Hit]:
         .order_by(PublishedVersion.meeting_on.desc(), PublishedParagraph.position)
         .limit(MOST_HITS + 1)
     )
-    return db.read(session, Hit, statement)
+    return db.fetch_all(session, Hit, statement)
 
 
 # The case of a §, and of the meeting, which its first § stands for.
@@ -174,7 +176,7 @@ def newest(
         statement = statement.where(part_of("year", PublishedVersion.meeting_on) == year)
     if day is not None:
         statement = statement.where(PublishedVersion.meeting_on == day)
-    return db.read(session, NewestRow, statement)
+    return db.fetch_all(session, NewestRow, statement)
 
 
 def decided(session: Session, record_ids: Collection[int], today: date) -> list[DecidedRow]:
@@ -194,7 +196,7 @@ def decided(session: Session, record_ids: Collection[int], today: date) -> list[
         .join(PublishedParagraph, PublishedParagraph.published_version_id == PublishedVersion.id)
         .where(shown(today), RecordFile.record_id.in_(record_ids))
     )
-    return db.read(session, DecidedRow, statement)
+    return db.fetch_all(session, DecidedRow, statement)
 
 
 def masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
@@ -253,7 +255,7 @@ def decisions(session: Session, minutes_version_id: int) -> list[Decision]:
         select(Masking).where(Masking.minutes_version_id == minutes_version_id).order_by(Masking.id)
     )
     return [
-        db.part(Decision, row, passage=Passage(row.path, row.starts_at, row.ends_at))
+        db.from_row(Decision, row, passage=Passage(row.path, row.starts_at, row.ends_at))
         for row in rows
     ]
 
@@ -333,7 +335,7 @@ def waiting(session: Session, since: date) -> list[Waiting]:
         )
         .order_by(Meeting.held_on, Meeting.id)
     )
-    return db.read(session, Waiting, statement)
+    return db.fetch_all(session, Waiting, statement)
 
 
 def newest_number(session: Session, meeting_id: int) -> tuple[int, datetime | None] | None:
@@ -375,7 +377,7 @@ def logged(session: Session) -> dict[int, str]:
 
 def one_of(found: Sequence[PublishedVersion], number: int) -> PublishedVersion:
     """Return the version with a number; raises NotFound."""
-    return db.required(next((one for one in found if one.number == number), None))
+    return db.or_404(next((one for one in found if one.number == number), None))
 
 
 def public_pdf(session: Session, one: PublishedVersion) -> PdfExport | None:

@@ -28,12 +28,19 @@ from app.disclosure.models import PublishedVersion
 from app.documents import services as documents
 from app.documents.domain import PDF
 from app.kernel import clock, db, history, lemmas, search_terms, texts, ui
-from app.kernel.actor import Actor, office, permission
-from app.kernel.authz import PUBLIC, acting, authorize, requires
+from app.kernel.actor import Actor, is_office, permission
+from app.kernel.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
-from app.kernel.web import BOTH, Answer, download, download_stored, see_done, see_other
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    download,
+    download_stored,
+    flash_and_redirect,
+    redirect_to,
+)
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel, PanelLink
 from app.minutes import queries as minutes
@@ -46,7 +53,7 @@ if TYPE_CHECKING:
     from app.registry.models import Case
 
 # Decide what is masked, preview, publish and take away.
-PUBLISH_MINUTES = permission("disclosure.publish", office)
+PUBLISH_MINUTES = permission("disclosure.publish", is_office)
 
 
 public = Blueprint("published", __name__, url_prefix="/protokoll")
@@ -78,9 +85,9 @@ _GONE = 410
 
 @public.get("")
 @requires(PUBLIC)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show the newest year, or the §§ that hold what somebody searches for."""
-    wanted = " ".join(texts.searched(request.args.get("sok")).split())
+    wanted = " ".join(texts.clean_query(request.args.get("sok")).split())
     if wanted:
         return _found(wanted)
     years = queries.years(db.session(), clock.today())
@@ -89,7 +96,7 @@ def index() -> Answer:
 
 @public.get(f"/<{_YEAR}:year>")
 @requires(PUBLIC)
-def of_year(year: int) -> Answer:
+def of_year(year: int) -> ViewResponse:
     """Show the minutes of a year."""
     years = queries.years(db.session(), clock.today())
     if year not in years:
@@ -97,7 +104,7 @@ def of_year(year: int) -> Answer:
     return _year(year, years)
 
 
-def _year(year: int, years: Sequence[int]) -> Answer:
+def _year(year: int, years: Sequence[int]) -> ViewResponse:
     return render_template(
         "disclosure/archive.html",
         year=year,
@@ -113,7 +120,7 @@ def _headings(data: Mapping[str, Any]) -> str:
     return ", ".join(one["rubrik"] for one in data["paragrafer"] if domain.matters(one))
 
 
-def _found(wanted: str) -> Answer:
+def _found(wanted: str) -> ViewResponse:
     hits = queries.search(db.session(), wanted, clock.today())
     return render_template(
         "disclosure/search.html",
@@ -122,7 +129,7 @@ def _found(wanted: str) -> Answer:
         more=len(hits) > queries.MOST_HITS,
         marked=[
             way
-            for word in search_terms.words(wanted)
+            for word in search_terms.split_query(wanted)
             for way in dict.fromkeys((*search_terms.spellings(word), lemmas.stem(word)))
         ],
         highlighted=domain.highlighted,
@@ -132,7 +139,7 @@ def _found(wanted: str) -> Answer:
 
 @public.get(_ONE)
 @requires(PUBLIC)
-def newest(year: int, day: date) -> Answer:
+def newest(year: int, day: date) -> ViewResponse:
     """Show the newest published version of a day's minutes."""
     found = _versions(year, day)
     return _page(day, found, found[0])
@@ -140,7 +147,7 @@ def newest(year: int, day: date) -> Answer:
 
 @public.get(_VERSION)
 @requires(PUBLIC)
-def version(year: int, day: date, number: int) -> Answer:
+def version(year: int, day: date, number: int) -> ViewResponse:
     """Show one version at its own address, which it keeps."""
     found = _versions(year, day)
     return _page(day, found, queries.one_of(found, number))
@@ -157,12 +164,12 @@ def _versions(year: int, day: date) -> list[PublishedVersion]:
 def _ended(one: PublishedVersion) -> date | None:
     """Return since when a version is no longer published, or None."""
     if one.unpublished_at is not None:
-        return clock.day_of(one.unpublished_at)
+        return clock.local_date(one.unpublished_at)
     over = one.unpublish_on is not None and one.unpublish_on <= clock.today()
     return one.unpublish_on if over else None
 
 
-def _page(day: date, found: Sequence[PublishedVersion], one: PublishedVersion) -> Answer:
+def _page(day: date, found: Sequence[PublishedVersion], one: PublishedVersion) -> ViewResponse:
     since = _ended(one)
     newer = found[0] if found[0] is not one else None
     facts = {"day": day, "one": one, "newer": newer, "title": title_of(one.body_name)}
@@ -187,7 +194,9 @@ def _page(day: date, found: Sequence[PublishedVersion], one: PublishedVersion) -
 
 def _decided_in(day: date, one: PublishedVersion) -> list[DecisionLine]:
     """Return the decisions in published minutes, a line each."""
-    row = db.part(queries.NewestRow, one, meeting_id=one.minutes_version.meeting_id, meeting_on=day)
+    row = db.from_row(
+        queries.NewestRow, one, meeting_id=one.minutes_version.meeting_id, meeting_on=day
+    )
     return [line for lines in services.decided_in(db.session(), row) for line in lines]
 
 
@@ -207,7 +216,7 @@ def _unlisted(response: Response) -> Response:
 
 @public.get(f"{_VERSION}/protokoll.docx")
 @requires(PUBLIC)
-def word(year: int, day: date, number: int) -> Answer:
+def word(year: int, day: date, number: int) -> ViewResponse:
     """Give the masked minutes as Word, without metadata."""
     one = queries.one_of(_versions(year, day), number)
     if _ended(one) is not None:
@@ -217,7 +226,7 @@ def word(year: int, day: date, number: int) -> Answer:
 
 @public.get(f"{_VERSION}/protokoll.pdf")
 @requires(PUBLIC)
-def pdf(year: int, day: date, number: int) -> Answer:
+def pdf(year: int, day: date, number: int) -> ViewResponse:
     """Give the masked minutes as an accessible PDF; 404 until the worker has made it."""
     one = queries.one_of(_versions(year, day), number)
     if _ended(one) is not None:
@@ -226,7 +235,7 @@ def pdf(year: int, day: date, number: int) -> Answer:
     if export is None or export.file_version is None:
         raise NotFound
     name = one.word.filename.removesuffix(".docx") + ".pdf"
-    return download(documents.content(export.file_version), filename=name, media_type=PDF)
+    return download(documents.read_content(export.file_version), filename=name, media_type=PDF)
 
 
 _MARK = "string(length=12)"
@@ -243,45 +252,47 @@ def _meeting(day: date) -> Meeting:
 
 @pages.get("")
 @requires(PUBLISH_MINUTES)
-def show(day: date) -> Answer:
+def show(day: date) -> ViewResponse:
     """Show what was found in the minutes, what is decided, and what is published."""
     return _office_page(_meeting(day))
 
 
 @pages.post(f"/fynd/<{_MARK}:mark>")
 @requires(PUBLISH_MINUTES)
-def decide(day: date, mark: str) -> Answer:
+def decide(day: date, mark: str) -> ViewResponse:
     """Mask one finding, or let it stand with a reason."""
     meeting = _meeting(day)
     treatment = services.gather(db.session(), meeting.id)
-    finding = db.required({domain.mark_of(one.key): one for one in treatment.found}.get(mark))
+    finding = db.or_404({domain.mark_of(one.key): one for one in treatment.found}.get(mark))
     if finding not in treatment.left:
         flash(
             f"Fyndet i {finding.where} är redan avgjort. Ångra beslutet för att ändra det.", "info"
         )
-        return see_other("disclosure.show", day=day)
+        return redirect_to("disclosure.show", day=day)
     form = VerdictForm.about(finding, mark, sent=True)
     verdict = Verdict.STAND if request.form.get("verdict") == Verdict.STAND else Verdict.MASK
-    if form.submits(services.decide, meeting_id=meeting.id, key=finding.key, verdict=verdict):
-        return see_done(f"Beslutet om {finding.where} är noterat.", "disclosure.show", day=day)
+    if form.run_on_submit(services.decide, meeting_id=meeting.id, key=finding.key, verdict=verdict):
+        return flash_and_redirect(
+            f"Beslutet om {finding.where} är noterat.", "disclosure.show", day=day
+        )
     return _office_page(meeting, verdicts={mark: form})
 
 
 @pages.post("/maska")
 @requires(PUBLISH_MINUTES)
-def mask(day: date) -> Answer:
+def mask(day: date) -> ViewResponse:
     """Mask a passage that a person has chosen."""
     meeting = _meeting(day)
     form = HandForm(prefix="hand-")
     form.offer(services.gather(db.session(), meeting.id).data)
-    if form.submits(services.mask_by_hand, meeting_id=meeting.id):
-        return see_done("Texten är maskad.", "disclosure.show", day=day)
+    if form.run_on_submit(services.mask_by_hand, meeting_id=meeting.id):
+        return flash_and_redirect("Texten är maskad.", "disclosure.show", day=day)
     return _office_page(meeting, hand=form)
 
 
 @pages.post(f"/angra/<{_MARK}:mark>")
 @requires(PUBLISH_MINUTES)
-def undo(day: date, mark: str) -> Answer:
+def undo(day: date, mark: str) -> ViewResponse:
     """Take back a decision."""
     meeting = _meeting(day)
     held = services.gather(db.session(), meeting.id).held
@@ -290,14 +301,14 @@ def undo(day: date, mark: str) -> Answer:
     if key is None:
         flash("Beslutet är redan ångrat.", "info")
     elif form.validate_on_submit():
-        form.does(services.undo, actor=acting(), meeting_id=meeting.id, key=key)
+        form.run_service(services.undo, actor=require_actor(), meeting_id=meeting.id, key=key)
         flash("Beslutet är ångrat.", "success")
-    return see_other("disclosure.show", day=day)
+    return redirect_to("disclosure.show", day=day)
 
 
 def _office_page(
     meeting: Meeting, *, verdicts: dict[str, Form] | None = None, hand: HandForm | None = None
-) -> Answer:
+) -> ViewResponse:
     session = db.session()
     treatment = services.gather(session, meeting.id)
     if hand is None:
@@ -320,7 +331,7 @@ def _office_page(
         exports={one.id: queries.public_pdf(session, one) for one in published[:1]},
         immediate=minutes.immediate_versions(session, meeting.id),
         newest_is_same=_is_same(published, treatment),
-        events=history.events(session, treatment.version),
+        events=history.list_entries(session, treatment.version),
         wrong=wrong,
     )
     return page, 422 if wrong else 200
@@ -362,23 +373,25 @@ def _decision(place: str, one: Decision) -> dict[str, Any]:
     }
 
 
-@pages.route("/forhandsgranska", methods=BOTH)
+@pages.route("/forhandsgranska", methods=GET_POST)
 @requires(PUBLISH_MINUTES)
-def preview(day: date) -> Answer:
+def preview(day: date) -> ViewResponse:
     """Show the minutes as the public will read them, and publish them."""
     meeting = _meeting(day)
     session = db.session()
     treatment = services.gather(session, meeting.id)
     form = PublishForm()
     if form.validate_on_submit() and (
-        made := form.makes(services.publish, actor=acting(), meeting_id=meeting.id, **form.given)
+        made := form.run_for_result(
+            services.publish, actor=require_actor(), meeting_id=meeting.id, **form.service_kwargs
+        )
     ):
         words = f"Protokollet är publicerat, version {made.number}."
-        return see_done(words, "disclosure.show", day=meeting.day)
+        return flash_and_redirect(words, "disclosure.show", day=meeting.day)
     if request.method == "GET":
         form.unpublish_on.data = services.default_end(session)
     form.sha256.data = treatment.sha256
-    return form.rendered(
+    return form.render(
         "disclosure/preview.html",
         meeting=meeting,
         left=len(treatment.left),
@@ -387,15 +400,17 @@ def preview(day: date) -> Answer:
     )
 
 
-@pages.route("/avpublicera", methods=BOTH)
+@pages.route("/avpublicera", methods=GET_POST)
 @requires(PUBLISH_MINUTES)
-def unpublish(day: date) -> Answer:
+def unpublish(day: date) -> ViewResponse:
     """Ask for the reason, and take the published minutes away."""
     meeting = _meeting(day)
     form = UnpublishForm()
-    if form.submits(services.unpublish, meeting_id=meeting.id):
-        return see_done("Protokollet är inte längre publicerat.", "disclosure.show", day=day)
-    return form.rendered("disclosure/unpublish.html", meeting=meeting)
+    if form.run_on_submit(services.unpublish, meeting_id=meeting.id):
+        return flash_and_redirect(
+            "Protokollet är inte längre publicerat.", "disclosure.show", day=day
+        )
+    return form.render("disclosure/unpublish.html", meeting=meeting)
 
 
 _ASKED_FOR = timedelta(days=60)
@@ -451,7 +466,7 @@ def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         )
         for row in queries.newest(session, clock.today())
         for one in row.data["paragrafer"]
-        if one["dnr"] == case.number and clock.day_of(row.published_at) <= marked_on
+        if one["dnr"] == case.number and clock.local_date(row.published_at) <= marked_on
         if not domain.MASK.fullmatch(one["rubrik"])  # the whole § is masked already
     )
     return CasePanel("Publicerat på webben", links)

@@ -23,10 +23,10 @@ from app.documents.kinds import PUBLICERAT_PROTOKOLL
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding as Fault
-from app.kernel.audit import Verified
+from app.kernel.audit import Verification
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
 from app.minutes.domain.terms import ATTESTED
@@ -114,14 +114,14 @@ def _corrections(session: Session, meeting_id: int) -> dict[int, list[str]]:
 
 
 def _correction(row: correction.CorrectionRow) -> str:
-    day = day_words(clock.day_of(row.made_at))
+    day = format_day(clock.local_date(row.made_at))
     return (
         f"Rättelse den {day} av {row.made_by}: ”{row.was}” ska vara ”{row.should_be}”. "
         f"Skäl: {row.reason}"
     )
 
 
-_note = history.Noting("disclosure")
+_note = history.Recorder("disclosure")
 _LOGGED = {
     Verdict.MASK: "maskade {what} i {where} inför publiceringen",
     Verdict.STAND: "lät {what} stå kvar i {where} inför publiceringen",
@@ -297,7 +297,7 @@ def _make(
     )
     session.add(made)
     session.flush()
-    sealing.ask(session, source=word, sealed=True)
+    sealing.request_pdf(session, source=word, sealed=True)
     sentence = f"publicerade protokollet, version {number}"
     _note(
         session,
@@ -320,7 +320,9 @@ def _word(
 ) -> FileVersion:
     """Store the masked minutes as Word, without metadata."""
     context = word_context(data, number=number, published_on=clock.today())
-    filled = documents.fill(session, PUBLICERAT_PROTOKOLL, context, bare_properties(data))
+    filled = documents.render_document(
+        session, PUBLICERAT_PROTOKOLL, context, bare_properties(data)
+    )
     title = title_of(data)
     return documents.store(
         session,
@@ -376,12 +378,12 @@ def unpublish_ended(session: Session) -> None:
 def seal_published(session: Session) -> None:
     """Have a sealed PDF made of what was published without one; run by the worker."""
     for one in queries.unsealed(session):
-        sealing.ask(session, source=one.word, sealed=True)
+        sealing.request_pdf(session, source=one.word, sealed=True)
 
 
 def _take_away(one: PublishedVersion, actor: Actor | None, reason: str) -> None:
     one.unpublished_at = clock.now()
-    one.unpublished_by = actor.name if actor else history.SYSTEM
+    one.unpublished_by = actor.name if actor else history.SYSTEM_NAME
     one.unpublish_reason = reason
 
 
@@ -392,7 +394,7 @@ def _note_unpublished(
     _note(session, actor, meeting, "unpublished", sentence, published_version_id=one.id)
 
 
-def verify_published(session: Session) -> list[Verified]:
+def verify_published(session: Session) -> list[Verification]:
     """Return what is wrong with any published version, taken away or not."""
     logged = queries.logged(session)
     every = queries.every(session)
@@ -402,7 +404,7 @@ def verify_published(session: Session) -> list[Verified]:
         Fault(f"published_version {one}", "Loggen nämner en publicerad version som inte finns.")
         for one in sorted(logged.keys() - there)
     ]
-    return [Verified(f"{len(every)} publicerade versioner", tuple(found))]
+    return [Verification(f"{len(every)} publicerade versioner", tuple(found))]
 
 
 def _place(one: PublishedVersion) -> str:

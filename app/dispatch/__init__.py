@@ -12,7 +12,7 @@ from app.registry.services import case_panels
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.list_recipients)
     attested_immediately.subscribe(services.list_recipients)

@@ -6,8 +6,8 @@ from datetime import date, datetime
 from enum import StrEnum
 
 from app.association.domain import in_text
-from app.kernel.actor import auditor, office, permission
-from app.kernel.words import day_words
+from app.kernel.actor import is_auditor, is_office, permission
+from app.kernel.words import format_day
 
 SENTENCES = {
     "dispatch.nothing_chosen": "Välj minst en paragraf att expediera.",
@@ -200,14 +200,14 @@ def letter(
 
     ``contact`` is how the office is reached, ``span`` all the §§ as they are called.
     """
-    day = day_words(held_on)
+    day = format_day(held_on)
     board = in_text(body_name)
     refused = any(rejects(one.clauses) for one in paragraphs)
     parts = [
         "Hej",
         _OPENING.format(day=day, board=board, association=association),
         *(_decided_words(one) for one in paragraphs),
-        f"Protokollet justerades den {day_words(attested_on)}.",
+        f"Protokollet justerades den {format_day(attested_on)}.",
         f"Så överklagar du\n{appeal_text}" if refused else "",
         contact,
         f"Med vänlig hälsning\n{association}",
@@ -227,6 +227,6 @@ def _decided_words(one: Decided) -> str:
 
 
 # See whom each § has been sent to, and how it went.
-READ_DISPATCHES = permission("dispatch.read", office, auditor)
+READ_DISPATCHES = permission("dispatch.read", is_office, is_auditor)
 # Send extracts, and note what was posted or is not needed.
-SEND_EXTRACTS = permission("dispatch.send", office)
+SEND_EXTRACTS = permission("dispatch.send", is_office)

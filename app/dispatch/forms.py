@@ -9,22 +9,22 @@ from wtforms.widgets import HiddenInput
 
 from app.dispatch.domain import WAY_WORDS, Suggestion, Way
 from app.dispatch.services import Choice, checked
-from app.kernel.errors import DomainError, sentence
-from app.kernel.forms import Day, Form, ReleaseReason, Text
+from app.kernel.errors import DomainError, format_error
+from app.kernel.forms import ApprovalReasonField, DateField, Form, TextField
 
 
 class RecipientRow(PlainForm):
     """One recipient: which way, and where to."""
 
-    ids = Text("Rader", limit=2000, widget=HiddenInput())
-    name = Text("Mottagare", limit=2000, widget=HiddenInput())
+    ids = TextField("Rader", limit=2000, widget=HiddenInput())
+    name = TextField("Mottagare", limit=2000, widget=HiddenInput())
     way = RadioField(
         "Så får mottagaren utdraget",
         choices={str(way): words for way, words in WAY_WORDS.items()},
         coerce=Way,
         default=Way.MAIL,
     )
-    address = Text("E-postadress, adress på kuvertet eller skäl", limit=500)
+    address = TextField("E-postadress, adress på kuvertet eller skäl", limit=500)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -37,7 +37,7 @@ class RecipientRow(PlainForm):
         try:
             self.address.data = checked(self.way.data, text, name)
         except DomainError as error:
-            self.address.errors = self.address.errors or [sentence(error)]
+            self.address.errors = self.address.errors or [format_error(error)]
             return False
         return bool(fine)
 
@@ -46,7 +46,7 @@ class SendForm(Form):
     """Everybody whom the chosen §§ go to."""
 
     recipients = FieldList(FormField(RecipientRow))
-    release_reason = ReleaseReason()
+    release_reason = ApprovalReasonField()
 
     @classmethod
     def of(cls, lines: Sequence[tuple[str, list[int], Suggestion]]) -> Self:
@@ -93,4 +93,4 @@ def _ids(text: str | None) -> tuple[int, ...]:
 class PostedForm(Form):
     """The day when a letter was posted."""
 
-    posted_on = Day("Dagen då brevet postades", "Ange den dag då brevet postades.")
+    posted_on = DateField("Dagen då brevet postades", "Ange den dag då brevet postades.")

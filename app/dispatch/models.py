@@ -6,8 +6,8 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.dispatch.domain import Way
-from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set
+from app.kernel.db import Base, enum_check
 from app.kernel.outbox import OutboxMessage
 from app.minutes.models import Extract, MinutesVersion, Paragraph
 
@@ -17,7 +17,7 @@ class Dispatch(Base):
 
     __tablename__ = "dispatch"
     __table_args__ = (
-        in_enum("way", Way),
+        enum_check("way", Way),
         UniqueConstraint("extract_id", "address"),
         CheckConstraint("way <> 'not_needed'", name="goes_somewhere"),
         CheckConstraint("recipient <> '' AND address <> ''", name="has_address"),
@@ -73,5 +73,5 @@ class DispatchRecipient(Base):
 
 
 append_only(Dispatch, mutable=("outbox_message_id", "posted_on"))
-stay_once_set(Dispatch, "posted_on")
+freeze_once_set(Dispatch, "posted_on")
 append_only(DispatchRecipient, mutable=("dispatch_id", "not_needed"))

@@ -14,7 +14,7 @@ from app.dispatch.domain import Known, Sent, Way, is_applicant
 from app.dispatch.models import Dispatch, DispatchRecipient
 from app.documents.models import FileVersion
 from app.kernel import db
-from app.kernel.finding import Find, in_data, marked
+from app.kernel.finding import SensitiveFinding, scan_data, secrecy_findings
 from app.kernel.hooks import Hook
 from app.kernel.outbox import OutboxMessage
 from app.meetings.models import AgendaItem, Meeting
@@ -62,17 +62,17 @@ applicant_contacts: Hook[[Session], list[Known]] = Hook("applicant_contacts")
 """The people behind each application, to suggest as recipients."""
 
 
-def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[Find]:
+def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[SensitiveFinding]:
     """Return what in some §§ may have to stay inside when they are mailed (rules O3, GDPR)."""
     every = {one.id: one for one in paragraphs}
     rows = session.execute(_marks_and_acts(list(every))).all()
-    found: list[Find] = []
+    found: list[SensitiveFinding] = []
     for one in every.values():
         place, where = f"paragraph:{one.id}", f"§ {one.number}"
         own = [row for row in rows if row.id == one.id]
-        found += marked(max(row.secrecy for row in own), place=place, where=where)
+        found += secrecy_findings(max(row.secrecy for row in own), place=place, where=where)
         texts = [one.heading, one.background, one.notes, *(clause.text for clause in one.clauses)]
-        found += in_data([*texts, *sorted(row.said for row in own)], place=place, where=where)
+        found += scan_data([*texts, *sorted(row.said for row in own)], place=place, where=where)
     return found
 
 
@@ -125,7 +125,7 @@ def recipient(session: Session, *, meeting_id: int, recipient_id: int) -> Dispat
         .options(joinedload(DispatchRecipient.dispatch).joinedload(Dispatch.message))
         .execution_options(populate_existing=True)
     )
-    return db.required(found)
+    return db.or_404(found)
 
 
 def frozen_rows(version: MinutesVersion) -> list[dict[str, Any]]:
@@ -177,7 +177,7 @@ def dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Dispatch
         )
         .execution_options(populate_existing=True)
     )
-    return db.required(found)
+    return db.or_404(found)
 
 
 def day_of(session: Session, message_id: int) -> date | None:
@@ -223,7 +223,7 @@ def waiting(session: Session) -> list[WaitingLine]:
 
     An applicant who gets a decision letter about the same § is not among them.
     """
-    found = db.read(
+    found = db.fetch_all(
         session,
         WaitingLine,
         select(
@@ -277,7 +277,10 @@ def known(session: Session) -> list[Known]:
         .where(Person.email != "")
         .order_by(Person.sort_key, Person.id)
     )
-    return [*db.read(session, Known, people), *chain.from_iterable(applicant_contacts(session))]
+    return [
+        *db.fetch_all(session, Known, people),
+        *chain.from_iterable(applicant_contacts(session)),
+    ]
 
 
 def about_case(session: Session, case_id: int) -> list[CaseRow]:
@@ -302,4 +305,4 @@ def about_case(session: Session, case_id: int) -> list[CaseRow]:
         .where(Paragraph.case_id == case_id)
         .order_by(Dispatch.id)
     )
-    return list(dict.fromkeys(db.read(session, CaseRow, statement)))
+    return list(dict.fromkeys(db.fetch_all(session, CaseRow, statement)))

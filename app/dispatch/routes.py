@@ -17,14 +17,14 @@ from app.dispatch.models import DispatchRecipient
 from app.dispatch.queries import LetterRow
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor, Permission
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
-from app.kernel.mail_states import SENT, letter_state
-from app.kernel.outbox import OutboxMessage, letter_of
-from app.kernel.web import BOTH, Answer, download_stored, see_done, see_other
-from app.kernel.words import counted
+from app.kernel.mail_states import SENT, derive_status
+from app.kernel.outbox import OutboxMessage, get_status
+from app.kernel.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
+from app.kernel.words import pluralize
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel, PanelLack, PanelLink
 from app.minutes.domain.terms import ATTESTED
@@ -53,7 +53,7 @@ class RecipientLine:
     def mark(self) -> str:
         """Return the shape that goes with the word."""
         sent = self.row.dispatch
-        return letter_of(sent.message).mark if sent and sent.message else domain.MARKS[self.state]
+        return get_status(sent.message).mark if sent and sent.message else domain.MARKS[self.state]
 
     @property
     def waits(self) -> bool:
@@ -117,7 +117,11 @@ def _word(row: DispatchRecipient, state: State, letter: LetterRow | None) -> str
     if state is State.NOT_NEEDED:
         return f"Behövs inte: {row.not_needed}"
     if state is State.DECISION_LETTER and letter is not None:
-        when = f", skickat {ui.moment(letter.sent_at)}" if letter.sent_at else ", inte skickat ännu"
+        when = (
+            f", skickat {ui.date_and_time(letter.sent_at)}"
+            if letter.sent_at
+            else ", inte skickat ännu"
+        )
         return f"Får ett beslutsmeddelande{when}"
     return _sent_word(row)
 
@@ -130,8 +134,8 @@ def _sent_word(row: DispatchRecipient) -> str:
     if message is None:
         posted = made.posted_on
         return f"Postat {ui.short_date(posted)}" if posted else "Brev att skriva ut och posta"
-    letter = letter_of(message)
-    return f"Skickat {ui.moment(message.sent_at)}" if letter == SENT else letter.sentence
+    letter = get_status(message)
+    return f"Skickat {ui.date_and_time(message.sent_at)}" if letter == SENT else letter.sentence
 
 
 def open_lines(found: Sequence[Section]) -> list[tuple[str, list[int], list[str]]]:
@@ -148,7 +152,7 @@ def open_lines(found: Sequence[Section]) -> list[tuple[str, list[int], list[str]
 
 @pages.get("")
 @requires(domain.READ_DISPATCHES)
-def index(day: date) -> Answer:
+def index(day: date) -> ViewResponse:
     """Show each § that goes to somebody, with each recipient and how it went."""
     meeting = attested_meeting(day, domain.READ_DISPATCHES)
     found = sections(db.session(), meeting)
@@ -159,22 +163,22 @@ def index(day: date) -> Answer:
         sections=found,
         waiting=sum(line.waits for line in lines),
         total=len(lines),
-        sends=acting().may(domain.SEND_EXTRACTS),
+        sends=require_actor().may(domain.SEND_EXTRACTS),
     )
 
 
 @pages.get("/<int:dispatch_id>/utdrag.docx")
 @requires(domain.READ_DISPATCHES)
-def extract_file(day: date, dispatch_id: int) -> Answer:
+def extract_file(day: date, dispatch_id: int) -> ViewResponse:
     """Give the extract as it was sent, to be printed for a letter for instance."""
     meeting = attested_meeting(day, domain.READ_DISPATCHES)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     return download_stored(found.extract.file_version)
 
 
-@pages.route("/skicka", methods=BOTH)
+@pages.route("/skicka", methods=GET_POST)
 @requires(domain.SEND_EXTRACTS)
-def send(day: date) -> Answer:
+def send(day: date) -> ViewResponse:
     """Ask how each recipient gets the extract, with what the register suggests, and send it.
 
     The §§ stand in the address: ?p=62&p=63.
@@ -186,29 +190,29 @@ def send(day: date) -> Answer:
     if not lines:
         why = "dispatch.nothing_left" if chosen else "dispatch.nothing_chosen"
         flash(domain.SENTENCES[why], "info")
-        return see_other("dispatch.index", day=day)
+        return redirect_to("dispatch.index", day=day)
     known = queries.known(db.session())
     found = {name: domain.suggest(name, known) for name, _, _ in lines}
     form = SendForm.of([(name, ids, found[name]) for name, ids, _ in lines])
     if form.validate_on_submit() and (
-        done := form.makes(
+        done := form.run_for_result(
             services.send,
-            actor=acting(),
+            actor=require_actor(),
             meeting_id=meeting.id,
             numbers=[one.paragraph.number or 0 for one in chosen],
             choices=form.choices(),
             release_reason=form.release_reason.data or "",
         )
     ):
-        return see_done(_outcome_words(done), "dispatch.index", day=day)
+        return flash_and_redirect(_outcome_words(done), "dispatch.index", day=day)
     rows = [
         (name, labels, found[name], fields)
         for name, _, labels in lines
         if (fields := form.row_of(name)) is not None
     ]
     finds = queries.finds(db.session(), [one.paragraph for one in chosen])
-    inside = release.undecided(db.session(), finds)
-    return form.rendered(
+    inside = release.list_unapproved_findings(db.session(), finds)
+    return form.render(
         "dispatch/send.html", meeting=meeting, chosen=chosen, rows=rows, inside=inside
     )
 
@@ -217,17 +221,17 @@ def _outcome_words(done: services.Outcome) -> str:
     parts = []
     if done.mails:
         parts.append(
-            f"Utdraget skickas med e-post till {counted(done.mails, 'en adress', 'adresser')}."
+            f"Utdraget skickas med e-post till {pluralize(done.mails, 'en adress', 'adresser')}."
         )
     if done.letters:
-        letters = counted(done.letters, "ett brev", "brev")
+        letters = pluralize(done.letters, "ett brev", "brev")
         parts.append(f"{letters.capitalize()} väntar på att skrivas ut och postas.")
     return " ".join(parts) or "Det är noterat vilka som inte behöver något utdrag."
 
 
-@pages.route("/<int:dispatch_id>/igen", methods=BOTH)
+@pages.route("/<int:dispatch_id>/igen", methods=GET_POST)
 @requires(domain.SEND_EXTRACTS)
-def again(day: date, dispatch_id: int) -> Answer:
+def again(day: date, dispatch_id: int) -> ViewResponse:
     """Ask before the same extract goes to the same address once more, then send it."""
     meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
@@ -237,9 +241,9 @@ def again(day: date, dispatch_id: int) -> Answer:
     if form.validate_on_submit():
         with db.transaction() as session:
             services.send_again(
-                session, actor=acting(), meeting_id=meeting.id, dispatch_id=dispatch_id
+                session, actor=require_actor(), meeting_id=meeting.id, dispatch_id=dispatch_id
             )
-        return see_done("Utdraget skickas igen.", "dispatch.index", day=day)
+        return flash_and_redirect("Utdraget skickas igen.", "dispatch.index", day=day)
     return render_template(
         "dispatch/again.html",
         meeting=meeting,
@@ -249,30 +253,30 @@ def again(day: date, dispatch_id: int) -> Answer:
     )
 
 
-@pages.route("/<int:dispatch_id>/postat", methods=BOTH)
+@pages.route("/<int:dispatch_id>/postat", methods=GET_POST)
 @requires(domain.SEND_EXTRACTS)
-def posted(day: date, dispatch_id: int) -> Answer:
+def posted(day: date, dispatch_id: int) -> ViewResponse:
     """Register the day when a letter was posted."""
     meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     if found.way is not Way.LETTER or found.posted_on is not None:
         raise NotFound
     form = PostedForm(data={"posted_on": clock.today()})
-    if form.submits(services.register_posted, meeting_id=meeting.id, dispatch_id=dispatch_id):
-        return see_done("Det är noterat att brevet är postat.", "dispatch.index", day=day)
-    return form.rendered("dispatch/posted.html", meeting=meeting, dispatch=found)
+    if form.run_on_submit(services.register_posted, meeting_id=meeting.id, dispatch_id=dispatch_id):
+        return flash_and_redirect("Det är noterat att brevet är postat.", "dispatch.index", day=day)
+    return form.render("dispatch/posted.html", meeting=meeting, dispatch=found)
 
 
 @pages.post("/mottagare/<int:recipient_id>/oppna")
 @requires(domain.SEND_EXTRACTS)
-def reopen(day: date, recipient_id: int) -> Answer:
+def reopen(day: date, recipient_id: int) -> ViewResponse:
     """Let a recipient be sent to anew, and go to the page that sends."""
     meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     with db.transaction() as session:
         number = services.reopen(
-            session, actor=acting(), meeting_id=meeting.id, recipient_id=recipient_id
+            session, actor=require_actor(), meeting_id=meeting.id, recipient_id=recipient_id
         )
-    return see_other("dispatch.send", day=day, p=number)
+    return redirect_to("dispatch.send", day=day, p=number)
 
 
 _WORDS = {
@@ -287,7 +291,7 @@ def dispatch_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
         return Panel()
     href = url_for("dispatch.index", day=meeting.day)
     left = [one for one in queries.waiting(session) if one.meeting_id == meeting.id]
-    who = counted(len(left), "En mottagare", "mottagare")
+    who = pluralize(len(left), "En mottagare", "mottagare")
     lacks = (PanelLack(f"{who} väntar på protokollsutdrag", href, "warning"),)
     return Panel(
         heading="Expediering",
@@ -303,7 +307,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     links = []
     for row in queries.about_case(session, case.id):
         if row.way is Way.MAIL:
-            letter = letter_state(row.sent_at, row.failed_at, row.last_error)
+            letter = derive_status(row.sent_at, row.failed_at, row.last_error)
             mark, word = letter.mark, letter.word
         else:
             state = domain.state_of(Sent(row.way, posted_on=row.posted_on))

@@ -16,7 +16,7 @@ from app.dispatch.models import Dispatch, DispatchRecipient
 from app.kernel import clock, history, outbox, reading
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import counted
+from app.kernel.words import pluralize
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from app.minutes.models import Extract, MinutesVersion
 
 
-_note = history.Noting("dispatch")
+_note = history.Recorder("dispatch")
 
 
 def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMinutes) -> None:
@@ -63,7 +63,7 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
     session.add_all(made)
     if made:
         meeting = meetings.meeting(session, minutes.meeting_id)
-        told = f"listade {counted(len(made), 'en mottagare', 'mottagare')} av protokollsutdrag"
+        told = f"listade {pluralize(len(made), 'en mottagare', 'mottagare')} av protokollsutdrag"
         _note(session, None, meeting, "listed", told)
 
 
@@ -120,7 +120,9 @@ def send(
     if any(choice.way is Way.MAIL for choice, _ in picked):
         every = queries.numbered(session, meeting_id)  # also a § that has nobody left to go to
         finds = queries.finds(session, [one for at, one in every.items() if at in numbers])
-        if release.still_inside(session, actor=actor, finds=finds, reason=release_reason):
+        if release.approve_or_list_findings(
+            session, actor=actor, findings=finds, reason=release_reason
+        ):
             raise DomainError("dispatch.secret", field="release_reason")
     _not_needed(session, actor, meeting, picked)
     if not goes:
@@ -157,8 +159,8 @@ def checked(way: Way, address: str, name: str) -> str:
     if not address.strip():
         raise DomainError("dispatch.no_address", name=name)
     try:
-        return reading.email(address)
-    except reading.UnreadableError as error:
+        return reading.parse_email(address)
+    except reading.ParseError as error:
         raise DomainError("dispatch.not_email", why=str(error)) from None
 
 
@@ -266,7 +268,7 @@ class _Sending:
             address=address,
             outbox_message_id=self.queue(mail, address) if way is Way.MAIL else None,
             made_at=clock.now(),
-            made_by=self.actor.name if self.actor else history.SYSTEM,
+            made_by=self.actor.name if self.actor else history.SYSTEM_NAME,
         )
         self.session.add(made)
         self.session.flush()
@@ -281,7 +283,7 @@ class _Sending:
             body=mail.body,
             subject_type="extract",
             subject_id=self.extract.id,
-            attachments=[outbox.attachment(self.extract.file_version)],
+            attachments=[outbox.to_attachment(self.extract.file_version)],
         )
         self.session.flush()
         return made.id
@@ -325,7 +327,7 @@ def send_again(session: Session, *, actor: Actor | None, meeting_id: int, dispat
         found.outbox_message_id = sending.queue(mail, message.recipient)
         sending.register(_lines_of(session, meeting, found), clock.today(), "med e-post igen")
     else:
-        outbox.send_again(message)
+        outbox.resend(message)
     sentence = f"skickade protokollsutdrag, {found.extract.paragraphs}, igen till {found.recipient}"
     _note(session, actor, meeting, "sent_again", sentence)
 
@@ -350,7 +352,7 @@ def register_posted(
         raise DomainError("dispatch.not_letter")
     if found.posted_on is not None:
         raise DomainError("dispatch.already_posted")
-    made_on = clock.day_of(found.extract.made_at)
+    made_on = clock.local_date(found.extract.made_at)
     if posted_on > clock.today():
         raise DomainError("dispatch.posted_in_future", field="posted_on")
     if posted_on < made_on:
@@ -377,7 +379,7 @@ def reopen(session: Session, *, actor: Actor | None, meeting_id: int, recipient_
     meetings.lock_meeting(session, meeting_id)
     found = queries.recipient(session, meeting_id=meeting_id, recipient_id=recipient_id)
     if found.dispatch and found.dispatch.message:
-        outbox.set_aside(found.dispatch.message)
+        outbox.dismiss(found.dispatch.message)
     found.dispatch_id, found.not_needed = None, ""
     session.flush()
     number = found.paragraph.number or 0

@@ -3,17 +3,17 @@
 from flask import Flask
 
 from app.documents import cli, domain, services
-from app.documents.engine import prose
-from app.documents.engine.prose import laid_out
+from app.documents.engine import parse_prose
+from app.documents.engine.prose import layout_blocks
 from app.documents.pdf import office
 from app.kernel import audit, errors, health, storage, worker
 
 
 def init_app(app: Flask) -> None:
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.cli.add_command(cli.commands)
-    app.jinja_env.filters.update(blocks=prose, laid_out=laid_out)
+    app.jinja_env.filters.update(blocks=parse_prose, laid_out=layout_blocks)
     audit.verifications.subscribe(services.verify_files)
-    worker.long_work.subscribe(storage.clean)
-    health.conditions.subscribe(office.libreoffice)
-    health.conditions.subscribe(office.fonts)
+    worker.long_jobs.subscribe(storage.clean_temp_directories)
+    health.health_checks.subscribe(office.check_libreoffice)
+    health.health_checks.subscribe(office.check_fonts)

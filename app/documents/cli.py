@@ -10,8 +10,8 @@ from flask.cli import AppGroup
 from app.documents import services
 from app.documents.kinds import KINDS, DocumentKind
 from app.kernel import db, reading
-from app.kernel.errors import DomainError, NotFound, sentence
-from app.kernel.occasion import Occasion
+from app.kernel.errors import DomainError, NotFound, format_error
+from app.kernel.occasion import MeetingDate
 
 commands = AppGroup("documents", help="The Word documents and their templates.")
 _MEETING_SLUG = re.compile(r"(\d{4}-\d\d-\d\d)-[a-z0-9-]+")
@@ -31,10 +31,10 @@ class MeetingDay(click.ParamType[dt.date]):
         text = str(value)
         slug = _MEETING_SLUG.fullmatch(text)
         try:
-            day = reading.day(slug[1] if slug else text)
-        except reading.UnreadableError as error:
+            day = reading.parse_date(slug[1] if slug else text)
+        except reading.ParseError as error:
             self.fail(str(error), param, ctx)
-        return Occasion.read(text) if slug else day
+        return MeetingDate.from_slug(text) if slug else day
 
 
 @commands.command("check")
@@ -43,9 +43,9 @@ def check() -> None:
 
     Fields that the delivered template prints and yours lacks are warnings, and do not fail.
     """
-    faults_by_kind = {kind: services.template_faults(kind) for kind in KINDS.values()}
+    faults_by_kind = {kind: services.list_template_errors(kind) for kind in KINDS.values()}
     for kind, faults in faults_by_kind.items():
-        path = services.restyled(kind) or kind.template
+        path = services.find_folder_template(kind) or kind.template
         click.echo(f"{path}: {'behöver rättas' if faults else 'i ordning'}")
         for fault in faults:
             click.echo(f"  {fault}")
@@ -90,7 +90,7 @@ def import_templates(checkout: Path) -> None:
 def _import_template(kind: DocumentKind, docx: bytes) -> bool:
     """Print what became of a changed template, and return whether the folder now has it."""
     # A faulty template in the folder would keep the server from starting.
-    if faults := services.template_faults(kind, docx):
+    if faults := services.list_template_errors(kind, docx):
         click.echo(f"{kind.template}: inte importerad. Rätta mallen och kör kommandot igen.")
         for fault in faults:
             click.echo(f"  {fault}")
@@ -118,7 +118,7 @@ def restyle(kinds: tuple[str, ...]) -> None:
     """
     try:
         for name in kinds or KINDS:
-            click.echo(str(services.restyle(KINDS[name])))
+            click.echo(str(services.copy_template_to_folder(KINDS[name])))
     except OSError as error:
         raise click.ClickException(f"Mallen kan inte kopieras: {error}.") from None
 
@@ -132,11 +132,11 @@ def render(kind: str, day: dt.date, paragraph: int | None, out: Path) -> None:
     """Write the document KIND of a meeting as a Word file in a directory."""
     with db.new_session(read_only=True) as session:
         try:
-            document = services.render_for(session, kind, day=day, paragraph=paragraph)
+            document = services.render_for_meeting(session, kind, day=day, paragraph=paragraph)
         except NotFound:
             raise click.ClickException(f"Det finns inget sammanträde den {day}.") from None
         except DomainError as error:
-            raise click.ClickException(sentence(error)) from error
+            raise click.ClickException(format_error(error)) from error
     out.mkdir(parents=True, exist_ok=True)
     path = out / document.filename
     path.write_bytes(document.rendered.content)

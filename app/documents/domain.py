@@ -17,9 +17,9 @@ from app.kernel.errors import DomainError
 from app.kernel.safe_xml import parse_untrusted_xml
 from app.kernel.words import capfirst
 
-MAX_UPLOAD = 25 * 1024 * 1024  # bytes
+MAX_UPLOAD_SIZE = 25 * 1024 * 1024  # bytes
 MAX_UNPACKED = 500 * 1024 * 1024  # bytes; anything larger is treated as a zip bomb
-MAX_NAME = 120  # characters, the extension included
+MAX_FILENAME_LENGTH = 120  # characters, the extension included
 _MAX_MANIFEST_SIZE = 1024 * 1024  # bytes of [Content_Types].xml
 
 _OOXML = "application/vnd.openxmlformats-officedocument."
@@ -56,12 +56,12 @@ _KINDS = (
     FileKind("txt", TXT, "en textfil (.txt)"),
     FileKind("csv", CSV, "en CSV-fil (.csv)"),
 )
-BY_EXTENSION: Mapping[str, FileKind] = {kind.extension: kind for kind in _KINDS}
+KINDS_BY_EXTENSION: Mapping[str, FileKind] = {kind.extension: kind for kind in _KINDS}
 _DESCRIPTIONS = {kind.media_type: kind.words for kind in reversed(_KINDS)}
 ACCEPT = ",".join(f".{kind.extension}" for kind in _KINDS)
 """For the ``accept`` attribute of a file field."""
 
-UNKNOWN = "application/octet-stream"
+OCTET_STREAM = "application/octet-stream"
 _INCOMING_TYPES = {
     "msg": "application/vnd.ms-outlook",
     "eml": "message/rfc822",
@@ -90,7 +90,7 @@ _EXTENSION = re.compile(r"\.\w{1,10}$")
 _WINDOWS_RESERVED = re.compile(r"con|prn|aux|nul|com\d|lpt\d", re.IGNORECASE)
 _BINARY_CHARS = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f\ufffe\uffff]")
 
-ALLOWED_WORDS = (
+ALLOWED_TYPES_TEXT = (
     "PDF, Word (.docx), Excel (.xlsx), PowerPoint (.pptx), OpenDocument (.odt, .ods, .odp), "
     "bild (.png, .jpg) eller text (.txt, .csv)"
 )
@@ -107,7 +107,7 @@ SENTENCES = {
     ),
     "documents.kind_not_allowed": (
         "Filen {name} kan inte tas emot, eftersom filtypen inte är tillåten. "
-        f"Spara den som {ALLOWED_WORDS}."
+        f"Spara den som {ALLOWED_TYPES_TEXT}."
     ),
     "documents.old_office": (
         "Filen {name} är i ett äldre format. Öppna den och spara den som .{instead} eller PDF."
@@ -192,34 +192,36 @@ def clean_filename(name: str) -> str:
     cleaned = re.sub(r"\s+", " ", re.sub(r'[<>:"|?*]', "", visible)).strip().rstrip(" .")
     match = _EXTENSION.search(cleaned)
     suffix = match[0] if match else ""
-    stem = cleaned.removesuffix(suffix)[: MAX_NAME - len(suffix) - 1].strip(" .") or "fil"
+    stem = (
+        cleaned.removesuffix(suffix)[: MAX_FILENAME_LENGTH - len(suffix) - 1].strip(" .") or "fil"
+    )
     if _WINDOWS_RESERVED.fullmatch(stem.partition(".")[0].strip()):
         stem = f"_{stem}"
     return stem + suffix
 
 
-def in_a_name(text: str) -> str:
+def clean_filename_part(text: str) -> str:
     """Make user text usable in a filename without losing words: "SE/IPS" becomes "SE-IPS"."""
     return _UNSAFE_FILENAME_CHARS.sub("-", " ".join(text.replace('"', "").split())).strip("- ")
 
 
-def annex_title(text: str) -> str:
+def strip_annex_number(text: str) -> str:
     """Strip a leading annex number from a title; annexes are numbered where they are listed."""
     return _ANNEX_NUMBER.sub(r"\g<before>", text.strip()).strip()
 
 
-def annex_name(title: str, filename: str) -> str:
+def choose_annex_title(title: str, filename: str) -> str:
     """Choose the title of a new annex: the typed title, or else the filename."""
     stem = PurePath(filename).stem.replace("_", " ")
-    return annex_title(title) or annex_title(stem) or "Bilaga"
+    return strip_annex_number(title) or strip_annex_number(stem) or "Bilaga"
 
 
-def extension_of(name: str) -> str:
+def get_extension(name: str) -> str:
     """Return the extension in lower case without the dot, or ""."""
     return name.rpartition(".")[2].lower() if "." in name else ""
 
 
-def media_type_of(filename: str, content: bytes) -> str:
+def validate_upload(filename: str, content: bytes) -> str:
     """Check that an upload's content matches its extension, and return its media type.
 
     Raises:
@@ -252,7 +254,7 @@ def media_type_of(filename: str, content: bytes) -> str:
     raise _upload_error("unreadable", name, said=kind.words)
 
 
-def received_type(filename: str, content: bytes) -> str:
+def detect_incoming_type(filename: str, content: bytes) -> str:
     """Return the media type of an incoming document, which is stored as is whatever its type.
 
     Raises:
@@ -261,13 +263,13 @@ def received_type(filename: str, content: bytes) -> str:
     name = clean_filename(filename)
     check_size(name, content)
     try:
-        return media_type_of(name, content)
+        return validate_upload(name, content)
     except DomainError as error:
         is_truncated = error.code == "documents.cut_off"
-        return PDF if is_truncated else _INCOMING_TYPES.get(extension_of(name), UNKNOWN)
+        return PDF if is_truncated else _INCOMING_TYPES.get(get_extension(name), OCTET_STREAM)
 
 
-def fault_sentences(name: str, faults: Sequence[str]) -> list[str]:
+def format_faults(name: str, faults: Sequence[str]) -> list[str]:
     """Format the reasons why a file was rejected, one Swedish sentence each."""
     first, *others = (fault if fault.endswith("?") else f"{fault}." for fault in faults)
     return [f"Filen {name} kan inte användas: {first}", *map(capfirst, others)]
@@ -281,19 +283,19 @@ def check_size(name: str, content: bytes) -> None:
     """Raise DomainError if the file is empty or larger than 25 MB."""
     if not content:
         raise _upload_error("empty", name)
-    if len(content) > MAX_UPLOAD:
+    if len(content) > MAX_UPLOAD_SIZE:
         raise _upload_error("too_large", name, size=-(-len(content) // (1024 * 1024)))
 
 
 def _get_file_kind(name: str) -> FileKind:
-    extension = extension_of(name)
+    extension = get_extension(name)
     if extension in _MACRO_EXTENSIONS:
         raise _upload_error("macros", name, instead=_MACRO_EXTENSIONS[extension])
     if extension in _LEGACY_EXTENSIONS:
         raise _upload_error("old_office", name, instead=_LEGACY_EXTENSIONS[extension])
-    if extension not in BY_EXTENSION:
+    if extension not in KINDS_BY_EXTENSION:
         raise _upload_error("kind_not_allowed", name)
-    return BY_EXTENSION[extension]
+    return KINDS_BY_EXTENSION[extension]
 
 
 def _sniff(content: bytes) -> str:
@@ -301,9 +303,9 @@ def _sniff(content: bytes) -> str:
     for magic, media_type in _MAGIC:
         if content.startswith(magic):
             return media_type
-    if content.startswith(tables.OLE):
+    if content.startswith(tables.OLE_MAGIC):
         return "ole"
-    if content.startswith(tables.PACKED):
+    if content.startswith(tables.ZIP_MAGIC):
         return _sniff_zip(content)
     return TXT if _is_text(content) else ""
 
@@ -338,11 +340,11 @@ def _sniff_ooxml(content_types_xml: bytes) -> str:
 
 
 def _is_text(content: bytes) -> bool:
-    text = decoded(content)
+    text = decode_text(content)
     return text is not None and not _BINARY_CHARS.search(text)
 
 
-def decoded(content: bytes) -> str | None:
+def decode_text(content: bytes) -> str | None:
     """Decode as UTF-8, UTF-16 with a BOM, or Windows-1252. Return None if none of them fits."""
     utf16 = content[:2] in {b"\xff\xfe", b"\xfe\xff"}
     for encoding in ("utf-16",) if utf16 else ("utf-8-sig", "cp1252"):
@@ -353,7 +355,7 @@ def decoded(content: bytes) -> str | None:
     return None
 
 
-def size_words(size: int) -> str:
+def format_size(size: int) -> str:
     """Format a byte count for display: "120 kB", "2,4 MB"."""
     if size < 1_000_000:  # noqa: PLR2004 -- a megabyte
         return f"{max(1, round(size / 1000))}\u00a0kB"

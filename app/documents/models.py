@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.kernel.append_only import append_only
 from app.kernel.db import Base
-from app.kernel.storage import NAMES_FILES
+from app.kernel.storage import FILE_REFERENCE
 
 
 class Document(Base):
@@ -34,7 +34,7 @@ class FileVersion(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("document.id"))
     number: Mapped[int]
-    sha256: Mapped[str] = mapped_column(index=True, info={NAMES_FILES: True})
+    sha256: Mapped[str] = mapped_column(index=True, info={FILE_REFERENCE: True})
     size: Mapped[int]
     media_type: Mapped[str]
     filename: Mapped[str]

@@ -11,14 +11,14 @@ from app.kernel import db
 from app.kernel.history import AuditEntry
 
 
-def file_version(session: Session, file_version_id: int) -> FileVersion:
+def get_file_version(session: Session, file_version_id: int) -> FileVersion:
     """Load a version together with its document. Raises NotFound."""
-    return db.required(
+    return db.or_404(
         session.get(FileVersion, file_version_id, options=[joinedload(FileVersion.document)])
     )
 
 
-def versions(session: Session, document_id: int) -> Sequence[FileVersion]:
+def list_versions(session: Session, document_id: int) -> Sequence[FileVersion]:
     """List a document's versions, oldest first."""
     return session.scalars(
         select(FileVersion)
@@ -27,18 +27,18 @@ def versions(session: Session, document_id: int) -> Sequence[FileVersion]:
     ).all()
 
 
-def document_for_update(session: Session, document_id: int) -> Document:
+def get_document_for_update(session: Session, document_id: int) -> Document:
     """Load a document with a row lock held until commit. Raises NotFound."""
-    return db.required(session.get(Document, document_id, with_for_update=True))
+    return db.or_404(session.get(Document, document_id, with_for_update=True))
 
 
-def last_number(session: Session, document_id: int) -> int:
+def get_last_version_number(session: Session, document_id: int) -> int:
     """Return the highest version number, or 0 if there are no versions."""
     statement = select(func.max(FileVersion.number)).where(FileVersion.document_id == document_id)
     return session.scalar(statement) or 0
 
 
-def stationery(session: Session) -> dict[str, Stationery]:
+def get_current_stationery(session: Session) -> dict[str, Stationery]:
     """Return the newest row for each name. A row without a file records a removal."""
     newest_ids = select(func.max(Stationery.id)).group_by(Stationery.name)
     statement = select(Stationery).where(Stationery.id.in_(newest_ids))
@@ -48,7 +48,7 @@ def stationery(session: Session) -> dict[str, Stationery]:
     }
 
 
-class KeptRow(NamedTuple):
+class ChecksumRow(NamedTuple):
     """A file version's checksum, with the one in the audit log (``logged``) for comparison."""
 
     id: int
@@ -58,7 +58,7 @@ class KeptRow(NamedTuple):
     logged: str | None
 
 
-def kept(session: Session) -> list[KeptRow]:
+def list_checksums(session: Session) -> list[ChecksumRow]:
     """List the checksums of all file versions, oldest first."""
     logged_hashes = {
         row_id: details.get("sha256")
@@ -74,4 +74,4 @@ def kept(session: Session) -> list[KeptRow]:
             FileVersion.id
         )
     )
-    return [KeptRow(**row._asdict(), logged=logged_hashes.get(row.id)) for row in rows]
+    return [ChecksumRow(**row._asdict(), logged=logged_hashes.get(row.id)) for row in rows]

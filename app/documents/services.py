@@ -17,32 +17,40 @@ from sqlalchemy.orm import Session
 
 from app.config import ROOT, data_home
 from app.documents import domain, queries, stationery
-from app.documents.engine import Properties, Rendered, Value, check, left_out, render, texts_in
+from app.documents.engine import (
+    Properties,
+    Rendered,
+    Value,
+    find_missing_texts,
+    iter_texts,
+    render,
+    validate_template,
+)
 from app.documents.engine.check import list_omitted_fields
 from app.documents.kinds import ANSOKAN, KINDS, PROTOKOLL, DocumentKind
 from app.documents.models import Document, FileVersion, Stationery
 from app.documents.stationery import checksums, letterhead, pictures, received
 from app.kernel import clock, history
 from app.kernel.actor import Actor
-from app.kernel.audit import Finding, Verified
+from app.kernel.audit import Finding, Verification
 from app.kernel.errors import DomainError
-from app.kernel.storage import flush_names, make_directory, storage, write_file
+from app.kernel.storage import fsync_directory, get_storage, make_directory, write_file
 
 TEMPLATES = ROOT / "docs_templates"
 """The delivered Word templates; the office's own override them, file by file."""
 
-Kept = Mapping[str, Stationery]
+AssetRows = Mapping[str, Stationery]
 """The current logotype, letterhead and template rows, by name."""
 
 Upload = tuple[str, bytes]
 """A file name and the file's content."""
 
-_audit = history.Noting("documents")
+_audit = history.Recorder("documents")
 _ASSET_LABELS = {domain.LOGOTYPE: "logotypen", domain.LETTERHEAD: "brevmallen"}
 _EXAMPLE_CREATED_AT = datetime(2017, 1, 1, tzinfo=UTC)  # fixed, so that previews can be cached
 
 
-check_upload, received_type = domain.media_type_of, domain.received_type
+check_upload, received_type = domain.validate_upload, domain.detect_incoming_type
 
 
 def store(
@@ -69,18 +77,18 @@ def store(
         session.add(document)
         session.flush()
     else:
-        document = queries.document_for_update(session, after.document_id)
+        document = queries.get_document_for_update(session, after.document_id)
     version = FileVersion(
         document_id=document.id,
-        number=queries.last_number(session, document.id) + 1,
-        sha256=storage().put_file(file),
+        number=queries.get_last_version_number(session, document.id) + 1,
+        sha256=get_storage().put_file(file),
         size=file.seek(0, SEEK_END),
         media_type=media_type,
         filename=domain.clean_filename(filename),
         data=None if data is None else dict(data),
         edited_by_hand=False,
         created_at=clock.now(),
-        created_by=actor.name if actor else history.SYSTEM,
+        created_by=actor.name if actor else history.SYSTEM_NAME,
     )
     version.document = document
     session.add(version)
@@ -89,7 +97,7 @@ def store(
     return version
 
 
-class Stored(Protocol):
+class StoredFile(Protocol):
     """Anything that refers to stored bytes, usually a file version."""
 
     @property
@@ -97,30 +105,30 @@ class Stored(Protocol):
         """The SHA-256 of the bytes."""
 
 
-def content(file_version: Stored) -> bytes:
+def read_content(file_version: StoredFile) -> bytes:
     """Read a version's bytes; raises ValueError when they do not match their checksum."""
-    return storage().get(file_version.sha256)
+    return get_storage().get(file_version.sha256)
 
 
-def open_content(file_version: Stored) -> BinaryIO:
+def open_content(file_version: StoredFile) -> BinaryIO:
     """Open a version's bytes, verified as by ``read_content``; the caller closes the file."""
-    return storage().open(file_version.sha256)
+    return get_storage().open(file_version.sha256)
 
 
 def _folder_template_path(kind: DocumentKind) -> Path:
     return data_home() / "docs_templates" / kind.template
 
 
-def restyled(kind: DocumentKind) -> Path | None:
+def find_folder_template(kind: DocumentKind) -> Path | None:
     """Return the path of the office's template in ``KLUBBA_HOME``, if there is one."""
     path = _folder_template_path(kind)
     return path if path.is_file() else None
 
 
-def restyle(kind: DocumentKind) -> Path:
+def copy_template_to_folder(kind: DocumentKind) -> Path:
     """Copy the delivered template to the office's folder, unless it has one already."""
     path = _folder_template_path(kind)
-    if not restyled(kind):
+    if not find_folder_template(kind):
         path.parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(TEMPLATES / kind.template, path)
     return path
@@ -148,68 +156,68 @@ def add_folder_template(kind: DocumentKind, docx: bytes) -> Path:
     if not path.exists():
         make_directory(path.parent)
         write_file(path, docx)
-        flush_names(path.parent)
+        fsync_directory(path.parent)
     elif path.read_bytes() != docx:
         raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST), str(path))
     return path
 
 
-def template(kind: DocumentKind) -> bytes:
+def read_disk_template(kind: DocumentKind) -> bytes:
     """Read the template in the office's folder, or else the delivered one; ignores uploads."""
-    return (restyled(kind) or TEMPLATES / kind.template).read_bytes()
+    return (find_folder_template(kind) or TEMPLATES / kind.template).read_bytes()
 
 
 def _read_delivered_template(kind: DocumentKind) -> bytes:
     return (TEMPLATES / kind.template).read_bytes()
 
 
-def _read_upload(rows: Kept, name: str) -> bytes | None:
+def _read_upload(rows: AssetRows, name: str) -> bytes | None:
     version = rows[name].file_version if name in rows else None
-    return content(version) if version else None
+    return read_content(version) if version else None
 
 
-def own_template(rows: Kept, kind: DocumentKind) -> bytes | None:
+def read_custom_template(rows: AssetRows, kind: DocumentKind) -> bytes | None:
     """Return the uploaded template, or else the folder's unless the office has reset it."""
     uploaded = _read_upload(rows, kind.name)
-    if uploaded or not restyled(kind):
+    if uploaded or not find_folder_template(kind):
         return uploaded
-    docx, row = template(kind), rows.get(kind.name)
+    docx, row = read_disk_template(kind), rows.get(kind.name)
     return None if row and row.passed_over == hashlib.sha256(docx).hexdigest() else docx
 
 
-def template_in_use(rows: Kept, kind: DocumentKind) -> bytes:
+def read_active_template(rows: AssetRows, kind: DocumentKind) -> bytes:
     """Return the template that documents are rendered from, before the letterhead is applied."""
-    return own_template(rows, kind) or _read_delivered_template(kind)
+    return read_custom_template(rows, kind) or _read_delivered_template(kind)
 
 
-def _branded_template(rows: Kept, kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
+def _branded_template(rows: AssetRows, kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
     association = context.get("forbund")
     name = str(association.get("namn") or "") if isinstance(association, Mapping) else ""
-    return stationery.dress(
-        template_in_use(rows, kind), _read_delivered_template(kind), _load_branding(rows, name)
+    return stationery.apply_branding(
+        read_active_template(rows, kind), _read_delivered_template(kind), _load_branding(rows, name)
     )
 
 
-def _load_branding(rows: Kept, association_name: str) -> stationery.Dress:
-    return stationery.Dress(
+def _load_branding(rows: AssetRows, association_name: str) -> stationery.Branding:
+    return stationery.Branding(
         association_name, *(_read_upload(rows, asset) for asset in _ASSET_LABELS)
     )
 
 
-def sample(kind: DocumentKind) -> dict[str, Value]:
+def load_sample(kind: DocumentKind) -> dict[str, Value]:
     context: dict[str, Value] = json.loads((TEMPLATES / kind.sample).read_text("utf-8"))
     return context
 
 
-def template_faults(kind: DocumentKind, docx: bytes | None = None) -> list[str]:
+def list_template_errors(kind: DocumentKind, docx: bytes | None = None) -> list[str]:
     """Validate and test-render ``docx``, or the template on disk; the errors are in Swedish."""
-    return check(
-        template(kind) if docx is None else docx,
+    return validate_template(
+        read_disk_template(kind) if docx is None else docx,
         kind.vocabulary,
         required=kind.required,
         styles=kind.styles,
         signed_footer=kind.signed_footer,
-        sample=sample(kind),
+        sample=load_sample(kind),
     )
 
 
@@ -218,31 +226,31 @@ def list_template_warnings(kind: DocumentKind) -> list[str]:
 
     These are not errors: a template of an earlier release must go on working.
     """
-    if not restyled(kind):
+    if not find_folder_template(kind):
         return []
     return [
         f"fältet ”{path}” finns i standardmallen men saknas här och skrivs inte ut. "
         f"{kind.vocabulary.paths[path].help}"
-        for path in list_omitted_fields(template(kind), _read_delivered_template(kind))
+        for path in list_omitted_fields(read_disk_template(kind), _read_delivered_template(kind))
     ]
 
 
-def refuse_faulty_templates() -> None:
+def exit_on_invalid_templates() -> None:
     """Exit when a template on disk is invalid; the server calls this before it starts.
 
     Raises:
         SystemExit: with every error in Swedish, one per line.
     """
     faults = [
-        f"{restyled(kind) or kind.template}: {fault}"
+        f"{find_folder_template(kind) or kind.template}: {fault}"
         for kind in KINDS.values()
-        for fault in template_faults(kind)
+        for fault in list_template_errors(kind)
     ]
     if faults:
         raise SystemExit("\n".join(["Word-mallarna behöver rättas:", *faults]))
 
 
-def take_stationery(session: Session, *, actor: Actor, files: Mapping[str, Upload]) -> None:
+def upload_branding(session: Session, *, actor: Actor, files: Mapping[str, Upload]) -> None:
     """Use a logotype, a letterhead or both in the documents rendered from now on.
 
     Raises:
@@ -251,23 +259,23 @@ def take_stationery(session: Session, *, actor: Actor, files: Mapping[str, Uploa
     for asset, (filename, uploaded) in files.items():
         with _upload_errors(asset, filename, uploaded):
             if asset == domain.LOGOTYPE:
-                cleaned, media_type, metadata = pictures.logotype(uploaded), domain.PNG, None
+                cleaned, media_type, metadata = pictures.clean_logotype(uploaded), domain.PNG, None
             else:
-                cleaned, layout = letterhead.cleaned_letterhead(uploaded)
+                cleaned, layout = letterhead.clean_letterhead(uploaded)
                 media_type, metadata = domain.DOCX, asdict(layout)
                 # These two share only the header's fields, the ones that every document has.
                 for kind in (PROTOKOLL, ANSOKAN):
                     _validate_with_branding(
                         kind,
                         _read_delivered_template(kind),
-                        stationery.Dress("", letterhead=cleaned),
+                        stationery.Branding("", letterhead=cleaned),
                     )
         _store_upload(
             session, actor, asset, _ASSET_LABELS[asset], (filename, cleaned), media_type, metadata
         )
 
 
-def take_template(session: Session, *, actor: Actor, kind: DocumentKind, file: Upload) -> None:
+def upload_template(session: Session, *, actor: Actor, kind: DocumentKind, file: Upload) -> None:
     """Validate an uploaded template and use it for documents of its kind.
 
     Raises:
@@ -275,25 +283,29 @@ def take_template(session: Session, *, actor: Actor, kind: DocumentKind, file: U
     """
     filename, uploaded = file
     with _upload_errors("template", filename, uploaded):
-        cleaned = received.cleaned_template(uploaded)
-        _validate_with_branding(kind, cleaned, stationery.Dress(""))
-        stationery.dress(
-            cleaned, _read_delivered_template(kind), _load_branding(queries.stationery(session), "")
+        cleaned = received.clean_template(uploaded)
+        _validate_with_branding(kind, cleaned, stationery.Branding(""))
+        stationery.apply_branding(
+            cleaned,
+            _read_delivered_template(kind),
+            _load_branding(queries.get_current_stationery(session), ""),
         )
     _store_upload(
         session, actor, kind.name, _template_label(kind), (filename, cleaned), domain.DOCX
     )
 
 
-def take_away(session: Session, *, actor: Actor, what: str) -> None:
+def remove_branding(session: Session, *, actor: Actor, what: str) -> None:
     """Stop using the logotype or the letterhead."""
     session.add(row := Stationery(name=what))
     _audit(session, actor, row, "stationery_removed", f"tog bort {_ASSET_LABELS[what]}")
 
 
-def restore_template(session: Session, *, actor: Actor, kind: DocumentKind) -> None:
+def reset_template(session: Session, *, actor: Actor, kind: DocumentKind) -> None:
     """Go back to the delivered template; one in the folder is ignored until it changes."""
-    ignored_sha256 = hashlib.sha256(template(kind)).hexdigest() if restyled(kind) else ""
+    ignored_sha256 = (
+        hashlib.sha256(read_disk_template(kind)).hexdigest() if find_folder_template(kind) else ""
+    )
     session.add(row := Stationery(name=kind.name, passed_over=ignored_sha256))
     _audit(session, actor, row, "stationery_removed", f"tog bort {_template_label(kind)}")
 
@@ -302,11 +314,11 @@ def _template_label(kind: DocumentKind) -> str:
     return f"den egna mallen för {kind.title.lower()}"
 
 
-def _validate_with_branding(kind: DocumentKind, docx: bytes, branding: stationery.Dress) -> None:
-    if faults := template_faults(
-        kind, stationery.dress(docx, _read_delivered_template(kind), branding)
+def _validate_with_branding(kind: DocumentKind, docx: bytes, branding: stationery.Branding) -> None:
+    if faults := list_template_errors(
+        kind, stationery.apply_branding(docx, _read_delivered_template(kind), branding)
     ):
-        raise received.Unusable(*faults)
+        raise received.UnusableFileError(*faults)
 
 
 @contextmanager
@@ -315,13 +327,13 @@ def _upload_errors(field: str, filename: str, uploaded: bytes) -> Iterator[None]
     name = domain.clean_filename(filename)
     try:
         domain.check_size(name, uploaded)
-        with received.or_damaged():
+        with received.reject_if_corrupt():
             yield
     except DomainError as error:
         error.field = field
         raise
-    except received.Unusable as error:
-        reasons = domain.fault_sentences(name, error.args)
+    except received.UnusableFileError as error:
+        reasons = domain.format_faults(name, error.args)
         raise DomainError("documents.unusable", field=field, reasons=reasons) from error
 
 
@@ -348,16 +360,16 @@ def _store_upload(
     _audit(session, actor, row, "stationery", f"laddade upp {title}, {version.filename}")
 
 
-def example(session: Session, kind: DocumentKind, association: Mapping[str, str]) -> bytes:
+def render_example(session: Session, kind: DocumentKind, association: Mapping[str, str]) -> bytes:
     """Render the kind's sample data with the association's own name and current look."""
-    context = sample(kind) | {"forbund": dict(association)}
+    context = load_sample(kind) | {"forbund": dict(association)}
     properties = Properties(
         f"Exempel: {kind.title}", "", "", association["namn"], _EXAMPLE_CREATED_AT
     )
-    return fill(session, kind, context, properties).content
+    return render_document(session, kind, context, properties).content
 
 
-def fill(
+def render_document(
     session: Session,
     kind: DocumentKind,
     context: Mapping[str, Value],
@@ -369,11 +381,11 @@ def fill(
     defaults to the kind's own, dated now.
     """
     properties = properties or kind.properties(context, clock.now())
-    docx = _branded_template(queries.stationery(session), kind, context)
+    docx = _branded_template(queries.get_current_stationery(session), kind, context)
     return render(docx, context, properties=properties, vocabulary=kind.vocabulary)
 
 
-def make(
+def render_and_store(
     session: Session,
     kind: DocumentKind,
     context: Mapping[str, Value],
@@ -396,24 +408,26 @@ def make(
         title=title or properties.title,
         filename=filename,
         media_type=domain.DOCX,
-        content=fill(session, kind, context, properties).content,
+        content=render_document(session, kind, context, properties).content,
         data=context,
         after=after,
     )
 
 
-def lacking(
+def list_omitted_texts(
     session: Session, kind: DocumentKind, context: Mapping[str, Value], *, among: Value
 ) -> list[str]:
     """Return the texts in ``among`` that the delivered template prints and the office's omits."""
-    if own_template(queries.stationery(session), kind) is None:
+    if read_custom_template(queries.get_current_stationery(session), kind) is None:
         return []
     properties = kind.properties(context, clock.now())
     standard = render(
         _read_delivered_template(kind), context, properties=properties, vocabulary=kind.vocabulary
     )
-    custom = fill(session, kind, context, properties)
-    return left_out(texts_in(among), of=custom.content, that_stands_in=standard.content)
+    custom = render_document(session, kind, context, properties)
+    return find_missing_texts(
+        iter_texts(among), document=custom.content, reference=standard.content
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -433,7 +447,7 @@ def register_renderer(kind_name: str, renderer: Renderer) -> None:
     _renderers[kind_name] = renderer
 
 
-def render_for(
+def render_for_meeting(
     session: Session, kind_name: str, *, day: date, paragraph: int | None = None
 ) -> RenderedFile:
     """Render a document for the meeting on a day, without storing it.
@@ -449,18 +463,20 @@ def render_for(
     return renderer(session, day, paragraph)
 
 
-def verify_files(session: Session) -> list[Verified]:
+def verify_files(session: Session) -> list[Verification]:
     """Check that every stored file is intact and is the one that the audit log names."""
-    rows = queries.kept(session)
-    faults = {sha256: fault(sha256) for sha256 in sorted({row.sha256 for row in rows})}
+    rows = queries.list_checksums(session)
+    faults = {
+        sha256: describe_file_damage(sha256) for sha256 in sorted({row.sha256 for row in rows})
+    }
     findings = tuple(finding for row in rows for finding in _file_findings(row, faults[row.sha256]))
-    return [Verified(f"{len(rows)} filversioner i {len(faults)} filer", findings)]
+    return [Verification(f"{len(rows)} filversioner i {len(faults)} filer", findings)]
 
 
-def fault(sha256: str) -> str:
+def describe_file_damage(sha256: str) -> str:
     """Say in Swedish what is wrong with a stored file, or return ""."""
     try:
-        storage().open(sha256).close()
+        get_storage().open(sha256).close()
     except FileNotFoundError:
         return "finns inte på disken"
     except ValueError:
@@ -468,7 +484,7 @@ def fault(sha256: str) -> str:
     return ""
 
 
-def _file_findings(row: queries.KeptRow, fault: str) -> Iterator[Finding]:
+def _file_findings(row: queries.ChecksumRow, fault: str) -> Iterator[Finding]:
     place = f"file_version {row.id}"
     if fault:
         yield Finding(place, f"Filen {row.filename} ({row.sha256}) {fault}.")

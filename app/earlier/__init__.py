@@ -10,7 +10,7 @@ from app.registry.services import case_panels, decisions_read, meeting_cases
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     held_earlier.subscribe(routes.listed)
     waiting.earlier_headings.subscribe(queries.last_headings)

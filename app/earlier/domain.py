@@ -8,7 +8,7 @@ from datetime import date, time
 from enum import StrEnum
 from typing import Any
 
-from app.kernel.finding import without_numbers
+from app.kernel.finding import mask_personal_numbers
 
 SENTENCES = {
     "earlier.number_twice": "§ {number} står två gånger i protokollet från {day}. Rätta numret.",
@@ -111,7 +111,7 @@ def masked(value: Any) -> Any:
         return {name: masked(one) for name, one in value.items()}
     if isinstance(value, list | tuple):
         return [masked(one) for one in value]
-    return without_numbers(value) if isinstance(value, str) else value
+    return mask_personal_numbers(value) if isinstance(value, str) else value
 
 
 def decided(clauses: Iterable[str], *, plain: bool) -> tuple[str, ...]:

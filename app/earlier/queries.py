@@ -45,7 +45,7 @@ class EarlierDecisionRow(NamedTuple):
 
 def minutes(session: Session, minutes_id: int) -> EarlierMinutes:
     """Return one meeting's minutes; raises NotFound."""
-    return db.required(session.get(EarlierMinutes, minutes_id))
+    return db.or_404(session.get(EarlierMinutes, minutes_id))
 
 
 def of_day(session: Session, body_id: int, day: date) -> Sequence[EarlierMinutes]:
@@ -110,7 +110,7 @@ def last_headings(session: Session, body_id: int, day: date) -> tuple[date, dict
 
 def listed(session: Session) -> list[MinutesRow]:
     """Return every meeting, the latest first."""
-    return db.read(session, MinutesRow, _listed())
+    return db.fetch_all(session, MinutesRow, _listed())
 
 
 @prepared
@@ -191,6 +191,6 @@ def _decisions(session: Session, *among: ColumnElement[bool]) -> list[EarlierDec
         .order_by(EarlierMinutes.held_on, EarlierMinutes.body_id, one.number, one.id)
     )
     return [
-        db.part(EarlierDecisionRow, row, clauses=decided(row.clauses, plain=row.plain))
+        db.from_row(EarlierDecisionRow, row, clauses=decided(row.clauses, plain=row.plain))
         for row in rows
     ]

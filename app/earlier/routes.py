@@ -14,10 +14,10 @@ from app.earlier.models import EarlierMinutes
 from app.earlier.policies import READ_EARLIER
 from app.kernel import db, ui
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, download_stored
+from app.kernel.web import ViewResponse, download_stored
 from app.registry import queries as register
 from app.registry.domain import READ_REGISTER, CasePanel, DecisionCited
 
@@ -29,12 +29,12 @@ pages = Blueprint("earlier", __name__, url_prefix="/tidigare-protokoll")
 
 @pages.get("/<int:minutes_id>")
 @requires(READ_EARLIER)
-def read(minutes_id: int) -> Answer:
+def read(minutes_id: int) -> ViewResponse:
     """Show what was read out of the minutes, and their files."""
     minutes = _minutes(minutes_id)
     records = register.records(db.session(), minutes.case_id)
     files = _files(minutes, records)
-    whole = acting().may(READ_REGISTER) or minutes.id not in set(
+    whole = require_actor().may(READ_REGISTER) or minutes.id not in set(
         db.session().scalars(queries.marked())
     )
     return render_template(
@@ -56,7 +56,7 @@ def read(minutes_id: int) -> Answer:
 
 @pages.get("/<int:minutes_id>/fil/<int:file_version_id>")
 @requires(READ_EARLIER)
-def file(minutes_id: int, file_version_id: int) -> Answer:
+def file(minutes_id: int, file_version_id: int) -> ViewResponse:
     """Hand out a file as it came."""
     session, minutes = db.session(), _minutes(minutes_id)
     for serial, row in _files(minutes, register.records(session, minutes.case_id)):
@@ -81,7 +81,7 @@ def _files(
     return [
         (record.serial, file)
         for record in records
-        if acting().may(READ_REGISTER)
+        if require_actor().may(READ_REGISTER)
         or (record.moved_in and not (record.provision or minutes.case.confidentiality_provision))
         for file in record.files
     ]

@@ -57,7 +57,7 @@ def keep(
     """
     _check(facts)
     minutes = _same(session, body_id, facts) or _read_out(session, actor, body_id, facts)
-    _register(session, actor, minutes, facts, finding.without_numbers(filename), content)
+    _register(session, actor, minutes, facts, finding.mask_personal_numbers(filename), content)
     return minutes
 
 
@@ -81,7 +81,7 @@ def _read_out(
     minutes = EarlierMinutes(body_id=body_id, case_id=case.id, **told)
     session.add(minutes)
     sentence = f"flyttade in protokollet från {facts.held_on}"
-    history.note(session, actor=actor, action="earlier.kept", subject=case, sentence=sentence)
+    history.record(session, actor=actor, action="earlier.kept", subject=case, sentence=sentence)
     return minutes
 
 

@@ -17,7 +17,7 @@ from app.rulings.queries.frame import back_already
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
     committed.subscribe(queries.committed)
@@ -31,12 +31,12 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(routes.tasks)
     initiative_panels.subscribe(routes.initiative_panel)
     case_panels.subscribe(routes.case_panel)
-    menu.add_place(
+    menu.add_item(
         app,
         "Ekonomi",
         "Utbetalningar",
         "payments.index",
         order=40,
-        needed=domain.FOLLOW_PAYMENTS,
+        permission=domain.FOLLOW_PAYMENTS,
         covers=("payments.", "requisitions.", "money."),
     )

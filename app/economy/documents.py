@@ -9,15 +9,15 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.association.domain import letterhead
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.economy import queries
 from app.economy.domain import AMOUNT_WORDS, RequestState
 from app.economy.domain.account import Account, Key, LineAccount, drawn
 from app.economy.models import Payment, PaymentList, PaymentRequest
 from app.followup import queries as followup
 from app.kernel import clock
-from app.kernel.money import kronor
-from app.kernel.spreadsheets import Cell, Ore, as_xlsx
+from app.kernel.money import format_kronor
+from app.kernel.spreadsheets import Cell, Ore, to_xlsx
 
 if TYPE_CHECKING:
     from app.applications.models import Application
@@ -46,10 +46,10 @@ def grants_of(session: Session, row: PaymentRequest) -> list[Application]:
 def _figures(lines: Sequence[LineAccount], amounts: Mapping[Key, int]) -> dict[str, str]:
     now = sum(amounts.get(one.key, 0) for one in lines)
     return {
-        "beviljat": kronor(sum(one.in_force for one in lines)),
-        "tidigare": kronor(sum(one.taken for one in lines)),
-        "nu": kronor(now),
-        "kvar": kronor(sum(one.free for one in lines) - now),
+        "beviljat": format_kronor(sum(one.in_force for one in lines)),
+        "tidigare": format_kronor(sum(one.taken for one in lines)),
+        "nu": format_kronor(now),
+        "kvar": format_kronor(sum(one.free for one in lines) - now),
     }
 
 
@@ -81,7 +81,7 @@ def request_context(session: Session, row: PaymentRequest, sent: str = "") -> di
         "referens": row.reference,
         "beslutet": _cited(grants_of(session, row)),
         **table(queries.account(session, found), row.amounts),
-        "avser": prose(row.purpose),
+        "avser": parse_prose(row.purpose),
         "underlag": [one.file_version.filename for one in row.files],
         "intyg": ASSURANCE,
         "foretradare": row.signatory,
@@ -122,11 +122,11 @@ def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cel
     found, years = payment.initiative, sorted({one.year for one in payment.parts})
     remark = ""
     if payment.paid_on:
-        remark = f"Redan betald {payment.paid_on}: {kronor(payment.ore)}"
+        remark = f"Redan betald {payment.paid_on}: {format_kronor(payment.ore)}"
     elif payment.struck_on or queries.faults(session, row):
-        remark = f"Ska inte betalas: {kronor(payment.ore)}"
+        remark = f"Ska inte betalas: {format_kronor(payment.ore)}"
     shares = [
-        f"{year}: {kronor(sum(one.ore for one in payment.parts if one.year == year))}"
+        f"{year}: {format_kronor(sum(one.ore for one in payment.parts if one.year == year))}"
         for year in years
     ]
     return [
@@ -152,8 +152,8 @@ def list_as_xlsx(session: Session, listed: PaymentList) -> bytes:
     total = sum(cell.ore for row in rows for cell in row if isinstance(cell, Ore))
     # In words, so that neither a sum of the column nor an import takes it for one more transfer.
     payer = association.get_association(session).name
-    rows += [[], [f"Summa att betala: {kronor(total)}"], [f"Betalare: {payer}"]]
-    return as_xlsx(f"Utbetalningslista {listed.number}", _LIST_HEAD, rows, made_on=listed.made_on)
+    rows += [[], [f"Summa att betala: {format_kronor(total)}"], [f"Betalare: {payer}"]]
+    return to_xlsx(f"Utbetalningslista {listed.number}", _LIST_HEAD, rows, made_on=listed.made_on)
 
 
 _BOOK_HEAD = (
@@ -184,7 +184,7 @@ def payments_as_xlsx(title: str, payments: Iterable[Payment]) -> bytes:
         if one.paid_on and not one.struck_on
         for part in one.parts
     ]
-    return as_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today())
+    return to_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today())
 
 
 _YEAR_COLUMNS = {
@@ -214,4 +214,4 @@ def year_as_xlsx(title: str, every: Iterable[tuple[Initiative, Sequence[LineAcco
         for found, lines in every
     ]
     head = ("Insats", "Huvudman", "Diarienummer", *_YEAR_COLUMNS)
-    return as_xlsx(title, head, rows, made_on=clock.today())
+    return to_xlsx(title, head, rows, made_on=clock.today())

@@ -9,14 +9,14 @@ from wtforms.validators import InputRequired, Optional
 from app.economy.documents import ASSURANCE
 from app.economy.domain import GIROS, Asked, account_number
 from app.economy.domain.account import Key, LineAccount
-from app.kernel.errors import DomainError, sentence
+from app.kernel.errors import DomainError, format_error
 from app.kernel.forms import (
-    Day,
+    DateField,
     Form,
-    LongText,
-    Money,
-    StoredForm,
-    Text,
+    InlineConflictForm,
+    LongTextField,
+    MoneyField,
+    TextField,
     ValidationError,
     VersionForm,
 )
@@ -34,10 +34,10 @@ class StepForm(VersionForm):
         csrf = False
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was filled in, as the service takes it."""
         own = {name: self[name].data for name in ("note", "day", "confirmed") if name in self}
-        return {"version": self.seen, **own}
+        return {"version": self.expected_version, **own}
 
 
 class SendForm(StepForm):
@@ -61,7 +61,7 @@ class CheckForm(StepForm):
 class NoteForm(StepForm):
     """Why something is done."""
 
-    note = LongText("Skäl", "Skriv skälet.", limit=_NOTE, description=_MAILED)
+    note = LongTextField("Skäl", "Skriv skälet.", limit=_NOTE, description=_MAILED)
 
 
 class StopForm(NoteForm):
@@ -73,7 +73,7 @@ class StopForm(NoteForm):
 class PaidForm(StepForm):
     """When money left or came."""
 
-    day = Day("Betalningsdag", "Ange dagen då pengarna betalades.")
+    day = DateField("Betalningsdag", "Ange dagen då pengarna betalades.")
 
 
 class _GiroForm(StepForm):
@@ -82,15 +82,15 @@ class _GiroForm(StepForm):
         [InputRequired("Välj bankgiro eller plusgiro.")],
         choices={kind: kind for kind in GIROS},
     )
-    giro = Text("Gironummer", "Skriv bankgironumret eller plusgironumret.", limit=40)
+    giro = TextField("Gironummer", "Skriv bankgironumret eller plusgironumret.", limit=40)
 
-    def validate_giro(self, field: Text) -> None:
+    def validate_giro(self, field: TextField) -> None:
         """Tell of a wrong number together with everything else that is wrong."""
         try:
             if self.giro_kind.data in GIROS:
                 account_number(self.giro_kind.data, field.data or "")
         except DomainError as error:
-            raise ValidationError(sentence(error)) from None
+            raise ValidationError(format_error(error)) from None
 
 
 def giro_fields(account: str) -> dict[str, str]:
@@ -112,7 +112,7 @@ class LinesForm(StepForm):
     def fits(self, faults: Iterable[DomainError]) -> bool:
         """Put every fault beside its line, and say whether there was none."""
         for fault in faults:
-            self.refuse(fault)
+            self.add_domain_error(fault)
         return not self.summary_errors
 
 
@@ -123,16 +123,16 @@ def with_lines(
     kind: type[L], lines: Sequence[LineAccount], amounts: Mapping[Key, int], **data: Any
 ) -> L:
     """Return a form of a kind with a field for each line."""
-    fields = {one.key.field: Money(str(one.key)) for one in lines}
+    fields = {one.key.field: MoneyField(str(one.key)) for one in lines}
     data |= {key.field: ore or None for key, ore in amounts.items()}
     return kind.with_fields({**fields, "lines": lines}, **data)
 
 
-class RequestForm(LinesForm, _GiroForm, StoredForm):
+class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     """A rekvisition."""
 
-    inseparable = ("giro",)
-    purpose = LongText(
+    linked_prefixes = ("giro",)
+    purpose = LongTextField(
         "Vad beloppet avser",
         "Skriv vad beloppet avser.",
         limit=4000,
@@ -149,8 +149,8 @@ class RequestForm(LinesForm, _GiroForm, StoredForm):
         coerce=int,
         validate_choice=False,
     )
-    reference = Text("Er referens", limit=50, description="Följer med betalningen.")
-    signatory = Text(
+    reference = TextField("Er referens", limit=50, description="Följer med betalningen.")
+    signatory = TextField(
         "Behörig företrädare",
         "Skriv vem som står för rekvisitionen.",
         limit=200,
@@ -176,7 +176,7 @@ class ReleaseForm(LinesForm, NoteForm):
 class EarlierForm(LinesForm, PaidForm):
     """A payment that stands in the books."""
 
-    note = Text(
+    note = TextField(
         "Verifikation eller anteckning",
         "Skriv var betalningen finns i bokföringen.",
         description=_MAILED,
@@ -201,11 +201,11 @@ class MoveForm(NoteForm):
 
     source = SelectField("Från", [InputRequired("Välj kostnaden som pengarna tas från.")])
     target = SelectField("Till", [InputRequired("Välj kostnaden som får pengarna.")])
-    amount = Money("Belopp", [InputRequired("Skriv beloppet.")])
+    amount = MoneyField("Belopp", [InputRequired("Skriv beloppet.")])
 
 
 class ClaimForm(NoteForm, _GiroForm):
     """What the owner is to pay back."""
 
-    amount = Money("Belopp att betala tillbaka", [InputRequired("Skriv beloppet.")])
-    day = Day("Betalas senast", "Ange sista dag att betala.")
+    amount = MoneyField("Belopp att betala tillbaka", [InputRequired("Skriv beloppet.")])
+    day = DateField("Betalas senast", "Ange sista dag att betala.")

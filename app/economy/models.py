@@ -14,8 +14,8 @@ from app.documents.models import FileVersion
 from app.economy.domain import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
 from app.economy.domain.account import Key
 from app.followup.models import Initiative
-from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set
+from app.kernel.db import Base, enum_check
 
 _OPEN = text("state IN ('draft', 'returned', 'sent', 'checked')")
 
@@ -38,7 +38,7 @@ class PaymentRequest(Base):
 
     __tablename__ = "payment_request"
     __table_args__ = (
-        in_enum("state", RequestState),
+        enum_check("state", RequestState),
         UniqueConstraint("initiative_id", "number"),
         # Rule PAY: the database itself asks for two persons, and for one request at a time.
         CheckConstraint(
@@ -161,7 +161,7 @@ class Payment(Base):
 
     __tablename__ = "payment"
     __table_args__ = (
-        in_enum("kind", PaymentKind),
+        enum_check("kind", PaymentKind),
         CheckConstraint("(kind = 'requested') = (request_id IS NOT NULL)", name="requested"),
     )
 
@@ -276,7 +276,7 @@ class Settlement(Base):
     made_on: Mapped[date]
 
 
-stay_once_set(
+freeze_once_set(
     PaymentRequest,
     "approved_by_id",
     "checked_by_id",
@@ -288,7 +288,7 @@ append_only(
     Payment,
     mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"),
 )
-stay_once_set(Payment, "list_id")
+freeze_once_set(Payment, "list_id")
 append_only(PaymentPart)
 append_only(PaymentList)
 append_only(LineChange, mutable=("struck_on",))

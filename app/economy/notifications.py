@@ -12,10 +12,10 @@ from sqlalchemy.orm import Session
 from app.economy import queries
 from app.economy.domain import NEXT_STEP, STEP_WORDS, RequestState
 from app.economy.models import Payment, PaymentRequest, RepaymentClaim
-from app.kernel.finding import without_numbers
-from app.kernel.money import kronor
-from app.kernel.settings import full_address
-from app.kernel.words import day_words
+from app.kernel.finding import mask_personal_numbers
+from app.kernel.money import format_kronor
+from app.kernel.settings import absolute_url
+from app.kernel.words import format_day
 from app.reminders.services import Awaited, ReminderLetter, queue_letter
 from app.reports import queries as reports
 
@@ -33,11 +33,11 @@ def _money_page(found: Initiative) -> str:
 def _to_owner(
     session: Session, found: Initiative, heading: str, text: str, place: str
 ) -> ReminderLetter:
-    name = without_numbers(found.name)
+    name = mask_personal_numbers(found.name)
     return ReminderLetter(
         people=reports.recipients(session, found),
         heading=f"{heading}: {name}",
-        text=f"{text}\n\nLäs mer här: {full_address(place)}",
+        text=f"{text}\n\nLäs mer här: {absolute_url(place)}",
         why=f"du företräder insatsen {name.rstrip('.')}",
     )
 
@@ -49,7 +49,7 @@ def mail_owner(session: Session, found: Initiative, heading: str, text: str) -> 
 
 def _about(session: Session, row: PaymentRequest, what: str, text: str) -> ReminderLetter:
     name = f"Rekvisition {row.number}"
-    text = f"{name} på {kronor(row.ore)} {what}. {text}"
+    text = f"{name} på {format_kronor(row.ore)} {what}. {text}"
     letter = _to_owner(session, row.initiative, f"{name} {what}", text, row.place)
     former = [(one.name, one.email) for one in queries.former_payees(session, row)]
     return replace(letter, people=[*letter.people, *former])
@@ -61,14 +61,14 @@ def mail_about_request(session: Session, row: PaymentRequest, what: str, text: s
 
 
 def _turn(session: Session, row: PaymentRequest, _today: date | None = None) -> ReminderLetter:
-    verb, name = STEP_WORDS[NEXT_STEP[row.state]], without_numbers(row.initiative.name)
+    verb, name = STEP_WORDS[NEXT_STEP[row.state]], mask_personal_numbers(row.initiative.name)
     checked = f" {row.checked_by.name} har granskat rekvisitionen." if row.checked_by else ""
     return ReminderLetter(
         people=[(one.name, one.email) for one in queries.in_turn(session, row)],
         heading=f"{verb} rekvisition {row.number}: {name}",
         text=(
-            f"{without_numbers(row.payee)} rekvirerar {kronor(row.ore)}.{checked}\n\n"
-            f"{verb} den här: {full_address(row.place)}"
+            f"{mask_personal_numbers(row.payee)} rekvirerar {format_kronor(row.ore)}.{checked}\n\n"
+            f"{verb} den här: {absolute_url(row.place)}"
         ),
         why="varje utbetalning granskas och attesteras av två olika personer",
     )
@@ -85,8 +85,8 @@ def ask_to_strike(session: Session, row: Payment, wish: str) -> None:
     place = f"{_money_page(found)}/stryk/betalning/{row.id}"
     letter = ReminderLetter(
         people=[(one.name, one.email) for one in queries.second_persons(session, row)],
-        heading=f"Ta ställning till en strykning: {without_numbers(found.name)}",
-        text=f"{wish}. Skäl: {row.doubt}\n\nTa ställning här: {full_address(place)}",
+        heading=f"Ta ställning till en strykning: {mask_personal_numbers(found.name)}",
+        text=f"{wish}. Skäl: {row.doubt}\n\nTa ställning här: {absolute_url(place)}",
         why="en betalning stryks av två olika personer",
     )
     queue_letter(session, letter, found)
@@ -95,8 +95,8 @@ def ask_to_strike(session: Session, row: Payment, wish: str) -> None:
 def claim_text(claim: RepaymentClaim) -> str:
     """Return what a claim asks for, in the letter and in the register."""
     return (
-        f"Förbundet begär att ni betalar tillbaka {kronor(claim.outstanding)} till "
-        f"{claim.giro.lower()} senast den {day_words(claim.due_on)}. Märk betalningen med "
+        f"Förbundet begär att ni betalar tillbaka {format_kronor(claim.outstanding)} till "
+        f"{claim.giro.lower()} senast den {format_day(claim.due_on)}. Märk betalningen med "
         f"{claim.initiative.case.number}.\n\nSkäl: {claim.note}"
     )
 

@@ -30,8 +30,8 @@ from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock, db
 from app.kernel.errors import DomainError
 from app.kernel.history import AuditEntry
-from app.kernel.money import summed
-from app.kernel.words import day_words
+from app.kernel.money import sum_by_key
+from app.kernel.words import format_day
 from app.registry.models import Record, RecordFile
 from app.reports import queries as reports
 from app.reports.domain import sheet
@@ -107,7 +107,7 @@ def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[in
 
 def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
     """Count what unsigned changes take; an advance that only is to change lines is not owed."""
-    raised = summed((key.year, ore) for (_, key), ore in (+decided).items())
+    raised = sum_by_key((key.year, ore) for (_, key), ore in (+decided).items())
     for (_, key), ore in (-decided).items():
         if line := sums.get(key):  # a cut that names no line is felt in its year
             unpaid = line["agreed"] + line["moved"] - line["released"] - line["paid"]
@@ -285,7 +285,7 @@ def requests(session: Session, found: Initiative) -> Sequence[PaymentRequest]:
 def request(session: Session, found: Initiative, number: int) -> PaymentRequest:
     """Return one request; raises NotFound."""
     row = session.scalar(select(PaymentRequest).filter_by(initiative_id=found.id, number=number))
-    return db.required(row)
+    return db.or_404(row)
 
 
 def open_request(session: Session, found: Initiative) -> PaymentRequest | None:
@@ -309,7 +309,7 @@ def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
         DomainError(
             "payment.report_due",
             report=f"{one.name.lower()}en",
-            day=day_words(one.due_on),
+            day=format_day(one.due_on),
             number=one.number,
         )
         for one in reports.overdue(session, found, clock.today())
@@ -364,7 +364,7 @@ def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
 
     def able(person_id: int) -> bool:
         facts = Hands(person_id, side, writers, row.checked_by_id)
-        return not domain.REQUEST_MACHINE.reasons(row.state, step, facts)
+        return not domain.REQUEST_MACHINE.blocking_reasons(row.state, step, facts)
 
     return _asked(session, able)
 
@@ -449,7 +449,7 @@ def paid_by_case(session: Session, case_id: int) -> Sequence[Payment]:
 def payment_list(session: Session, number: int) -> PaymentList:
     """Return one list; raises NotFound."""
     row = session.scalar(select(PaymentList).filter_by(number=number))
-    return db.required(row)
+    return db.or_404(row)
 
 
 def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:

@@ -11,7 +11,7 @@ from xlsxwriter import Workbook
 from xlsxwriter.worksheet import Worksheet
 
 from app.association.domain import Letterhead, letterhead
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.figures.domain.exhibits import (
     Cell,
     Chapter,
@@ -22,8 +22,8 @@ from app.figures.domain.exhibits import (
     Unit,
     WholeDocument,
 )
-from app.kernel.finding import without_numbers
-from app.kernel.spreadsheets import new_book
+from app.kernel.finding import mask_personal_numbers
+from app.kernel.spreadsheets import new_workbook
 
 Block = dict[str, Any]
 _SIGNS = {"done": "✔\u00a0", "rejected": "✘\u00a0", "warning": "◆\u00a0"}
@@ -108,7 +108,7 @@ class _Outline:
         return {"bokmarke": self.bookmarks}
 
     def _text(self, text: str, level: int, *, annexes: bool) -> Iterator[Block]:
-        blocks: list[Any] = prose(text, marked=True)
+        blocks: list[Any] = parse_prose(text, marked=True)
         for block in blocks:
             inner = block.get("mellanrubrik")
             yield self.heading(inner, level + 1, annexes=annexes) if inner else block
@@ -210,10 +210,10 @@ _LONGEST_NAME, _WIDEST, _HEAD = 31, 60, 2  # letters, letters, the row of the he
 def workbook(title: str, tables: Iterable[Table], made_on: date) -> bytes:
     """Return the workbook; the same tables and day give the same bytes."""
     out = io.BytesIO()
-    book = new_book(out, title, made_on)
+    book = new_workbook(out, title, made_on)
     taken: set[str] = set()
     for table in tables:
-        name = _sheet_name(without_numbers(table.caption), taken)
+        name = _sheet_name(mask_personal_numbers(table.caption), taken)
         taken.add(name.lower())
         _fill(book, book.add_worksheet(name), table)
     book.close()
@@ -234,12 +234,12 @@ def _fill(book: Workbook, sheet: Worksheet, table: Table) -> None:
     heads = [table.columns[0], *noted, *table.columns[1:]]
     right = [False] * (1 + len(noted)) + list(table.numeric)
     lines = [([Cell(head) for head in heads], _OF_HEADS), *_lines(table)]
-    sheet.write_string(0, 0, without_numbers(table.caption), book.add_format({"bold": True}))
+    sheet.write_string(0, 0, mask_personal_numbers(table.caption), book.add_format({"bold": True}))
     for row, (cells, look) in enumerate(lines, start=_HEAD):
         for column, cell in enumerate(cells):
             own = {**look, "align": "right" if right[column] else "left", "valign": "top"}
             if cell.value is None or not right[column]:
-                text = without_numbers(cell.text)
+                text = mask_personal_numbers(cell.text)
                 sheet.write_string(row, column, text, book.add_format({**own, "text_wrap": True}))
             else:
                 shown = book.add_format({**own, "num_format": _FORMATS[cell.unit]})
@@ -248,7 +248,7 @@ def _fill(book: Workbook, sheet: Worksheet, table: Table) -> None:
         longest = max(len(cells[column].text) for cells, _ in lines)
         sheet.set_column(column, column, min(longest, _WIDEST) + 4)
     if table.remark:
-        sheet.write_string(_HEAD + len(lines) + 1, 0, without_numbers(table.remark))
+        sheet.write_string(_HEAD + len(lines) + 1, 0, mask_personal_numbers(table.remark))
     sheet.freeze_panes(_HEAD + 1, 1)
     sheet.set_paper(9)  # A4
     sheet.fit_to_pages(1, 0)

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from app.figures.domain import Common, Gender, Listing, Measure
 from app.figures.domain.goals import GoalVerdict
 from app.kernel.append_only import append_only
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 
 
 class Breakdown(Base):
@@ -16,8 +16,8 @@ class Breakdown(Base):
 
     __tablename__ = "breakdown"
     __table_args__ = (
-        in_enum("listing", Listing),
-        in_enum("common", Common),
+        enum_check("listing", Listing),
+        enum_check("common", Common),
         CheckConstraint("last_year >= first_year", name="ends_after_start"),
     )
 
@@ -54,8 +54,8 @@ class Figure(Base):
 
     __tablename__ = "figure"
     __table_args__ = (
-        in_enum("measure", Measure),
-        in_enum("gender", Gender),
+        enum_check("measure", Measure),
+        enum_check("gender", Gender),
         UniqueConstraint(
             "batch_id",
             "measure",
@@ -83,7 +83,7 @@ class Goal(Base):
 
     __tablename__ = "goal"
     __table_args__ = (
-        in_enum("verdict", GoalVerdict),
+        enum_check("verdict", GoalVerdict),
         CheckConstraint("value <= whole", name="part_of_whole"),  # rule SHARE
         CheckConstraint("verdict <> 'missed' OR comment <> ''", name="says_why"),  # rule GOAL
     )

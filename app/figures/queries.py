@@ -22,7 +22,7 @@ def _columns(model: type, value: type[V]) -> list[Any]:
 def choices(session: Session) -> list[BreakdownChoice]:
     """Return the breakdowns of all years, in the order that they are asked for."""
     rows = select(*_columns(Breakdown, BreakdownChoice)).order_by(Breakdown.id)
-    return with_usual(db.read(session, BreakdownChoice, rows))
+    return with_usual(db.fetch_all(session, BreakdownChoice, rows))
 
 
 def breakdown(session: Session, key: str) -> Breakdown | None:
@@ -51,5 +51,5 @@ def _by_batch(
     found: dict[int, list[V]] = {one: [] for one in batch_ids}
     rows = select(model.batch_id, *_columns(model, value)).where(model.batch_id.in_(batch_ids))
     for row in session.execute(rows.order_by(model.id)):
-        found[row.batch_id].append(db.part(value, row))
+        found[row.batch_id].append(db.from_row(value, row))
     return found

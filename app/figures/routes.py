@@ -8,26 +8,26 @@ from wtforms.validators import NumberRange, Optional
 
 from app.figures import domain, queries, services
 from app.kernel import db
-from app.kernel.authz import acting, requires
-from app.kernel.forms import StoredForm, Text, Whole
-from app.kernel.web import BOTH, Answer, see_done
+from app.kernel.authz import require_actor, requires
+from app.kernel.forms import InlineConflictForm, TextField, WholeNumberField
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect
 
 pages = Blueprint("figures", __name__, url_prefix="/indelningar")
 _NEW = {"ny-orsak": domain.Listing.REASON, "ny-remittent": domain.Listing.REFERRER}
 _YEAR = [Optional(), NumberRange(2000, 2100, "Skriv året med fyra siffror, till exempel 2026.")]
 
 
-class BreakdownForm(StoredForm):
+class BreakdownForm(InlineConflictForm):
     """A reason to end, or somebody who refers."""
 
-    name = Text("Namn", "Skriv vad alternativet ska heta.", limit=80)
+    name = TextField("Namn", "Skriv vad alternativet ska heta.", limit=80)
     common = RadioField(
         "Räknas som",
         choices={one.value: word for one, word in domain.COMMON_WORDS.items()},
         description="Gör att åren kan jämföras även när förbundet byter indelning.",
     )
-    first_year = Whole("Första år", _YEAR)
-    last_year = Whole("Sista år", _YEAR)
+    first_year = WholeNumberField("Första år", _YEAR)
+    last_year = WholeNumberField("Sista år", _YEAR)
 
     def choice(self, before: domain.BreakdownChoice) -> domain.BreakdownChoice:
         """Return the breakdown as it was typed."""
@@ -42,7 +42,7 @@ class BreakdownForm(StoredForm):
 
 @pages.get("")
 @requires(domain.EDIT_BREAKDOWNS)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List what owners choose among."""
     return render_template(
         "figures/index.html",
@@ -54,21 +54,19 @@ def index() -> Answer:
     )
 
 
-@pages.route("/<key>", methods=BOTH)
+@pages.route("/<key>", methods=GET_POST)
 @requires(domain.EDIT_BREAKDOWNS)
-def edit(key: str) -> Answer:
+def edit(key: str) -> ViewResponse:
     """Add or change a breakdown."""
     known = {one.key: one for one in queries.choices(db.session())}
-    found = (
-        domain.BreakdownChoice("", _NEW[key], "") if key in _NEW else db.required(known.get(key))
-    )
+    found = domain.BreakdownChoice("", _NEW[key], "") if key in _NEW else db.or_404(known.get(key))
     form = BreakdownForm(obj=found)
     if found.listing is domain.Listing.REFERRER:
         del form.common
-    if form.validate_on_submit() and form.does(
-        services.save_breakdown, actor=acting(), choice=form.choice(found)
+    if form.validate_on_submit() and form.run_service(
+        services.save_breakdown, actor=require_actor(), choice=form.choice(found)
     ):
-        return see_done("Alternativet är sparat.", "figures.index")
-    return form.rendered(
+        return flash_and_redirect("Alternativet är sparat.", "figures.index")
+    return form.render(
         "figures/edit.html", choice=found, listing=domain.LISTING_WORDS[found.listing]
     )

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 
-_note = history.Noting("breakdown")
+_note = history.Recorder("breakdown")
 
 
 def save_batch(
@@ -93,7 +93,7 @@ def as_workbook(title: str, tables: Iterable[Table]) -> bytes:
 
 def as_word(session: Session, paper: WholeDocument) -> bytes:
     """Return a paper in the association's look; the same paper and look give the same bytes."""
-    return documents.fill(session, RAPPORT, *_for_word(session, paper)).content
+    return documents.render_document(session, RAPPORT, *_for_word(session, paper)).content
 
 
 def keep_as_word(
@@ -106,7 +106,7 @@ def keep_as_word(
 ) -> FileVersion:
     """Keep a paper as a Word file: a new document, or a new version ``after`` another."""
     data, properties = _for_word(session, paper)
-    return documents.make(
+    return documents.render_and_store(
         session, RAPPORT, data, properties, actor=actor, filename=filename, after=after
     )
 

@@ -12,7 +12,7 @@ from app.rulings.queries.frame import never_used
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(routes.public)
     shown_at.subscribe(routes.public_addresses)
@@ -21,12 +21,12 @@ def init_app(app: Flask) -> None:
     never_used.subscribe(queries.unused)
     leads_to.subscribe(routes.initiative_link)
     case_panels.subscribe(routes.initiative_panel)
-    menu.add_place(
+    menu.add_item(
         app,
         "Insatser",
         "Beviljade insatser",
         "followup.index",
         order=31,
-        needed=domain.SEE_INITIATIVES,
+        permission=domain.SEE_INITIATIVES,
         covers=("followup.", "reports."),
     )

@@ -5,9 +5,9 @@ from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 
-from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission
+from app.kernel.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.hooks import Task
-from app.kernel.machine import Machine, Transition
+from app.kernel.machine import StateMachine, Transition
 
 
 class InitiativeState(StrEnum):
@@ -76,7 +76,7 @@ def _no_change_waits(facts: InitiativeFacts) -> str | None:
     return "initiative.being_changed" if facts.being_changed else None
 
 
-INITIATIVE_MACHINE: Machine[InitiativeState, InitiativeEvent, InitiativeFacts] = Machine(
+INITIATIVE_MACHINE: StateMachine[InitiativeState, InitiativeEvent, InitiativeFacts] = StateMachine(
     "initiative",
     InitiativeState.AGREED,
     [
@@ -147,7 +147,7 @@ def owns(actor: Actor | None, obj: object | None) -> bool:
 owner = has_role(Role.APPLICANT)
 
 # The list: those on the owner's side see their own.
-SEE_INITIATIVES = permission("followup.see", office, board, auditor, owner)
-READ_INITIATIVE = permission("followup.read", office, board, auditor, owns)
-HANDLE_INITIATIVE = permission("followup.handle", office)
-EXTEND_INITIATIVE = permission("followup.extend", office, (owner, owns))
+SEE_INITIATIVES = permission("followup.see", is_office, is_board, is_auditor, owner)
+READ_INITIATIVE = permission("followup.read", is_office, is_board, is_auditor, owns)
+HANDLE_INITIATIVE = permission("followup.handle", is_office)
+EXTEND_INITIATIVE = permission("followup.extend", is_office, (owner, owns))

@@ -6,8 +6,8 @@ import wtforms
 from wtforms import FieldList, FormField, RadioField
 
 from app.applications.domain import DIRECTION_WORDS, InitiativeDirection
-from app.kernel.finding import personal_numbers
-from app.kernel.forms import StoredForm, Text
+from app.kernel.finding import find_personal_numbers
+from app.kernel.forms import InlineConflictForm, TextField
 
 _ROWS = 6
 
@@ -15,9 +15,9 @@ _ROWS = 6
 class GoalForm(wtforms.Form):
     """One goal, as the application's form has it."""
 
-    goal = Text("Mål", limit=500)
-    indicator = Text("Indikator", limit=500)
-    target = Text("Målvärde", limit=200)
+    goal = TextField("Mål", limit=500)
+    indicator = TextField("Indikator", limit=500)
+    target = TextField("Målvärde", limit=200)
 
     def validate(self, extra_validators: None = None) -> bool:  # type: ignore[override]
         """Refuse a row without its goal, and one that tells of a person (rule F4)."""
@@ -25,19 +25,19 @@ class GoalForm(wtforms.Form):
         written = " ".join(filter(None, self.data.values()))
         if written and not self.goal.data:
             self.goal.errors = ["Skriv målet, eller töm raden."]
-        elif personal_numbers(written):
+        elif find_personal_numbers(written):
             self.goal.errors = ["Ta bort det som ser ut som ett personnummer."]
         return not self.errors
 
 
-class DescriptionForm(StoredForm):
+class DescriptionForm(InlineConflictForm):
     """The direction, and the goals that reports are written against."""
 
     direction = RadioField("Inriktning", choices={str(k): w for k, w in DIRECTION_WORDS.items()})
     goals = FieldList(FormField(GoalForm), min_entries=_ROWS, max_entries=_ROWS)
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return the direction, and the rows that say something."""
         goals = [row for row in self.goals.data if row["goal"]]
         return {"direction": InitiativeDirection(self.direction.data), "goals": goals}

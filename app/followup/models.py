@@ -11,8 +11,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.applications.domain import InitiativeDirection
 from app.applications.models import Application
 from app.followup.domain import InitiativeState
-from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set
+from app.kernel.db import Base, enum_check
 from app.registry.models import Case
 
 
@@ -21,8 +21,8 @@ class Initiative(Base):
 
     __tablename__ = "initiative"
     __table_args__ = (
-        in_enum("state", InitiativeState),
-        in_enum("direction", InitiativeDirection),
+        enum_check("state", InitiativeState),
+        enum_check("direction", InitiativeDirection),
         CheckConstraint("ends_on >= starts_on", name="ends_after_start"),
         CheckConstraint("granted_ore >= 0", name="granted_not_negative"),
         # Rule AGR: the database itself asks for a signed agreement; only those have a day.
@@ -89,5 +89,5 @@ class InitiativeExtension(Base):
 
 
 # Rule TYPE: the direction is locked, and an initiative that began here is never removed.
-stay_once_set(Initiative, "direction", "application_id", unless="moved_in")
+freeze_once_set(Initiative, "direction", "application_id", unless="moved_in")
 append_only(InitiativeExtension)

@@ -53,7 +53,7 @@ def initiative(session: Session, initiative_id: int) -> Initiative:
             selectinload(Initiative.extensions).joinedload(InitiativeExtension.application),
         ],
     )
-    return db.required(found)
+    return db.or_404(found)
 
 
 def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
@@ -170,7 +170,7 @@ def initiative_of(session: Session, application_id: int) -> Initiative | None:
 def moved_in_with(session: Session, case_id: int) -> int | None:
     """Return the application id of the initiative that was moved in with a case, or None."""
     own = select(Initiative.application_id).filter_by(case_id=case_id, moved_in=True)
-    return db.remembered(session, f"moved in with {case_id}", lambda: session.scalar(own))
+    return db.memoize(session, f"moved in with {case_id}", lambda: session.scalar(own))
 
 
 def granted_in(session: Session, case_id: int) -> int | None:
@@ -237,7 +237,7 @@ def _counting(session: Session, found: Initiative) -> Sequence[Agreement]:
     ids = [found.agreement_id, *(one.agreement_id for one in found.extensions)]
     parts = selectinload(Agreement.reports), selectinload(Agreement.payments)
     asked = select(Agreement).where(Agreement.id.in_(ids)).options(*parts)
-    rows = db.remembered(session, f"agreements {ids}", lambda: session.scalars(asked).all())
+    rows = db.memoize(session, f"agreements {ids}", lambda: session.scalars(asked).all())
     known = {one.id: one for one in rows}
     return agreement_domain.counting([known[one] for one in ids])
 
@@ -268,7 +268,7 @@ def in_force(session: Session, application_id: int) -> in_force_queries.InForce 
     found = initiative_of(session, application_id)
     if found is None:
         return None
-    return db.remembered(session, f"in force {found.id}", lambda: _in_force(session, found))
+    return db.memoize(session, f"in force {found.id}", lambda: _in_force(session, found))
 
 
 def _in_force(session: Session, found: Initiative) -> in_force_queries.InForce:
@@ -325,7 +325,7 @@ def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
 def moves_signed_until(found: Initiative) -> date:
     """Return the last day whose moves have become part of an agreement."""
     signed = (one.added_at for one in found.extensions if one.application.topic)
-    return max(map(clock.day_of, signed), default=date.min)
+    return max(map(clock.local_date, signed), default=date.min)
 
 
 def unused(session: Session) -> list[tuple[int, int]]:

@@ -16,13 +16,13 @@ from app.followup import domain, forms, queries, services
 from app.followup.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.followup.models import Initiative
 from app.kernel import clock, db, history, ui
-from app.kernel.actor import Actor, auditor, board, office
-from app.kernel.authz import PUBLIC, acting, requires
+from app.kernel.actor import Actor, is_auditor, is_board, is_office
+from app.kernel.authz import PUBLIC, require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.finding import without_numbers
-from app.kernel.hooks import PanelLink, in_order
-from app.kernel.money import kronor
-from app.kernel.web import BOTH, Answer, see_done
+from app.kernel.finding import mask_personal_numbers
+from app.kernel.hooks import PanelLink, sort_tasks
+from app.kernel.money import format_kronor
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect
 from app.registry.domain import CasePanel, DecisionCited
 from app.registry.services import decisions_published, places_of
 from app.rulings.queries import open_data as open_data_queries
@@ -44,10 +44,10 @@ STATE_MARKS = {
 
 @pages.get("")
 @requires(domain.SEE_INITIATIVES)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List what the association finances; those on an owner's side see their own."""
-    actor = acting()
-    everything = any(holds(actor, None) for holds in (office, board, auditor))
+    actor = require_actor()
+    everything = any(holds(actor, None) for holds in (is_office, is_board, is_auditor))
     found = queries.initiatives(db.session(), actor, everything=everything)
     return render_template(
         "followup/index.html",
@@ -60,11 +60,11 @@ def index() -> Answer:
 
 @pages.get("/<int:initiative_id>")
 @requires(domain.READ_INITIATIVE)
-def initiative(initiative_id: int) -> Answer:
+def initiative(initiative_id: int) -> ViewResponse:
     """Show one initiative: who, when, goals, money, agreements, reports, extensions."""
     session = db.session()
-    found = queries.initiative_for(session, acting(), initiative_id, domain.READ_INITIATIVE)
-    actor, access = acting(), queries.access(session, found)
+    found = queries.initiative_for(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
+    actor, access = require_actor(), queries.access(session, found)
     grants = queries.grants(session, found)
     places = places_of(session, actor, {one.application.decision_cited for one in grants})
     ids = queries.application_ids(found)
@@ -85,7 +85,7 @@ def initiative(initiative_id: int) -> Answer:
         steps=_steps(found),
         grants=grants,
         panels=_rendered(found, panels),
-        tasks=in_order([task for panel in panels for task in panel.tasks]),
+        tasks=sort_tasks([task for panel in panels for task in panel.tasks]),
         today=clock.today(),
         handles=actor.may(domain.HANDLE_INITIATIVE, access),
         extends=actor.may(domain.EXTEND_INITIATIVE, access)
@@ -97,13 +97,13 @@ def initiative(initiative_id: int) -> Answer:
         opens=opens,
         reasons=_reasons(found),
         states=InitiativeState,
-        events=[*history.events(session, found), *_moving_in(session, found)],
+        events=[*history.list_entries(session, found), *_moving_in(session, found)],
     )
 
 
 @public.get("/<int:initiative_id>", endpoint="show")
 @requires(PUBLIC)
-def public_initiative(initiative_id: int) -> Answer:
+def public_initiative(initiative_id: int) -> ViewResponse:
     """Show everybody what holds of an initiative; one with a confidentiality mark has no page."""
     session = db.session()
     found = queries.initiative(session, initiative_id)
@@ -118,7 +118,7 @@ def public_initiative(initiative_id: int) -> Answer:
     return render_template(
         "followup/public.html",
         initiative=found,
-        owner=without_numbers(found.owner),
+        owner=mask_personal_numbers(found.owner),
         word=_word(found),
         grants=grants[::-1],
         pages={
@@ -138,8 +138,8 @@ def public_addresses(session: Session) -> dict[int, PanelLink]:
             url_for("initiatives.show", initiative_id=one.id),
             note=domain.STATE_WORDS[one.state]
             if one.state is InitiativeState.CANCELLED
-            else f"{'Medel' if one.id in no_sum else kronor(one.granted_ore)} till och med "
-            f"{one.ends_on}, med {without_numbers(one.owner)} som huvudman",
+            else f"{'Medel' if one.id in no_sum else format_kronor(one.granted_ore)} till och med "
+            f"{one.ends_on}, med {mask_personal_numbers(one.owner)} som huvudman",
         )
         for application_id, one in every.items()
     }
@@ -151,7 +151,7 @@ def _word(found: Initiative) -> str:
 
 def _can_be_changed(session: Session, found: Initiative, actor: Actor) -> bool:
     now = queries.in_force(session, found.application_id)
-    writes = office(actor, None) or (now is not None and now.is_written_by(actor))
+    writes = is_office(actor, None) or (now is not None and now.is_written_by(actor))
     return writes and in_force.obstacle(session, found.application, now) is None
 
 
@@ -177,7 +177,7 @@ def _rendered(found: Initiative, panels: Iterable[InitiativePanel]) -> list[Mark
 
 def _moving_in(session: Session, found: Initiative) -> list[history.AuditEntry]:
     """Return who moved it in, which stands in the log of its case."""
-    logged = history.events(session, found.case) if found.moved_in else ()
+    logged = history.list_entries(session, found.case) if found.moved_in else ()
     return [one for one in logged if one.action == "initiative.moved_in"][:1]
 
 
@@ -189,7 +189,7 @@ def initiative_link(session: Session, application_id: int, actor: Actor) -> Pane
     return PanelLink(
         found.name,
         url_for("followup.initiative", initiative_id=found.id),
-        note=f"{found.owner}, {kronor(found.granted_ore)}",
+        note=f"{found.owner}, {format_kronor(found.granted_ore)}",
         state=_word(found),
         kind=STATE_MARKS[found.state],
     )
@@ -219,33 +219,39 @@ def _reasons(found: Initiative) -> list[str]:
     if found.state is not InitiativeState.AGREED:
         return []
     facts = services.facts(db.session(), found)
-    return domain.INITIATIVE_MACHINE.reasons(found.state, InitiativeEvent.START, facts)
+    return domain.INITIATIVE_MACHINE.blocking_reasons(found.state, InitiativeEvent.START, facts)
 
 
-@pages.route("/<int:initiative_id>/mal", methods=BOTH)
+@pages.route("/<int:initiative_id>/mal", methods=GET_POST)
 @requires(domain.HANDLE_INITIATIVE)
-def describe(initiative_id: int) -> Answer:
+def describe(initiative_id: int) -> ViewResponse:
     """Ask for what an office's list seldom says of an initiative: its direction and its goals."""
-    found = queries.initiative_for(db.session(), acting(), initiative_id, domain.HANDLE_INITIATIVE)
+    found = queries.initiative_for(
+        db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
+    )
     form = forms.DescriptionForm(data={"direction": found.direction, "goals": found.goals})
-    if form.submits(services.describe, initiative_id=found.id):
-        return see_done("Uppgifterna är sparade.", "followup.initiative", initiative_id=found.id)
+    if form.run_on_submit(services.describe, initiative_id=found.id):
+        return flash_and_redirect(
+            "Uppgifterna är sparade.", "followup.initiative", initiative_id=found.id
+        )
     still = services.can_be_described(db.session(), found)
-    return form.rendered("followup/describe.html", initiative=found, still=still)
+    return form.render("followup/describe.html", initiative=found, still=still)
 
 
 @pages.post("/<int:initiative_id>")
 @requires(domain.HANDLE_INITIATIVE)
-def step(initiative_id: int) -> Answer:
+def step(initiative_id: int) -> ViewResponse:
     """Start or end the initiative."""
-    found = queries.initiative_for(db.session(), acting(), initiative_id, domain.HANDLE_INITIATIVE)
+    found = queries.initiative_for(
+        db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
+    )
     steps = {
         "start": (services.start, "Insatsen har börjat."),
         "end": (services.end, "Insatsen är avslutad."),
     }
-    act, told = db.required(steps.get(request.form.get("do", "")))
+    act, told = db.or_404(steps.get(request.form.get("do", "")))
     if act is services.end and "fragat" not in request.form:
         return render_template("followup/end.html", initiative=found, today=clock.today())
     with db.transaction() as session:
-        act(session, actor=acting(), initiative_id=found.id)
-    return see_done(told, "followup.initiative", initiative_id=found.id)
+        act(session, actor=require_actor(), initiative_id=found.id)
+    return flash_and_redirect(told, "followup.initiative", initiative_id=found.id)

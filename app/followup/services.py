@@ -22,7 +22,7 @@ from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 
 if TYPE_CHECKING:
     from app.applications.models import Application
@@ -39,8 +39,8 @@ reports_begun: Hook[[Session, Initiative], bool] = Hook("followup.reports_begun"
 """Answers whether anybody has begun to report against the initiative's goals."""
 
 
-_note = history.Noting("initiative")
-_advance = history.Stepping(domain.INITIATIVE_MACHINE)
+_note = history.Recorder("initiative")
+_advance = history.Transitioner(domain.INITIATIVE_MACHINE)
 
 
 def begin_or_extend(session: Session, actor: Actor, signed: SignedAgreement) -> None:
@@ -125,7 +125,7 @@ def _extend(
     found.ends_on, found.goals = ends_on, _goals(session, application)
     found.granted_ore += granted
     did = f"förde in beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
-    now = f"{kronor(found.granted_ore)} till och med {ends_on}"
+    now = f"{format_kronor(found.granted_ore)} till och med {ends_on}"
     _note(session, actor, found, "extended", f"{did}: {now}")
     if application.topic is Topic.CANCEL:
         _step(session, actor, found.id, InitiativeEvent.CANCEL, "ställde in insatsen")
@@ -167,7 +167,7 @@ def move_in(
     session.add(made)
     session.flush()
     # In the case's log: a row that is taken back may leave its id to another.
-    sentence = f"flyttade in insatsen {grant.name}, {kronor(made.granted_ore)}"
+    sentence = f"flyttade in insatsen {grant.name}, {format_kronor(made.granted_ore)}"
     _note(session, actor, made.case, "moved_in", sentence)
     return made
 

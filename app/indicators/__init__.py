@@ -10,28 +10,28 @@ from app.kernel.authz import PUBLIC
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(entering.pages)
     app.register_blueprint(public.site)
     services.public_offers.subscribe(documents.result_offers)
     services.public_offers.subscribe(documents.initiative_offers)
-    menu.add_place(
+    menu.add_item(
         app,
         "Året",
         "Indikatorer",
         "indicators.index",
         order=54,
-        needed=domain.SEE_RESULTS,
+        permission=domain.SEE_RESULTS,
         lists=("indicators.year",),
         covers=("indicators.", "indicator_figures."),
     )
-    menu.add_place(
+    menu.add_item(
         app,
         menu.PUBLIC_PAGES,
         "Resultat",
         "public_results.index",
         order=94,
-        needed=PUBLIC,
+        permission=PUBLIC,
         covers=("public_results.",),
     )

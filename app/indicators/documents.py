@@ -18,8 +18,8 @@ from app.indicators.domain import COMMENTS, DETAILS, OVERVIEW, Offer
 from app.indicators.domain.entries import ASKS, LABELS, Source
 from app.indicators.domain.report import Report
 from app.kernel import finding
-from app.kernel.money import kronor
-from app.kernel.words import day_words
+from app.kernel.money import format_kronor
+from app.kernel.words import format_day
 from app.reports import queries as reports
 from app.reports.domain.results import COLUMNS
 from app.rulings.queries import open_data as open_data_queries
@@ -93,7 +93,7 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
     return [
         Offer(
             f"insats.{one.id}",
-            f"Insatsen {finding.without_numbers(one.name)}",
+            f"Insatsen {finding.mask_personal_numbers(one.name)}",
             "Huvudman och beviljat belopp, och deltagare och mål enligt godkända rapporter.",
             partial(_initiative, session, one, year),
         )
@@ -108,8 +108,10 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
     of_year = followup.granted_by_year(session, found).get(year, 0)
     said = f"Huvudman är {found.owner}."
     if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
-        whole = kronor(found.granted_ore)
-        said += f" Förbundet har beviljat {kronor(of_year)} för {year} och {whole} sammanlagt."
+        whole = format_kronor(found.granted_ore)
+        said += (
+            f" Förbundet har beviljat {format_kronor(of_year)} för {year} och {whole} sammanlagt."
+        )
     # The very figures of the initiative's own public page: two periods could be subtracted.
     least = association.charter(session).smallest_group
     results = reports.openly(session, reports.schedule(session, found), least=least)
@@ -118,12 +120,12 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
         if results
         else ["Det finns inga deltagare eller mål att visa ännu."]
     )
-    texts = map(finding.without_numbers, filter(None, [purpose, said]))
+    texts = map(finding.mask_personal_numbers, filter(None, [purpose, said]))
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 
 def _reported(initiative_id: int, found: reports.SoFar) -> Iterator[str | Table]:
-    period = f"{day_words(found.since)} till och med {day_words(found.until)}"
+    period = f"{format_day(found.since)} till och med {format_day(found.until)}"
     yield f"Huvudmannen har rapporterat från {period}. {found.results.summary()}".strip()
     if found.attended:
         yield f"Utbildningar och andra aktiviteter har haft {number(found.attended)} deltagare."
@@ -139,9 +141,9 @@ def _reported(initiative_id: int, found: reports.SoFar) -> Iterator[str | Table]
     goals = tuple(
         Row(
             str(at),
-            finding.without_numbers(one.text),
+            finding.mask_personal_numbers(one.text),
             (
-                Cell(finding.without_numbers(one.target)),
+                Cell(finding.mask_personal_numbers(one.target)),
                 Cell(VERDICT_WORDS[one.verdict], mark=VERDICT_MARKS[one.verdict]),
             ),
         )

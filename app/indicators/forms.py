@@ -9,8 +9,8 @@ from app.figures.domain import Gender
 from app.indicators.domain import entries, values
 from app.indicators.domain.entries import ASKS, LABELS, FigureEntry, Source
 from app.kernel import editing, forms
-from app.kernel.forms import Form, RunningText, StoredForm, Text, VersionForm
-from app.kernel.reading import UnreadableError
+from app.kernel.forms import Form, InlineConflictForm, RichTextField, TextField, VersionForm
+from app.kernel.reading import ParseError
 
 COLUMNS = {Gender.ALL: "Alla", Gender.WOMEN: "Kvinnor", Gender.MEN: "Män"}
 
@@ -24,14 +24,17 @@ class PasteForm(Form):
         [
             forms.no_control_characters,
             DataRequired("Klistra in tabellen."),
-            Length(max=forms.LONG_TEXT, message="Tabellen är för stor. Klistra in en del i taget."),
+            Length(
+                max=forms.MAX_TEXT_LENGTH,
+                message="Tabellen är för stor. Klistra in en del i taget.",
+            ),
         ],
     )
     read = HiddenField()
     seen = HiddenField()
 
 
-class TypedForm(StoredForm):
+class TypedForm(InlineConflictForm):
     """One group's figures, a row for each key; :func:`typed_form` gives it its fields."""
 
     fingerprint: str  # of the figures that it is filled with
@@ -40,13 +43,15 @@ class TypedForm(StoredForm):
     def entries(self, source: Source) -> dict[str, FigureEntry | None]:
         """Return what was typed; what cannot be read is told beside its row."""
         found = {}
-        fractions = values.are_fractions(one.data or "" for one in self if isinstance(one, Text))
+        fractions = values.are_fractions(
+            one.data or "" for one in self if isinstance(one, TextField)
+        )
         for key, names in self.cells.items():
             parts = {gender: self[name].data or "" for gender, name in names.items()}
             written = values.Written(key, parts, fractions=fractions)
             try:
                 found[key] = written.entry(source)
-            except UnreadableError as error:
+            except ParseError as error:
                 faults = [str(error)]
             else:  # nothing is dropped in silence
                 faults = written.dropped
@@ -64,24 +69,24 @@ def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, FigureE
         cells[key] = {one: f"{one}-{at}" for one in (COLUMNS if apart else [Gender.ALL])}
         for gender, name in cells[key].items():
             now = stored[key].words(source, gender) if key in stored else ""
-            fields[name] = Text(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=now)
+            fields[name] = TextField(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=now)
     now = entries.fingerprint(stored, keys)
     return TypedForm.with_fields(
-        {**fields, "cells": cells, "fingerprint": now}, version=editing.mark(now)
+        {**fields, "cells": cells, "fingerprint": now}, version=editing.content_version(now)
     )
 
 
 class CommentForm(VersionForm):
     """What the office says of a chapter."""
 
-    text = RunningText(
+    text = RichTextField(
         "Kommentar",
         limit=10_000,
         description="Står i indikatorrapporten. Den får inte röja en person eller en dold grupp.",
     )
 
 
-class PublicForm(StoredForm):
+class PublicForm(InlineConflictForm):
     """What the public page shows of a year."""
 
     keys = SelectMultipleField("Det här visas för alla")
@@ -92,7 +97,7 @@ class PublicForm(StoredForm):
         known, self.closed.data = self.closed.data or "", " ".join(map(str, surveys))
         sent = self.closed.raw_data and self.keys.data
         new = [title for key, title in surveys.items() if sent and str(key) not in known.split()]
-        self.refusal_sentences += [
+        self.general_errors += [
             f"{title} har stängts eller tagits tillbaka sedan du öppnade sidan. Sparar du igen "
             "publiceras den med resultaten."
             for title in new

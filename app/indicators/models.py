@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.indicators.domain.entries import Source
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 
 
 class IndicatorYear(Base):
@@ -24,7 +24,7 @@ class IndicatorFigure(Base):
 
     __tablename__ = "indicator_figure"
     __table_args__ = (
-        in_enum("source", Source),
+        enum_check("source", Source),
         UniqueConstraint("year", "source", "key"),
         CheckConstraint("part >= 0 AND part <= whole", name="part_of_whole"),  # rule SHARE
     )

@@ -39,7 +39,7 @@ def entries(session: Session, year: int, source: Source) -> dict[str, FigureEntr
     """Return what is typed or pasted, by key."""
     columns = (getattr(IndicatorFigure, one.name) for one in fields(FigureEntry))
     rows = select(*columns).filter_by(year=year, source=source)
-    return {one.key: one for one in db.read(session, FigureEntry, rows)}
+    return {one.key: one for one in db.fetch_all(session, FigureEntry, rows)}
 
 
 def comment_rows(session: Session, year: int) -> dict[str, IndicatorComment]:

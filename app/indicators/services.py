@@ -14,14 +14,14 @@ from app.kernel import counters, editing, finding, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
-from app.kernel.words import counted, listed
+from app.kernel.words import join_words, pluralize
 from app.surveys import queries as survey_queries
 from app.surveys import services as surveys
 from app.surveys.domain import SurveyEvent, SurveyState
 
 __all__ = ["choose_public", "comment", "enter", "offers", "public_offers", "report_chapters"]
 
-_note = history.Noting("indicators")
+_note = history.Recorder("indicators")
 
 public_offers: Hook[[Session, int], Sequence[Offer]] = Hook("indicators.public_offers")
 """Answers with what of a year may be put on the public page; the office chooses among it."""
@@ -34,7 +34,7 @@ def offers(session: Session, year: int) -> dict[str, Offer]:
 
 def _locked(session: Session, year: int) -> IndicatorYear:
     """Return the year's row; others who write about the year wait until the commit."""
-    counters.locked(session, f"indicators.{year}")
+    counters.lock(session, f"indicators.{year}")
     row = queries.year_row(session, year) or IndicatorYear(year=year, public=[])
     session.add(row)
     session.flush()
@@ -80,7 +80,7 @@ def enter(
         if key in before
     ]
     whose = "rikets" if source is Source.NATIONAL else "förbundets"
-    told = f"förde in {whose} resultat {year}, {counted(len(changed), 'en rad', 'rader')}"
+    told = f"förde in {whose} resultat {year}, {pluralize(len(changed), 'en rad', 'rader')}"
     _note(session, actor, row, "entered", told, replaced=replaced)
     return len(changed)
 
@@ -94,7 +94,7 @@ def comment(
         DomainError: ``indicators.personal_number``.
         EditConflict: when somebody else saved first.
     """
-    if finding.personal_numbers(text):
+    if finding.find_personal_numbers(text):
         raise DomainError("indicators.personal_number", field="text")
     whole, row = _locked(session, year), queries.comment_rows(session, year).get(key)
     if row is None:
@@ -128,7 +128,7 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
                 surveys.advance(session, actor=actor, survey=survey, event=event)
     if set(keys) != set(row.public):
         row.public = [key for key in offered if key in keys]
-        what = listed(offered[key].title for key in row.public) if keys else "ingenting"
+        what = join_words(offered[key].title for key in row.public) if keys else "ingenting"
         _note(session, actor, row, "published", f"valde vad som visas öppet om {year}: {what}")
 
 

@@ -21,8 +21,8 @@ class Role(StrEnum):
     AUDITOR = "auditor"
 
 
-OFFICE = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR})
-BOARD = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE})
+OFFICE_ROLES = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR})
+BOARD_ROLES = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE})
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,11 +70,11 @@ def permission(name: str, *grants: Predicate | tuple[Predicate, ...]) -> Permiss
     )
 
 
-def anyone(_actor: Actor | None, _obj: object | None) -> bool:
+def allow_anyone(_actor: Actor | None, _obj: object | None) -> bool:
     return True
 
 
-def signed_in(actor: Actor | None, _obj: object | None) -> bool:
+def is_signed_in(actor: Actor | None, _obj: object | None) -> bool:
     return actor is not None
 
 
@@ -88,8 +88,8 @@ def has_role(*roles: Role) -> Predicate:
     return predicate
 
 
-office = has_role(*OFFICE)
-board = has_role(*BOARD)
-auditor = has_role(Role.AUDITOR)
-preparatory = has_role(Role.MEMBER)
-applicant = has_role(Role.APPLICANT)
+is_office = has_role(*OFFICE_ROLES)
+is_board = has_role(*BOARD_ROLES)
+is_auditor = has_role(Role.AUDITOR)
+is_preparatory_member = has_role(Role.MEMBER)
+is_applicant = has_role(Role.APPLICANT)

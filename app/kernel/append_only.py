@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 
 from sqlalchemy import DDL, Connection, Executable, MetaData, Table, create_mock_engine, event, text
 
-from app.kernel.db import Base, table_of
+from app.kernel.db import Base, get_table
 
 DRIVERS = {"sqlite": "sqlite", "postgresql": "postgresql+psycopg"}
 _CALL_REFUSE_FUNCTION = "EXECUTE FUNCTION klubba_refuse()"
@@ -20,10 +20,10 @@ BEGIN RAISE EXCEPTION 'append-only: %', TG_TABLE_NAME USING ERRCODE = 'restrict_
 """
 
 
-GUARDS: dict[str, set[str]] = {"sqlite": set(), "postgresql": set()}
+TRIGGER_NAMES: dict[str, set[str]] = {"sqlite": set(), "postgresql": set()}
 """The names of the triggers that the models declare, by dialect."""
 
-SEALED: dict[str, tuple[Table, tuple[str, ...]]] = {}
+SEALED_TABLES: dict[str, tuple[Table, tuple[str, ...]]] = {}
 """The tables that ``audit_chain`` seals, by name, each with its immutable columns."""
 
 
@@ -33,10 +33,10 @@ def append_only(model: type[Base], *, mutable: Iterable[str] = (), sealed: bool 
     The immutable columns are also sealed, so that a change that bypasses the triggers is detected
     (ADR 30). That requires an increasing ``id``. ``sealed`` is False for the seals themselves.
     """
-    table, mutable_columns = table_of(model), set(mutable)
+    table, mutable_columns = get_table(model), set(mutable)
     frozen = [column.name for column in table.columns if column.name not in mutable_columns]
     if sealed:
-        SEALED[table.name] = (table, tuple(frozen))
+        SEALED_TABLES[table.name] = (table, tuple(frozen))
     message = f"append-only: {table.name}"
     for dialect in DRIVERS:
         _add_rejecting_trigger(table, dialect, "no_delete", "DELETE", message=message)
@@ -50,12 +50,12 @@ def append_only(model: type[Base], *, mutable: Iterable[str] = (), sealed: bool 
     )
 
 
-def stay_once_set(model: type[Base], key: str, *others: str, unless: str = "") -> None:
+def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "") -> None:
     """Once ``key`` is set, forbid deleting the row or changing ``key`` or ``others`` (rule NUM).
 
     ``unless`` names a boolean column that exempts a row. It cannot be set on a frozen row.
     """
-    table, columns, is_set = table_of(model), [key, *others], f"OLD.{key} IS NOT NULL"
+    table, columns, is_set = get_table(model), [key, *others], f"OLD.{key} IS NOT NULL"
     if unless:
         is_set, columns = f"{is_set} AND NOT OLD.{unless}", [*columns, unless]
     update, message = f"UPDATE OF {', '.join(columns)}", f"stays once set: {table.name}"
@@ -67,10 +67,12 @@ def stay_once_set(model: type[Base], key: str, *others: str, unless: str = "") -
         _add_rejecting_trigger(table, dialect, f"{key}_stays", "DELETE", is_set, message=message)
 
 
-def refuse_unless(model: type[Base], name: str, condition: str, *, act: str = "INSERT") -> None:
+def reject_unless(
+    model: type[Base], name: str, condition: str, *, operation: str = "INSERT"
+) -> None:
     """Reject an INSERT, or another trigger event, unless a SQL condition on NEW and OLD holds."""
-    table = table_of(model)
-    _add_rejecting_trigger(table, "sqlite", name, act, f"NOT ({condition})")
+    table = get_table(model)
+    _add_rejecting_trigger(table, "sqlite", name, operation, f"NOT ({condition})")
     # PostgreSQL allows no subquery in a trigger's WHEN clause, so the check needs a function.
     function = f"klubba_{table.name}_{name}()"
     body = f"""
@@ -78,11 +80,11 @@ CREATE OR REPLACE FUNCTION {function} RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN IF NOT ({condition}) THEN RAISE EXCEPTION 'refused: %', TG_NAME
 USING ERRCODE = 'restrict_violation'; END IF; RETURN NEW; END $$
 """
-    trigger = f"{_trigger_header(table, name, act)} FOR EACH ROW EXECUTE FUNCTION {function}"
+    trigger = f"{_trigger_header(table, name, operation)} FOR EACH ROW EXECUTE FUNCTION {function}"
     _register_ddl(table, "postgresql", body, trigger)
 
 
-def refuse_when(
+def reject_when(
     model: type[Base], name: str, operation: str, conditions: Mapping[str, str]
 ) -> None:
     """Reject an ``operation`` ("INSERT", "UPDATE OF last_day") on rows that match a condition.
@@ -90,7 +92,7 @@ def refuse_when(
     ``conditions`` gives the same SQL condition on NEW and OLD for each dialect.
     """
     for dialect, condition in conditions.items():
-        _add_rejecting_trigger(table_of(model), dialect, name, operation, condition)
+        _add_rejecting_trigger(get_table(model), dialect, name, operation, condition)
 
 
 def _add_rejecting_trigger(
@@ -116,13 +118,13 @@ def _trigger_header(table: Table, name: str, operation: str) -> str:
 def _register_ddl(table: Table, dialect: str, *statements: str) -> None:
     """Run the statements after the table is created in that dialect; record the trigger names."""
     for statement in statements:
-        GUARDS[dialect].update(re.findall(r"CREATE TRIGGER (\w+)", statement))
+        TRIGGER_NAMES[dialect].update(re.findall(r"CREATE TRIGGER (\w+)", statement))
         ddl = DDL(statement.replace("%", "%%"))  # type: ignore[no-untyped-call]
         event.listen(table, "after_create", ddl.execute_if(dialect=dialect))
 
 
 _DDL_NAME = re.compile(r"\s*(CREATE|DROP)(?: OR REPLACE)? (TRIGGER|FUNCTION) (\w+)")
-PRESENT = {  # selects each trigger's name and table
+LIST_TRIGGERS_SQL = {  # selects each trigger's name and table
     "sqlite": "SELECT name, tbl_name FROM sqlite_master WHERE type = 'trigger'",
     "postgresql": (
         "SELECT t.tgname, t.tgrelid::regclass::text FROM pg_trigger AS t "
@@ -131,11 +133,11 @@ PRESENT = {  # selects each trigger's name and table
     ),
 }
 
-Listed = Mapping[str, Iterable[str]]
+MigrationTriggers = Mapping[str, Iterable[str]]
 """The type of a migration's ``TRIGGERS``: SQL statements by dialect."""
 
 
-def of_models(metadata: MetaData, dialect: str) -> dict[str, str]:
+def ddl_from_models(metadata: MetaData, dialect: str) -> dict[str, str]:
     """Return the trigger and function DDL that the models declare, by name, in creation order."""
     ddl_by_name: dict[str, str] = {}
 
@@ -149,7 +151,7 @@ def of_models(metadata: MetaData, dialect: str) -> dict[str, str]:
     return ddl_by_name
 
 
-def of_migrations(migrations: Iterable[Listed], dialect: str) -> dict[str, str]:
+def ddl_from_migrations(migrations: Iterable[MigrationTriggers], dialect: str) -> dict[str, str]:
     """Return the trigger and function DDL in effect after these migrations, given oldest first."""
     ddl_by_name: dict[str, str] = {}
     for triggers in migrations:
@@ -161,14 +163,14 @@ def of_migrations(migrations: Iterable[Listed], dialect: str) -> dict[str, str]:
     return ddl_by_name
 
 
-def names(migrations: Iterable[Listed], dialect: str) -> set[str]:
+def list_names(migrations: Iterable[MigrationTriggers], dialect: str) -> set[str]:
     """Return the name of every trigger and function that any migration creates or drops."""
     return {
         _parse_name(statement) for triggers in migrations for statement in triggers.get(dialect, ())
     }
 
 
-def changes(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
+def diff_ddl(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
     """Return the ``TRIGGERS`` statements that turn ``before`` into ``after``."""
     drops = [
         f"DROP {'FUNCTION' if 'FUNCTION' in before[name].split('(')[0] else 'TRIGGER'} {name}"
@@ -178,17 +180,19 @@ def changes(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
     return drops + [sql for name, sql in after.items() if before.get(name) != sql]
 
 
-def take_away(connection: Connection, trigger_names: Iterable[str]) -> None:
+def drop_triggers(connection: Connection, trigger_names: Iterable[str]) -> None:
     """Drop the named triggers, which would block rebuilding tables and moving rows."""
     to_drop = set(trigger_names)
     needs_table = connection.dialect.name == "postgresql"
-    for name, table in connection.execute(text(PRESENT[connection.dialect.name])).all():
+    for name, table in connection.execute(text(LIST_TRIGGERS_SQL[connection.dialect.name])).all():
         if name in to_drop:
             where = f" ON {table}" if needs_table else ""
             connection.execute(text(f"DROP TRIGGER {name}{where}"))
 
 
-def put_back(connection: Connection, wanted: Mapping[str, str], known_names: Iterable[str]) -> None:
+def create_triggers(
+    connection: Connection, wanted: Mapping[str, str], known_names: Iterable[str]
+) -> None:
     """Create the ``wanted`` triggers, which must not exist, and drop functions no longer used."""
     for statement in wanted.values():
         connection.execute(text(statement))

@@ -24,11 +24,11 @@ from sqlalchemy.orm import Mapped, Session, defer, mapped_column
 from sqlalchemy.sql.elements import ColumnElement
 
 from app.kernel import clock, db
-from app.kernel.append_only import SEALED, append_only
+from app.kernel.append_only import SEALED_TABLES, append_only
 from app.kernel.db import Base
-from app.kernel.hiding import LetterText
+from app.kernel.hiding import EmailBody
 from app.kernel.hooks import Hook
-from app.kernel.words import counted, moment_words
+from app.kernel.words import format_datetime, pluralize
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,19 +40,19 @@ class Finding:
 
 
 @dataclass(frozen=True, slots=True)
-class Verified:
+class Verification:
     """What one verification covered, such as "12 underskrifter", and what it found wrong."""
 
     what: str
     findings: tuple[Finding, ...] = ()
 
 
-verifications: Hook[[Session], Iterable[Verified]] = Hook("audit.verifications")
+verifications: Hook[[Session], Iterable[Verification]] = Hook("audit.verifications")
 """Called by ``flask audit verify``; subscribers must not write."""
 
 
-EVERY = timedelta(minutes=5)
-MOST = 20_000  # 40 bytes each
+SEAL_INTERVAL = timedelta(minutes=5)
+MAX_ROWS_PER_SEAL = 20_000  # 40 bytes each
 _ROW = struct.Struct(">q32s")
 
 
@@ -77,7 +77,7 @@ append_only(AuditSeal, sealed=False)
 
 
 @dataclass(frozen=True, slots=True)
-class Head:
+class ChainHead:
     """The newest seal. Worth recording somewhere that the database's owner cannot reach."""
 
     number: int
@@ -85,26 +85,26 @@ class Head:
     sealed_at: datetime
 
 
-def head(session: Session) -> Head | None:
+def get_head(session: Session) -> ChainHead | None:
     """Return the newest seal, or None before the first."""
     newest = select(AuditSeal.id.label("number"), AuditSeal.sha256, AuditSeal.sealed_at)
-    return db.read_one(session, Head, newest.order_by(AuditSeal.id.desc()))
+    return db.fetch_first(session, ChainHead, newest.order_by(AuditSeal.id.desc()))
 
 
-def seals(session: Session) -> list[AuditSeal]:
+def list_seals(session: Session) -> list[AuditSeal]:
     """Return the whole chain, oldest first. The row hashes are loaded lazily."""
     statement = select(AuditSeal).order_by(AuditSeal.id).options(defer(AuditSeal.row_hashes))
     return list(session.scalars(statement))
 
 
-def seal_now_and_then(session: Session) -> None:
+def seal_if_due(session: Session) -> None:
     """Seal new rows if ``SEAL_INTERVAL`` has passed since the last seal. Run by the worker."""
-    newest = head(session)
-    if newest is None or clock.now() - newest.sealed_at >= EVERY:
-        seal(session)
+    newest = get_head(session)
+    if newest is None or clock.now() - newest.sealed_at >= SEAL_INTERVAL:
+        seal_new_rows(session)
 
 
-def seal(session: Session) -> int:
+def seal_new_rows(session: Session) -> int:
     """Seal all unsealed rows and return their number, or 0 if another transaction is writing.
 
     No row with a lower id may be committed afterwards. SQLite has one writer at a time, and on
@@ -112,7 +112,7 @@ def seal(session: Session) -> int:
     """
     total = 0
     if _try_lock_tables(session):
-        for name in sorted(SEALED):
+        for name in sorted(SEALED_TABLES):
             while count := _seal_table(session, name):
                 total += count
     return total
@@ -122,7 +122,7 @@ def _try_lock_tables(session: Session) -> bool:
     """Lock out writers until the commit (PostgreSQL). Return False rather than wait for one."""
     if session.get_bind().dialect.name != "postgresql":
         return True
-    names = ", ".join(sorted(SEALED))
+    names = ", ".join(sorted(SEALED_TABLES))
     try:
         with session.begin_nested():
             session.execute(text("LOCK TABLE audit_seal IN EXCLUSIVE MODE NOWAIT"))
@@ -133,11 +133,15 @@ def _try_lock_tables(session: Session) -> bool:
 
 
 def _seal_table(session: Session, name: str) -> int:
-    table, columns = SEALED[name]
-    rows = list(hashed_rows(session, table, columns, after=last_sealed(session, name), limit=MOST))
+    table, columns = SEALED_TABLES[name]
+    rows = list(
+        hash_rows(
+            session, table, columns, after=last_sealed_id(session, name), limit=MAX_ROWS_PER_SEAL
+        )
+    )
     if not rows:
         return 0
-    previous = head(session)
+    previous = get_head(session)
     new_seal = AuditSeal(
         covers=name,
         columns=list(columns),
@@ -148,33 +152,33 @@ def _seal_table(session: Session, name: str) -> int:
         sealed_at=clock.now(),
         previous_sha256=previous.sha256 if previous else "",
     )
-    new_seal.sha256 = seal_hash(new_seal)
+    new_seal.sha256 = hash_seal(new_seal)
     session.add(new_seal)
     session.flush()
     return len(rows)
 
 
-def last_sealed(session: Session, name: str) -> int:
+def last_sealed_id(session: Session, name: str) -> int:
     """Return the id of a table's last sealed row, or 0."""
     newest = select(func.max(AuditSeal.last_id)).where(AuditSeal.covers == name)
     return session.scalar(newest) or 0
 
 
-def unsealed(session: Session) -> int:
+def count_unsealed(session: Session) -> int:
     total = 0
-    for name, (table, _) in sorted(SEALED.items()):
+    for name, (table, _) in sorted(SEALED_TABLES.items()):
         statement = select(func.count()).select_from(table)
-        total += session.scalar(statement.where(table.c.id > last_sealed(session, name))) or 0
+        total += session.scalar(statement.where(table.c.id > last_sealed_id(session, name))) or 0
     return total
 
 
-def row_hashes(seal: AuditSeal) -> dict[int, bytes]:
+def unpack_row_hashes(seal: AuditSeal) -> dict[int, bytes]:
     """Return a seal's {row id: SHA-256}, ignoring a truncated last entry."""
     length = len(seal.row_hashes) // _ROW.size * _ROW.size
     return dict(_ROW.iter_unpack(seal.row_hashes[:length]))
 
 
-def seal_hash(seal: AuditSeal) -> str:
+def hash_seal(seal: AuditSeal) -> str:
     """Compute the SHA-256, in hex, that the seal should have."""
     values = [
         seal.previous_sha256,
@@ -183,13 +187,13 @@ def seal_hash(seal: AuditSeal) -> str:
         seal.first_id,
         seal.last_id,
         seal.count,
-        plain(seal.sealed_at),
+        normalize_value(seal.sealed_at),
         hashlib.sha256(seal.row_hashes).hexdigest(),
     ]
-    return digest(values).hex()
+    return hash_values(values).hex()
 
 
-def hashed_rows(
+def hash_rows(
     session: Session,
     table: Table,
     columns: Sequence[str],
@@ -199,15 +203,15 @@ def hashed_rows(
 ) -> Iterator[tuple[int, bytes]]:
     """Yield (id, SHA-256) for the rows after an id, in order. The same on both databases."""
     dialect = session.get_bind().dialect.name
-    raw_columns = [as_stored(table.c[name], dialect) for name in columns]
+    raw_columns = [raw_column(table.c[name], dialect) for name in columns]
     statement = (
         select(table.c.id, *raw_columns).where(table.c.id > after).order_by(table.c.id).limit(limit)
     )
     for row_id, *values in session.connection().execute(statement):
-        yield row_id, digest([plain(value) for value in values])
+        yield row_id, hash_values([normalize_value(value) for value in values])
 
 
-def as_stored(column: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
+def raw_column(column: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
     """Select a column without type conversion, so that an invalid value cannot stop a check."""
     if isinstance(column.type, JSON):
         return in_sql(column, Text)
@@ -215,13 +219,13 @@ def as_stored(column: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
     if (
         dialect == "sqlite"
         or getattr(column_type, "enums", None)
-        or isinstance(column_type, LetterText)
+        or isinstance(column_type, EmailBody)
     ):
         return type_coerce(column, Text)
     return column
 
 
-def plain(value: Any) -> Any:
+def normalize_value(value: Any) -> Any:
     """Convert a value to the form SQLite stores, so that both databases give the same hash."""
     if isinstance(value, bool):
         return int(value)
@@ -232,7 +236,7 @@ def plain(value: Any) -> Any:
     return value.isoformat() if isinstance(value, date) else value
 
 
-def digest(values: list[Any]) -> bytes:
+def hash_values(values: list[Any]) -> bytes:
     """Return the SHA-256 of a list of normalized values."""
     serialized = json.dumps(values, ensure_ascii=False, separators=(",", ":"), default=repr)
     return hashlib.sha256(serialized.encode("utf-8", "surrogatepass")).digest()
@@ -240,8 +244,8 @@ def digest(values: list[Any]) -> bytes:
 
 log = logging.getLogger(__name__)
 
-NIGHT = 2  # Swedish time; the check runs at or after this hour
-SHOWN = 20  # the rest are only counted
+NIGHTLY_CHECK_HOUR = 2  # Swedish time; the check runs at or after this hour
+MAX_FINDINGS_PER_TABLE = 20  # the rest are only counted
 
 
 class AuditCheck(Base):
@@ -267,7 +271,7 @@ class AuditReport:
 
     looked: tuple[str, ...]
     findings: tuple[Finding, ...]
-    head: Head | None
+    head: ChainHead | None
     milliseconds: int
 
 
@@ -278,12 +282,12 @@ def verify(session: Session) -> AuditReport:
     return AuditReport(
         looked=tuple(check.what for check in verified),
         findings=tuple(finding for check in verified for finding in check.findings),
-        head=head(session),
+        head=get_head(session),
         milliseconds=round((monotonic() - started) * 1000),
     )
 
 
-def _run_package_verifications(session: Session) -> Iterator[Verified]:
+def _run_package_verifications(session: Session) -> Iterator[Verification]:
     """Run every subscriber. One that fails to read its data counts as a finding."""
     for subscriber in verifications:
         try:
@@ -293,18 +297,20 @@ def _run_package_verifications(session: Session) -> Iterator[Verified]:
             place = subscriber.__module__.removeprefix("app.")
             log.warning("%s gick inte att kontrollera.", place, exc_info=error)
             sentence = f"Uppgifterna går inte att läsa: {type(error).__name__}."
-            verified = [Verified("en kontroll som inte gick att göra", (Finding(place, sentence),))]
+            verified = [
+                Verification("en kontroll som inte gick att göra", (Finding(place, sentence),))
+            ]
         yield from verified
 
 
-def verify_chain(session: Session) -> list[Verified]:
+def verify_chain(session: Session) -> list[Verification]:
     """Recompute every seal and every sealed row."""
-    chain = seals(session)
-    links = Verified(f"{len(chain)} förseglingar", tuple(_find_broken_links(chain)))
+    chain = list_seals(session)
+    links = Verification(f"{len(chain)} förseglingar", tuple(_find_broken_links(chain)))
     seals_by_table: dict[str, list[AuditSeal]] = {}
     for seal in sorted(chain, key=lambda seal: seal.covers):
         seals_by_table.setdefault(seal.covers, []).append(seal)
-    tables = counted(len(seals_by_table), "1 tabell", "tabeller")
+    tables = pluralize(len(seals_by_table), "1 tabell", "tabeller")
     count = sum(seal.count for seal in chain)
     findings = [
         finding
@@ -313,8 +319,8 @@ def verify_chain(session: Session) -> list[Verified]:
     ]
     return [
         links,
-        Verified(f"{count} förseglade rader i {tables}", tuple(findings)),
-        Verified(f"{unsealed(session)} rader som ännu inte är förseglade"),
+        Verification(f"{count} förseglade rader i {tables}", tuple(findings)),
+        Verification(f"{count_unsealed(session)} rader som ännu inte är förseglade"),
     ]
 
 
@@ -322,7 +328,7 @@ def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
     previous_sha256 = ""
     for seal in chain:
         place = f"audit_seal {seal.id}"
-        if seal.sha256 != seal_hash(seal):
+        if seal.sha256 != hash_seal(seal):
             yield Finding(place, "Förseglingen är ändrad: den stämmer inte med sin kontrollsumma.")
         if seal.previous_sha256 != previous_sha256:
             yield Finding(
@@ -332,13 +338,13 @@ def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
 
 
 def _verify_table(session: Session, name: str, chain: list[AuditSeal]) -> list[Finding]:
-    if name not in SEALED:
+    if name not in SEALED_TABLES:
         return [Finding(name, "Tabellen är förseglad men finns inte längre.")]
-    findings = list(_find_changed_rows(session, SEALED[name][0], chain))
-    omitted = len(findings) - SHOWN
+    findings = list(_find_changed_rows(session, SEALED_TABLES[name][0], chain))
+    omitted = len(findings) - MAX_FINDINGS_PER_TABLE
     if omitted > 0:
         summary = Finding(name, f"Ytterligare {omitted} rader i tabellen är ändrade.")
-        findings = [*findings[:SHOWN], summary]
+        findings = [*findings[:MAX_FINDINGS_PER_TABLE], summary]
     return findings
 
 
@@ -351,9 +357,9 @@ def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -
         sealed_rows = {
             row: (row_hash, seal)
             for seal in group_seals
-            for row, row_hash in row_hashes(seal).items()
+            for row, row_hash in unpack_row_hashes(seal).items()
         }
-        current_hashes = hashed_rows(session, table, columns, after=last_id)
+        current_hashes = hash_rows(session, table, columns, after=last_id)
         last_id = max(last_id, *(seal.last_id for seal in group_seals))
         for row_id, row_hash in current_hashes:
             if row_id > last_id:
@@ -378,10 +384,10 @@ def _row_finding(table: Table, row_id: int, problem: str) -> Finding:
 
 
 def _format_sealed_at(seal: AuditSeal) -> str:
-    return moment_words(seal.sealed_at)
+    return format_datetime(seal.sealed_at)
 
 
-def keep(session: Session, report: AuditReport) -> AuditCheck:
+def save_report(session: Session, report: AuditReport) -> AuditCheck:
     """Save a verification's result, for the status page and the office's task list."""
     check = AuditCheck(
         checked_at=clock.now(),
@@ -396,25 +402,27 @@ def keep(session: Session, report: AuditReport) -> AuditCheck:
     return check
 
 
-def last_check(session: Session) -> AuditCheck | None:
+def get_last_check(session: Session) -> AuditCheck | None:
     """Return the most recently saved verification, or None."""
     return session.scalar(select(AuditCheck).order_by(AuditCheck.id.desc()).limit(1))
 
 
-def check_at_night() -> None:
+def run_nightly_check() -> None:
     """Verify everything once a night and save the result. Run by the worker."""
     with db.new_session(read_only=True) as read_session:
-        if not _is_check_due(last_check(read_session)):
+        if not _is_check_due(get_last_check(read_session)):
             return
         report = verify(read_session)
     for finding in report.findings:
         log.error("Kontrollen av loggen: %s: %s", finding.place, finding.sentence)
-    with db.own_transaction() as session:
-        keep(session, report)
+    with db.new_transaction() as session:
+        save_report(session, report)
 
 
 def _is_check_due(previous_check: AuditCheck | None) -> bool:
     if previous_check is None:
         return True
-    now = clock.local()
-    return clock.day_of(previous_check.checked_at) < now.date() and now.hour >= NIGHT
+    now = clock.local_now()
+    return (
+        clock.local_date(previous_check.checked_at) < now.date() and now.hour >= NIGHTLY_CHECK_HOUR
+    )

@@ -12,12 +12,12 @@ from flask_wtf.csrf import CSRFError, CSRFProtect, generate_csrf
 from werkzeug.exceptions import Unauthorized
 
 from app.environment import origin
-from app.kernel.actor import Actor, Permission, anyone, permission, signed_in
+from app.kernel.actor import Actor, Permission, allow_anyone, is_signed_in, permission
 from app.kernel.db import SAFE_METHODS
 from app.kernel.settings import settings
 
 
-class Sender(Enum):
+class RequestOrigin(Enum):
     """Which site the page that sent the request belongs to."""
 
     OURS = auto()
@@ -26,7 +26,7 @@ class Sender(Enum):
     UNKNOWN = auto()  # no header says; browsers send one, other clients need not
 
 
-def sender() -> Sender:
+def request_origin() -> RequestOrigin:
     """Classify the request by ``Sec-Fetch-Site``, falling back on ``Origin`` or ``Referer``.
 
     The browser derives ``Sec-Fetch-Site`` from the URL that the visitor sees, so it is right even
@@ -34,22 +34,22 @@ def sender() -> Sender:
     """
     site = request.headers.get("Sec-Fetch-Site", "none")  # "none": the page was reloaded
     if site != "none":
-        return Sender.OURS if site == "same-origin" else Sender.OTHERS
+        return RequestOrigin.OURS if site == "same-origin" else RequestOrigin.OTHERS
     source_url = request.headers.get("Origin") or request.headers.get("Referer")
     if not source_url:
-        return Sender.UNKNOWN
+        return RequestOrigin.UNKNOWN
     source = _parse_origin(source_url)
     own_origins = [_parse_origin(settings().base_url), _parse_origin(request.host_url)]
     if source is None:
-        return Sender.OTHERS
+        return RequestOrigin.OTHERS
     is_insecure = source.scheme == "http" and current_app.config["SESSION_COOKIE_SECURE"]
     if is_insecure and source.hostname in {own.hostname for own in own_origins if own}:
-        return Sender.INSECURE
+        return RequestOrigin.INSECURE
     # Ignore the scheme: a proxy may hide that the visitor used https.
     return (
-        Sender.OURS
+        RequestOrigin.OURS
         if source.netloc in {own.netloc for own in own_origins if own}
-        else Sender.OTHERS
+        else RequestOrigin.OTHERS
     )
 
 
@@ -59,15 +59,15 @@ def _parse_origin(url: str) -> SplitResult | None:
     return urlsplit(normalized) if normalized else None
 
 
-V = TypeVar("V", bound=Callable[..., Any])
+ViewT = TypeVar("ViewT", bound=Callable[..., Any])
 
-PUBLIC = permission("public", anyone)
-SIGNED_IN = permission("signed_in", signed_in)
+PUBLIC = permission("public", allow_anyone)
+SIGNED_IN = permission("signed_in", is_signed_in)
 
 csrf = CSRFProtect()
 
 
-class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login is not typed
+class SessionUser(UserMixin):  # type: ignore[misc]  # Flask-Login is not typed
     """Flask-Login's user object. Its id is a session token, not a person's id."""
 
     def __init__(self, token: str, actor: Actor) -> None:
@@ -80,10 +80,10 @@ class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login is not typed
 
 def current_actor() -> Actor | None:
     user = current_user._get_current_object()  # noqa: SLF001 -- resolve the proxy only once
-    return user.actor if isinstance(user, SignedIn) else None
+    return user.actor if isinstance(user, SessionUser) else None
 
 
-def acting() -> Actor:
+def require_actor() -> Actor:
     """Return the signed-in actor, or abort with 401. For views that require a login."""
     actor = current_actor()
     if actor is None:
@@ -103,29 +103,29 @@ def _signed_csrf_token(_secret: str | bytes | None, _raw: str) -> str:
     return cast("str", generate_csrf())
 
 
-def requires(required: Permission) -> Callable[[V], V]:
+def requires(required: Permission) -> Callable[[ViewT], ViewT]:
     """Declare the permission that a view needs. A view without one answers 403."""
 
-    def decorator(view: V) -> V:
+    def decorator(view: ViewT) -> ViewT:
         view.permission = required  # type: ignore[attr-defined]
         return view
 
     return decorator
 
 
-def from_outside(view: V) -> V:
+def csrf_exempt(view: ViewT) -> ViewT:
     """Exempt a view from the CSRF check; it must authenticate the request in another way."""
     view.from_outside = True  # type: ignore[attr-defined]
     return view
 
 
-def nameless(view: V) -> V:
+def anonymous_view(view: ViewT) -> ViewT:
     """Make a view anonymous: the login is neither read nor recorded as used.
 
     Its forms act on nobody's behalf, so they need no CSRF token and therefore no cookie.
     """
     view.nameless = True  # type: ignore[attr-defined]
-    return from_outside(view)
+    return csrf_exempt(view)
 
 
 def authorize(required: Permission, obj: object) -> None:
@@ -135,7 +135,7 @@ def authorize(required: Permission, obj: object) -> None:
         abort(403)
 
 
-def way(endpoint: str, obj: object | None = None, **values: Any) -> str:
+def url_if_allowed(endpoint: str, obj: object | None = None, **values: Any) -> str:
     """Return the endpoint's URL, or "" if it does not exist or the actor may not open it.
 
     Lets a package link to another by endpoint name only. The permission is checked against ``obj``.
@@ -169,7 +169,7 @@ def _check_access() -> Response | tuple[str, int] | None:
         return _deny(actor)
     if request.method not in SAFE_METHODS and not getattr(view, "from_outside", False):
         csrf.protect()
-        if request.is_secure and sender() in {Sender.OTHERS, Sender.INSECURE}:
+        if request.is_secure and request_origin() in {RequestOrigin.OTHERS, RequestOrigin.INSECURE}:
             raise CSRFError("The form was sent from another site.")
     return None
 

@@ -23,22 +23,22 @@ from sqlalchemy import Connection, Engine, Table, inspect, select
 
 from app.config import COMMAND, data_home
 from app.kernel import backup_database, backup_moving, clock, schema, storage
-from app.kernel.backup_database import BackupRefused
-from app.kernel.db import Base, make_engine, sqlite_file
-from app.kernel.health import Condition, HealthState
+from app.kernel.backup_database import BackupError
+from app.kernel.db import Base, make_engine, sqlite_path
+from app.kernel.health import CheckResult, HealthState
 from app.kernel.settings import settings
-from app.kernel.words import moment_words
+from app.kernel.words import format_datetime
 
-FILES = "files"
+FILES_DIR = "files"
 _SHA256_LENGTH = 64  # in hex
 
 
-def stored(folder: Path) -> list[Path]:
+def list_stored_files(folder: Path) -> list[Path]:
     """List the files in a storage directory, except those still being written."""
     return sorted(path for path in folder.glob("??/*") if len(path.name) == _SHA256_LENGTH)
 
 
-def named(connection: Connection) -> dict[str, str]:
+def find_referenced_files(connection: Connection) -> dict[str, str]:
     """Return {SHA-256: filename} for every file that a row refers to.
 
     Reads the columns marked with ``FILE_REFERENCE`` that exist in this database, which may have an
@@ -48,7 +48,9 @@ def named(connection: Connection) -> dict[str, str]:
     tables = set(inspector.get_table_names())
     filenames: dict[str, str] = {}
     for table in Base.metadata.tables.values():
-        marked = [column.name for column in table.columns if column.info.get(storage.NAMES_FILES)]
+        marked = [
+            column.name for column in table.columns if column.info.get(storage.FILE_REFERENCE)
+        ]
         if not marked or table.name not in tables:
             continue
         present = {column["name"] for column in inspector.get_columns(table.name)}
@@ -76,48 +78,48 @@ def _read_file_references(
             yield sha256, ""
 
 
-def copy(source: Path, target: Path, names: list[str]) -> Iterator[tuple[str, bool]]:
+def copy_stored_files(source: Path, target: Path, names: list[str]) -> Iterator[tuple[str, bool]]:
     """Copy files between storage directories, yielding each name and whether the copy is intact.
 
     Intact files already in the target are skipped, so an interrupted copy can resume.
     """
     for name in names:
-        destination = storage.place(target, name)
-        if not (destination.exists() and storage.is_whole(destination)):
+        destination = storage.path_for(target, name)
+        if not (destination.exists() and storage.is_intact(destination)):
             storage.make_directory(destination.parent)
-            with storage.place(source, name).open("rb") as file:
+            with storage.path_for(source, name).open("rb") as file:
                 storage.write_file(destination, file)
-        yield name, storage.is_whole(destination)
-    for folder in {storage.place(target, name).parent for name in names}:
-        storage.flush_names(folder)
+        yield name, storage.is_intact(destination)
+    for folder in {storage.path_for(target, name).parent for name in names}:
+        storage.fsync_directory(folder)
 
 
-def copy_beside(source: Path, target: Path, pattern: str) -> None:
+def copy_matching_files(source: Path, target: Path, pattern: str) -> None:
     """Copy the files that match a pattern, without overwriting any."""
     for path in sorted(source.rglob(pattern)):
         destination = target / path.relative_to(source)
         if not destination.exists():
             storage.make_directory(destination.parent)
             storage.write_file(destination, path.read_bytes())
-            storage.flush_names(destination.parent)
+            storage.fsync_directory(destination.parent)
 
 
-def refuse_newer(revision: str) -> None:
+def reject_newer_schema(revision: str) -> None:
     """Reject a schema revision that this version of the program does not know.
 
     Raises:
         BackupError: with advice.
     """
     if revision and revision not in _list_revisions():
-        raise BackupRefused(
+        raise BackupError(
             f"Databasen är gjord av en nyare version av programmet (schema {revision}). "
             "Uppgradera programmet först."
         )
 
 
-def upgrade(engine: Engine) -> None:
+def upgrade_schema(engine: Engine) -> None:
     """Migrate a database to the schema of this version of the program."""
-    if file := sqlite_file(engine):
+    if file := sqlite_path(engine):
         storage.make_directory(file.parent)
     schema.migrate(engine)
 
@@ -132,10 +134,10 @@ def _list_revisions() -> list[str]:
 
 MANIFEST = "manifest.json"
 # The association's self-generated key and certificate authority, if any, and its Word templates.
-KEYS, TEMPLATES = "seal", "docs_templates"
-BESIDE = {KEYS: "*.pem", TEMPLATES: "*.docx"}
-FORMAT = 1
-LAST = "last-backup.json"  # in the storage directory: the time and target
+KEYS_DIR, TEMPLATES_DIR = "seal", "docs_templates"
+EXTRA_FILE_PATTERNS = {KEYS_DIR: "*.pem", TEMPLATES_DIR: "*.docx"}
+FORMAT_VERSION = 1
+LAST_BACKUP_FILE = "last-backup.json"  # in the storage directory: the time and target
 _STAGING_MARKER = "-ofardig-"
 _GRACE_PERIOD = 60  # seconds
 _MAX_MISSING_LISTED = 20
@@ -157,7 +159,7 @@ class Manifest:
     schema: str = ""  # the database's migration revision
 
 
-def back_up(
+def create_backup(
     engine: Engine, storage_dir: Path, target: Path, *, allow_missing: bool = False
 ) -> Manifest:
     """Create a backup in the new directory ``target`` and return its manifest.
@@ -167,13 +169,13 @@ def back_up(
             ``allow_missing``), or a required program is not installed.
     """
     if os.path.lexists(target):
-        raise BackupRefused(f"{target} finns redan. Ange en plats som inte finns.")
-    backup_database.refuse_without_data(engine)
+        raise BackupError(f"{target} finns redan. Ange en plats som inte finns.")
+    backup_database.ensure_exists(engine)
     storage.make_directory(target.absolute().parent)
     with _staging_directory(target.absolute()) as folder:
         manifest = _write_backup(engine, storage_dir, folder, allow_missing=allow_missing)
-        storage.flush_names(folder)
-    storage.flush_names(target.absolute().parent)
+        storage.fsync_directory(folder)
+    storage.fsync_directory(target.absolute().parent)
     _record_last_backup(storage_dir, manifest, target.absolute())
     return manifest
 
@@ -218,22 +220,22 @@ def _write_backup(
 ) -> Manifest:
     taken_at = clock.now().isoformat()
     with backup_database.snapshot(engine, folder) as (connection, database_name):
-        row_counts, seal = backup_database.rows(connection), _seal(connection)
-        revision = schema.number(connection)
-        filenames = named(connection)
-    stored_names = [path.name for path in stored(storage_dir)]
+        row_counts, seal = backup_database.count_rows(connection), _seal(connection)
+        revision = schema.current_revision(connection)
+        filenames = find_referenced_files(connection)
+    stored_names = [path.name for path in list_stored_files(storage_dir)]
     missing = sorted(set(filenames).difference(stored_names))
     if missing and not allow_missing:
-        raise BackupRefused(
+        raise BackupError(
             _format_missing_files(storage_dir, [(sha256, filenames[sha256]) for sha256 in missing])
         )
-    storage.make_directory(folder / FILES)
-    copied = dict(copy(storage_dir, folder / FILES, stored_names))
+    storage.make_directory(folder / FILES_DIR)
+    copied = dict(copy_stored_files(storage_dir, folder / FILES_DIR, stored_names))
     for kind, directory in _extra_directories(storage_dir):
-        copy_beside(directory, folder / kind, BESIDE[kind])
-    storage.close_to_others(folder / database_name)
+        copy_matching_files(directory, folder / kind, EXTRA_FILE_PATTERNS[kind])
+    storage.restrict_permissions(folder / database_name)
     manifest = Manifest(
-        format=FORMAT,
+        format=FORMAT_VERSION,
         taken_at=taken_at,
         database=database_name,
         sha256=_digest(folder / database_name, flush=True),
@@ -250,7 +252,7 @@ def _write_backup(
 
 def _extra_directories(storage_dir: Path) -> list[tuple[str, Path]]:
     """Return the directories to back up besides the database and the stored files."""
-    return [(KEYS, storage_dir.parent / KEYS), (TEMPLATES, data_home() / TEMPLATES)]
+    return [(KEYS_DIR, storage_dir.parent / KEYS_DIR), (TEMPLATES_DIR, data_home() / TEMPLATES_DIR)]
 
 
 def _format_missing_files(storage_dir: Path, files: list[tuple[str, str]]) -> str:
@@ -285,10 +287,10 @@ def _record_last_backup(storage_dir: Path, manifest: Manifest, target: Path) -> 
     }
     with suppress(OSError):  # the backup itself has succeeded
         storage.make_directory(storage_dir)
-        storage.write_file(storage_dir / LAST, json.dumps(summary).encode())
+        storage.write_file(storage_dir / LAST_BACKUP_FILE, json.dumps(summary).encode())
 
 
-def read(source: Path) -> Manifest:
+def read_manifest(source: Path) -> Manifest:
     """Read a backup's manifest.
 
     Raises:
@@ -299,21 +301,21 @@ def read(source: Path) -> Manifest:
         parsed: dict[str, Any] = json.loads((source / MANIFEST).read_text("utf-8"))
         manifest = Manifest(**{key: value for key, value in parsed.items() if key in known_keys})
     except (OSError, ValueError, TypeError, AttributeError):
-        raise BackupRefused(f"{source} är ingen säkerhetskopia.") from None
-    if manifest.format != FORMAT:
-        raise BackupRefused("Säkerhetskopian är gjord av en annan version av programmet.")
-    refuse_newer(manifest.schema)
+        raise BackupError(f"{source} är ingen säkerhetskopia.") from None
+    if manifest.format != FORMAT_VERSION:
+        raise BackupError("Säkerhetskopian är gjord av en annan version av programmet.")
+    reject_newer_schema(manifest.schema)
     return manifest
 
 
-def faults(source: Path, manifest: Manifest) -> list[str]:
+def find_damage(source: Path, manifest: Manifest) -> list[str]:
     """Describe, in Swedish, everything in a backup that does not match its manifest."""
     problems = []
     database = source / manifest.database
     if not database.is_file() or _digest(database) != manifest.sha256:
         problems.append("Databasen i säkerhetskopian är skadad.")
     for name in manifest.files:
-        path = storage.place(source / FILES, name)
+        path = storage.path_for(source / FILES_DIR, name)
         if not path.is_file():
             problems.append(f"Filen {name} saknas i säkerhetskopian.")
         elif name not in manifest.damaged and _digest(path) != name:
@@ -330,25 +332,25 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
     Raises:
         BackupError: if the installation is not empty, or the backup is damaged.
     """
-    manifest = read(source)
-    existing = {path.name for path in stored(storage_dir)}
+    manifest = read_manifest(source)
+    existing = {path.name for path in list_stored_files(storage_dir)}
     if unrelated := existing.difference(manifest.files):
-        raise BackupRefused(
+        raise BackupError(
             f"Det finns redan filer i {storage_dir}, {len(unrelated)} som inte hör till kopian. "
             "Ange en tom mapp."
         )
-    backup_database.refuse_unless_empty(engine)
-    if manifest.database == backup_database.DUMP and engine.dialect.name == "sqlite":
-        raise BackupRefused(
+    backup_database.ensure_empty(engine)
+    if manifest.database == backup_database.DUMP_FILENAME and engine.dialect.name == "sqlite":
+        raise BackupError(
             "Kopian är av en PostgreSQL-databas. Återställ den i en sådan, och flytta den sedan "
             f"med {COMMAND} db copy."
         )
-    if problems := faults(source, manifest):
-        raise BackupRefused("\n".join(problems))
-    for _ in copy(source / FILES, storage_dir, manifest.files):
+    if problems := find_damage(source, manifest):
+        raise BackupError("\n".join(problems))
+    for _ in copy_stored_files(source / FILES_DIR, storage_dir, manifest.files):
         pass
     for kind, directory in _extra_directories(storage_dir):
-        copy_beside(source / kind, directory, BESIDE[kind])
+        copy_matching_files(source / kind, directory, EXTRA_FILE_PATTERNS[kind])
     try:
         _restore_database(engine, source / manifest.database, manifest)
     except BaseException:
@@ -358,42 +360,45 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
 
 
 def _restore_database(engine: Engine, backup_file: Path, manifest: Manifest) -> None:
-    if manifest.database == backup_database.SQLITE and engine.dialect.name != "sqlite":
+    if manifest.database == backup_database.SQLITE_FILENAME and engine.dialect.name != "sqlite":
         with tempfile.TemporaryDirectory() as folder:
             file = Path(folder) / backup_file.name
-            backup_database.fill(file, backup_file)
+            backup_database.copy_sqlite(file, backup_file)
             sqlite_engine = make_engine(f"sqlite:///{file}")
-            upgrade(sqlite_engine)
-            copy_all(sqlite_engine, engine)
+            upgrade_schema(sqlite_engine)
+            copy_database(sqlite_engine, engine)
             sqlite_engine.dispose()
         return
     backup_database.restore(engine, backup_file)
     plain_engine = sa.create_engine(engine.url)
     with plain_engine.connect() as connection:
-        row_counts, revision = backup_database.rows(connection), schema.number(connection)
+        row_counts, revision = (
+            backup_database.count_rows(connection),
+            schema.current_revision(connection),
+        )
     plain_engine.dispose()
     if row_counts != manifest.rows:
-        raise BackupRefused("Den återställda databasen har inte lika många rader som kopian.")
+        raise BackupError("Den återställda databasen har inte lika många rader som kopian.")
     if revision:
-        refuse_newer(revision)
-        upgrade(engine)
+        reject_newer_schema(revision)
+        upgrade_schema(engine)
 
 
-def copy_all(source: Engine, target: Engine) -> dict[str, backup_moving.Print]:
+def copy_database(source: Engine, target: Engine) -> dict[str, backup_moving.Fingerprint]:
     """Copy a whole database into an empty one, which may be of the other dialect.
 
     Raises:
         BackupError: if the target is not empty, or the two differ afterwards.
     """
-    backup_database.refuse_without_data(source)
-    backup_database.refuse_unless_empty(target)
+    backup_database.ensure_exists(source)
+    backup_database.ensure_empty(target)
     with source.connect() as connection:
-        if schema.number(connection) != schema.wanted():
-            raise BackupRefused(f"Uppgradera först databasen: {COMMAND} db upgrade.")
+        if schema.current_revision(connection) != schema.head_revision():
+            raise BackupError(f"Uppgradera först databasen: {COMMAND} db upgrade.")
     try:
         backup_database.clear(target)
-        upgrade(target)
-        return backup_moving.move(source, target)
+        upgrade_schema(target)
+        return backup_moving.copy_rows(source, target)
     except BaseException:
         backup_database.clear(target)
         raise
@@ -403,40 +408,40 @@ def _digest(path: Path, *, flush: bool = False) -> str:
     with path.open("rb") as file:
         if flush:
             os.fsync(file.fileno())
-        return storage.digest_of(file)
+        return storage.hash_file(file)
 
 
-PART = "Säkerhetskopia"
-OLD = timedelta(days=2)
+CHECK_NAME = "Säkerhetskopia"
+MAX_AGE = timedelta(days=2)
 _ADVICE = "Låt datorn ta en varje natt, till en annan disk (docs/backup.md)."
 
 
-def last_backup() -> Iterator[Condition]:
+def check_last_backup() -> Iterator[CheckResult]:
     """Report when the latest backup was taken, and whether it lacked any files."""
     try:
-        summary = json.loads((settings().storage_dir / LAST).read_text("utf-8"))
+        summary = json.loads((settings().storage_dir / LAST_BACKUP_FILE).read_text("utf-8"))
         taken_at = datetime.fromisoformat(summary["taken_at"])
     except FileNotFoundError:
         state = HealthState.WARNING if settings().production else HealthState.RIGHT
-        yield Condition(PART, state, f"Ingen har tagits med {COMMAND} backup.", _ADVICE)
+        yield CheckResult(CHECK_NAME, state, f"Ingen har tagits med {COMMAND} backup.", _ADVICE)
         return
     except OSError as error:
-        problem = storage.trouble(error) or storage.DiskTrouble.BROKEN
+        problem = storage.diagnose_error(error) or storage.DiskProblem.BROKEN
         sentence = f"Det går inte att se när den togs. {problem.sentence}"
-        yield Condition(PART, HealthState.WARNING, sentence, problem.advice)
+        yield CheckResult(CHECK_NAME, HealthState.WARNING, sentence, problem.advice)
         return
     except (ValueError, KeyError, TypeError) as error:
-        yield Condition(
-            PART, HealthState.WARNING, f"Det går inte att se när den togs: {error}", _ADVICE
+        yield CheckResult(
+            CHECK_NAME, HealthState.WARNING, f"Det går inte att se när den togs: {error}", _ADVICE
         )
         return
-    when = moment_words(taken_at)
+    when = format_datetime(taken_at)
     sentence = f"Den senaste togs {when} och ligger i {summary['target']}."
-    if clock.now() - taken_at > OLD:
-        yield Condition(PART, HealthState.WARNING, sentence, _ADVICE)
+    if clock.now() - taken_at > MAX_AGE:
+        yield CheckResult(CHECK_NAME, HealthState.WARNING, sentence, _ADVICE)
     elif summary["missing"]:
         sentence = f"{sentence} {summary['missing']} filer som databasen nämner fattades."
         advice = "Hämta dem ur en äldre säkerhetskopia: de ska ligga bland installationens filer."
-        yield Condition(PART, HealthState.WARNING, sentence, advice)
+        yield CheckResult(CHECK_NAME, HealthState.WARNING, sentence, advice)
     else:
-        yield Condition(PART, HealthState.RIGHT, sentence)
+        yield CheckResult(CHECK_NAME, HealthState.RIGHT, sentence)

@@ -17,15 +17,15 @@ from sqlalchemy import Connection, Engine, inspect, select, text
 from sqlalchemy.exc import DBAPIError
 
 from app.kernel import causes, storage
-from app.kernel.db import sqlite_file
+from app.kernel.db import sqlite_path
 
 
-class BackupRefused(click.ClickException):
+class BackupError(click.ClickException):
     """A backup or restore failed. The message gives the reason in Swedish."""
 
 
 @contextmanager
-def refusing(prefix: str, *paths: Path) -> Iterator[None]:
+def translate_errors(prefix: str, *paths: Path) -> Iterator[None]:
     """Turn disk and database errors into a readable message that starts with ``prefix``.
 
     Raises:
@@ -36,11 +36,11 @@ def refusing(prefix: str, *paths: Path) -> Iterator[None]:
     except (OSError, sqlite3.Error, DBAPIError) as error:
         filename = getattr(error, "filename", None)
         where = f" ({filename})" if filename else ""
-        if problem := storage.trouble(error, *paths):
-            raise BackupRefused(f"{prefix}{where}. {problem.sentence} {problem.advice}") from error
-        outage = causes.of_database(error) if isinstance(error, DBAPIError) else None
-        reason = causes.in_a_line(outage, error) if outage else causes.first_line(error)
-        raise BackupRefused(f"{prefix}{where}. {reason}") from error
+        if problem := storage.diagnose_error(error, *paths):
+            raise BackupError(f"{prefix}{where}. {problem.sentence} {problem.advice}") from error
+        outage = causes.diagnose_database_error(error) if isinstance(error, DBAPIError) else None
+        reason = causes.format_for_log(outage, error) if outage else causes.first_line(error)
+        raise BackupError(f"{prefix}{where}. {reason}") from error
 
 
 _BIN_DIRECTORIES = ("usr/lib/postgresql/*/bin", "usr/pgsql-*/bin")  # Debian's and Red Hat's
@@ -51,9 +51,13 @@ _BODY_PREFIXES = (b"CREATE ", b"ALTER ", b"COPY ")
 def dump(connection: Connection, target: Path) -> None:
     """Run pg_dump on the snapshot that the connection sees."""
     snapshot_id = connection.scalar(text("SELECT pg_export_snapshot()"))
-    conninfo, environment = address_of(connection.engine)
+    conninfo, environment = build_conninfo(connection.engine)
     command = (
-        *(programs("pg_dump", major(connection))[0], "--format=custom", "--no-owner"),
+        *(
+            find_programs("pg_dump", server_major_version(connection))[0],
+            "--format=custom",
+            "--no-owner",
+        ),
         *(
             "--no-privileges",
             f"--snapshot={snapshot_id}",
@@ -63,7 +67,7 @@ def dump(connection: Connection, target: Path) -> None:
     )
     process = subprocess.run(command, env=environment, check=False, capture_output=True, text=True)  # noqa: S603 -- a fixed command
     if process.returncode:
-        raise BackupRefused(f"pg_dump misslyckades: {process.stderr.strip()}")
+        raise BackupError(f"pg_dump misslyckades: {process.stderr.strip()}")
 
 
 def restore_postgresql(engine: Engine, source: Path) -> None:
@@ -73,10 +77,10 @@ def restore_postgresql(engine: Engine, source: Path) -> None:
     server does not know can be filtered out.
     """
     with engine.connect() as connection:
-        pg_restore = _find_pg_restore(source, major(connection))
+        pg_restore = _find_pg_restore(source, server_major_version(connection))
         names = connection.scalars(text("SELECT name FROM pg_settings"))
         known_settings = {name.encode() for name in names}
-    conninfo, environment = address_of(engine)
+    conninfo, environment = build_conninfo(engine)
     restore_command = (pg_restore, "--no-owner", "--no-privileges", "--file=-", source)
     psql_command = (
         *(pg_restore.with_name("psql"), "--no-psqlrc", "--quiet", "--single-transaction"),
@@ -98,7 +102,7 @@ def restore_postgresql(engine: Engine, source: Path) -> None:
             cast("IO[bytes]", psql_process.stdin),
         )
         with suppress(BrokenPipeError):  # psql exits at the first error, and reports it
-            pass_on(script, psql_input, known_settings)
+            filter_script(script, psql_input, known_settings)
         script.close()
         if restore_process.wait():
             psql_process.kill()  # at end of input it would commit the partial script
@@ -106,10 +110,10 @@ def restore_postgresql(engine: Engine, source: Path) -> None:
             psql_input.close()
         if psql_process.wait() or restore_process.returncode:
             stderr.seek(0)
-            raise BackupRefused(f"pg_restore misslyckades: {stderr.read().decode().strip()}")
+            raise BackupError(f"pg_restore misslyckades: {stderr.read().decode().strip()}")
 
 
-def pass_on(script: IO[bytes], target: IO[bytes], known_settings: set[bytes]) -> None:
+def filter_script(script: IO[bytes], target: IO[bytes], known_settings: set[bytes]) -> None:
     """Copy a SQL script, dropping leading SET statements that the server does not know."""
     for line in script:
         setting = _SETTING.match(line)
@@ -122,21 +126,21 @@ def pass_on(script: IO[bytes], target: IO[bytes], known_settings: set[bytes]) ->
 
 def _find_pg_restore(source: Path, version: int) -> Path:
     """Return the oldest pg_restore that can read the dump, which a newer pg_dump may have made."""
-    for program in programs("pg_restore", version):
+    for program in find_programs("pg_restore", version):
         process = subprocess.run([program, "--list", source], check=False, capture_output=True)  # noqa: S603 -- a fixed command
         if process.returncode == 0:
             return program
-    raise BackupRefused(
+    raise BackupError(
         "Säkerhetskopian är gjord med nyare klientprogram till PostgreSQL än de som finns här. "
         "Installera dem i samma version eller senare."
     )
 
 
-def major(connection: Connection) -> int:
+def server_major_version(connection: Connection) -> int:
     return int((connection.dialect.server_version_info or (0,))[0])
 
 
-def programs(name: str, version: int) -> list[Path]:
+def find_programs(name: str, version: int) -> list[Path]:
     """Find a client program's installations of at least the server's version, oldest first.
 
     Raises:
@@ -148,7 +152,7 @@ def programs(name: str, version: int) -> list[Path]:
     versions = sorted((_program_version(path), path) for path in paths if path.exists())
     if compatible := [path for installed_version, path in versions if installed_version >= version]:
         return compatible
-    raise BackupRefused(
+    raise BackupError(
         f"Programmet {name} saknas i version {version} eller senare. Installera PostgreSQL:s "
         f"klientprogram i samma version som servern (postgresql-client-{version})."
     )
@@ -161,7 +165,7 @@ def _program_version(program: Path) -> int:
     return int(match[1]) if match else 0
 
 
-def address_of(engine: Engine) -> tuple[str, dict[str, str]]:
+def build_conninfo(engine: Engine) -> tuple[str, dict[str, str]]:
     """Return the engine's libpq connection string and the environment for a client program.
 
     The string has everything the driver gets: sockets, certificates, multiple hosts. The password
@@ -178,24 +182,24 @@ def address_of(engine: Engine) -> tuple[str, dict[str, str]]:
     return make_conninfo(**options), {**os.environ, **password_env}
 
 
-SQLITE = "database.sqlite3"
-DUMP = "database.dump"
+SQLITE_FILENAME = "database.sqlite3"
+DUMP_FILENAME = "database.dump"
 # Migrations and the worker write to these even in an unused installation.
 _SYSTEM_TABLES = {"alembic_version", "audit_check", "audit_seal"}
 _MARKER_TABLE = "audit_seal"
 _JOURNAL_SUFFIXES = ("-wal", "-shm", "-journal")
 
 
-def refuse_without_data(engine: Engine) -> None:
+def ensure_exists(engine: Engine) -> None:
     """Reject a database that has no Klubba tables or does not exist; connecting would create it.
 
     Raises:
         BackupError: with the location that was tried.
     """
-    file = sqlite_file(engine)
+    file = sqlite_path(engine)
     if (file and not file.exists()) or not inspect(engine).has_table(_MARKER_TABLE):
         where = file or f"{engine.url.database} hos {engine.url.host or 'den egna datorn'}"
-        raise BackupRefused(f"Det finns ingen databas i {where}. Är DATABASE_URL rätt?")
+        raise BackupError(f"Det finns ingen databas i {where}. Är DATABASE_URL rätt?")
 
 
 @contextmanager
@@ -204,18 +208,18 @@ def snapshot(engine: Engine, folder: Path) -> Iterator[tuple[Connection, str]]:
     if engine.dialect.name == "sqlite":
         with engine.connect() as connection:  # a consistent read that does not block writers
             driver: Any = connection.connection.dbapi_connection
-            driver.execute("VACUUM INTO ?", (str(folder / SQLITE),))
-        with opened_copy(folder / SQLITE) as connection:
-            yield connection, SQLITE
+            driver.execute("VACUUM INTO ?", (str(folder / SQLITE_FILENAME),))
+        with open_sqlite_copy(folder / SQLITE_FILENAME) as connection:
+            yield connection, SQLITE_FILENAME
     else:
         repeatable_read = engine.connect().execution_options(isolation_level="REPEATABLE READ")
         with repeatable_read as connection:
-            dump(connection, folder / DUMP)
-            yield connection, DUMP
+            dump(connection, folder / DUMP_FILENAME)
+            yield connection, DUMP_FILENAME
 
 
 @contextmanager
-def opened_copy(file: Path) -> Iterator[Connection]:
+def open_sqlite_copy(file: Path) -> Iterator[Connection]:
     """Open a SQLite file read-only and without our PRAGMAs, so that no journal is created."""
     engine = sa.create_engine(f"sqlite:///file:{file}?mode=ro&immutable=1&uri=true")
     try:
@@ -225,7 +229,7 @@ def opened_copy(file: Path) -> Iterator[Connection]:
         engine.dispose()
 
 
-def rows(connection: Connection) -> dict[str, int]:
+def count_rows(connection: Connection) -> dict[str, int]:
     """Count the rows of every table, including tables that have no model."""
     return {
         name: connection.scalar(select(sa.func.count()).select_from(sa.Table(name, sa.MetaData())))
@@ -234,7 +238,7 @@ def rows(connection: Connection) -> dict[str, int]:
     }
 
 
-def refuse_unless_empty(engine: Engine) -> None:
+def ensure_empty(engine: Engine) -> None:
     """Reject a database that has been used, so that nothing is ever overwritten.
 
     A database that has only been migrated counts as empty. One with another program's tables does
@@ -243,7 +247,7 @@ def refuse_unless_empty(engine: Engine) -> None:
     Raises:
         BackupError: if the database is not empty.
     """
-    file = sqlite_file(engine)
+    file = sqlite_path(engine)
     if file and not (file.exists() and file.stat().st_size):
         return
     with engine.connect() as connection:
@@ -253,7 +257,7 @@ def refuse_unless_empty(engine: Engine) -> None:
         )
         if next(used, None) or (names and _MARKER_TABLE not in names):
             where = file or engine.url.database
-            raise BackupRefused(f"Databasen {where} är inte tom. Ange en tom eller ny databas.")
+            raise BackupError(f"Databasen {where} är inte tom. Ange en tom eller ny databas.")
 
 
 def _has_rows(connection: Connection, name: str) -> bool:
@@ -262,7 +266,7 @@ def _has_rows(connection: Connection, name: str) -> bool:
 
 def clear(engine: Engine) -> None:
     """Drop an empty database's tables and functions, or delete its SQLite files."""
-    file = sqlite_file(engine)
+    file = sqlite_path(engine)
     engine.dispose()
     if file:
         # A leftover journal would be replayed into the new database.
@@ -285,23 +289,23 @@ def clear(engine: Engine) -> None:
 
 def restore(engine: Engine, source: Path) -> None:
     """Replace an empty database with a backup of the same dialect, atomically."""
-    file = sqlite_file(engine)
+    file = sqlite_path(engine)
     if not (file and file.exists() and file.stat().st_size):
         clear(engine)
     if file:
-        fill(file, source)  # in place, so that a running server sees the restored rows
+        copy_sqlite(file, source)  # in place, so that a running server sees the restored rows
     else:
         restore_postgresql(engine, source)
 
 
-def fill(file: Path, source: Path) -> None:
+def copy_sqlite(file: Path, source: Path) -> None:
     """Copy ``source`` into ``file`` in one transaction, with SQLite's backup API."""
     storage.make_directory(file.parent)
     file.touch()
-    storage.close_to_others(file)
+    storage.restrict_permissions(file)
     with (
         closing(sqlite3.connect(f"file:{source}?mode=ro&immutable=1", uri=True)) as source_db,
         closing(sqlite3.connect(file)) as target_db,
     ):
         source_db.backup(target_db)
-    storage.flush_names(file.parent)
+    storage.fsync_directory(file.parent)

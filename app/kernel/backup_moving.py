@@ -11,8 +11,8 @@ from typing import Any
 
 from sqlalchemy import Connection, Engine, Table, func, inspect, select, text
 
-from app.kernel.audit import as_stored, digest, plain
-from app.kernel.backup_database import BackupRefused
+from app.kernel.audit import hash_values, normalize_value, raw_column
+from app.kernel.backup_database import BackupError
 from app.kernel.db import Base, UTCDateTime
 
 _BATCH_SIZE = 1000  # rows
@@ -25,14 +25,14 @@ FROM pg_constraint WHERE contype = 'f' AND connamespace = current_schema()::regn
 
 
 @dataclass(frozen=True, slots=True)
-class Print:
+class Fingerprint:
     """A table's row count and an order-independent hash of its rows."""
 
     rows: int
     sha256: str
 
 
-def move(source: Engine, target: Engine) -> dict[str, Print]:
+def copy_rows(source: Engine, target: Engine) -> dict[str, Fingerprint]:
     """Copy every row into an empty database with the same schema, and return the fingerprints.
 
     Raises:
@@ -45,16 +45,16 @@ def move(source: Engine, target: Engine) -> dict[str, Print]:
                 _copy(reader, writer, table)
             _reset_sequences(writer)
     # Read the source again, to detect writes made during the copy.
-    before, after = prints(source), prints(target)
+    before, after = fingerprint_tables(source), fingerprint_tables(target)
     if unequal := [name for name in before if before[name] != after[name]]:
-        raise BackupRefused(
+        raise BackupError(
             f"Databaserna är inte lika: {', '.join(unequal)}. Stoppa webben och worker, så att "
             "ingen skriver medan flytten pågår, och försök igen."
         )
     return after
 
 
-def prints(engine: Engine) -> dict[str, Print]:
+def fingerprint_tables(engine: Engine) -> dict[str, Fingerprint]:
     """Return every table's fingerprint. Equal rows give equal fingerprints in both databases."""
     fingerprints = {}
     with engine.connect().execution_options(**_snapshot_options(engine)) as connection:
@@ -62,8 +62,8 @@ def prints(engine: Engine) -> dict[str, Print]:
             count, total = 0, 0
             for row in _read_raw_rows(connection, table):
                 count += 1
-                total = (total + int.from_bytes(digest(list(row)))) % _HASH_MODULUS
-            fingerprints[table.name] = Print(count, f"{total:064x}")
+                total = (total + int.from_bytes(hash_values(list(row)))) % _HASH_MODULUS
+            fingerprints[table.name] = Fingerprint(count, f"{total:064x}")
     return fingerprints
 
 
@@ -77,15 +77,15 @@ def _snapshot_options(engine: Engine) -> dict[str, Any]:
 def _reject_unknown_tables(connection: Connection) -> None:
     known = {*Base.metadata.tables, "alembic_version"}
     if unknown := sorted(set(inspect(connection).get_table_names()) - known):
-        raise BackupRefused(f"Programmet känner inte tabellerna {', '.join(unknown)}.")
+        raise BackupError(f"Programmet känner inte tabellerna {', '.join(unknown)}.")
 
 
 def _read_raw_rows(connection: Connection, table: Table) -> Iterator[tuple[Any, ...]]:
     """Stream a table's rows in the form SQLite stores them."""
-    columns = [as_stored(column, connection.dialect.name) for column in table.columns]
+    columns = [raw_column(column, connection.dialect.name) for column in table.columns]
     statement = select(*columns).execution_options(yield_per=_BATCH_SIZE)
     for row in connection.execute(statement):
-        yield tuple(plain(value) for value in row)
+        yield tuple(normalize_value(value) for value in row)
 
 
 def _copy(reader: Connection, writer: Connection, table: Table) -> None:
@@ -111,7 +111,7 @@ def _copy(reader: Connection, writer: Connection, table: Table) -> None:
     except writer.dialect.loaded_dbapi.Error as error:
         # SQLite accepts values that PostgreSQL rejects, such as NUL characters and invalid dates.
         message = " ".join(str(error).split())
-        raise BackupRefused(f"PostgreSQL tar inte emot en rad i {table.name}: {message}") from error
+        raise BackupError(f"PostgreSQL tar inte emot en rad i {table.name}: {message}") from error
 
 
 @contextmanager

@@ -16,15 +16,15 @@ from sqlalchemy.orm import Session
 
 from app.config import Settings, SettingsError, data_home, make_private
 from app.kernel import audit, backup, clock, conditions, db, health, schema, signs, worker
-from app.kernel.backup_database import refusing
-from app.kernel.health import Condition, HealthState
+from app.kernel.backup_database import translate_errors
+from app.kernel.health import CheckResult, HealthState
 from app.kernel.json_files import ImportRefused
-from app.kernel.lemmas import prepare as read_dictionary
-from app.kernel.mail import condition as mail
+from app.kernel.lemmas import load_dictionary as read_dictionary
+from app.kernel.mail import check_mail as mail
 from app.kernel.settings import settings
-from app.kernel.ui import moment
+from app.kernel.ui import date_and_time
 from app.kernel.upgrade import upgrade_database
-from app.kernel.words import moment_words
+from app.kernel.words import format_datetime
 
 db_commands = AppGroup("db", help="The database and its migrations.")
 
@@ -36,7 +36,7 @@ def upgrade(revision: str) -> None:
 
     A SQLite database is first copied to a new file beside it, when there is something to migrate.
     """
-    if file := db.sqlite_file(settings().database_url):
+    if file := db.sqlite_path(settings().database_url):
         make_private(file.parent)
     upgrade_database(db.engine(), revision, click.echo)
 
@@ -45,24 +45,26 @@ def upgrade(revision: str) -> None:
 @click.option("--pause", default=5.0, help="Seconds between rounds.")
 def run_worker(pause: float) -> None:
     """Send mail and do what is due, until stopped."""
-    schema.refuse_faulty(settings().database_url)
+    schema.exit_on_mismatch(settings().database_url)
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
-    threading.Thread(target=signs.keep_looking, args=(app,), daemon=True).start()
+    threading.Thread(target=signs.monitor_forever, args=(app,), daemon=True).start()
     read_dictionary()  # or it is read while the database is locked
     worker.run(app, settings(), pause=pause)
 
 
-trust = AppGroup("audit", help="The log's chain of seals, and everything that can be verified.")
+audit_commands = AppGroup(
+    "audit", help="The log's chain of seals, and everything that can be verified."
+)
 
 
-@trust.command("verify")
+@audit_commands.command("verify")
 @click.option("--json", "as_json", is_flag=True, help="Write the result as JSON.")
 @click.option("--head", default="", help="A seal kept elsewhere, that must stand in the chain.")
 def verify(as_json: bool, head: str) -> None:  # noqa: FBT001 -- click gives it so
     """Verify the log, the files, the signatures, the seals and the notices; exit 1 at a finding."""
     with db.new_session(read_only=True) as session:
         report = audit.verify(session)
-        missing = _check_external_seal(head, {seal.sha256 for seal in audit.seals(session)})
+        missing = _check_external_seal(head, {seal.sha256 for seal in audit.list_seals(session)})
     findings = (*missing, *report.findings)
     click.echo(
         _format_report_json(report, findings) if as_json else _format_report(report, findings)
@@ -103,36 +105,36 @@ def _format_report_json(report: audit.AuditReport, findings: tuple[audit.Finding
     return json.dumps(payload, ensure_ascii=False, indent=2)
 
 
-@trust.command("head")
+@audit_commands.command("head")
 def show_head() -> None:
     """Print the newest seal, to be kept outside the system."""
     with db.new_session(read_only=True) as session:
-        click.echo(_format_head(audit.head(session)))
+        click.echo(_format_head(audit.get_head(session)))
 
 
-def _format_head(head: audit.Head | None) -> str:
+def _format_head(head: audit.ChainHead | None) -> str:
     if head is None:
         return "Ingen försegling finns ännu."
-    return f"Försegling {head.number}, {moment_words(head.sealed_at)}: {head.sha256}"
+    return f"Försegling {head.number}, {format_datetime(head.sealed_at)}: {head.sha256}"
 
 
-@trust.command("seal")
+@audit_commands.command("seal")
 def seal_now() -> None:
     """Seal everything written so far, without waiting for the worker."""
-    with db.own_transaction() as session:
-        count = audit.seal(session)
+    with db.new_transaction() as session:
+        count = audit.seal_new_rows(session)
     click.echo(f"{count} rader förseglade.")
 
 
 @click.command("backup")
 @click.argument("target", type=click.Path(path_type=Path), required=False)
 @click.option("--allow-missing", is_flag=True, help="Copy although files of the rows are lost.")
-def take(target: Path | None, allow_missing: bool) -> None:  # noqa: FBT001 -- click gives it so
+def backup_command(target: Path | None, allow_missing: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Copy database and files to the new directory TARGET; people may go on writing.
 
     Without TARGET, it is named after the moment and lies in backup/ among the data.
     """
-    target = target or data_home() / "backup" / f"klubba-{clock.local():%Y%m%d-%H%M%S}"
+    target = target or data_home() / "backup" / f"klubba-{clock.local_now():%Y%m%d-%H%M%S}"
     storage_dir = settings().storage_dir
     if unset := _list_unset_variables(settings()):
         click.echo(
@@ -140,8 +142,12 @@ def take(target: Path | None, allow_missing: bool) -> None:  # noqa: FBT001 -- c
             f"{db.engine().url!r} och filerna i {storage_dir}.",
             err=True,
         )
-    with refusing(f"Säkerhetskopian i {target} blev inte av", _nearest_existing_parent(target)):
-        manifest = backup.back_up(db.engine(), storage_dir, target, allow_missing=allow_missing)
+    with translate_errors(
+        f"Säkerhetskopian i {target} blev inte av", _nearest_existing_parent(target)
+    ):
+        manifest = backup.create_backup(
+            db.engine(), storage_dir, target, allow_missing=allow_missing
+        )
     click.echo(f"Säkerhetskopian ligger i {target}: {_describe_backup(manifest)}.")
     for name in manifest.missing:
         click.echo(f"Filen {name} finns inte och följde inte med.", err=True)
@@ -176,14 +182,16 @@ def _describe_backup(manifest: backup.Manifest) -> str:
 @click.command("restore")
 @click.argument("source", type=click.Path(path_type=Path, exists=True, file_okay=False))
 @click.option("--verify", is_flag=True, help="Verify log, files and signatures afterwards.")
-def put_back(source: Path, verify: bool) -> None:  # noqa: FBT001 -- click gives it so
+def restore_command(source: Path, verify: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Put the backup SOURCE back, into an empty database and an empty directory of files.
 
     A backup of an older version is upgraded; one of SQLite can be put back in PostgreSQL.
     """
-    with refusing("Det gick inte att återställa", _nearest_existing_parent(settings().storage_dir)):
+    with translate_errors(
+        "Det gick inte att återställa", _nearest_existing_parent(settings().storage_dir)
+    ):
         manifest = backup.restore(db.engine(), settings().storage_dir, source)
-    taken_at = moment(datetime.fromisoformat(manifest.taken_at))
+    taken_at = date_and_time(datetime.fromisoformat(manifest.taken_at))
     click.echo(f"Återställt från kopian som togs {taken_at}: {_describe_backup(manifest)}.")
     if verify:
         with db.new_session(read_only=True) as session:
@@ -192,7 +200,7 @@ def put_back(source: Path, verify: bool) -> None:  # noqa: FBT001 -- click gives
 
 @db_commands.command("copy")
 @click.argument("url")
-def copy(url: str) -> None:
+def copy_database(url: str) -> None:
     """Copy everything to the empty database at URL, SQLite or PostgreSQL, and compare the two.
 
     Stop web and worker first. The files stay where they are.
@@ -203,12 +211,12 @@ def copy(url: str) -> None:
         raise click.ClickException(str(error)) from None
     target = db.make_engine(target_url)
     try:
-        with refusing("Det gick inte att kopiera databasen"):
-            fingerprints = backup.copy_all(db.engine(), target)
+        with translate_errors("Det gick inte att kopiera databasen"):
+            fingerprints = backup.copy_database(db.engine(), target)
         row_count = sum(fingerprint.rows for fingerprint in fingerprints.values())
         click.echo(f"{row_count} rader i {len(fingerprints)} tabeller är lika i båda.")
         with db.new_session(read_only=True) as session:
-            head = audit.head(session)
+            head = audit.get_head(session)
         with Session(target.execution_options(readonly=True)) as session:
             _verify_copy(session, head.sha256 if head else "")
     finally:
@@ -241,8 +249,8 @@ _LABEL_WIDTH = max(len(mark) for mark in _STATE_LABELS.values())
 @click.option("--json", "as_json", is_flag=True, help="Answer as JSON, for monitoring.")
 def check(as_json: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Say how the installation is, part by part; exit 1 when something stands still."""
-    results = health.look()
-    stopped = health.stopped(results)
+    results = health.run_checks()
+    stopped = health.filter_stopped(results)
     if as_json:
         rows = [asdict(condition) for condition in results]
         click.echo(json.dumps({"ok": not stopped, "conditions": rows}, ensure_ascii=False))
@@ -252,7 +260,7 @@ def check(as_json: bool) -> None:  # noqa: FBT001 -- click gives it so
     raise SystemExit(1 if stopped else 0)
 
 
-def _format_condition(condition: Condition) -> str:
+def _format_condition(condition: CheckResult) -> str:
     line = (
         f"{_STATE_LABELS[condition.state]:{_LABEL_WIDTH}}  {condition.part}: {condition.sentence}"
     )
@@ -263,10 +271,10 @@ _MAX_PROBLEMS_SHOWN = 20
 
 
 @contextmanager
-def importing() -> Iterator[Session]:
+def import_transaction() -> Iterator[Session]:
     """Run a file import in one transaction; if the file is refused, print its problems."""
     try:
-        with db.own_transaction() as session:
+        with db.new_transaction() as session:
             yield session
     except ImportRefused as error:
         for problem in error.problems[:_MAX_PROBLEMS_SHOWN]:
@@ -279,19 +287,26 @@ def importing() -> Iterator[Session]:
 def init_app(app: Flask) -> None:
     """Register the kernel's commands, health checks and periodic worker tasks."""
     for condition in (
-        conditions.database,
-        conditions.files,
-        conditions.disk,
-        conditions.public_address,
-        conditions.time,
-        signs.worker,
-        schema.condition,
+        conditions.check_database,
+        conditions.check_files,
+        conditions.check_disk,
+        conditions.check_public_url,
+        conditions.check_clock,
+        signs.check_worker,
+        schema.check_health,
         mail,
-        backup.last_backup,
+        backup.check_last_backup,
     ):
-        health.conditions.subscribe(condition)
-    worker.now_and_then.subscribe(signs.live)
-    worker.now_and_then.subscribe(audit.seal_now_and_then)
-    worker.long_work.subscribe(audit.check_at_night)
-    for command in (db_commands, run_worker, trust, take, put_back, check):
+        health.health_checks.subscribe(condition)
+    worker.periodic_tasks.subscribe(signs.record_worker_alive)
+    worker.periodic_tasks.subscribe(audit.seal_if_due)
+    worker.long_jobs.subscribe(audit.run_nightly_check)
+    for command in (
+        db_commands,
+        run_worker,
+        audit_commands,
+        backup_command,
+        restore_command,
+        check,
+    ):
         app.cli.add_command(command)

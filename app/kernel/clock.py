@@ -22,15 +22,15 @@ def now() -> datetime:
 
 def today() -> date:
     """Today's date in Sweden."""
-    return day_of(now())
+    return local_date(now())
 
 
-def local() -> datetime:
+def local_now() -> datetime:
     """The current time in the Swedish time zone."""
     return now().astimezone(STOCKHOLM)
 
 
-def day_of(moment: datetime) -> date:
+def local_date(moment: datetime) -> date:
     """The date in Sweden at the given moment."""
     return moment.astimezone(STOCKHOLM).date()
 
@@ -43,7 +43,7 @@ def start_from(moment: datetime) -> None:
 
 
 @contextmanager
-def stopped_at(moment: datetime) -> Iterator[None]:
+def frozen_at(moment: datetime) -> Iterator[None]:
     """Freeze the clock at ``moment``, which must be timezone-aware, inside the block."""
     global _source  # noqa: PLW0603 -- one process has one clock
     if moment.tzinfo is None:

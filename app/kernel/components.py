@@ -17,7 +17,7 @@ _IMPORTED = re.compile(r"\{%-? from \S+ import (.*?)%\}")
 _CALLED = re.compile(r"(?<![\w.|])(\w+)\(")
 
 
-class Components(Extension):
+class ComponentsExtension(Extension):
     """Import the components that a template calls."""
 
     @cached_property

@@ -23,36 +23,36 @@ from sqlalchemy.orm import Session
 
 from app import environment
 from app.kernel import causes, clock, db, health, storage
-from app.kernel.health import Condition, HealthState
+from app.kernel.health import CheckResult, HealthState
 from app.kernel.settings import settings
 
 DATABASE = "Databas"
 
 
-@health.part(DATABASE)
-def database() -> Iterator[Condition]:
+@health.component(DATABASE)
+def check_database() -> Iterator[CheckResult]:
     """Check that the database responds."""
-    if missing := db.missing_file(settings().database_url):
-        advice = f"Rätta DATABASE_URL. Är det en ny installation? {causes.UPGRADE}"
-        yield Condition(DATABASE, HealthState.STOPPED, f"Filen {missing} finns inte.", advice)
+    if missing := db.missing_sqlite_path(settings().database_url):
+        advice = f"Rätta DATABASE_URL. Är det en ny installation? {causes.UPGRADE_ADVICE}"
+        yield CheckResult(DATABASE, HealthState.STOPPED, f"Filen {missing} finns inte.", advice)
         return
     try:
-        with reading() as session:
+        with read_only_session() as session:
             dialect = session.connection().dialect
     except SQLAlchemyError as error:
-        cause = causes.cause_of(error, settings()) or causes.AWAY
+        cause = causes.diagnose_error(error, settings()) or causes.DATABASE_UNREACHABLE
         message = f"{cause.reason} ({causes.first_line(error)})"
-        yield Condition(DATABASE, HealthState.STOPPED, message, cause.advice)
+        yield CheckResult(DATABASE, HealthState.STOPPED, message, cause.advice)
         return
     version = ".".join(str(n) for n in dialect.server_version_info or ())
     name = {"postgresql": "PostgreSQL", "sqlite": "SQLite"}[dialect.name]
-    yield Condition(DATABASE, HealthState.RIGHT, f"{name} {version} svarar.")
+    yield CheckResult(DATABASE, HealthState.RIGHT, f"{name} {version} svarar.")
 
 
 @contextmanager
-def reading() -> Iterator[Session]:
+def read_only_session() -> Iterator[Session]:
     """Open a read-only session. Raises SQLAlchemyError if the database file does not exist."""
-    if missing := db.missing_file(settings().database_url):
+    if missing := db.missing_sqlite_path(settings().database_url):
         raise SQLAlchemyError(f"{missing} does not exist")
     with db.new_session(read_only=True) as session:
         yield session
@@ -65,15 +65,15 @@ _PROBE_SIZE = 1 << 16  # more than a full disk still has room for in small files
 _FILE_VERSION = table("file_version", column("sha256"), column("filename"), column("id"))
 
 
-@health.part(FILES)
-def files() -> Iterator[Condition]:
+@health.component(FILES)
+def check_files() -> Iterator[CheckResult]:
     """Check that every file the database refers to exists in storage."""
     folder = settings().storage_dir
     if unreadable := _find_unreadable_folder(folder):
         message = f"Programmet får inte läsa i {unreadable}."
-        yield Condition(FILES, HealthState.STOPPED, message, storage.DiskTrouble.CLOSED.advice)
+        yield CheckResult(FILES, HealthState.STOPPED, message, storage.DiskProblem.CLOSED.advice)
         return
-    with reading() as session:
+    with read_only_session() as session:
         rows = session.execute(
             select(_FILE_VERSION.c.sha256, _FILE_VERSION.c.filename).order_by(_FILE_VERSION.c.id)
         ).all()
@@ -89,12 +89,12 @@ def files() -> Iterator[Condition]:
         )
         message = f"{len(missing)} av {len(filenames)} filer saknas i {folder}: "
         advice = "Är mappen fel? Rätta KLUBBA_FILES. Annars: hämta filerna ur säkerhetskopian."
-        yield Condition(FILES, HealthState.STOPPED, f"{message}{examples}{more}.", advice)
+        yield CheckResult(FILES, HealthState.STOPPED, f"{message}{examples}{more}.", advice)
     else:
         message = (
             f"Alla {len(filenames)} filer finns i {folder}." if filenames else "Inga filer ännu."
         )
-        yield Condition(FILES, HealthState.RIGHT, message)
+        yield CheckResult(FILES, HealthState.RIGHT, message)
 
 
 def _find_unreadable_folder(folder: Path) -> Path | None:
@@ -115,8 +115,8 @@ def _is_unreadable(folder: Path) -> bool:
     return False
 
 
-@health.part(DISK)
-def disk() -> Iterator[Condition]:
+@health.component(DISK)
+def check_disk() -> Iterator[CheckResult]:
     """Check that the storage, database and temporary folders are writable and have free space."""
     folders = {_nearest_existing(folder): None for folder in _folders_written_to()}
     failures = [failure for folder in folders for failure in _check_writable(folder)]
@@ -126,15 +126,15 @@ def disk() -> Iterator[Condition]:
     free, folder = min((shutil.disk_usage(path).free, path) for path in folders)
     message = f"{_format_size(free)} är ledigt i {folder}."
     if free >= _LOW_FREE_SPACE:
-        yield Condition(DISK, HealthState.RIGHT, message)
+        yield CheckResult(DISK, HealthState.RIGHT, message)
     else:
         state = HealthState.STOPPED if free < _CRITICAL_FREE_SPACE else HealthState.WARNING
-        yield Condition(DISK, state, message, storage.DiskTrouble.FULL.advice)
+        yield CheckResult(DISK, state, message, storage.DiskProblem.FULL.advice)
 
 
 def _folders_written_to() -> Iterator[Path]:
     yield settings().storage_dir
-    if file := db.sqlite_file(settings().database_url):
+    if file := db.sqlite_path(settings().database_url):
         yield file.parent
     try:
         yield Path(tempfile.gettempdir())
@@ -142,15 +142,15 @@ def _folders_written_to() -> Iterator[Path]:
         yield Path("/tmp")  # noqa: S108 -- only checked, not used
 
 
-def _check_writable(folder: Path) -> Iterator[Condition]:
+def _check_writable(folder: Path) -> Iterator[CheckResult]:
     """Write an anonymous temporary file, and yield a failure if that is not possible."""
     try:
         with tempfile.TemporaryFile(dir=folder) as probe:
             probe.write(bytes(_PROBE_SIZE))
     except OSError as error:
-        problem = storage.trouble(error) or storage.DiskTrouble.BROKEN
+        problem = storage.diagnose_error(error) or storage.DiskProblem.BROKEN
         message = f"Det går inte att spara i {folder}. {problem.sentence}"
-        yield Condition(DISK, HealthState.STOPPED, message, problem.advice)
+        yield CheckResult(DISK, HealthState.STOPPED, message, problem.advice)
 
 
 def _nearest_existing(path: Path) -> Path:
@@ -174,7 +174,7 @@ _NETWORK_ERRORS: tuple[tuple[type[OSError], str, str], ...] = (
 
 
 @dataclass(frozen=True, slots=True)
-class Obstacle:
+class ConnectionProblem:
     """Why a connection failed. ``certain`` means that it fails for everyone, not just from here."""
 
     sentence: str
@@ -182,7 +182,7 @@ class Obstacle:
     certain: bool = False
 
 
-def trouble(error: OSError, *, host: str) -> Obstacle:
+def explain_connection_error(error: OSError, *, host: str) -> ConnectionProblem:
     """Explain a network, DNS or TLS error in Swedish."""
     # urllib wraps the reason.
     reason = error.args[0] if error.args and isinstance(error.args[0], OSError) else error
@@ -190,18 +190,20 @@ def trouble(error: OSError, *, host: str) -> Obstacle:
         return _explain_certificate_error(reason, host)
     for error_type, message, advice in _NETWORK_ERRORS:
         if isinstance(reason, error_type):
-            return Obstacle(message.format(host), advice)
-    return Obstacle(f"{host} gick inte att fråga ({reason}).", "Se efter nätet.")
+            return ConnectionProblem(message.format(host), advice)
+    return ConnectionProblem(f"{host} gick inte att fråga ({reason}).", "Se efter nätet.")
 
 
-def _explain_certificate_error(error: ssl.SSLCertVerificationError, host: str) -> Obstacle:
+def _explain_certificate_error(error: ssl.SSLCertVerificationError, host: str) -> ConnectionProblem:
     if error.verify_code == _CERT_EXPIRED:
-        return Obstacle(f"Certifikatet för {host} har gått ut.", "Förnya det.", certain=True)
+        return ConnectionProblem(
+            f"Certifikatet för {host} har gått ut.", "Förnya det.", certain=True
+        )
     if error.verify_code in _CERT_NAME_MISMATCH:
         advice = "Rätta adressen, eller skaffa ett certifikat för den."
-        return Obstacle(f"Certifikatet gäller inte för {host}.", advice, certain=True)
+        return ConnectionProblem(f"Certifikatet gäller inte för {host}.", advice, certain=True)
     message = f"Den här datorn litar inte på certifikatet för {host} ({error.verify_message})."
-    return Obstacle(message, "Rätta certifikatet eller kedjan av utfärdare.")
+    return ConnectionProblem(message, "Rätta certifikatet eller kedjan av utfärdare.")
 
 
 ADDRESS = "Adress"
@@ -217,14 +219,14 @@ class _NoRedirectHandler(HTTPRedirectHandler):
         return None
 
 
-@health.part(ADDRESS)
-def public_address() -> Iterator[Condition]:
+@health.component(ADDRESS)
+def check_public_url() -> Iterator[CheckResult]:
     """Request our own health page through the public URL, as a visitor would."""
     base_url = settings().base_url.rstrip("/")
     if base_url == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # the default
         if not settings().production:  # in production, ``startup`` reports the missing URL
             message = "Ingen publik adress är inställd: Klubba används på den här datorn."
-            yield Condition(ADDRESS, HealthState.RIGHT, message)
+            yield CheckResult(ADDRESS, HealthState.RIGHT, message)
         return
     opener = build_opener(ProxyHandler({}), _NoRedirectHandler)
     try:
@@ -235,78 +237,78 @@ def public_address() -> Iterator[Condition]:
             yield _explain_http_error(base_url, error)
         return
     except ValueError:
-        yield Condition(
+        yield CheckResult(
             ADDRESS, HealthState.STOPPED, f"{base_url} är ingen adress.", "Rätta KLUBBA_URL."
         )
         return
     except OSError as error:
-        problem = trouble(error, host=urlsplit(base_url).hostname or base_url)
+        problem = explain_connection_error(error, host=urlsplit(base_url).hostname or base_url)
         state = HealthState.STOPPED if problem.certain else HealthState.WARNING
         message = problem.sentence if problem.certain else f"Kunde inte fråga. {problem.sentence}"
-        yield Condition(ADDRESS, state, message, problem.advice)
+        yield CheckResult(ADDRESS, state, message, problem.advice)
         return
     if not body.startswith(b"ok"):
         message = f"Något annat än Klubba svarar på {base_url}."
-        yield Condition(
+        yield CheckResult(
             ADDRESS, HealthState.STOPPED, message, "Rätta KLUBBA_URL, DNS eller proxyn."
         )
         return
-    yield Condition(ADDRESS, HealthState.RIGHT, f"{base_url} svarar.")
+    yield CheckResult(ADDRESS, HealthState.RIGHT, f"{base_url} svarar.")
     if self_link := _SELF_LINK.match(headers["Link"] or ""):
         yield _check_proxy(base_url, self_link[1])
     if headers["Date"]:
-        yield from difference(parsedate_to_datetime(headers["Date"]), base_url)
+        yield from check_clock_drift(parsedate_to_datetime(headers["Date"]), base_url)
 
 
-def _check_proxy(base_url: str, seen_url: str) -> Condition:
+def _check_proxy(base_url: str, seen_url: str) -> CheckResult:
     """Check that the URL the application saw has the same origin as the one the visitor used."""
     if environment.origin(seen_url) == environment.origin(base_url):
-        return Condition("Proxy", HealthState.RIGHT, "Programmet ser samma adress som besökaren.")
+        return CheckResult("Proxy", HealthState.RIGHT, "Programmet ser samma adress som besökaren.")
     message = f"Programmet ser {seen_url.removesuffix('/halsa')}: ingen kan logga in på {base_url}."
     advice = (
         "Låt proxyn skicka vidare Host och sätta X-Forwarded-For och X-Forwarded-Proto, och ange "
         "i KLUBBA_PROXIES hur många proxyer det är."
     )
-    return Condition("Proxy", HealthState.STOPPED, message, advice)
+    return CheckResult("Proxy", HealthState.STOPPED, message, advice)
 
 
-def _explain_http_error(base_url: str, error: HTTPError) -> Condition:
+def _explain_http_error(base_url: str, error: HTTPError) -> CheckResult:
     if location := error.headers.get("Location"):
         message = f"{base_url} leder vidare till {location}."
         advice = "Sätt KLUBBA_URL till den adress som besökare ska ha."
-        return Condition(ADDRESS, HealthState.WARNING, message, advice)
+        return CheckResult(ADDRESS, HealthState.WARNING, message, advice)
     if error.code in {HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE}:
         message = f"{base_url} svarar att webben är stängd (kod {error.code})."
         advice = "Svarar databasen? Starta annars webben, och läs dess logg."
-        return Condition(ADDRESS, HealthState.STOPPED, message, advice)
+        return CheckResult(ADDRESS, HealthState.STOPPED, message, advice)
     message = f"Något annat än Klubba svarar på {base_url} (kod {error.code})."
-    return Condition(ADDRESS, HealthState.STOPPED, message, "Rätta KLUBBA_URL, DNS eller proxyn.")
+    return CheckResult(ADDRESS, HealthState.STOPPED, message, "Rätta KLUBBA_URL, DNS eller proxyn.")
 
 
 CLOCK = "Klocka"
 _MAX_CLOCK_DRIFT = timedelta(seconds=30)
 
 
-@health.part(CLOCK)
-def time() -> Iterator[Condition]:
+@health.component(CLOCK)
+def check_clock() -> Iterator[CheckResult]:
     """Compare the clock with the database server's. SQLite has no clock of its own."""
     if drift_warnings := list(_check_database_clock()):
         yield from drift_warnings
         return
-    now = clock.local()
-    yield Condition(
+    now = clock.local_now()
+    yield CheckResult(
         CLOCK, HealthState.RIGHT, f"Klockan är {now:%H.%M} den {now:%Y-%m-%d} i Sverige."
     )
 
 
-def _check_database_clock() -> Iterator[Condition]:
-    with suppress(SQLAlchemyError), reading() as session:
+def _check_database_clock() -> Iterator[CheckResult]:
+    with suppress(SQLAlchemyError), read_only_session() as session:
         if session.get_bind().dialect.name == "postgresql":
             database_time = session.scalar(select(func.clock_timestamp()))
-            yield from difference(database_time, "databasen") if database_time else ()
+            yield from check_clock_drift(database_time, "databasen") if database_time else ()
 
 
-def difference(other_time: datetime, source: str) -> Iterator[Condition]:
+def check_clock_drift(other_time: datetime, source: str) -> Iterator[CheckResult]:
     """Yield a warning if this machine's clock is far from another's, which ``source`` names."""
     drift = clock.now() - other_time
     if settings().clock is None and abs(drift) > _MAX_CLOCK_DRIFT:
@@ -315,7 +317,7 @@ def difference(other_time: datetime, source: str) -> Iterator[Condition]:
             f"Datorns klocka går {_format_duration(abs(drift))} {direction} klockan hos {source}."
         )
         advice = "Låt båda hämta tiden från en tidsserver (NTP)."
-        yield Condition(CLOCK, HealthState.WARNING, message, advice)
+        yield CheckResult(CLOCK, HealthState.WARNING, message, advice)
 
 
 def _format_duration(duration: timedelta) -> str:

@@ -37,7 +37,7 @@ class Counter(Base):
         return max(self.used, self.said)
 
 
-def locked(session: Session, name: str) -> Counter:
+def lock(session: Session, name: str) -> Counter:
     """Return a series' row, creating it if needed, and lock it until the commit."""
     insert = postgresql_insert if session.get_bind().dialect.name == "postgresql" else sqlite_insert
     statement = insert(Counter).values(name=name)
@@ -48,44 +48,44 @@ def locked(session: Session, name: str) -> Counter:
     return session.scalars(upsert, execution_options={"populate_existing": True}).one()
 
 
-def read(session: Session, name: str) -> Counter:
+def get(session: Session, name: str) -> Counter:
     """Return a series' row without locking it, or an unsaved row of zeros for a new series."""
     counter = session.get(Counter, name, populate_existing=True)
     return counter or Counter(name=name, value=0, brought=0, said=0)
 
 
-def take(session: Session, name: str, *, count: int = 1) -> int:
+def allocate(session: Session, name: str, *, count: int = 1) -> int:
     """Allocate ``count`` numbers and return the first. The row stays locked until the commit."""
-    counter = locked(session, name)
+    counter = lock(session, name)
     first = counter.last + 1
     counter.value = first + count - 1
     session.flush()
     return first
 
 
-def last(session: Session, name: str) -> int:
+def get_last(session: Session, name: str) -> int:
     """Return the number that the series continues after, or 0."""
-    return read(session, name).last
+    return get(session, name).last
 
 
 def continue_from(session: Session, name: str, last_number: int) -> None:
     """Make the series continue after an imported document's number. Never lowers it."""
-    counter = locked(session, name)
+    counter = lock(session, name)
     counter.brought = max(counter.brought, last_number)
     session.flush()
 
 
-def fall_back(session: Session, name: str, get_highest_remaining: Callable[[], int]) -> None:
+def release_imported(session: Session, name: str, get_highest_remaining: Callable[[], int]) -> None:
     """Release the numbers of imported documents that have been removed again.
 
     ``get_highest_remaining`` is called once the series is locked. Numbers issued here stay used.
     """
-    counter = locked(session, name)
+    counter = lock(session, name)
     counter.brought = min(counter.brought, get_highest_remaining())
     session.flush()
 
 
-def never_reused(*models: type[Base]) -> None:
+def prevent_id_reuse(*models: type[Base]) -> None:
     """Stop SQLite from reusing the id of a deleted last row. PostgreSQL never does.
 
     Open pages and the audit log refer to rows by id.

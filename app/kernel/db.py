@@ -37,27 +37,27 @@ from sqlalchemy.types import TypeDecorator
 
 from app.kernel import storage
 from app.kernel.errors import NotFound
-from app.kernel.occasion import Occasion, address_of
+from app.kernel.occasion import MeetingDate, date_slug
 
 P = ParamSpec("P")
 
 Statement = Select[*tuple[Any, ...]] | sa.CompoundSelect[*tuple[Any, ...]]
 
 
-class Question(NamedTuple):
+class BoundStatement(NamedTuple):
     """A reusable statement with the bind parameter values for one execution."""
 
     statement: Statement
     values: dict[str, Any]
 
-    def where(self, *conditions: ColumnElement[bool]) -> Question:
+    def where(self, *conditions: ColumnElement[bool]) -> BoundStatement:
         """Return a copy with extra conditions, leaving the cached statement unchanged."""
         if not conditions or not isinstance(self.statement, Select):
             return self
-        return Question(self.statement.where(*conditions), self.values)
+        return BoundStatement(self.statement.where(*conditions), self.values)
 
 
-def prepared(build: Callable[P, Statement]) -> Callable[P, Question]:
+def prepared(build: Callable[P, Statement]) -> Callable[P, BoundStatement]:
     """Decorate a statement builder so that it builds its statement only once.
 
     Keyword arguments become bind parameters: the builder can compare them with columns, but cannot
@@ -71,16 +71,16 @@ def prepared(build: Callable[P, Statement]) -> Callable[P, Question]:
         return build(*shape, **values)
 
     @wraps(build)
-    def bind(*shape: P.args, **values: P.kwargs) -> Question:
-        return Question(cached_statement(tuple(values), *shape), values)
+    def bind(*shape: P.args, **values: P.kwargs) -> BoundStatement:
+        return BoundStatement(cached_statement(tuple(values), *shape), values)
 
     return bind
 
 
-def ask(
-    executor: Session | Connection, statement: Statement | Question
+def execute(
+    executor: Session | Connection, statement: Statement | BoundStatement
 ) -> Result[*tuple[Any, ...]]:
-    if isinstance(statement, Question):
+    if isinstance(statement, BoundStatement):
         return executor.execute(statement.statement, statement.values)
     return executor.execute(statement)
 
@@ -94,7 +94,7 @@ PRAGMAS = (
     "busy_timeout=10000",
     "temp_store=MEMORY",
 )
-COMPILED = 500  # enough for the busiest pages, and uses little memory
+QUERY_CACHE_SIZE = 500  # enough for the busiest pages, and uses little memory
 _CONNECT_TIMEOUT_SECONDS = "5"  # after this, startup goes on without checking the database
 SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
 
@@ -119,17 +119,17 @@ class UTCDateTime(TypeDecorator[datetime]):
         return value.replace(tzinfo=UTC) if value.tzinfo is None else value.astimezone(UTC)
 
 
-class OccasionType(TypeDecorator[Occasion]):
+class OccasionType(TypeDecorator[MeetingDate]):
     """Stores an occasion as the text that identifies it in URLs."""
 
     impl = sa.String
     cache_ok = True
 
     def process_bind_param(self, value: date | None, dialect: Dialect) -> str | None:  # noqa: ARG002
-        return None if value is None else address_of(value)
+        return None if value is None else date_slug(value)
 
-    def process_result_value(self, value: str | None, dialect: Dialect) -> Occasion | None:  # noqa: ARG002
-        return None if value is None else Occasion.read(value)
+    def process_result_value(self, value: str | None, dialect: Dialect) -> MeetingDate | None:  # noqa: ARG002
+        return None if value is None else MeetingDate.from_slug(value)
 
 
 # Enums are stored as text and validated by a CHECK (``enum_check``), not by a native enum type.
@@ -159,7 +159,7 @@ class Base(DeclarativeBase):
     }
 
 
-def table_of(model: type[Base]) -> Table:
+def get_table(model: type[Base]) -> Table:
     return cast("Table", model.__table__)
 
 
@@ -167,7 +167,7 @@ def make_engine(url: str) -> Engine:
     """Create an engine. On SQLite it emits its own BEGIN and applies ``PRAGMAS``."""
     is_sqlite = make_url(url).get_backend_name() == "sqlite"
     engine = sa.create_engine(
-        url, pool_pre_ping=not is_sqlite, hide_parameters=True, query_cache_size=COMPILED
+        url, pool_pre_ping=not is_sqlite, hide_parameters=True, query_cache_size=QUERY_CACHE_SIZE
     )
     event.listen(engine, "handle_error", _strip_error_detail)
     if is_sqlite:
@@ -203,7 +203,7 @@ def _configure_sqlite(dbapi: Any, _record: object) -> None:
     dbapi.isolation_level = None
     file = Path(dbapi.execute("PRAGMA database_list").fetchone()[2])
     if file.is_file() and not file.stat().st_size:
-        storage.close_to_others(file)  # the journal files inherit its permissions
+        storage.restrict_permissions(file)  # the journal files inherit its permissions
     for pragma in PRAGMAS:
         dbapi.execute(f"PRAGMA {pragma}").fetchall()
 
@@ -217,10 +217,10 @@ def init_app(app: Flask, url: str) -> None:
     """Create the application's engines, and close the session at the end of each app context."""
     app.extensions["engine"] = make_engine(url)
     app.extensions["reading_engine"] = app.extensions["engine"].execution_options(readonly=True)
-    app.teardown_appcontext(lambda _error: forget_session())
+    app.teardown_appcontext(lambda _error: close_session())
 
 
-def forget_session() -> None:
+def close_session() -> None:
     """Close the request's session. The next call to ``session()`` opens a new one."""
     db_session = g.pop("db_session", None)
     if db_session is not None:
@@ -231,20 +231,20 @@ def engine() -> Engine:
     return cast("Engine", current_app.extensions["engine"])
 
 
-def sqlite_file(database: Engine | str) -> Path | None:
+def sqlite_path(database: Engine | str) -> Path | None:
     """Return the file of a SQLite database, given its engine or URL; None for other databases."""
     url = make_url(database) if isinstance(database, str) else database.url
     return Path(url.database) if url.get_backend_name() == "sqlite" and url.database else None
 
 
-def missing_file(database: Engine | str) -> Path | None:
+def missing_sqlite_path(database: Engine | str) -> Path | None:
     """Return the SQLite path if no file exists there. Connecting would create an empty one."""
-    file = sqlite_file(database)
+    file = sqlite_path(database)
     return file if file and not file.exists() else None
 
 
 @contextmanager
-def engine_at_start(database_url: str) -> Iterator[Engine]:
+def startup_engine(database_url: str) -> Iterator[Engine]:
     """Yield a read-only engine with a short connect timeout, for checks at startup.
 
     It is disposed of afterwards, so that forked workers do not inherit its connections.
@@ -259,9 +259,9 @@ def engine_at_start(database_url: str) -> Iterator[Engine]:
         temporary_engine.dispose()
 
 
-def forget_earlier_versions() -> None:
+def truncate_wal() -> None:
     """Empty SQLite's write-ahead log, which still holds old versions of rows. Commit first."""
-    if sqlite_file(engine()):
+    if sqlite_path(engine()):
         with closing(engine().raw_connection()) as connection:
             connection.cursor().execute("PRAGMA wal_checkpoint(TRUNCATE)")
 
@@ -273,7 +273,7 @@ def new_session(*, read_only: bool = False) -> Session:
     return Session(bind, expire_on_commit=False, info={"remembered": {}} if read_only else None)
 
 
-def remembered(session: Session, key: str, load: Callable[[], R]) -> R:
+def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
     """Call ``load`` once per read-only session and cache its result under ``key``.
 
     A writable session calls it every time, because its own writes may have changed the result.
@@ -311,7 +311,7 @@ def transaction() -> Iterator[Session]:
 
 
 @contextmanager
-def own_transaction() -> Iterator[Session]:
+def new_transaction() -> Iterator[Session]:
     """Yield a new session, independent of the request's, and commit it at the end of the block."""
     with new_session() as session, committing(session):
         yield session
@@ -331,38 +331,42 @@ def committing(session: Session) -> Iterator[Session]:
     session.info.pop("after_rollback", None)
 
 
-def rows(session: Session, statement: Statement | Question) -> Result[*tuple[Any, ...]]:
+def fetch_rows(session: Session, statement: Statement | BoundStatement) -> Result[*tuple[Any, ...]]:
     """Execute a statement. A ``BoundStatement`` given here must select columns, not entities.
 
     A read-only session has nothing to flush, so it then bypasses the ORM, which is faster.
     """
-    bypass_orm = isinstance(statement, Question) and "remembered" in session.info
-    return ask(session.connection() if bypass_orm else session, statement)
+    bypass_orm = isinstance(statement, BoundStatement) and "remembered" in session.info
+    return execute(session.connection() if bypass_orm else session, statement)
 
 
-def read(session: Session, row_type: type[R], statement: Statement | Question) -> list[R]:
+def fetch_all(
+    session: Session, row_type: type[R], statement: Statement | BoundStatement
+) -> list[R]:
     """Build a ``row_type`` from each row, matching its fields to the column names."""
-    records = rows(session, statement)
+    records = fetch_rows(session, statement)
     columns = tuple(records.keys())
     if columns == getattr(row_type, "__match_args__", None):  # same order: pass by position
         return [row_type(*row) for row in records]
     return [row_type(**dict(zip(columns, row, strict=True))) for row in records]
 
 
-def read_one(session: Session, row_type: type[R], statement: Statement | Question) -> R | None:
+def fetch_first(
+    session: Session, row_type: type[R], statement: Statement | BoundStatement
+) -> R | None:
     """Like ``fetch_all``, but return only the first row, or None."""
     limited = statement.limit(1) if isinstance(statement, Select) else statement
-    return next(iter(read(session, row_type, limited)), None)
+    return next(iter(fetch_all(session, row_type, limited)), None)
 
 
-def required(value: R | None) -> R:
+def or_404(value: R | None) -> R:
     """Return the result of a lookup, or raise ``NotFound`` if it is None."""
     if value is None:
         raise NotFound
     return value
 
 
-def part(row_type: type[R], row: Any, **overrides: Any) -> R:
+def from_row(row_type: type[R], row: Any, **overrides: Any) -> R:
     """Build a dataclass from the same-named attributes of ``row``; ``overrides`` take priority."""
     fields = [name for name in getattr(row_type, "__match_args__", ()) if name not in overrides]
     return row_type(
@@ -370,9 +374,9 @@ def part(row_type: type[R], row: Any, **overrides: Any) -> R:
     )
 
 
-def years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[int, ...]:
+def list_years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[int, ...]:
     """Return every year from the column's latest date down to its earliest."""
-    first, last = ask(session, _select_min_max(column)).one()
+    first, last = execute(session, _select_min_max(column)).one()
     return tuple(range(last.year, first.year - 1, -1)) if first else ()
 
 
@@ -392,28 +396,28 @@ def after_rollback(session: Session, callback: Callable[[], None]) -> None:
     session.info.setdefault("after_rollback", []).append(callback)
 
 
-def in_enum(column: str, enum: type[StrEnum]) -> sa.CheckConstraint:
+def enum_check(column: str, enum: type[StrEnum]) -> sa.CheckConstraint:
     """Return a CHECK constraint that limits the column to the enum's values."""
     allowed = ", ".join(f"'{value}'" for value in enum)
     return sa.CheckConstraint(f"{column} IN ({allowed})", name=f"{column}_known")
 
 
-TRIES = 3
+MAX_ATTEMPTS = 3
 _RETRYABLE_SQLSTATES = {"40001", "40P01"}  # PostgreSQL: serialization failure, deadlock
 
 
-class PatientFlask(Flask):
+class RetryingFlask(Flask):
     """Retries a request that lost a race with a concurrent transaction."""
 
     def dispatch_request(self) -> ResponseReturnValue:
         """Dispatch the request. Each retry starts after a full rollback."""
-        for _ in range(TRIES - 1):
+        for _ in range(MAX_ATTEMPTS - 1):
             try:
                 return super().dispatch_request()
             except (StaleDataError, IntegrityError, OperationalError) as error:
                 if not _is_retryable(error):
                     raise
-            forget_session()
+            close_session()
             for file in request.files.values():
                 file.seek(0)
         return super().dispatch_request()

@@ -8,18 +8,18 @@ from sqlalchemy.orm import Session
 
 from app.config import Settings
 from app.kernel import clock, db, outbox
-from app.kernel.mail.letters import Mailer, compose
-from app.kernel.mail.problems import HaltedError, LaterError, RefusedError, UncertainError
-from app.kernel.mail_states import STANDS_STILL, UNCERTAIN
+from app.kernel.mail.letters import Mailer, build_message
+from app.kernel.mail.problems import HaltedError, RefusedError, TemporaryError, UncertainError
+from app.kernel.mail_states import OUTAGE_PREFIX, UNCERTAIN_NOTE
 from app.kernel.outbox import OutboxMessage
-from app.kernel.storage import storage
+from app.kernel.storage import get_storage
 
 log = logging.getLogger(__name__)
 
 _COMMIT_RETRY_DELAYS = (0.1, 1, 5, 15, 60, 120, 300, 600)  # seconds; total < the lease
 
 
-def deliver_one(settings: Settings, mailer: Mailer) -> bool:
+def deliver_next(settings: Settings, mailer: Mailer) -> bool:
     """Send one due message. Returns False if there is nothing more to do right now.
 
     The claim is committed before sending and the outcome afterwards, so a killed worker causes at
@@ -27,7 +27,7 @@ def deliver_one(settings: Settings, mailer: Mailer) -> bool:
     claimed: if that fails, all messages are postponed and none uses up an attempt.
     """
     with db.new_session(read_only=True) as read_session:
-        due, outage = outbox.any_due(read_session), outbox.at_rest(read_session)
+        due, outage = outbox.has_due_messages(read_session), outbox.get_outage(read_session)
     if not due:
         mailer.close()
         return False
@@ -42,33 +42,39 @@ def deliver_one(settings: Settings, mailer: Mailer) -> bool:
             _postpone_all(session, halted)
             return False
         with db.committing(session):
-            message = outbox.claim(session)
+            message = outbox.claim_next(session)
         return message is not None and _send(session, settings, mailer, message)
 
 
 def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxMessage) -> bool:
     """Send a claimed message and record the outcome. Returns whether to go on with others."""
     try:
-        mailer.send(compose(message, sender=settings.mail_from, storage=storage()))
+        mailer.send(build_message(message, sender=settings.mail_from, storage=get_storage()))
     except HaltedError as halted:
         log.warning("Brevet %s väntar. %s", message.message_id, halted)
         with db.committing(session):
-            reason = str(halted) if halted.others or not str(halted) else f"{STANDS_STILL}{halted}"
-            outbox.release(message, reason, rest=halted.rest)
-        if not halted.others:
+            reason = (
+                str(halted)
+                if halted.only_this_message or not str(halted)
+                else f"{OUTAGE_PREFIX}{halted}"
+            )
+            outbox.release(message, reason, retry_after=halted.retry_after)
+        if not halted.only_this_message:
             mailer.close()
             _postpone_all(session, halted)
-        return halted.others
+        return halted.only_this_message
     except RefusedError as error:
         return _record_failure(session, message, str(error), final=True)
     except UncertainError as error:
         # Retry exactly once: a missed summons is worse than a duplicate.
-        return _record_failure(session, message, str(error), final=message.last_error == UNCERTAIN)
-    except LaterError as error:
+        return _record_failure(
+            session, message, str(error), final=message.last_error == UNCERTAIN_NOTE
+        )
+    except TemporaryError as error:
         return _record_failure(session, message, str(error))
     except (OSError, ValueError) as error:
         return _record_failure(session, message, f"Brevet gick inte att sätta ihop: {error}")
-    _record_sent(session, message, kept=mailer.keeps)
+    _record_sent(session, message, kept=mailer.saves_to_file)
     return True
 
 
@@ -77,7 +83,7 @@ def _record_sent(session: Session, message: OutboxMessage, *, kept: bool) -> Non
     for delay in (*_COMMIT_RETRY_DELAYS, None):
         try:
             with db.committing(session):
-                outbox.mark_sent(message, kept=kept)
+                outbox.mark_sent(message, saved_as_file=kept)
         except DBAPIError:
             if delay is None:
                 raise
@@ -100,8 +106,8 @@ def _record_failure(
 
 
 def _postpone_all(session: Session, halted: HaltedError) -> None:
-    if not halted.rest:
+    if not halted.retry_after:
         return  # shutting down: the next worker can continue at once
     log.warning("Inga brev kan skickas. %s", halted)
     with db.committing(session):
-        outbox.postpone(session, str(halted), until=clock.now() + halted.rest)
+        outbox.postpone(session, str(halted), until=clock.now() + halted.retry_after)

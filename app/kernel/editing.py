@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.kernel import history
 from app.kernel.errors import EditConflict
 
-Both = tuple[str, str, str, str]  # form field name, Swedish label, mine, theirs
+ConflictField = tuple[str, str, str, str]  # form field name, Swedish label, mine, theirs
 
 
 class HasVersion(history.HasIdentity, Protocol):
@@ -21,13 +21,13 @@ class HasVersion(history.HasIdentity, Protocol):
     version_id: int
 
 
-def mark(value: object) -> int:
+def content_version(value: object) -> int:
     """Return a checksum to use as the version of a value that has no version column."""
     return crc32(repr(value).encode())
 
 
 def ensure_current(
-    session: Session, subject: HasVersion, *, version: int, fields: Iterable[Both] = ()
+    session: Session, subject: HasVersion, *, version: int, fields: Iterable[ConflictField] = ()
 ) -> None:
     """Reject a save or an action that is based on an outdated version.
 
@@ -36,7 +36,7 @@ def ensure_current(
     """
     if subject.version_id == version:
         return
-    latest = next(iter(history.events(session, subject, limit=1)), None)
+    latest = next(iter(history.list_entries(session, subject, limit=1)), None)
     raise EditConflict(
         fields,
         version=subject.version_id,
@@ -45,7 +45,7 @@ def ensure_current(
     )
 
 
-class Earlier(TypedDict):
+class PreviousValues(TypedDict):
     """The values that a save overwrote, in the form of audit log details."""
 
     before: dict[str, str]
@@ -59,8 +59,8 @@ def save(
     *,
     version: int,
     labels: Mapping[str, str] = MappingProxyType({}),
-    texts: Iterable[Both] = (),
-) -> Earlier | None:
+    texts: Iterable[ConflictField] = (),
+) -> PreviousValues | None:
     """Assign ``values`` to the subject. Return what they replaced, or None if nothing changed.
 
     ``labels`` names the values that are shown as they are in a conflict. ``texts`` are further
@@ -73,7 +73,7 @@ def save(
     before = {name: getattr(subject, name) for name in values}
     changed = [name for name, value in values.items() if value != before[name]]
     fields = [
-        (name, label, shown(values[name]), shown(before[name]))
+        (name, label, format_value(values[name]), format_value(before[name]))
         for name, label in labels.items()
         if name in values
     ]
@@ -87,16 +87,18 @@ def save(
             subject.version_id += 1
     for name in changed:
         setattr(subject, name, values[name])
-    return Earlier(before={name: shown(before[name]) for name in changed}, replaced=replaced)
+    return PreviousValues(
+        before={name: format_value(before[name]) for name in changed}, replaced=replaced
+    )
 
 
-def both_clauses(mine: Iterable[str], theirs: Iterable[str]) -> list[Both]:
+def pair_clauses(mine: Iterable[str], theirs: Iterable[str]) -> list[ConflictField]:
     """Pair two lists of clauses (att-satser) for a conflict, with ClauseForm's field names."""
     pairs = enumerate(zip_longest(mine, theirs, fillvalue=""))
     return [(f"clauses-{index}", f"Att-sats {index + 1}", *pair) for index, pair in pairs]
 
 
-def shown(value: object) -> str:
+def format_value(value: object) -> str:
     """Format a value for the edit conflict page."""
     if value is None:
         return ""

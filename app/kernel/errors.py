@@ -43,7 +43,7 @@ class EditConflict(DomainError):  # noqa: N818 -- an expected outcome, like NotF
         self.fields = tuple(fields)
         self.version: int | str = version  # a form may replace it with its own version token
         # The version token to submit to keep their texts and save the rest of my changes.
-        self.giving_way = ""
+        self.keep_theirs_version = ""
         self.other_person = other_person
         self.other_time = other_time
 
@@ -55,7 +55,7 @@ _sentences: dict[str, str] = {
 }
 
 
-def add_sentences(messages: Mapping[str, str]) -> None:
+def register_messages(messages: Mapping[str, str]) -> None:
     """Register a package's messages. Raises ValueError if a code already has a different one."""
     for code, message in messages.items():
         if _sentences.get(code, message) != message:
@@ -67,17 +67,17 @@ def known_codes() -> frozenset[str]:
     return frozenset(_sentences)
 
 
-def sentence(error: DomainError) -> str:
+def format_error(error: DomainError) -> str:
     """The Swedish message for the error. ``reasons`` are codes too, and are looked up in turn."""
     details = dict(error.details)
     if isinstance(details.get("reasons"), (list, tuple)):
-        details["reasons"] = " ".join(sentences(error))
+        details["reasons"] = " ".join(format_reasons(error))
     return _sentences[error.code].format_map(details)
 
 
-def sentences(error: DomainError) -> list[str]:
+def format_reasons(error: DomainError) -> list[str]:
     """One Swedish message per reason, for pages that list them."""
     reasons = error.details.get("reasons")
     if isinstance(reasons, (list, tuple)):
         return [_sentences.get(str(reason), str(reason)) for reason in reasons]
-    return [sentence(error)]
+    return [format_error(error)]

@@ -25,14 +25,14 @@ from app.kernel import money, reading, texts
 
 _CONTROL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff\ud800-\udfff]")
 _CONTROL_PICTURES = re.compile("[\u2400-\u2421]")
-LONG_TEXT = 100_000
-LONG_PASSWORD = 200  # characters; hashing more would only cost time
+MAX_TEXT_LENGTH = 100_000
+MAX_PASSWORD_LENGTH = 200  # characters; hashing more would only cost time
 _INVALID_EMAIL = "Mejl kan inte skickas till den adressen. Kontrollera den."
 
 
-def clean(text: str | None) -> str | None:
+def clean_text(text: str | None) -> str | None:
     """Normalize text for storage; None (the field was not submitted) stays None."""
-    return None if text is None else texts.clean(text)
+    return None if text is None else texts.clean_text(text)
 
 
 def no_control_characters(_form: Any, field: Field) -> None:
@@ -50,8 +50,8 @@ def no_control_characters(_form: Any, field: Field) -> None:
 class _CleanedTextField(StringField):
     """Text that is normalized on input. Whitespace alone counts as empty."""
 
-    longest: int  # characters; ``limit`` overrides it
-    cleaned: Callable[[str], str]
+    default_limit: int  # characters; ``limit`` overrides it
+    normalize: Callable[[str], str]
 
     def __init__(
         self,
@@ -62,26 +62,28 @@ class _CleanedTextField(StringField):
         validators: Sequence[Any] = (),
         **kwargs: Any,
     ) -> None:
-        limit = limit or self.longest
+        limit = limit or self.default_limit
         presence = DataRequired(required) if required else Optional(strip_whitespace=True)
         max_length = Length(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
         chain = [no_control_characters, presence, max_length, *validators]
-        super().__init__(label, chain, filters=[lambda text: text and self.cleaned(text)], **kwargs)
+        super().__init__(
+            label, chain, filters=[lambda text: text and self.normalize(text)], **kwargs
+        )
 
 
-class Text(_CleanedTextField):
+class TextField(_CleanedTextField):
     """One line of text."""
 
-    longest, cleaned = 300, staticmethod(texts.one_line)
+    default_limit, normalize = 300, staticmethod(texts.clean_line)
 
 
-class LongText(_CleanedTextField, TextAreaField):
+class LongTextField(_CleanedTextField, TextAreaField):
     """Text of several lines."""
 
-    longest, cleaned = LONG_TEXT, staticmethod(texts.clean)
+    default_limit, normalize = MAX_TEXT_LENGTH, staticmethod(texts.clean_text)
 
 
-class ReleaseReason(LongText):
+class ApprovalReasonField(LongTextField):
     """The reason for sending out something that ``sensitive`` has flagged."""
 
     def __init__(self, **kwargs: Any) -> None:
@@ -89,18 +91,18 @@ class ReleaseReason(LongText):
         super().__init__("Varför det får gå ut ändå", limit=500, description=help_text, **kwargs)
 
 
-class RunningText(LongText):
+class RichTextField(LongTextField):
     """Text with lists, tables, links and emphasis, written or pasted."""
 
 
-class Ticks(SelectMultipleField):
+class MultiCheckboxField(SelectMultipleField):
     """Multiple choice, rendered as checkboxes."""
 
     widget = ListWidget(prefix_label=False)
     option_widget = CheckboxInput()
 
 
-class OneOf(RadioField):
+class EnumRadioField(RadioField):
     """Radio buttons for the enum members in ``labels``."""
 
     def __init__(
@@ -113,7 +115,7 @@ class OneOf(RadioField):
         )
 
 
-class EmailAddress(Text):
+class EmailField(TextField):
     """A deliverable e-mail address. Also accepts a pasted "Name <address>"."""
 
     widget = TextInput()  # type="email" would discard the text around the address
@@ -125,17 +127,17 @@ class EmailAddress(Text):
 
 def _parse_email(_form: Any, field: Field) -> None:
     try:
-        field.data = reading.email(field.data)
-    except reading.UnreadableError as error:
+        field.data = reading.parse_email(field.data)
+    except reading.ParseError as error:
         raise StopValidation(str(error)) from None
 
 
-class Password(PasswordField):
+class RequiredPasswordField(PasswordField):
     """A required password. It is never rendered back or normalized."""
 
     def __init__(self, label: str, required: str, **kwargs: Any) -> None:
-        too_long = f"Lösenordet är för långt. Skriv högst {LONG_PASSWORD} tecken."
-        validators = [InputRequired(required), Length(max=LONG_PASSWORD, message=too_long)]
+        too_long = f"Lösenordet är för långt. Skriv högst {MAX_PASSWORD_LENGTH} tecken."
+        validators = [InputRequired(required), Length(max=MAX_PASSWORD_LENGTH, message=too_long)]
         super().__init__(label, validators, **kwargs)
 
 
@@ -144,11 +146,11 @@ class _ParsedField(Field):
 
     widget = TextInput()  # native date and number inputs submit nothing when half filled
 
-    def read(self, text: str) -> Any:
+    def parse(self, text: str) -> Any:
         """Parse the input, or raise the parser's error with a message for the user."""
         raise NotImplementedError
 
-    def show(self, value: Any) -> str:
+    def format_value(self, value: Any) -> str:
         """Format a value the way a user would type it."""
         return str(value)
 
@@ -157,14 +159,14 @@ class _ParsedField(Field):
         text = str(valuelist[0]).strip() if valuelist else ""
         self.data = None
         if text:
-            self.data = self.read(text)
+            self.data = self.parse(text)
         else:
             self.raw_data = [""] * len(valuelist)  # or whitespace would satisfy InputRequired
 
     def _value(self) -> str:
         if self.raw_data:
             return " ".join(self.raw_data)
-        return "" if self.data is None else self.show(self.data)
+        return "" if self.data is None else self.format_value(self.data)
 
 
 class _SimpleParsedField(_ParsedField):
@@ -174,45 +176,45 @@ class _SimpleParsedField(_ParsedField):
         super().__init__(label, [InputRequired(required) if required else Optional()], **kwargs)
 
 
-class Day(_SimpleParsedField):
+class DateField(_SimpleParsedField):
     """A date."""
 
-    def read(self, text: str) -> dt.date:
-        return reading.day(text)
+    def parse(self, text: str) -> dt.date:
+        return reading.parse_date(text)
 
 
-class Clock(_SimpleParsedField):
+class TimeField(_SimpleParsedField):
     """A time of day."""
 
-    def read(self, text: str) -> dt.time:
-        return reading.clock(text)
+    def parse(self, text: str) -> dt.time:
+        return reading.parse_time(text)
 
-    def show(self, value: dt.time) -> str:
+    def format_value(self, value: dt.time) -> str:
         return value.strftime("%H.%M")
 
 
-class Money(_ParsedField):
+class MoneyField(_ParsedField):
     """An amount in kronor; ``data`` is whole öre."""
 
     data: int | None
 
-    def read(self, text: str) -> int:
-        return reading.ore(text)
+    def parse(self, text: str) -> int:
+        return reading.parse_ore(text)
 
-    def show(self, value: int) -> str:
-        return money.kronor(value, unit=False)
+    def format_value(self, value: int) -> str:
+        return money.format_kronor(value, unit=False)
 
 
-class Whole(_ParsedField):
+class WholeNumberField(_ParsedField):
     """A whole number."""
 
     data: int | None
 
-    def read(self, text: str) -> int:
-        return reading.whole(text)
+    def parse(self, text: str) -> int:
+        return reading.parse_integer(text)
 
 
-class Version(Field):
+class VersionField(Field):
     """The version of the row that the form was filled from, for optimistic locking."""
 
     widget = HiddenInput()
@@ -227,15 +229,17 @@ class Version(Field):
         return str(self.data or 0)
 
 
-def chosen_id(value: Any) -> int:
+def coerce_id(value: Any) -> int:
     """Coerce a select value to an id. A malformed one becomes 0, meaning no choice."""
     return int(value) if re.fullmatch(r"[0-9]{1,9}", str(value)) else 0
 
 
-def in_words(field: Field, value: Any) -> str:
+def format_field_value(field: Field, value: Any) -> str:
     """Format a value as the field would display it; a list gets one line per row."""
     if isinstance(field, FieldList):
-        rows = (in_words(first, row) for first in field.entries[:1] for row in value or ())
+        rows = (
+            format_field_value(first, row) for first in field.entries[:1] for row in value or ()
+        )
         return "\n".join(filter(None, rows))
     if isinstance(field, FormField):
         return _format_row(field, value)
@@ -247,7 +251,7 @@ def in_words(field: Field, value: Any) -> str:
             str(choice[1]) for choice in field.iter_choices() if str(choice[0]) in chosen
         )
     if isinstance(field, _ParsedField) and value is not None:
-        return field.show(value)
+        return field.format_value(value)
     return str(value or "")
 
 
@@ -257,5 +261,6 @@ def _format_row(row: Any, values: Mapping[str, Any]) -> str:
     if all(isinstance(cell, SelectField) for cell, _ in cells):
         return ""
     return ", ".join(
-        cell.label.text if value is True else in_words(cell, value) for cell, value in cells
+        cell.label.text if value is True else format_field_value(cell, value)
+        for cell, value in cells
     )

@@ -50,13 +50,13 @@ class _Candidate:
     meant: bool  # formatted so that a wrong check digit is probably a typo
 
 
-def luhn(digits: str) -> bool:
+def is_luhn_valid(digits: str) -> bool:
     """Validate the last digit as a Luhn (modulus 10) check digit."""
     doubled = [int(digit) * (1 + i % 2) for i, digit in enumerate(reversed(digits))]
     return sum(number // 10 + number % 10 for number in doubled) % 10 == 0
 
 
-def personal_numbers(text: str) -> tuple[str, ...]:
+def find_personal_numbers(text: str) -> tuple[str, ...]:
     """The valid personnummer and coordination numbers in the text, as they were written.
 
     Valid means that the month, the day and the check digit are right (rule F4, rule F6).
@@ -83,7 +83,7 @@ def _find_candidates(text: str) -> Iterator[_Candidate]:
         position = match.start() + 1
         if _has_valid_date(match) and not _is_false_positive(match):
             position = match.end()
-            is_valid = luhn(_digits(match))
+            is_valid = is_luhn_valid(_digits(match))
             yield _Candidate(
                 offsets[match.start()], offsets[position - 1] + 1, is_valid, _is_likely_typo(match)
             )
@@ -104,7 +104,7 @@ def _is_month_and_day(month: int, day: int) -> bool:
 def _is_false_positive(match: re.Match[str]) -> bool:
     """Whether this is a date range, a date before another number, or a series of numbers."""
     first, second = match.group("first", "second")
-    if _is_loosely_separated(match) and not luhn(_digits(match)):
+    if _is_loosely_separated(match) and not is_luhn_valid(_digits(match)):
         return True
     if bool(first) is not bool(second):
         return bool((first + second).strip()) or not _has_sign(match)
@@ -142,7 +142,7 @@ MASKED = "[maskat: personnummer]"
 _HIDDEN_DIGITS = 4  # trailing digits left out of a finding's text
 
 
-class What(StrEnum):
+class SensitiveKind(StrEnum):
     """The kind of sensitive content."""
 
     PERSONAL_NUMBER = "personal_number"
@@ -153,34 +153,40 @@ class What(StrEnum):
     UNREAD = "unread"
 
 
-WHAT_WORDS: Mapping[What, str] = {
-    What.PERSONAL_NUMBER: "personnummer",
-    What.SECRECY: "sekretess",
-    What.HIDDEN: "dolt innehåll",
-    What.COMMENT: "kommentar",
-    What.TRACKED: "spårad ändring",
-    What.UNREAD: "fil som inte kan läsas igenom",
+KIND_LABELS: Mapping[SensitiveKind, str] = {
+    SensitiveKind.PERSONAL_NUMBER: "personnummer",
+    SensitiveKind.SECRECY: "sekretess",
+    SensitiveKind.HIDDEN: "dolt innehåll",
+    SensitiveKind.COMMENT: "kommentar",
+    SensitiveKind.TRACKED: "spårad ändring",
+    SensitiveKind.UNREAD: "fil som inte kan läsas igenom",
 }
-_EXPLANATIONS: Mapping[What, str] = {
-    What.PERSONAL_NUMBER: "Ett personnummer får bara visas när det är klart motiverat.",
-    What.SECRECY: "Uppgiften kan vara hemlig, och vanlig e-post kan läsas av andra på vägen.",
-    What.HIDDEN: "Den som får filen kan ta fram det som inte syns.",
-    What.COMMENT: "Kommentaren följer med till den som får filen.",
-    What.TRACKED: "Den som får filen ser också den text som har tagits bort.",
-    What.UNREAD: "Klubba kan inte se om något i den behöver prövas.",
+_EXPLANATIONS: Mapping[SensitiveKind, str] = {
+    SensitiveKind.PERSONAL_NUMBER: "Ett personnummer får bara visas när det är klart motiverat.",
+    SensitiveKind.SECRECY: (
+        "Uppgiften kan vara hemlig, och vanlig e-post kan läsas av andra på vägen."
+    ),
+    SensitiveKind.HIDDEN: "Den som får filen kan ta fram det som inte syns.",
+    SensitiveKind.COMMENT: "Kommentaren följer med till den som får filen.",
+    SensitiveKind.TRACKED: "Den som får filen ser också den text som har tagits bort.",
+    SensitiveKind.UNREAD: "Klubba kan inte se om något i den behöver prövas.",
 }
-_ADVICE: Mapping[What, str] = {
-    What.PERSONAL_NUMBER: "Ta bort det, eller skriv varför det får gå ut.",
-    What.SECRECY: "Pröva uppgiften, och skriv vad prövningen ledde till om den får gå ut.",
-    What.HIDDEN: "Be om en fil utan det, eller skriv varför det får gå ut.",
-    What.COMMENT: "Ta bort den och lägg till filen igen, eller skriv varför den får gå ut.",
-    What.TRACKED: "Godkänn ändringarna och lägg till filen igen, eller skriv varför de får gå ut.",
-    What.UNREAD: "Läs den själv.",
+_ADVICE: Mapping[SensitiveKind, str] = {
+    SensitiveKind.PERSONAL_NUMBER: "Ta bort det, eller skriv varför det får gå ut.",
+    SensitiveKind.SECRECY: "Pröva uppgiften, och skriv vad prövningen ledde till om den får gå ut.",
+    SensitiveKind.HIDDEN: "Be om en fil utan det, eller skriv varför det får gå ut.",
+    SensitiveKind.COMMENT: (
+        "Ta bort den och lägg till filen igen, eller skriv varför den får gå ut."
+    ),
+    SensitiveKind.TRACKED: (
+        "Godkänn ändringarna och lägg till filen igen, eller skriv varför de får gå ut."
+    ),
+    SensitiveKind.UNREAD: "Läs den själv.",
 }
 
 
 @dataclass(frozen=True, slots=True)
-class Find:
+class SensitiveFinding:
     """Sensitive content that a user has to decide about before it is released.
 
     ``place`` is a stable identifier ("agenda_item:12") and ``where`` its label ("Ärende 6").
@@ -188,7 +194,7 @@ class Find:
     ``whole`` separates findings whose truncated text is equal; it is never shown or stored.
     """
 
-    what: What
+    what: SensitiveKind
     place: str
     where: str
     text: str = ""
@@ -200,9 +206,9 @@ class Find:
         return hmac.digest(secret.encode(), identity.encode(), "sha256").hex()
 
     @property
-    def words(self) -> str:
+    def description(self) -> str:
         """Where and what, for display: "Ärende 6: personnummer (121212-…)"."""
-        return f"{self.where}: {WHAT_WORDS[self.what]}" + (f" ({self.text})" if self.text else "")
+        return f"{self.where}: {KIND_LABELS[self.what]}" + (f" ({self.text})" if self.text else "")
 
     @property
     def why(self) -> str:
@@ -213,38 +219,40 @@ class Find:
         return _ADVICE[self.what]
 
 
-def in_text(text: str, *, place: str, where: str) -> Iterator[Find]:
+def scan_text(text: str, *, place: str, where: str) -> Iterator[SensitiveFinding]:
     """Yield a finding for each personnummer, with its last digits left out (rule GDPR)."""
     for start, end in personal_number_spans(text):
         number = " ".join(text[start:end].split())
         digits = "".join(filter(str.isdecimal, number))
-        yield Find(What.PERSONAL_NUMBER, place, where, f"{number[:-_HIDDEN_DIGITS]}…", digits)
+        yield SensitiveFinding(
+            SensitiveKind.PERSONAL_NUMBER, place, where, f"{number[:-_HIDDEN_DIGITS]}…", digits
+        )
 
 
-def numbers_shown(text: str) -> tuple[str, ...]:
+def truncated_personal_numbers(text: str) -> tuple[str, ...]:
     """Everything that looks like a personnummer in the text, truncated: "121212-…"."""
-    return tuple(finding.text for finding in in_text(text, place="", where=""))
+    return tuple(finding.text for finding in scan_text(text, place="", where=""))
 
 
-def in_data(data: Any, *, place: str, where: str) -> Iterator[Find]:
+def scan_data(data: Any, *, place: str, where: str) -> Iterator[SensitiveFinding]:
     """Scan every string in a document's data, through nested mappings, lists and tuples."""
     if isinstance(data, str):
-        yield from in_text(data, place=place, where=where)
+        yield from scan_text(data, place=place, where=where)
     elif isinstance(data, Mapping):
         for value in data.values():
-            yield from in_data(value, place=place, where=where)
+            yield from scan_data(value, place=place, where=where)
     elif isinstance(data, list | tuple):
         for value in data:
-            yield from in_data(value, place=place, where=where)
+            yield from scan_data(value, place=place, where=where)
 
 
-def marked(provision: str, *, place: str, where: str) -> Iterator[Find]:
+def secrecy_findings(provision: str, *, place: str, where: str) -> Iterator[SensitiveFinding]:
     """Yield a secrecy finding if a user has marked the item with a provision (rule O3)."""
     if provision:
-        yield Find(What.SECRECY, place, where, provision)
+        yield SensitiveFinding(SensitiveKind.SECRECY, place, where, provision)
 
 
-def without_numbers(text: str) -> str:
+def mask_personal_numbers(text: str) -> str:
     """Mask every personnummer, for output that no person reviews first (rule GDPR)."""
     for start, end in reversed(personal_number_spans(text)):
         text = f"{text[:start]}{MASKED}{text[end:]}"

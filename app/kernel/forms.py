@@ -22,13 +22,20 @@ from wtforms.validators import ValidationError as ValidationError  # noqa: PLC04
 from wtforms.widgets import HiddenInput
 
 from app.kernel import db, editing, merging
-from app.kernel.authz import acting
-from app.kernel.errors import DomainError, EditConflict, sentences
+from app.kernel.authz import require_actor
+from app.kernel.errors import DomainError, EditConflict, format_reasons
 from app.kernel.fields import *  # noqa: F403 -- re-exported, so that one import is enough
-from app.kernel.fields import LongText, Password, Version, clean, in_words, no_control_characters
-from app.kernel.partly import Wrong, every, put_back, wrong_in
-from app.kernel.web import Answer, wants_json
-from app.kernel.words import listed
+from app.kernel.fields import (
+    LongTextField,
+    RequiredPasswordField,
+    VersionField,
+    clean_text,
+    format_field_value,
+    no_control_characters,
+)
+from app.kernel.partly import InvalidField, list_invalid_fields, reset_invalid_fields, walk_fields
+from app.kernel.web import ViewResponse, wants_json
+from app.kernel.words import join_words
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -69,8 +76,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     # Whether autosave may store the valid fields and skip the invalid ones. Such a form must be
     # given the stored values on POST too.
     autosaved = False
-    makes_new = False  # set when submitting twice would create a duplicate
-    compared = False  # set when the service's EditConflict lists every difference
+    prevent_double_submit = False  # set when submitting twice would create a duplicate
+    service_lists_conflicts = False  # set when the service's EditConflict lists every difference
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]  # Flask-WTF is not typed
         """Use Swedish for the built-in messages of WTForms."""
@@ -81,8 +88,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.refusal_sentences: list[str] = []
-        self.left: list[Wrong] = []  # invalid fields that autosave did not store
+        self.general_errors: list[str] = []
+        self.skipped_fields: list[InvalidField] = []  # invalid fields that autosave did not store
         obj, data = kwargs.get("obj"), kwargs.get("data") or {}
         self._prefilled_names = [
             name for name in self._fields if name in data or hasattr(obj, name)
@@ -95,7 +102,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         return subclass(*args, **kwargs)
 
     @classmethod
-    def or_empty(cls, submitted: "Form | None", prefix: str = "") -> Self:
+    def submitted_or_blank(cls, submitted: "Form | None", prefix: str = "") -> Self:
         """Return ``submitted`` if it is of this class, else a blank form.
 
         For pages with several forms.
@@ -103,11 +110,11 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         return submitted if isinstance(submitted, cls) else cls(formdata=None, prefix=prefix)
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """The field values as keyword arguments for a service; override where names differ."""
-        return self.given_but()
+        return self.service_kwargs_except()
 
-    def given_but(self, *names: str) -> dict[str, Any]:
+    def service_kwargs_except(self, *names: str) -> dict[str, Any]:
         """Return the field values by name, except for the named fields."""
         excluded = {*names, "csrf_token"}
         return {
@@ -116,49 +123,50 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             if field.short_name not in excluded
         }
 
-    def to(self, dataclass_type: type[T], **overrides: Any) -> T:
+    def to_dataclass(self, dataclass_type: type[T], **overrides: Any) -> T:
         """Build a dataclass from the fields that it shares with the form, plus ``overrides``."""
         fields = getattr(dataclass_type, "__match_args__", ())
         return dataclass_type(
-            **{name: value for name, value in self.given.items() if name in fields} | overrides
+            **{name: value for name, value in self.service_kwargs.items() if name in fields}
+            | overrides
         )
 
     def validate_on_submit(self, extra_validators: Any = None) -> bool:
         """Also reject a double submit, and let autosave go on without its invalid fields."""
         if not super().validate_on_submit(extra_validators):
-            return bool(self.is_submitted()) and self.goes_on_without()
-        if self.makes_new and cookie.pop("made", None) == _hash_post():
-            self.refusal_sentences.append(_DOUBLE_SUBMIT_MESSAGE)
+            return bool(self.is_submitted()) and self.skip_invalid_fields()
+        if self.prevent_double_submit and cookie.pop("made", None) == _hash_post():
+            self.general_errors.append(_DOUBLE_SUBMIT_MESSAGE)
             return False
         return True
 
-    def tries(self) -> Iterator[None]:
+    def save_attempts(self) -> Iterator[None]:
         """Yield once per attempt to save: once, then for autosave again without rejected fields."""
         yield
-        while self.summary_errors and self.goes_on_without():
+        while self.summary_errors and self.skip_invalid_fields():
             yield
 
-    def goes_on_without(self) -> bool:
+    def skip_invalid_fields(self) -> bool:
         """For autosave, reset invalid fields to their stored values; False if that cannot help."""
-        invalid = wrong_in(self)
-        unskippable = {field["name"] for field in self.left} | {"csrf_token"}
-        is_blocked = self.refusal_sentences or unskippable & {field["name"] for field in invalid}
+        invalid = list_invalid_fields(self)
+        unskippable = {field["name"] for field in self.skipped_fields} | {"csrf_token"}
+        is_blocked = self.general_errors or unskippable & {field["name"] for field in invalid}
         if is_blocked or not (self.autosaved and wants_json()):
             return False
-        self.left += invalid
-        put_back(self)
+        self.skipped_fields += invalid
+        reset_invalid_fields(self)
         return True
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
         """(field anchor or None, message) pairs for the error summary at the top of the page."""
-        rows: list[tuple[str | None, str]] = [(None, message) for message in self.refusal_sentences]
+        rows: list[tuple[str | None, str]] = [(None, message) for message in self.general_errors]
         for field in self:
             rows += [(f"#{field.id}", text) for text in _flatten_errors(field.errors)]
         return rows
 
     @contextmanager
-    def refusals(self) -> Iterator[None]:
+    def catch_domain_errors(self) -> Iterator[None]:
         """Turn a ``DomainError`` in the block into form errors and continue after the block.
 
         An ``EditConflict`` is re-raised for the conflict page, extended with the other stored
@@ -168,16 +176,16 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             yield
         except EditConflict as conflict:
             self._extend_conflict(conflict)
-            if not self.compared:
+            if not self.service_lists_conflicts:
                 conflict.fields = tuple(self._filter_differences(conflict.fields))
             raise
         except DomainError as error:
-            self.refuse(error)
+            self.add_domain_error(error)
         else:
             self._on_success()
 
     def _on_success(self) -> None:
-        if self.makes_new:
+        if self.prevent_double_submit:
             cookie["made"] = _hash_post()
 
     def _extend_conflict(self, conflict: EditConflict) -> None:
@@ -186,14 +194,19 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         )
 
     def _add_differences(self, conflict: EditConflict, fields: Iterable[Field]) -> None:
-        for field in () if self.compared else fields:
+        for field in () if self.service_lists_conflicts else fields:
             is_listed = any(_belongs_to(name, field) for name, *_ in conflict.fields)
             if not is_listed and not isinstance(field.widget, HiddenInput):
-                mine, theirs = in_words(field, field.data), in_words(field, field.object_data)
+                mine, theirs = (
+                    format_field_value(field, field.data),
+                    format_field_value(field, field.object_data),
+                )
                 if mine != theirs:
                     conflict.fields += (("", self._full_label(field), mine, theirs),)
 
-    def _filter_differences(self, differences: Iterable[editing.Both]) -> Iterator[editing.Both]:
+    def _filter_differences(
+        self, differences: Iterable[editing.ConflictField]
+    ) -> Iterator[editing.ConflictField]:
         """Drop differences without a field here, and make choices read-only (no name)."""
         choices = {
             field.name for field in self if isinstance(field, SelectFieldBase | BooleanField)
@@ -205,36 +218,36 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     def _full_label(self, field: Field) -> str:
         """Return the field's label, prefixed with its list and row if it is a cell."""
         return next(
-            f"{prefix}{other.label.text}" for prefix, other in every(self) if other is field
+            f"{prefix}{other.label.text}" for prefix, other in walk_fields(self) if other is field
         )
 
-    def does(
+    def run_service(
         self, service: Callable[Concatenate[Session, P], Any], *args: P.args, **kwargs: P.kwargs
     ) -> bool:
         """Call ``service(session, ...)`` in a transaction; True if the form has no errors after.
 
         Does not validate. A ``DomainError`` rolls back and becomes a form error.
         """
-        with self.refusals(), db.transaction() as session:
+        with self.catch_domain_errors(), db.transaction() as session:
             service(session, *args, **kwargs)
         return not self.summary_errors
 
-    def submits(self, service: Callable[..., Any], /, **overrides: Any) -> bool:
+    def run_on_submit(self, service: Callable[..., Any], /, **overrides: Any) -> bool:
         """If submitted and valid, ``run_service`` with the current actor and the field values."""
-        return self.validate_on_submit() and self.does(
-            service, actor=acting(), **self.given | overrides
+        return self.validate_on_submit() and self.run_service(
+            service, actor=require_actor(), **self.service_kwargs | overrides
         )
 
-    def makes(
+    def run_for_result(
         self, service: Callable[Concatenate[Session, P], T], *args: P.args, **kwargs: P.kwargs
     ) -> T | None:
         """Like ``run_service``, but return the service's result, or None on errors."""
         returned = None
-        with self.refusals(), db.transaction() as session:
+        with self.catch_domain_errors(), db.transaction() as session:
             returned = service(session, *args, **kwargs)
         return None if self.summary_errors else returned
 
-    def rendered(self, template: str, **context: Any) -> Answer:
+    def render(self, template: str, **context: Any) -> ViewResponse:
         """Render the template with this form as ``form``; a POST with errors gets status 422."""
         has_errors = request.method == "POST" and self.summary_errors
         return render_template(template, form=self, **context), 422 if has_errors else 200
@@ -243,25 +256,25 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         """Return the version field's next value after autosave has stored this version."""
         return stored
 
-    def flash_refusals(self) -> None:
+    def flash_errors(self) -> None:
         """Flash the errors, for a form that has no page of its own."""
         for _, text in self.summary_errors:
             flash(text, "error")
 
-    def refuse(self, error: DomainError) -> None:
+    def add_domain_error(self, error: DomainError) -> None:
         """Attach the error's messages to its field, or to the summary if there is no such field."""
         field = self[error.field] if error.field and error.field in self else None
         if field is None:
-            self.refusal_sentences += sentences(error)
+            self.general_errors += format_reasons(error)
         else:
-            field.errors = [*field.errors, *sentences(error)]
+            field.errors = [*field.errors, *format_reasons(error)]
 
 
 def _hash_post() -> int:
     """Hash the POST to detect a double submit. The CSRF token varies, so skip it."""
     posted = [pair for pair in request.form.items(multi=True) if pair[0] != "csrf_token"]
     files = [upload.filename for _, upload in request.files.items(multi=True)]
-    return editing.mark([request.path, posted, files])
+    return editing.content_version([request.path, posted, files])
 
 
 def _belongs_to(name: str, field: Field) -> bool:
@@ -272,7 +285,7 @@ def _belongs_to(name: str, field: Field) -> bool:
 
 def _field_value(field: Field) -> Any:
     """Return the field's data; missing text becomes "" and a missing version 0."""
-    if isinstance(field, Version):
+    if isinstance(field, VersionField):
         return field.data or 0
     return field.data or "" if isinstance(field, StringField) else field.data
 
@@ -286,15 +299,15 @@ def _flatten_errors(errors: Any) -> list[str]:
     return [str(errors)]
 
 
-class StrongForm(Form):
+class ReauthForm(Form):
     """Re-authentication before a binding action. Render it with the ``strong_fields`` macro."""
 
-    password = Password("Ditt lösenord", "Fyll i ditt lösenord.")
+    password = RequiredPasswordField("Ditt lösenord", "Fyll i ditt lösenord.")
     code = StringField(
         "Kod från kodappen",
         [no_control_characters, Optional(strip_whitespace=True), Length(max=_MAX_CODE_LENGTH)],
         description="De sex siffror som kodappen visar just nu.",
-        filters=[clean],
+        filters=[clean_text],
     )
     assertion = StringField(validators=[Optional()], widget=HiddenInput())  # from a passkey
 
@@ -303,32 +316,32 @@ class StrongForm(Form):
         self.code.flags.optional = False  # required unless a passkey is used
 
     @property
-    def strong(self) -> dict[str, str]:
+    def credentials(self) -> dict[str, str]:
         """The password, code and passkey assertion, as keyword arguments for re-authentication."""
         fields = {"password": self.password, "code": self.code, "assertion": self.assertion}
         return {name: field.data or "" for name, field in fields.items()}
 
 
-class _VersionTokenField(Version):
+class _VersionTokenField(VersionField):
     """The version number followed by an ``EditForm``'s field hashes, so they travel together."""
 
-    carried = ""
+    token = ""
 
     def _value(self) -> str:
-        return self.carried or super()._value()
+        return self.token or super()._value()
 
 
 class VersionForm(Form):
     """A form, or just a button, that acts on the version that its page showed."""
 
-    version = Version()
+    version = VersionField()
 
     @property
-    def seen(self) -> int:
+    def expected_version(self) -> int:
         """The version that the page showed; 0 if it is missing."""
         return self.version.data or 0
 
-    def overtaken(self) -> bool:
+    def is_stale(self) -> bool:
         """Tell whether the posted version is not the stored one, and if so flash a warning."""
         posted = request.form.get(self.version.name, "").partition(" ")[0]
         if posted in {"", str(self.version.object_data)}:
@@ -345,9 +358,9 @@ class EditForm(VersionForm):
     """
 
     version = _VersionTokenField()
-    beyond_version = False  # its data can change without a new version
-    inseparable: tuple[str, ...] = ()  # name prefixes of fields that merge as one value
-    _three_way: merging.Sides | None = None  # set when the POST carried field hashes
+    has_unversioned_data = False  # its data can change without a new version
+    linked_prefixes: tuple[str, ...] = ()  # name prefixes of fields that merge as one value
+    _three_way: merging.ThreeWayMerge | None = None  # set when the POST carried field hashes
     _base_version = 0  # the version that was posted
     _is_behind = False  # whether the stored data may be newer than the page
 
@@ -358,15 +371,17 @@ class EditForm(VersionForm):
         if hasattr(obj, "version_id"):
             kwargs.setdefault("version", obj.version_id)
         super().process(None, obj, data, **kwargs)
-        stored, self._base_version = merging.Held(self), self.seen
+        stored, self._base_version = merging.FormSnapshot(self), self.expected_version
         if (posted := self.meta.wrap_formdata(self, formdata)) is None:
-            self.version.carried = self._version_token(stored.marks)
+            self.version.token = self._version_token(stored.hashes)
             return
         super().process(posted, obj, data, **kwargs)
-        self._base_version, token = self.seen, str(posted.get(self.version.name, ""))
-        if base := merging.unpacked(token.partition(" ")[2], stored.marks):
-            self._three_way = merging.Sides(base, merging.Held(self), stored, self.inseparable)
-            self.version.carried = token
+        self._base_version, token = self.expected_version, str(posted.get(self.version.name, ""))
+        if base := merging.deserialize(token.partition(" ")[2], stored.hashes):
+            self._three_way = merging.ThreeWayMerge(
+                base, merging.FormSnapshot(self), stored, self.linked_prefixes
+            )
+            self.version.token = token
             is_row_action = str(posted.get("do", "")).startswith(
                 _ROW_ACTIONS
             )  # uses the page's row order
@@ -375,27 +390,30 @@ class EditForm(VersionForm):
 
     def _may_be_behind(self, *, filled: bool) -> bool:
         # A form without stored data or a version holds only suggested defaults.
-        return (filled and self.beyond_version) or self.version.object_data not in {None, self.seen}
+        return (filled and self.has_unversioned_data) or self.version.object_data not in {
+            None,
+            self.expected_version,
+        }
 
-    def _merge(self, merge: merging.Sides) -> None:
+    def _merge(self, merge: merging.ThreeWayMerge) -> None:
         self._is_behind = True
         merge.take_theirs()
-        self.version.carried = self._version_token(merge.having_seen(merge.theirs))
-        if not merge.disputed:
+        self.version.token = self._version_token(merge.base_after_seeing(merge.theirs))
+        if not merge.conflicts:
             self.version.data = self.version.object_data
 
     def _fields_named(self, names: Collection[str]) -> list[Field]:
         """Return the named fields and cells in page order."""
-        return [field for _, field in every(self) if field.name in names]
+        return [field for _, field in walk_fields(self) if field.name in names]
 
-    def _version_token(self, hashes: merging.Marks, version: int | None = None) -> str:
-        return f"{version or self._base_version} {merging.packed(hashes)}"
+    def _version_token(self, hashes: merging.Hashes, version: int | None = None) -> str:
+        return f"{version or self._base_version} {merging.serialize(hashes)}"
 
     def _extend_conflict(self, conflict: EditConflict) -> None:
         """Show only what both users changed; the rest is resubmitted and merged again."""
         if not (self._three_way and self._is_behind):
             return super()._extend_conflict(conflict)
-        if conflicts := self._three_way.disputed:
+        if conflicts := self._three_way.conflicts:
             agreed = [
                 field for name, field in self._three_way.parts.items() if name not in conflicts
             ]
@@ -406,10 +424,12 @@ class EditForm(VersionForm):
             )
             self._add_differences(conflict, self._fields_named(conflicts))
             if self._three_way.mine:
-                conflict.giving_way = self._version_token(self._three_way.giving_way())
-        if self.autosaved and conflict.other_person == acting().name:
+                conflict.keep_theirs_version = self._version_token(
+                    self._three_way.base_preferring_theirs()
+                )
+        if self.autosaved and conflict.other_person == require_actor().name:
             conflict.other_person, conflict.other_time = "", None  # own save may be of other fields
-        conflict.version = self._version_token(self._three_way.having_seen(conflicts))
+        conflict.version = self._version_token(self._three_way.base_after_seeing(conflicts))
         return None
 
     def _on_success(self) -> None:
@@ -421,76 +441,80 @@ class EditForm(VersionForm):
         ]
         if kept and not wants_json():
             names = (
-                listed(f"”{label}”" for label in kept)
+                join_words(f"”{label}”" for label in kept)
                 if len(kept) <= _MAX_LABELS
                 else f"{len(kept)} fält"
             )
             flash(f"Det som hade sparats sedan du öppnade sidan står kvar: {names}.", "info")
 
-    def builds_on(self, stored: int) -> None:
+    def rebase_on(self, stored: int) -> None:
         """After a save, make the current values and this version the base of the rendered page."""
-        self.version.carried = self._version_token(merging.Held(self).marks, stored)
+        self.version.token = self._version_token(merging.FormSnapshot(self).hashes, stored)
 
     @property
-    def lacks_theirs(self) -> bool:
+    def is_page_outdated(self) -> bool:
         """Whether the page that autosaved may be missing another user's changes."""
-        return bool(self._is_behind and self._three_way and (self._three_way.theirs or self.left))
+        return bool(
+            self._is_behind and self._three_way and (self._three_way.theirs or self.skipped_fields)
+        )
 
     def next_version(self, stored: int) -> int | str:
         """Return the next version token. It keeps the old number while the page is outdated."""
         if self._three_way is None:
             return stored
-        merge, skipped = self._three_way, [invalid["name"] for invalid in self.left]
+        merge, skipped = self._three_way, [invalid["name"] for invalid in self.skipped_fields]
         names = [
             name
             for name, field in merge.parts.items()
             if any(_belongs_to(path, field) for path in skipped)
         ]
-        hashes = merge.whole(merge.sent | {name: merge.began[name] for name in names})
-        return self._version_token(hashes, None if self.lacks_theirs else stored)
+        hashes = merge.join_cells(merge.submitted | {name: merge.base[name] for name in names})
+        return self._version_token(hashes, None if self.is_page_outdated else stored)
 
 
-class StoredForm(EditForm):
+class InlineConflictForm(EditForm):
     """An ``EditForm`` that reports conflicts once, as form errors, instead of on a 409 page.
 
     The edited object need not be versioned. If it is, pass ``expected_version`` to the service.
     """
 
-    beyond_version = True
+    has_unversioned_data = True
 
-    def _merge(self, merge: merging.Sides) -> None:
+    def _merge(self, merge: merging.ThreeWayMerge) -> None:
         super()._merge(merge)
-        merge.take_other_rows()
+        merge.take_stored_rows()
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Also add an error for each conflicting field, quoting the stored value."""
         is_valid = bool(super().validate(extra_validators))
         if not (self._is_behind and (merge := self._three_way)):
             return is_valid
-        for field in self._fields_named(merge.disputed):
+        for field in self._fields_named(merge.conflicts):
             is_list = isinstance(field, FieldList)
-            stored_text = f" till ”{in_words(field, field.object_data) or '(tomt)'}”"
-            if is_list and merging.has_ids(field):
+            stored_text = f" till ”{format_field_value(field, field.object_data) or '(tomt)'}”"
+            if is_list and merging.has_row_ids(field):
                 stored_text = ""
             message = (
                 f"”{self._full_label(field)}” har ändrats{stored_text} sedan du öppnade sidan. "
                 "Ange det som ska gälla och spara igen."
             )
             if is_list or field not in self._fields.values():
-                self.refusal_sentences.append(message)
+                self.general_errors.append(message)
             else:
                 field.errors = [*field.errors, message]
-        self.version.carried = self._version_token(merge.having_seen(merge.theirs | merge.disputed))
-        return is_valid and not merge.disputed
+        self.version.token = self._version_token(
+            merge.base_after_seeing(merge.theirs | merge.conflicts)
+        )
+        return is_valid and not merge.conflicts
 
-    def given_but(self, *names: str) -> dict[str, Any]:
+    def service_kwargs_except(self, *names: str) -> dict[str, Any]:
         """Also leave out ``version``, which these forms' services do not take."""
-        return super().given_but("version", *names)
+        return super().service_kwargs_except("version", *names)
 
 
-def clause_rows() -> Any:
+def clauses_field() -> Any:
     """Create the ``clauses`` field of a ``ClauseForm``, so each form can choose its position."""
-    return FieldList(LongText("Att-sats", limit=_MAX_CLAUSE_LENGTH), "Beslut", min_entries=1)
+    return FieldList(LongTextField("Att-sats", limit=_MAX_CLAUSE_LENGTH), "Beslut", min_entries=1)
 
 
 class ClauseForm(Form):
@@ -503,12 +527,12 @@ class ClauseForm(Form):
         """The clauses in order, including empty rows."""
         return [text or "" for text in self.clauses.data]
 
-    def sent_whole(self) -> bool:
+    def edit_rows_or_validate(self) -> bool:
         """Apply a posted row action and return False; otherwise ``validate_on_submit``."""
-        rows_changed = self.is_submitted() and self.act_on_rows(request.form.get("do", ""))
+        rows_changed = self.is_submitted() and self.apply_row_action(request.form.get("do", ""))
         return not rows_changed and self.validate_on_submit()
 
-    def act_on_rows(self, action: str) -> bool:
+    def apply_row_action(self, action: str) -> bool:
         """Add, remove or move a clause ("add", "remove:3", "up:3"); False for any other action."""
         verb, _, number = action.partition(":")
         texts = self.clause_texts

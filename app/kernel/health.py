@@ -15,7 +15,7 @@ from app.kernel.hooks import Hook
 
 log = logging.getLogger(__name__)
 
-PATIENCE = 10.0  # seconds for all checks together; they run concurrently
+CHECK_TIMEOUT = 10.0  # seconds for all checks together; they run concurrently
 
 
 class HealthState(StrEnum):
@@ -27,7 +27,7 @@ class HealthState(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Condition:
+class CheckResult:
     """One line of the report: the component ("Databas"), its state, and Swedish text and advice."""
 
     part: str
@@ -36,35 +36,35 @@ class Condition:
     advice: str = ""
 
 
-Ask = Callable[[], Iterable[Condition]]
+HealthCheck = Callable[[], Iterable[CheckResult]]
 
-conditions: Hook[[], Iterable[Condition]] = Hook("health.conditions")
+health_checks: Hook[[], Iterable[CheckResult]] = Hook("health.conditions")
 """The health checks, run by ``klubba check`` and its page. A check inspects the real thing, changes
 nothing, returns within seconds and never raises: being unable to check is a result too. Each runs
 in its own thread and application context. :func:`component` names it, in case it does not answer.
 """
 
-_component_names: dict[Ask, str] = {}
+_component_names: dict[HealthCheck, str] = {}
 
 
-def part(name: str) -> Callable[[Ask], Ask]:
+def component(name: str) -> Callable[[HealthCheck], HealthCheck]:
     """Decorator that names the component a check covers: ``@health.component("Databas")``."""
 
-    def decorator(check: Ask) -> Ask:
+    def decorator(check: HealthCheck) -> HealthCheck:
         _component_names[check] = name
         return check
 
     return decorator
 
 
-def look(*, patience: float = PATIENCE) -> list[Condition]:
+def run_checks(*, timeout: float = CHECK_TIMEOUT) -> list[CheckResult]:
     """Run all checks concurrently and return their results in subscription order.
 
     A check that has not finished by the timeout is reported as stopped and left running.
     """
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
-    deadline = time.monotonic() + patience
-    running = [(check, _start_check(app, check)) for check in conditions]
+    deadline = time.monotonic() + timeout
+    running = [(check, _start_check(app, check)) for check in health_checks]
     return [
         check_result
         for check, future in running
@@ -72,9 +72,9 @@ def look(*, patience: float = PATIENCE) -> list[Condition]:
     ]
 
 
-def _start_check(app: Flask, check: Ask) -> Future[list[Condition]]:
+def _start_check(app: Flask, check: HealthCheck) -> Future[list[CheckResult]]:
     """Run the check in a daemon thread, so that one that hangs cannot block the exit."""
-    future: Future[list[Condition]] = Future()
+    future: Future[list[CheckResult]] = Future()
 
     def run() -> None:
         try:
@@ -89,22 +89,26 @@ def _start_check(app: Flask, check: Ask) -> Future[list[Condition]]:
     return future
 
 
-def _await_results(name: str, future: Future[list[Condition]], deadline: float) -> list[Condition]:
+def _await_results(
+    name: str, future: Future[list[CheckResult]], deadline: float
+) -> list[CheckResult]:
     try:
         return future.result(max(0.0, deadline - time.monotonic()))
     except TimeoutError:
         return [
-            Condition(name, HealthState.STOPPED, "Svarade inte i tid.", "Försök igen om en stund.")
+            CheckResult(
+                name, HealthState.STOPPED, "Svarade inte i tid.", "Försök igen om en stund."
+            )
         ]
     except SQLAlchemyError:
         message = "Kan kontrolleras först när databasen svarar som den ska."
-        return [Condition(name, HealthState.WARNING, message)]
+        return [CheckResult(name, HealthState.WARNING, message)]
     except Exception as error:
         log.warning("%s gick inte att kontrollera.", name, exc_info=error)
         message = f"Kunde inte kontrolleras: {type(error).__name__}: {error}"
-        return [Condition(name, HealthState.WARNING, message, "Läs mer i programmets logg.")]
+        return [CheckResult(name, HealthState.WARNING, message, "Läs mer i programmets logg.")]
 
 
-def stopped(results: Iterable[Condition]) -> list[Condition]:
+def filter_stopped(results: Iterable[CheckResult]) -> list[CheckResult]:
     """The results that need an administrator before things work again."""
     return [check_result for check_result in results if check_result.state is HealthState.STOPPED]

@@ -21,13 +21,13 @@ _UNREADABLE_LINK = "(länken går inte att läsa, för installationens hemliga n
 
 
 @lru_cache(maxsize=16)
-def box(secret_key: str, purpose: bytes) -> Fernet:
+def get_fernet(secret_key: str, purpose: bytes) -> Fernet:
     """Derive a Fernet key for one purpose, useless for anything else that SECRET_KEY signs."""
     derived = HKDF(SHA256(), _KEY_LENGTH, salt=None, info=purpose).derive(secret_key.encode())
     return Fernet(base64.urlsafe_b64encode(derived))
 
 
-class LetterText(TypeDecorator[str]):
+class EmailBody(TypeDecorator[str]):
     """An e-mail body whose link tokens are encrypted in the database and in its backups."""
 
     impl = Text
@@ -42,12 +42,12 @@ class LetterText(TypeDecorator[str]):
 
 
 def _encrypt_token(match: re.Match[str]) -> str:
-    fernet = box(settings().secret_key, _EMAIL_PURPOSE)
+    fernet = get_fernet(settings().secret_key, _EMAIL_PURPOSE)
     return f"⟦{fernet.encrypt(match[0].encode()).decode()}⟧"
 
 
 def _decrypt_token(match: re.Match[str]) -> str:
     try:
-        return box(settings().secret_key, _EMAIL_PURPOSE).decrypt(match[1].encode()).decode()
+        return get_fernet(settings().secret_key, _EMAIL_PURPOSE).decrypt(match[1].encode()).decode()
     except InvalidToken:
         return _UNREADABLE_LINK

@@ -14,7 +14,7 @@ from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.append_only import append_only
 from app.kernel.db import Base
-from app.kernel.machine import Machine
+from app.kernel.machine import StateMachine
 
 
 class AuditEntry(Base):
@@ -54,7 +54,7 @@ class StateChange(Base):
 append_only(AuditEntry)
 append_only(StateChange)
 
-SYSTEM = "Klubba"
+SYSTEM_NAME = "Klubba"
 
 
 class HasIdentity(Protocol):
@@ -70,7 +70,7 @@ class HasState(HasIdentity, Protocol):
     state: Any
 
 
-def note(
+def record(
     session: Session,
     *,
     actor: Actor | None,
@@ -88,7 +88,7 @@ def note(
         AuditEntry(
             at=clock.now(),
             user_id=actor.user_id if actor else None,
-            actor_name=actor.name if actor else SYSTEM,
+            actor_name=actor.name if actor else SYSTEM_NAME,
             action=action,
             subject_type=subject.__tablename__,
             subject_id=subject.id,
@@ -99,7 +99,7 @@ def note(
 
 
 @dataclass(frozen=True, slots=True)
-class Noting:
+class Recorder:
     """A shorthand for :func:`record` that prefixes every action with ``part``."""
 
     part: str
@@ -115,7 +115,7 @@ class Noting:
     ) -> None:
         """Record an entry; with the part "agenda", the action "edited" is "agenda.edited"."""
         action = f"{self.part}.{action}"
-        note(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
+        record(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
 
 
 S = TypeVar("S", bound=StrEnum)
@@ -123,12 +123,12 @@ E = TypeVar("E", bound=StrEnum)
 F = TypeVar("F")
 
 
-def advance(
+def transition(
     session: Session,
     *,
     actor: Actor | None,
     subject: HasState,
-    machine: Machine[S, E, F],
+    machine: StateMachine[S, E, F],
     event: E,
     facts: F,
     sentence: str,
@@ -143,7 +143,7 @@ def advance(
         DomainError: if there is no such transition or a guard rejects it. Nothing is changed.
     """
     source = cast("S", subject.state)
-    target = machine.next(source, event, facts)
+    target = machine.next_state(source, event, facts)
     subject.state = target
     session.flush()
     session.add(
@@ -159,15 +159,15 @@ def advance(
         )
     )
     action = f"{machine.name}.{event}"
-    note(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
+    record(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
     return target
 
 
 @dataclass(frozen=True, slots=True)
-class Stepping(Generic[S, E, F]):
+class Transitioner(Generic[S, E, F]):
     """A shorthand for :func:`transition` on one machine. Pass ``facts`` if it has guards."""
 
-    machine: Machine[S, E, F]
+    machine: StateMachine[S, E, F]
 
     def __call__(
         self,
@@ -180,15 +180,17 @@ class Stepping(Generic[S, E, F]):
         **details: Any,
     ) -> None:
         arguments = {"machine": self.machine, "event": event, "facts": facts, **details}
-        advance(session, actor=actor, subject=subject, sentence=sentence, **arguments)
+        transition(session, actor=actor, subject=subject, sentence=sentence, **arguments)
 
 
-def events(session: Session, subject: HasIdentity, *, limit: int = 100) -> Sequence[AuditEntry]:
+def list_entries(
+    session: Session, subject: HasIdentity, *, limit: int = 100
+) -> Sequence[AuditEntry]:
     """Return the subject's audit log entries, newest first."""
-    return events_of(session, subject.__tablename__, subject.id, limit=limit)
+    return list_entries_for_row(session, subject.__tablename__, subject.id, limit=limit)
 
 
-def events_of(
+def list_entries_for_row(
     session: Session, table: str, row_id: int, *, limit: int = 100
 ) -> Sequence[AuditEntry]:
     """Return the audit log entries for a table row, newest first.
@@ -205,13 +207,13 @@ def events_of(
     return list(takewhile(lambda entry: not entry.details.get("gone"), entries)) or entries
 
 
-def during(year: int) -> tuple[ColumnElement[bool], ...]:
+def in_year(year: int) -> tuple[ColumnElement[bool], ...]:
     """Return the conditions that select a calendar year's entries, in Swedish time."""
     start, end = (datetime(number, 1, 1, tzinfo=clock.STOCKHOLM) for number in (year, year + 1))
     return AuditEntry.at >= start, AuditEntry.at < end
 
 
-def changes(session: Session, subject: HasIdentity) -> Sequence[StateChange]:
+def list_state_changes(session: Session, subject: HasIdentity) -> Sequence[StateChange]:
     """Return the subject's state changes, oldest first."""
     return session.scalars(
         select(StateChange)

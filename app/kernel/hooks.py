@@ -65,7 +65,7 @@ class Task:
     others: bool = False
     act: str = ""
 
-    def late(self, today: date) -> bool:
+    def is_overdue(self, today: date) -> bool:
         return self.due is not None and self.due < today
 
 
@@ -73,7 +73,7 @@ tasks: Hook[[Session, Actor, date], list[Task]] = Hook("tasks")
 """Subscribers return the tasks that a user can act on, on a given day. Called by ``overview``."""
 
 
-def in_order(all_tasks: list[Task]) -> list[Task]:
+def sort_tasks(all_tasks: list[Task]) -> list[Task]:
     """Sort the user's own tasks first, then by due date, undated ones last. Drops duplicates."""
     unique = {(task.text, task.href): task for task in all_tasks}
     return sorted(

@@ -16,10 +16,10 @@ from jsonschema.validators import extend
 
 from app.kernel import reading
 
-MOST_BYTES = 300_000_000
-MOST_TEXT = 20_000_000  # characters, not counting embedded files
-MOST_VALUES = 250_000  # estimated by counting commas
-MOST_LAYERS = 50  # nested lists and objects
+MAX_BYTES = 300_000_000
+MAX_TEXT_LENGTH = 20_000_000  # characters, not counting embedded files
+MAX_VALUES = 250_000  # estimated by counting commas
+MAX_DEPTH = 50  # nested lists and objects
 
 _MB = 1_000_000
 _MAX_QUOTED_LENGTH = 60  # characters of an invalid value that a message quotes
@@ -49,26 +49,26 @@ class ImportRefused(Exception):  # noqa: N818 -- an expected outcome, like Domai
         super().__init__("; ".join(map(str, self.problems)))
 
 
-def refuse_if_any(problems: Iterable[JsonProblem]) -> None:
+def raise_if_problems(problems: Iterable[JsonProblem]) -> None:
     """Raise ImportRefused with the distinct problems, if there are any."""
     distinct = list(dict.fromkeys(problems))
     if distinct:
         raise ImportRefused(distinct)
 
 
-def path_of(steps: Sequence[str | int]) -> str:
+def format_path(steps: Sequence[str | int]) -> str:
     """Format as ``$.paragraphs[3].heading``. List indexes start at 0, as in JSONPath."""
     return "$" + "".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in steps)
 
 
-def read(source: bytes | BinaryIO) -> Any:
+def load(source: bytes | BinaryIO) -> Any:
     """Parse a JSON file.
 
     Raises:
         ImportRefused: it is too large, not UTF-8, not JSON, or contains control characters.
     """
     document = _parse_json(_read_text(BytesIO(source) if isinstance(source, bytes) else source))
-    refuse_if_any(_find_unsafe_values(document, []))
+    raise_if_problems(_find_unsafe_values(document, []))
     return document
 
 
@@ -102,8 +102,8 @@ def _read_text(file: BinaryIO) -> str:
 
 
 def _check_size(size: int) -> None:
-    if size > MOST_BYTES:
-        raise _file_error(f"filen är för stor. Den får vara högst {MOST_BYTES // _MB} MB.")
+    if size > MAX_BYTES:
+        raise _file_error(f"filen är för stor. Den får vara högst {MAX_BYTES // _MB} MB.")
 
 
 def _join_chunks(chunks: list[str], *, is_utf16: bool) -> str:
@@ -129,12 +129,12 @@ class _SizeLimiter:
         """
         self._value_count += chunk.count(",")
         self._text_length += len(chunk) - self._count_file_content(chunk)
-        if self._value_count > MOST_VALUES:
-            raise _file_error(f"filen har för många uppgifter. Den får ha högst {MOST_VALUES}.")
-        if self._text_length > MOST_TEXT:
+        if self._value_count > MAX_VALUES:
+            raise _file_error(f"filen har för många uppgifter. Den får ha högst {MAX_VALUES}.")
+        if self._text_length > MAX_TEXT_LENGTH:
             raise _file_error(
                 "filen innehåller för mycket text. Utöver bifogade filer får den ha högst "
-                f"{MOST_TEXT // _MB} miljoner tecken."
+                f"{MAX_TEXT_LENGTH // _MB} miljoner tecken."
             )
 
     def _count_file_content(self, chunk: str) -> int:
@@ -177,14 +177,14 @@ def _parse_json(text: str) -> Any:
     except json.JSONDecodeError as error:
         message = f"filen är inte JSON: fel på rad {error.lineno}, tecken {error.colno}."
     except _DuplicateKeyError as error:
-        key = shown(str(error)).strip('"')
+        key = format_value(str(error)).strip('"')
         message = f"nyckeln {key} står två gånger i samma objekt. Behåll en av dem."
     except (ValueError, RecursionError):
         message = "filen är inte JSON: den innehåller tal eller lager som JSON inte har."
     raise _file_error(message)
 
 
-def shown(value: Any) -> str:
+def format_value(value: Any) -> str:
     """Format an invalid value for an error message, truncated if it is long."""
     text = json.dumps(value, ensure_ascii=False)
     return text if len(text) <= _MAX_QUOTED_LENGTH else f"{text[:_MAX_QUOTED_LENGTH]}…"
@@ -199,11 +199,15 @@ def _find_unsafe_values(value: Any, path: list[str | int]) -> Iterator[JsonProbl
     if isinstance(value, str):
         if match := _CONTROL.search(value):
             code = f"U+{ord(match[0]):04X}"
-            yield JsonProblem(path_of(path), f"texten innehåller styrtecknet {code}. Ta bort det.")
+            yield JsonProblem(
+                format_path(path), f"texten innehåller styrtecknet {code}. Ta bort det."
+            )
     elif isinstance(value, (dict, list)):
-        if len(path) == MOST_LAYERS:
-            too_deep = f"här ligger fler än {MOST_LAYERS} listor och objekt i varandra."
-            yield JsonProblem(path_of(path[:3]), f"{too_deep} Ta bort det som formatet inte har.")
+        if len(path) == MAX_DEPTH:
+            too_deep = f"här ligger fler än {MAX_DEPTH} listor och objekt i varandra."
+            yield JsonProblem(
+                format_path(path[:3]), f"{too_deep} Ta bort det som formatet inte har."
+            )
             return
         children = value.items() if isinstance(value, dict) else enumerate(value)
         for step, child in children:
@@ -246,7 +250,7 @@ def _is_datetime(text: object) -> bool:
     return not isinstance(text, str) or bool(datetime.fromisoformat(text))
 
 
-def follow(document: Any, schema: dict[str, Any]) -> None:
+def validate(document: Any, schema: dict[str, Any]) -> None:
     """Validate a document against a JSON Schema.
 
     Raises:
@@ -255,7 +259,7 @@ def follow(document: Any, schema: dict[str, Any]) -> None:
     validator = _Validator(schema, format_checker=_format_checker)
     errors = sorted(validator.iter_errors(document), key=lambda error: list(map(str, error.path)))
     definitions = schema.get("$defs", {})
-    refuse_if_any(problem for error in errors for problem in _to_problems(error, definitions))
+    raise_if_problems(problem for error in errors for problem in _to_problems(error, definitions))
 
 
 def _to_problems(error: ValidationError, definitions: dict[str, Any]) -> Iterator[JsonProblem]:
@@ -265,14 +269,17 @@ def _to_problems(error: ValidationError, definitions: dict[str, Any]) -> Iterato
             if branch_error.schema_path[0] == 0:
                 yield from _to_problems(branch_error, definitions)
         return
-    yield JsonProblem(path_of(list(error.absolute_path)), _error_message(error, definitions))
+    yield JsonProblem(format_path(list(error.absolute_path)), _error_message(error, definitions))
 
 
 def _error_message(error: ValidationError, definitions: dict[str, Any]) -> str:
     """The Swedish message for the schema keyword that failed."""
     schema = cast("dict[str, Any]", error.schema)
     if error.validator == "pattern":
-        return f"väntade {_describe_pattern(schema, definitions)}, fann {shown(error.instance)}."
+        return (
+            f"väntade {_describe_pattern(schema, definitions)}, "
+            f"fann {format_value(error.instance)}."
+        )
     return _MESSAGE_BUILDERS[str(error.validator)](error.validator_value, error.instance, schema)
 
 
@@ -287,7 +294,10 @@ def _unexpected_message(_expected: Any, actual: Any, schema: dict[str, Any]) -> 
 
 def _type_message(expected: Any, actual: Any, _schema: dict[str, Any]) -> str:
     kinds = expected if isinstance(expected, list) else [expected]
-    return f"väntade {' eller '.join(_TYPE_NAMES[kind] for kind in kinds)}, fann {shown(actual)}."
+    return (
+        f"väntade {' eller '.join(_TYPE_NAMES[kind] for kind in kinds)}, "
+        f"fann {format_value(actual)}."
+    )
 
 
 def _describe_pattern(schema: dict[str, Any], definitions: dict[str, Any]) -> str:
@@ -304,8 +314,8 @@ def _describe_pattern(schema: dict[str, Any], definitions: dict[str, Any]) -> st
 def _date_message(text: str) -> str:
     """The message for an invalid date. Files must use ISO format, so suggest that if possible."""
     try:
-        return f"Skriv datumet som {reading.day(text)}."
-    except reading.UnreadableError as error:
+        return f"Skriv datumet som {reading.parse_date(text)}."
+    except reading.ParseError as error:
         return str(error)
 
 
@@ -314,9 +324,11 @@ _MESSAGE_BUILDERS: dict[str, Callable[[Any, Any, dict[str, Any]], str]] = {
     "additionalProperties": _unexpected_message,
     "type": _type_message,
     "enum": lambda expected, actual, _: (
-        f"väntade något av {', '.join(map(str, expected))}, fann {shown(actual)}."
+        f"väntade något av {', '.join(map(str, expected))}, fann {format_value(actual)}."
     ),
-    "const": lambda expected, actual, _: f"väntade {shown(expected)}, fann {shown(actual)}.",
+    "const": lambda expected, actual, _: (
+        f"väntade {format_value(expected)}, fann {format_value(actual)}."
+    ),
     "format": lambda _expected, actual, _: _date_message(str(actual)[:10]),
     "minLength": lambda _expected, _actual, _: "väntade text, fann en tom text.",
     "minItems": lambda _expected, _actual, _: "väntade minst en rad i listan.",

@@ -12,14 +12,20 @@ from typing import NamedTuple
 from simplemma.strategies import DefaultStrategy
 
 from app.kernel.reading import MONTHS
-from app.kernel.search_terms import DAY, MONTH, ROUNDED, day_in, spellings
-from app.kernel.texts import SEARCHABLE
+from app.kernel.search_terms import (
+    AMOUNT_WITH_UNIT_PATTERN,
+    DATE_PATTERN,
+    MONTH_PATTERN,
+    spellings,
+    try_parse_date,
+)
+from app.kernel.texts import SEARCH_FOLDING
 
 _TOKEN = re.compile(
-    rf"(?P<day>(?<!\d)(?:{DAY})(?!\d))"
-    rf"|(?P<yearly>(?<!\d)\d{{1,2}} (?:{MONTH})[a-z]*\b(?! \d{{4}}))"
-    rf"|(?P<month>(?<!\d )\b(?:{MONTH})[a-z]* \d{{4}}\b)"
-    rf"|(?P<sum>(?<![\d.,/-])(?:{ROUNDED}|\d{{1,3}}(?:[ .]\d{{3}})+(?![\d.])))"
+    rf"(?P<day>(?<!\d)(?:{DATE_PATTERN})(?!\d))"
+    rf"|(?P<yearly>(?<!\d)\d{{1,2}} (?:{MONTH_PATTERN})[a-z]*\b(?! \d{{4}}))"
+    rf"|(?P<month>(?<!\d )\b(?:{MONTH_PATTERN})[a-z]* \d{{4}}\b)"
+    rf"|(?P<sum>(?<![\d.,/-])(?:{AMOUNT_WITH_UNIT_PATTERN}|\d{{1,3}}(?:[ .]\d{{3}})+(?![\d.])))"
     r"|(?P<case>(?<!\d)(?<!\d-)(?:19|20)\d\d[-:/](?!20\d\d)\d+)"  # but not a range of years
     r"|(?P<paragraph>§ ?\d+)"
     r"|(?P<number>\d+)"
@@ -54,10 +60,10 @@ class WordToken(NamedTuple):
     begins: bool = False  # whether it may also match as a prefix
 
 
-def tokens(text: str) -> Iterator[WordToken]:
+def tokenize(text: str) -> Iterator[WordToken]:
     """Yield the tokens of a text in order, without stop words."""
     # The translation is one to one, so the spans are valid in the original text.
-    for match in _TOKEN.finditer(text.translate(SEARCHABLE)):
+    for match in _TOKEN.finditer(text.translate(SEARCH_FOLDING)):
         kind, token = str(match.lastgroup), match[0].lower()
         if kind == "word":
             if (
@@ -76,7 +82,7 @@ def tokens(text: str) -> Iterator[WordToken]:
 def _numeric_keys(kind: str, token: str) -> tuple[str, ...]:
     """The search keys of a numeric token, the most exact one first."""
     match kind:
-        case "day" if day := day_in(token):
+        case "day" if day := try_parse_date(token):
             return day.isoformat(), f"{day:%Y-%m}", str(day.year), f"{day:%m-%d}"
         case "month" | "yearly":
             return _month_keys(token)
@@ -136,6 +142,6 @@ def _dictionary() -> DefaultStrategy:
     return DefaultStrategy(greedy=True, low_memory=True)
 
 
-def prepare() -> None:
+def load_dictionary() -> None:
     """Load the dictionary, which takes a second or two, so that no request has to wait for it."""
     _word_forms("insatserna")

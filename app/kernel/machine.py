@@ -23,7 +23,7 @@ class Transition(Generic[S, E, F]):
     guards: tuple[Callable[[F], str | None], ...] = ()
 
 
-class Machine(Generic[S, E, F]):
+class StateMachine(Generic[S, E, F]):
     """A transition table. ``F`` is a frozen dataclass of the facts that the guards inspect."""
 
     def __init__(self, name: str, initial: S, transitions: Iterable[Transition[S, E, F]]) -> None:
@@ -39,11 +39,11 @@ class Machine(Generic[S, E, F]):
     def __iter__(self) -> Iterator[Transition[S, E, F]]:
         return iter(self._transitions.values())
 
-    def allowed(self, state: S) -> tuple[E, ...]:
+    def allowed_events(self, state: S) -> tuple[E, ...]:
         """The events defined for ``state``, ignoring guards. Decides which buttons a page shows."""
         return tuple(event for source, event in self._transitions if source == state)
 
-    def reasons(self, state: S, event: E, facts: F) -> list[str]:
+    def blocking_reasons(self, state: S, event: E, facts: F) -> list[str]:
         """The reason codes of all guards that block the event; empty if none does.
 
         Raises:
@@ -54,26 +54,26 @@ class Machine(Generic[S, E, F]):
             raise DomainError("transition.not_allowed", state=state, event=event)
         return [reason for guard in transition.guards if (reason := guard(facts))]
 
-    def next(self, state: S, event: E, facts: F) -> S:
+    def next_state(self, state: S, event: E, facts: F) -> S:
         """The state that the event leads to.
 
         Raises:
             DomainError: ``transition.not_allowed``, or ``transition.blocked`` with all reasons.
         """
-        reasons = self.reasons(state, event, facts)
+        reasons = self.blocking_reasons(state, event, facts)
         if reasons:
             raise DomainError("transition.blocked", reasons=reasons)
         return self._transitions[state, event].target
 
-    def mermaid(self) -> str:
+    def to_mermaid(self) -> str:
         """Render the table as a Mermaid state diagram for the docs."""
         lines = ["stateDiagram-v2", f"    [*] --> {self.initial}"]
         lines += [f"    {t.source} --> {t.target}: {t.event}" for t in self]
         return "\n".join(lines) + "\n"
 
 
-AGAIN_AFTER = timedelta(minutes=1)
-MOST_TRIES = 5  # automatic attempts, each time that a user requests the job
+RETRY_DELAY = timedelta(minutes=1)
+MAX_ATTEMPTS = 5  # automatic attempts, each time that a user requests the job
 
 
 class JobState(StrEnum):
@@ -85,31 +85,31 @@ class JobState(StrEnum):
     FAILED = "failed"
 
 
-UNDER_WAY = frozenset({JobState.QUEUED, JobState.RUNNING})
+ACTIVE_JOB_STATES = frozenset({JobState.QUEUED, JobState.RUNNING})
 
 
-class Passing(DomainError):  # noqa: N818 -- an expected outcome
+class ServiceUnavailableError(DomainError):
     """The server is at fault, not the job. The job waits and is retried until that is fixed."""
 
 
-class Uncertain(DomainError):  # noqa: N818 -- an expected outcome
+class RetryableError(DomainError):
     """The job may succeed another time. It is retried a few times and then marked as failed."""
 
 
-def last_try(attempt: int) -> bool:
+def is_last_attempt(attempt: int) -> bool:
     """Whether this is the last attempt before a user has to request the job again.
 
     The counter is not reset by a new request, so that every attempt has a unique number.
     """
-    return attempt % MOST_TRIES == 0
+    return attempt % MAX_ATTEMPTS == 0
 
 
-def from_the_start(attempts: int) -> int:
+def reset_attempts(attempts: int) -> int:
     """Round the counter up, so that the job has as many attempts left as a newly requested one."""
-    return attempts + -attempts % MOST_TRIES
+    return attempts + -attempts % MAX_ATTEMPTS
 
 
-FAILED_WORDS = (
+JOB_FAILED_MESSAGE = (
     "Arbetet avbröts flera gånger. Försök igen, och be den som sköter servern om hjälp om det "
     "händer igen."
 )

@@ -7,16 +7,16 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
 
-STANDS_STILL = "E-posten står stilla: "
+OUTAGE_PREFIX = "E-posten står stilla: "
 """Prefix of ``last_error`` when the cause is an outage of our mail service, not the recipient."""
-UNCERTAIN = (
+UNCERTAIN_NOTE = (
     "Det är oklart om brevet kom fram: förbindelsen bröts när servern skulle svara att den hade "
     "tagit emot det."
 )
 """The ``last_error`` of a message that was transmitted in full but got no reply. Retried once."""
-KEPT = "Sparat som fil, för ingen e-postserver är inställd."
+SAVED_AS_FILE_NOTE = "Sparat som fil, för ingen e-postserver är inställd."
 """The ``last_error`` of a message that was saved as a file and so reached no one."""
-SET_ASIDE = "Skickas inte igen. "
+DISMISSED_PREFIX = "Skickas inte igen. "
 """Prefix of ``last_error`` on a refused message that a user has dismissed."""
 
 _SMTP_REPLY_REPR = re.compile(r"""\((\d{3}), b(['"])(.*?)\2""")
@@ -35,7 +35,7 @@ class MailState(StrEnum):
     SET_ASIDE = "set_aside"
 
 
-REFUSED = frozenset({MailState.REFUSED, MailState.UNCERTAIN})
+UNDELIVERED_STATES = frozenset({MailState.REFUSED, MailState.UNCERTAIN})
 """The states in which a user has to resend or dismiss the message."""
 
 _DISPLAY = {
@@ -51,7 +51,7 @@ _DISPLAY = {
 
 
 @dataclass(frozen=True, slots=True)
-class LetterState:
+class DeliveryStatus:
     """A message's state for display. ``why`` is a sentence, or empty."""
 
     state: MailState
@@ -73,35 +73,37 @@ class LetterState:
         return f"{self.word}. {self.why}" if self.why else self.word
 
 
-def letter_state(
+def derive_status(
     sent_at: datetime | None, failed_at: datetime | None, error: str | None
-) -> LetterState:
+) -> DeliveryStatus:
     """Derive the status from the columns of an outbox row."""
     last_error = error or ""
     if sent_at:
         return (
-            LetterState(MailState.KEPT, "Ingen e-postserver är inställd.") if last_error else SENT
+            DeliveryStatus(MailState.KEPT, "Ingen e-postserver är inställd.")
+            if last_error
+            else SENT
         )
     if failed_at:
-        if last_error.startswith(SET_ASIDE):
-            return LetterState(
-                MailState.SET_ASIDE, _format_error(last_error.removeprefix(SET_ASIDE))
+        if last_error.startswith(DISMISSED_PREFIX):
+            return DeliveryStatus(
+                MailState.SET_ASIDE, _format_error(last_error.removeprefix(DISMISSED_PREFIX))
             )
-        if last_error == UNCERTAIN:
-            return LetterState(
+        if last_error == UNCERTAIN_NOTE:
+            return DeliveryStatus(
                 MailState.UNCERTAIN, "Servern svarade aldrig att den hade tagit emot det."
             )
-        return LetterState(MailState.REFUSED, _format_error(last_error))
-    if last_error.startswith(STANDS_STILL):
-        return LetterState(MailState.HELD, last_error.removeprefix(STANDS_STILL))
+        return DeliveryStatus(MailState.REFUSED, _format_error(last_error))
+    if last_error.startswith(OUTAGE_PREFIX):
+        return DeliveryStatus(MailState.HELD, last_error.removeprefix(OUTAGE_PREFIX))
     return (
-        LetterState(MailState.RETRYING, _format_error(last_error))
+        DeliveryStatus(MailState.RETRYING, _format_error(last_error))
         if last_error
-        else LetterState(MailState.COMING)
+        else DeliveryStatus(MailState.COMING)
     )
 
 
-SENT = LetterState(MailState.SENT)
+SENT = DeliveryStatus(MailState.SENT)
 
 
 def _format_error(error: str) -> str:
@@ -110,7 +112,7 @@ def _format_error(error: str) -> str:
     return f"Servern tog inte emot brevet. Svaret var: {match[1]} {match[3]}" if match else error
 
 
-def summary(statuses: Iterable[LetterState]) -> str:
+def summarize(statuses: Iterable[DeliveryStatus]) -> str:
     """Format as "12 av 14 brev har gått iväg, 2 kom inte fram". Omits those about to be sent."""
     counts = Counter(status.state for status in statuses)
     omitted = {MailState.SENT, MailState.COMING}

@@ -19,26 +19,26 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.kernel import causes, clock, db, errors, machine, storage
 from app.kernel.errors import DomainError
-from app.kernel.machine import JobState, Passing, Uncertain
+from app.kernel.machine import JobState, RetryableError, ServiceUnavailableError
 
 R = TypeVar("R", bound=db.Base)
 
-LEASE = timedelta(minutes=5)
+LEASE_DURATION = timedelta(minutes=5)
 
 
-class TakenOver(Exception):  # noqa: N818 -- an expected outcome
+class LeaseLost(Exception):  # noqa: N818 -- an expected outcome
     """The lease is no longer valid: the row is finished, or another worker has taken it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Turn:
+class Lease:
     """The right to work on one row. ``number`` distinguishes it from later leases on that row."""
 
     row_id: int
     number: int
 
 
-class Turns(Generic[R]):
+class LeaseQueue(Generic[R]):
     """Hands out leases on the rows of a table that match ``open`` and are due."""
 
     def __init__(
@@ -48,13 +48,13 @@ class Turns(Generic[R]):
         open: ColumnElement[bool],  # noqa: A002 -- as opposed to finished
         due_at: InstrumentedAttribute[datetime],
         number: InstrumentedAttribute[int],
-        lease: timedelta = LEASE,
+        lease: timedelta = LEASE_DURATION,
     ) -> None:
         self._model: Any = model
         self._open, self._due_at, self._number = open, due_at, number
-        self.lease = lease
+        self.lease_duration = lease
 
-    def take(self, session: Session) -> tuple[Turn, R] | None:
+    def acquire(self, session: Session) -> tuple[Lease, R] | None:
         """Lease the row that has waited longest. Takes effect on commit; only one worker wins."""
         now = clock.now()
         row = session.scalar(
@@ -68,27 +68,27 @@ class Turns(Generic[R]):
             return None
         number = getattr(row, self._number.key) + 1
         setattr(row, self._number.key, number)
-        setattr(row, self._due_at.key, now + self.lease)
-        return Turn(row.id, number), row
+        setattr(row, self._due_at.key, now + self.lease_duration)
+        return Lease(row.id, number), row
 
     @contextmanager
-    def locked(self, lease: Turn) -> Iterator[tuple[Session, R]]:
+    def locked(self, lease: Lease) -> Iterator[tuple[Session, R]]:
         """Lock the row in a new transaction. Raises LeaseLost if the lease is no longer valid."""
-        with db.own_transaction() as session:
+        with db.new_transaction() as session:
             row = session.scalar(
                 select(self._model)
                 .where(self._model.id == lease.row_id, self._number == lease.number, self._open)
                 .with_for_update()
             )
             if row is None:
-                raise TakenOver
+                raise LeaseLost
             yield session, row
 
-    def quietly(self, lease: Turn, work: Callable[[], None]) -> None:
+    def run_ignoring_lost_lease(self, lease: Lease, work: Callable[[], None]) -> None:
         """Run ``work``. Losing the lease meanwhile is logged and is not an error."""
         try:
             work()
-        except TakenOver:
+        except LeaseLost:
             log.warning(
                 "%s %s har en annan worker tagit över eller gjort klart.",
                 self._model.__tablename__,
@@ -99,77 +99,77 @@ class Turns(Generic[R]):
 log = logging.getLogger(__name__)
 
 
-class Jobs(Turns[R]):
+class JobQueue(LeaseQueue[R]):
     """The queue of one kind of job, processed one job at a time."""
 
     def __init__(self, model: type[R]) -> None:
         self._job_model = cast("Any", model)
         super().__init__(
             model,
-            open=self._job_model.state.in_(machine.UNDER_WAY),
+            open=self._job_model.state.in_(machine.ACTIVE_JOB_STATES),
             due_at=self._job_model.claimed_until,
             number=self._job_model.tries,
         )
 
-    def work_on_next(self, work: Callable[[Turn], None]) -> bool:
+    def run_next(self, work: Callable[[Lease], None]) -> bool:
         """Run the job that has waited longest. Returns False if none was due.
 
         ``work`` must store its own result, using :meth:`locked`.
         """
-        lease = self.begin()
+        lease = self.claim_next()
         if lease is None:
             return False
-        self.quietly(lease, lambda: self._run_job(lease, work))
+        self.run_ignoring_lost_lease(lease, lambda: self._run_job(lease, work))
         return True
 
-    def begin(self) -> Turn | None:
+    def claim_next(self) -> Lease | None:
         """Lease the next job. One that has killed its worker on every attempt is failed instead."""
-        with db.own_transaction() as session:
-            while acquired := self.take(session):
+        with db.new_transaction() as session:
+            while acquired := self.acquire(session):
                 lease, row = acquired
                 job: Any = row
-                if job.state is JobState.QUEUED or not machine.last_try(lease.number - 1):
+                if job.state is JobState.QUEUED or not machine.is_last_attempt(lease.number - 1):
                     job.state, job.trouble = JobState.RUNNING, None
                     return lease
-                _mark_failed(job, machine.FAILED_WORDS)
+                _mark_failed(job, machine.JOB_FAILED_MESSAGE)
         return None
 
-    def alike(self, _error: Passing) -> ColumnElement[bool]:
+    def blocked_by(self, _error: ServiceUnavailableError) -> ColumnElement[bool]:
         """Build a filter for the jobs that this error also blocks. By default, all of them."""
         return true()
 
-    def _run_job(self, lease: Turn, work: Callable[[Turn], None]) -> None:
+    def _run_job(self, lease: Lease, work: Callable[[Lease], None]) -> None:
         name = f"{self._job_model.__tablename__} {lease.row_id}"
         try:
             work(lease)
-        except TakenOver:
+        except LeaseLost:
             raise
-        except Passing as error:
-            self._postpone(lease, errors.sentence(error), self.alike(error))
-        except Uncertain as error:
-            self._retry_or_fail(lease, errors.sentence(error))
+        except ServiceUnavailableError as error:
+            self._postpone(lease, errors.format_error(error), self.blocked_by(error))
+        except RetryableError as error:
+            self._retry_or_fail(lease, errors.format_error(error))
         except DomainError as error:
             with self.locked(lease) as (_, row):
-                _mark_failed(row, errors.sentence(error))
+                _mark_failed(row, errors.format_error(error))
         except Exception as error:
-            if explanation := causes.explained(error, None):
+            if explanation := causes.explain_error(error, None):
                 log.warning("%s gjordes inte, och görs om. %s", name, explanation)
             else:
                 log.exception("%s gjordes inte, och görs om.", name)
-            disk_problem = storage.trouble(error)
-            if disk_problem is None or disk_problem is storage.DiskTrouble.GONE:
-                self._retry_or_fail(lease, machine.FAILED_WORDS)
+            disk_problem = storage.diagnose_error(error)
+            if disk_problem is None or disk_problem is storage.DiskProblem.GONE:
+                self._retry_or_fail(lease, machine.JOB_FAILED_MESSAGE)
             else:
                 message = f"{disk_problem.sentence} {disk_problem.advice}"
                 self._postpone(lease, message, self._job_model.id == lease.row_id)
 
-    def _postpone(self, lease: Turn, trouble: str, also_blocked: ColumnElement[bool]) -> None:
+    def _postpone(self, lease: Lease, trouble: str, also_blocked: ColumnElement[bool]) -> None:
         """Requeue the job behind the others that are blocked, so only one is tried at a time."""
-        retry_at = clock.now() + machine.AGAIN_AFTER
+        retry_at = clock.now() + machine.RETRY_DELAY
         with self.locked(lease) as (session, row):
             job: Any = row
             job.state, job.trouble = JobState.QUEUED, trouble
-            job.tries = machine.from_the_start(lease.number)
+            job.tries = machine.reset_attempts(lease.number)
             job.claimed_until = retry_at + timedelta(seconds=1)
             session.flush()
             session.execute(
@@ -182,13 +182,13 @@ class Jobs(Turns[R]):
                 .values(claimed_until=retry_at, trouble=trouble)
             )
 
-    def _retry_or_fail(self, lease: Turn, reason: str) -> None:
+    def _retry_or_fail(self, lease: Lease, reason: str) -> None:
         with self.locked(lease) as (_, row):
             job: Any = row
-            if machine.last_try(lease.number):
+            if machine.is_last_attempt(lease.number):
                 _mark_failed(job, reason)
             else:
-                job.claimed_until = clock.now() + machine.AGAIN_AFTER
+                job.claimed_until = clock.now() + machine.RETRY_DELAY
 
 
 def _mark_failed(job: Any, reason: str) -> None:

@@ -11,7 +11,7 @@ from app.kernel.authz import current_actor
 
 
 @dataclass(frozen=True, slots=True)
-class MenuPlace:
+class MenuItem:
     """A page in a menu section, shown to those who have its permission."""
 
     door: str
@@ -22,7 +22,7 @@ class MenuPlace:
     lists: tuple[str, ...]  # endpoints that show the section's submenu
     covers: tuple[str, ...]  # endpoints, or endpoint prefixes, that highlight this item
 
-    def covered(self, endpoint: str) -> int:
+    def match_length(self, endpoint: str) -> int:
         """Return the length of the longest prefix that matches the endpoint, or 0."""
         return max(
             (len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0
@@ -45,19 +45,19 @@ class Menu(NamedTuple):
     own: tuple[MenuLink, ...]
 
 
-DOORS = ("Översikt", "Möten", "Insatser", "Ekonomi", "Året", "Diarium")
-OWN = "Under namnet"  # opened from the user's initials
+SECTIONS = ("Översikt", "Möten", "Insatser", "Ekonomi", "Året", "Diarium")
+USER_MENU = "Under namnet"  # opened from the user's initials
 PUBLIC_PAGES = "Publika sidor"
 
 
-def add_place(
+def add_item(
     app: Flask,
     section: str,
     label: str,
     endpoint: str,
     *,
     order: int,
-    needed: Permission,
+    permission: Permission,
     lists: tuple[str, ...] = (),
     covers: tuple[str, ...] = (),
 ) -> None:
@@ -67,8 +67,8 @@ def add_place(
     endpoints, or endpoint prefixes, below it.
     """
     lists = (endpoint, *lists)
-    item = MenuPlace(section, order, label, endpoint, needed, lists, (*lists, *covers))
-    items: list[MenuPlace] = app.extensions.setdefault("menu", [])
+    item = MenuItem(section, order, label, endpoint, permission, lists, (*lists, *covers))
+    items: list[MenuItem] = app.extensions.setdefault("menu", [])
     items.append(item)
     items.sort(key=lambda entry: entry.order)
 
@@ -85,17 +85,17 @@ def init_app(app: Flask) -> None:
         visible = [
             entry for entry in app.extensions.get("menu", []) if entry.permission.allows(actor)
         ]
-        best_match = max(visible, key=lambda entry: entry.covered(endpoint), default=None)
-        current = best_match if best_match and best_match.covered(endpoint) else None
+        best_match = max(visible, key=lambda entry: entry.match_length(endpoint), default=None)
+        current = best_match if best_match and best_match.match_length(endpoint) else None
         by_section = {
             section: tuple(
                 MenuLink(entry.label, href(entry.endpoint), entry is current)
                 for entry in visible
                 if entry.door == section
             )
-            for section in (*DOORS, OWN)
+            for section in (*SECTIONS, USER_MENU)
         }
-        user_links = by_section.pop(OWN)
+        user_links = by_section.pop(USER_MENU)
         sections = tuple(
             MenuLink(section, links[0].href, any(entry.current for entry in links))
             for section, links in by_section.items()
@@ -111,7 +111,7 @@ def init_app(app: Flask) -> None:
     def build_public_menu(endpoint: str) -> Menu:
         entries = [entry for entry in app.extensions.get("menu", []) if entry.door == PUBLIC_PAGES]
         links = (
-            MenuLink(entry.label, href(entry.endpoint), entry.covered(endpoint) > 0)
+            MenuLink(entry.label, href(entry.endpoint), entry.match_length(endpoint) > 0)
             for entry in entries
         )
         return Menu(tuple(links), (), ())

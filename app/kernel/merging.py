@@ -10,46 +10,50 @@ from typing import Any
 from wtforms import BooleanField, FieldList, FormField, SelectFieldBase, SelectMultipleField
 from wtforms.widgets import HiddenInput
 
-from app.kernel.editing import mark
-from app.kernel.partly import every
+from app.kernel.editing import content_version
+from app.kernel.partly import walk_fields
 
-Marks = dict[str, str]  # by field or part name; "" for an empty value
-Table = list[list[str]]  # the hashes of a list's cells, row by row
+Hashes = dict[str, str]  # by field or part name; "" for an empty value
+HashTable = list[list[str]]  # the hashes of a list's cells, row by row
 
 
-class Held:
+class FormSnapshot:
     """The hashes of a form's visible fields at one point in time."""
 
     def __init__(self, form: Iterable[Any]) -> None:
         self.fields = {field.name: field for field in form if not _is_hidden(field)}
-        self.marks: Marks = {name: _hash_field(field) for name, field in self.fields.items()}
+        self.hashes: Hashes = {name: _hash_field(field) for name, field in self.fields.items()}
         self.rows = {name: _filled_rows(field) for name, field in self.fields.items()}
 
 
-class Sides:
+class ThreeWayMerge:
     """The hashes of a form's parts: when the page was rendered, as submitted, and as stored."""
 
     def __init__(
-        self, base: Marks, submitted: Held, stored: Held, linked_prefixes: tuple[str, ...] = ()
+        self,
+        base: Hashes,
+        submitted: FormSnapshot,
+        stored: FormSnapshot,
+        linked_prefixes: tuple[str, ...] = (),
     ) -> None:
         self._linked = [name for name in submitted.fields if name.startswith(linked_prefixes)]
         self.parts: dict[str, Any] = dict(submitted.fields)
-        self.began: Marks = dict(base)
-        self.sent: Marks = dict(submitted.marks)
-        self.stored: Marks = dict(stored.marks)
+        self.base: Hashes = dict(base)
+        self.submitted: Hashes = dict(submitted.hashes)
+        self.stored: Hashes = dict(stored.hashes)
         self._cells: dict[str, list[list[str]]] = {}  # cell names of the lists that were split
         for name, rows in submitted.rows.items():
-            if rows and name in self.disputed and self._has_same_rows(name, rows):
+            if rows and name in self.conflicts and self._has_same_rows(name, rows):
                 self._split_into_cells(name, rows, stored.rows[name])
 
-    def _tables(self, name: str) -> list[Table]:
-        return [_split_table(side[name]) for side in (self.began, self.sent, self.stored)]
+    def _tables(self, name: str) -> list[HashTable]:
+        return [_split_table(side[name]) for side in (self.base, self.submitted, self.stored)]
 
     def _has_same_rows(self, name: str, rows: list[list[Any]]) -> bool:
         """Tell whether no row was removed or moved, and at most one side appended rows."""
         field, tables = self.parts[name], self._tables(name)
         base_count, *later_counts = map(len, tables)
-        can_grow = isinstance(field, FieldList) and not (field.max_entries or has_ids(field))
+        can_grow = isinstance(field, FieldList) and not (field.max_entries or has_row_ids(field))
         if base_count != min(later_counts) or (base_count != max(later_counts) and not can_grow):
             return False
         if {len(row) for row in _flatten(tables)} != {len(rows[0])}:
@@ -65,7 +69,7 @@ class Sides:
         self.parts |= {cell.name: cell for cell in _flatten(rows)}
         for cell, stored_cell in zip(_flatten(rows), _flatten(stored), strict=False):
             cell.object_data = stored_cell.object_data
-        for side, table in zip((self.began, self.sent, self.stored), tables, strict=True):
+        for side, table in zip((self.base, self.submitted, self.stored), tables, strict=True):
             del side[name]
             side.update(zip(_flatten(self._cells[name]), _flatten(table), strict=True))
 
@@ -78,12 +82,12 @@ class Sides:
     def mine(self) -> set[str]:
         """The parts that this user changed without conflict."""
         unchanged = {
-            name for name, digest in self.sent.items() if digest in self._known_hashes(name)
+            name for name, digest in self.submitted.items() if digest in self._known_hashes(name)
         }
-        return self.sent.keys() - unchanged - self.disputed
+        return self.submitted.keys() - unchanged - self.conflicts
 
     @property
-    def disputed(self) -> set[str]:
+    def conflicts(self) -> set[str]:
         """The parts that both sides changed, to different values."""
         return self._changed_by_others - self.theirs
 
@@ -91,27 +95,27 @@ class Sides:
     def _changed_by_others(self) -> set[str]:
         stored = self.stored.items()
         return {
-            name for name, digest in stored if digest not in {self.began[name], self.sent[name]}
+            name for name, digest in stored if digest not in {self.base[name], self.submitted[name]}
         }
 
     def _known_hashes(self, name: str) -> set[str]:
-        return {self.began[name], self.stored[name]}
+        return {self.base[name], self.stored[name]}
 
     def _can_take_theirs(self, name: str) -> bool:
         """Tell whether this user left the part alone, or only toggled other checkboxes in it."""
         if name in self._linked:
-            return all(self.sent[linked] == self.began[linked] for linked in self._linked)
+            return all(self.submitted[linked] == self.base[linked] for linked in self._linked)
         if isinstance(self.parts[name], SelectMultipleField):
-            return self._toggled(name, self.sent).isdisjoint(self._toggled(name, self.stored))
-        return self.sent[name] == self.began[name]
+            return self._toggled(name, self.submitted).isdisjoint(self._toggled(name, self.stored))
+        return self.submitted[name] == self.base[name]
 
-    def _toggled(self, name: str, side: Marks) -> set[str]:
-        return (set(self.began[name].split("+")) ^ set(side[name].split("+"))) - {""}
+    def _toggled(self, name: str, side: Hashes) -> set[str]:
+        return (set(self.base[name].split("+")) ^ set(side[name].split("+"))) - {""}
 
-    def take_other_rows(self) -> None:
+    def take_stored_rows(self) -> None:
         """Reset conflicting lists with row ids to the stored rows, which may be other ones now."""
-        for field in (self.parts[name] for name in self.disputed):
-            if has_ids(field):
+        for field in (self.parts[name] for name in self.conflicts):
+            if has_row_ids(field):
                 _set_value(field, field.object_data)
 
     def take_theirs(self) -> None:
@@ -119,22 +123,22 @@ class Sides:
         for name in self.theirs:
             field = self.parts[name]
             value = stored = field.object_data
-            if self.sent[name] != self.began[name]:
-                my_toggles = self._toggled(name, self.sent)
+            if self.submitted[name] != self.base[name]:
+                my_toggles = self._toggled(name, self.submitted)
                 value = [choice for choice in stored or () if _hash(str(choice)) not in my_toggles]
                 value += [choice for choice in field.data or () if _hash(str(choice)) in my_toggles]
             _set_value(field, value)
             field.object_data = stored
 
-    def having_seen(self, names: Iterable[str]) -> Marks:
+    def base_after_seeing(self, names: Iterable[str]) -> Hashes:
         """Return the base hashes for a page that shows the stored values of these parts."""
-        return self.whole(self.began | {name: self.stored[name] for name in names})
+        return self.join_cells(self.base | {name: self.stored[name] for name in names})
 
-    def giving_way(self) -> Marks:
+    def base_preferring_theirs(self) -> Hashes:
         """Return base hashes that make the conflicting parts look untouched, so theirs win."""
-        return self.whole(self.began | {name: self.sent[name] for name in self.disputed})
+        return self.join_cells(self.base | {name: self.submitted[name] for name in self.conflicts})
 
-    def whole(self, parts: Marks) -> Marks:
+    def join_cells(self, parts: Hashes) -> Hashes:
         """Combine per-part hashes into per-field hashes."""
         hashes = dict(parts)
         for name, rows in self._cells.items():
@@ -148,13 +152,13 @@ def _is_hidden(field: Any) -> bool:
     return isinstance(field.widget, HiddenInput)
 
 
-def has_ids(field: Any) -> bool:
+def has_row_ids(field: Any) -> bool:
     """Tell whether a list's rows are identified by hidden id fields."""
     return any(map(_is_hidden, _flatten(_filled_rows(field))))
 
 
 def _hash(value: object) -> str:
-    return f"{mark(value):x}"
+    return f"{content_version(value):x}"
 
 
 def _hash_field(field: Any) -> str:
@@ -185,10 +189,12 @@ def _filled_rows(field: Any) -> list[list[Any]]:
 
 
 def _cells(row: Any) -> list[Any]:
-    return [field for _, field in every([row]) if not isinstance(field, FieldList | FormField)]
+    return [
+        field for _, field in walk_fields([row]) if not isinstance(field, FieldList | FormField)
+    ]
 
 
-def _pad_tables(tables: list[Table]) -> list[Table]:
+def _pad_tables(tables: list[HashTable]) -> list[HashTable]:
     """Pad the tables with empty rows to the same length."""
     longest = max(tables, key=len)
     return [table + [[""] * len(row) for row in longest[len(table) :]] for table in tables]
@@ -198,7 +204,7 @@ def _join_table(rows: Iterable[Iterable[str]]) -> str:
     return "/".join(",".join(row) for row in rows)
 
 
-def _split_table(hashes: str) -> Table:
+def _split_table(hashes: str) -> HashTable:
     return [row.split(",") for row in hashes.split("/") if hashes]
 
 
@@ -206,7 +212,7 @@ def _flatten(rows: Iterable[Iterable[Any]]) -> Iterator[Any]:
     return (element for row in rows for element in row)
 
 
-def _has_moved_rows(columns: list[Any], base: Table, current: Table) -> bool:
+def _has_moved_rows(columns: list[Any], base: HashTable, current: HashTable) -> bool:
     """Tell whether rows may have moved: an id changed, or a value turned up in another row."""
     changed = [
         (column, cell, old, new)
@@ -223,7 +229,7 @@ def _has_moved_rows(columns: list[Any], base: Table, current: Table) -> bool:
 def _set_value(field: Any, value: object) -> None:
     """Set a field's value, and its raw data as if that value had been submitted."""
     field.process(None, value)
-    for _, subfield in every([field]):
+    for _, subfield in walk_fields([field]):
         if isinstance(subfield, SelectFieldBase):
             chosen = subfield.data if isinstance(subfield.data, list) else [subfield.data]
             subfield.raw_data = [str(choice) for choice in chosen if choice is not None]
@@ -232,12 +238,12 @@ def _set_value(field: Any, value: object) -> None:
             subfield.raw_data = [subfield._value()]  # noqa: SLF001 -- WTForms' own name
 
 
-def packed(hashes: Mapping[str, str]) -> str:
+def serialize(hashes: Mapping[str, str]) -> str:
     """Serialize hashes for the hidden version field, keyed by a hash of each field name."""
     return ".".join(f"{_hash(name)}:{digest}" for name, digest in hashes.items())
 
 
-def unpacked(text: str, names: Iterable[str]) -> Marks | None:
+def deserialize(text: str, names: Iterable[str]) -> Hashes | None:
     """Parse the output of ``serialize``; None if it names a field that no longer exists.
 
     A field that was added since then counts as empty.

@@ -9,7 +9,7 @@ from app.kernel.errors import DomainError
 
 K = TypeVar("K")
 
-HARD_SPACE = "\u00a0"
+NBSP = "\u00a0"
 
 SENTENCES = {
     "money.unreadable": "Skriv beloppet i kronor med siffror, till exempel 600 000 eller 1 250,50.",
@@ -28,16 +28,16 @@ def to_kronor(ore: int) -> Decimal:
     return Decimal(ore) / 100
 
 
-def kronor(ore: int, *, unit: bool = True) -> str:
+def format_kronor(ore: int, *, unit: bool = True) -> str:
     """Format öre as kronor with non-breaking spaces: "600 000 kr", "1 250,50 kr"."""
     whole, remainder = divmod(abs(ore), 100)
-    text = f"{whole:,}".replace(",", HARD_SPACE)
+    text = f"{whole:,}".replace(",", NBSP)
     text = f"{text},{remainder:02d}" if remainder else text
     sign = "−" if ore < 0 else ""
-    return f"{sign}{text}{HARD_SPACE}kr" if unit else f"{sign}{text}"
+    return f"{sign}{text}{NBSP}kr" if unit else f"{sign}{text}"
 
 
-def summed(amounts: Iterable[tuple[K, int]]) -> Counter[K]:
+def sum_by_key(amounts: Iterable[tuple[K, int]]) -> Counter[K]:
     """Sum öre per key, in first-seen order. Unlike ``Counter.__add__``, keeps totals <= 0."""
     totals: Counter[K] = Counter()
     for key, ore in amounts:

@@ -8,31 +8,31 @@ from datetime import UTC, date, datetime, time
 from typing import Any
 
 
-def written(document: dict[str, Any]) -> bytes:
+def serialize(document: dict[str, Any]) -> bytes:
     """Serialize as UTF-8 with sorted keys, two-space indentation and a final newline."""
     text = json.dumps(document, ensure_ascii=False, sort_keys=True, indent=2, allow_nan=False)
     return f"{text}\n".encode()
 
 
-def clock_text(value: time) -> str:
+def format_iso_time(value: time) -> str:
     """Format as "09:00", with seconds only if they are not zero."""
     return value.isoformat("auto" if value.second or value.microsecond else "minutes")
 
 
-def read_clock(text: str | None) -> time | None:
+def parse_iso_time(text: str | None) -> time | None:
     return time.fromisoformat(text) if text else None
 
 
-def read_day(text: str | None) -> date | None:
+def parse_iso_date(text: str | None) -> date | None:
     return date.fromisoformat(text) if text else None
 
 
-def moment_text(value: datetime) -> str:
+def format_iso_datetime(value: datetime) -> str:
     """Format in UTC: "2016-11-18T13:00:00Z"."""
     return value.astimezone(UTC).isoformat().replace("+00:00", "Z")
 
 
-def keys_for(names: Iterable[str]) -> list[str]:
+def unique_slugs(names: Iterable[str]) -> list[str]:
     """A unique, readable key for each name: "asa-oberg", "asa-oberg-2"."""
     keys: list[str] = []
     for name in names:

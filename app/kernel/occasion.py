@@ -17,17 +17,17 @@ from app.kernel import clock
 _TRAILING_NUMBER = re.compile(r"(?:^|-)([2-9]|[1-9]\d+)$")
 
 
-class Occasion(date):
+class MeetingDate(date):
     """A date that also identifies one of several meetings on that day: "2017-02-24-2".
 
     In all other respects it is a date: it equals the plain date and is formatted and stored like
     it. Two meetings on the same day compare unequal, so a set or a dict keeps them apart.
     """
 
-    apart = ""  # what follows the date in the URL slug
+    suffix = ""  # what follows the date in the URL slug
 
     def __eq__(self, other: object) -> bool:
-        if isinstance(other, Occasion) and other.apart != self.apart:
+        if isinstance(other, MeetingDate) and other.suffix != self.suffix:
             return False
         return super().__eq__(other)
 
@@ -37,42 +37,42 @@ class Occasion(date):
 
     __hash__ = date.__hash__
 
-    def __reduce__(self) -> tuple[Callable[[str], Occasion], tuple[str]]:
+    def __reduce__(self) -> tuple[Callable[[str], MeetingDate], tuple[str]]:
         """Keep the suffix when copied or pickled."""
-        return Occasion.read, (self.address,)
+        return MeetingDate.from_slug, (self.slug,)
 
     @classmethod
-    def read(cls, slug: str) -> Occasion:
+    def from_slug(cls, slug: str) -> MeetingDate:
         """Parse a URL slug. Raises ValueError if the date does not exist."""
         meeting_date = cls.fromisoformat(slug[:10])
-        meeting_date.apart = slug[11:]
+        meeting_date.suffix = slug[11:]
         return meeting_date
 
     @property
-    def address(self) -> str:
+    def slug(self) -> str:
         """The form used in URLs: the ISO date, with a suffix only where one is needed."""
-        return f"{self.isoformat()}-{self.apart}" if self.apart else self.isoformat()
+        return f"{self.isoformat()}-{self.suffix}" if self.suffix else self.isoformat()
 
     @property
     def number(self) -> int:
         """Which of the body's meetings on that day this is, counting from 1."""
-        match = _TRAILING_NUMBER.search(self.apart)
+        match = _TRAILING_NUMBER.search(self.suffix)
         return int(match[1]) if match else 1
 
     @property
     def text(self) -> str:
         """For display: "2017-02-24", or "2017-02-24 (2)" for the second meeting."""
-        return f"{self.isoformat()}{number_in_day(self)}"
+        return f"{self.isoformat()}{format_meeting_number(self)}"
 
 
-def address_of(day: date) -> str:
+def date_slug(day: date) -> str:
     """The URL slug for a date. A plain date means the first meeting of that day."""
-    return day.address if isinstance(day, Occasion) else day.isoformat()
+    return day.slug if isinstance(day, MeetingDate) else day.isoformat()
 
 
-def number_in_day(day: date) -> str:
+def format_meeting_number(day: date) -> str:
     """The text shown after the date: " (2)" for the day's second meeting, "" for the first."""
-    number = day.number if isinstance(day, Occasion) else 1
+    number = day.number if isinstance(day, MeetingDate) else 1
     return f" ({number})" if number > 1 else ""
 
 
@@ -94,7 +94,7 @@ def is_day_off(day: date) -> bool:
     return day.weekday() >= _SATURDAY or day in _holidays_in(day.year)
 
 
-def is_public_day_off(day: date) -> bool:
+def is_holiday(day: date) -> bool:
     """True on public holidays and the three holiday eves, whatever the weekday."""
     return day in _holidays_in(day.year)
 
@@ -107,20 +107,20 @@ def next_working_day(day: date) -> date:
     return day
 
 
-def working_day_from(day: date) -> date:
+def working_day_on_or_after(day: date) -> date:
     return next_working_day(day) if is_day_off(day) else day
 
 
 _OFFICE_HOURS = range(7, 18)  # Swedish time
 
 
-def at_work(moment: datetime) -> bool:
+def is_office_hours(moment: datetime) -> bool:
     """Whether it is office hours in Sweden. At other times, only urgent things are sent."""
     local_time = moment.astimezone(clock.STOCKHOLM)
     return local_time.hour in _OFFICE_HOURS and not is_day_off(local_time.date())
 
 
-def working_days_after(start: date, end: date) -> int:
+def count_working_days(start: date, end: date) -> int:
     """Count the working days after ``start``, up to and including ``end``."""
     count = 0
     while start < end:
@@ -140,13 +140,13 @@ def new_calendar(product: str, method: str) -> Calendar:
     return calendar
 
 
-def as_kept(calendar: Calendar) -> str:
+def serialize_calendar(calendar: Calendar) -> str:
     """Serialize for storage without line folding, so that links can be found and encrypted."""
     text: str = calendar.to_ical().decode()
     return text.replace("\r\n ", "")
 
 
-def as_sent(unfolded: str) -> str:
+def fold_calendar_lines(unfolded: str) -> str:
     """Fold the long lines of a stored calendar before sending it, as RFC 5545 requires."""
     content_lines: Any = Contentlines
     return str(content_lines.from_ical(unfolded).to_ical().decode())

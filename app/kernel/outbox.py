@@ -11,11 +11,11 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.kernel import clock, mail_states, storage
 from app.kernel.db import Base
-from app.kernel.hiding import LetterText
+from app.kernel.hiding import EmailBody
 
-LEASE = timedelta(minutes=45)  # longer than the slowest server may take for one e-mail
-KEPT_UP = timedelta(days=60)  # older failures no longer need attention
-RETRY_AFTER = (1, 5, 15, 60, 240, 720, 1440)  # minutes
+LEASE_DURATION = timedelta(minutes=45)  # longer than the slowest server may take for one e-mail
+UNDELIVERED_MAX_AGE = timedelta(days=60)  # older failures no longer need attention
+RETRY_DELAYS = (1, 5, 15, 60, 240, 720, 1440)  # minutes
 
 
 class OutboxMessage(Base):
@@ -32,12 +32,12 @@ class OutboxMessage(Base):
     message_id: Mapped[str] = mapped_column(unique=True)
     recipient: Mapped[str]
     heading: Mapped[str]
-    body: Mapped[str] = mapped_column(LetterText)
+    body: Mapped[str] = mapped_column(EmailBody)
     attachments: Mapped[list[Any]] = mapped_column(  # [{"sha256", "filename", "media_type"}]
-        info={storage.NAMES_FILES: True}
+        info={storage.FILE_REFERENCE: True}
     )
     # An iCalendar object, sent as text/calendar.
-    calendar: Mapped[str | None] = mapped_column(LetterText)
+    calendar: Mapped[str | None] = mapped_column(EmailBody)
     calendar_method: Mapped[str | None]
     subject_type: Mapped[str]
     subject_id: Mapped[int]
@@ -49,7 +49,7 @@ class OutboxMessage(Base):
     failed_at: Mapped[datetime | None]
 
 
-def attachment(file: Any) -> dict[str, str]:
+def to_attachment(file: Any) -> dict[str, str]:
     """Describe a stored file as an entry of ``OutboxMessage.attachments``."""
     return {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
 
@@ -85,8 +85,8 @@ def queue_mail(
     return message
 
 
-def letter_of(message: OutboxMessage) -> mail_states.LetterState:
-    return mail_states.letter_state(message.sent_at, message.failed_at, message.last_error)
+def get_status(message: OutboxMessage) -> mail_states.DeliveryStatus:
+    return mail_states.derive_status(message.sent_at, message.failed_at, message.last_error)
 
 
 def _is_pending() -> tuple[ColumnElement[bool], ...]:
@@ -97,13 +97,13 @@ def _is_due(now: datetime) -> tuple[ColumnElement[bool], ...]:
     return *_is_pending(), OutboxMessage.next_try_at <= now
 
 
-def any_due(session: Session) -> bool:
+def has_due_messages(session: Session) -> bool:
     return (
         session.scalar(select(OutboxMessage.id).where(*_is_due(clock.now())).limit(1)) is not None
     )
 
 
-def claim(session: Session) -> OutboxMessage | None:
+def claim_next(session: Session) -> OutboxMessage | None:
     """Lease one due message. If the worker dies, the lease expires and another one takes it.
 
     Two workers never get the same row, because the UPDATE repeats the condition that it is due.
@@ -121,15 +121,15 @@ def claim(session: Session) -> OutboxMessage | None:
     return session.scalar(
         update(OutboxMessage)
         .where(OutboxMessage.id == next_id, *_is_due(now))
-        .values(next_try_at=now + LEASE, attempts=OutboxMessage.attempts + 1)
+        .values(next_try_at=now + LEASE_DURATION, attempts=OutboxMessage.attempts + 1)
         .returning(OutboxMessage)
     )
 
 
-def mark_sent(message: OutboxMessage, *, kept: bool = False) -> None:
+def mark_sent(message: OutboxMessage, *, saved_as_file: bool = False) -> None:
     """Mark the message as sent. If ``saved_as_file``, it has reached no one."""
     message.sent_at = clock.now()
-    message.last_error = mail_states.KEPT if kept else None
+    message.last_error = mail_states.SAVED_AS_FILE_NOTE if saved_as_file else None
 
 
 def mark_refused(message: OutboxMessage, error: str) -> None:
@@ -140,23 +140,23 @@ def mark_refused(message: OutboxMessage, error: str) -> None:
 
 def mark_failed(message: OutboxMessage, error: str) -> None:
     """Schedule a retry, or give up after the last attempt."""
-    if message.attempts > len(RETRY_AFTER):
+    if message.attempts > len(RETRY_DELAYS):
         mark_refused(message, error)
         return
     message.last_error = _error_to_store(message, error)
-    message.next_try_at = clock.now() + timedelta(minutes=RETRY_AFTER[message.attempts - 1])
+    message.next_try_at = clock.now() + timedelta(minutes=RETRY_DELAYS[message.attempts - 1])
 
 
-def release(message: OutboxMessage, error: str, *, rest: timedelta) -> None:
+def release(message: OutboxMessage, error: str, *, retry_after: timedelta) -> None:
     """Release the lease without counting the attempt: the message was not at fault."""
     message.attempts -= 1
     message.last_error = _error_to_store(message, error or None)
-    message.next_try_at = clock.now() + rest
+    message.next_try_at = clock.now() + retry_after
 
 
 def _error_to_store(message: OutboxMessage, error: str | None) -> str | None:
     """Choose the error to store. "May have been delivered" is never overwritten."""
-    return mail_states.UNCERTAIN if message.last_error == mail_states.UNCERTAIN else error
+    return mail_states.UNCERTAIN_NOTE if message.last_error == mail_states.UNCERTAIN_NOTE else error
 
 
 def postpone(session: Session, error: str, *, until: datetime) -> None:
@@ -166,15 +166,18 @@ def postpone(session: Session, error: str, *, until: datetime) -> None:
         .where(*_is_due(clock.now()))
         .values(
             last_error=sa.case(
-                (OutboxMessage.last_error == mail_states.UNCERTAIN, mail_states.UNCERTAIN),
-                else_=mail_states.STANDS_STILL + error,
+                (
+                    OutboxMessage.last_error == mail_states.UNCERTAIN_NOTE,
+                    mail_states.UNCERTAIN_NOTE,
+                ),
+                else_=mail_states.OUTAGE_PREFIX + error,
             ),
             next_try_at=until,
         )
     )
 
 
-def at_rest(session: Session) -> tuple[str, datetime] | None:
+def get_outage(session: Session) -> tuple[str, datetime] | None:
     """The reason for the current mail outage and when to retry, or None if there is none."""
     row = session.execute(
         select(OutboxMessage.last_error, OutboxMessage.next_try_at)
@@ -183,43 +186,45 @@ def at_rest(session: Session) -> tuple[str, datetime] | None:
         .limit(1)
     ).first()
     return (
-        (str(row.last_error).removeprefix(mail_states.STANDS_STILL), row.next_try_at)
+        (str(row.last_error).removeprefix(mail_states.OUTAGE_PREFIX), row.next_try_at)
         if row
         else None
     )
 
 
 def _is_postponed() -> tuple[ColumnElement[bool], ...]:
-    return *_is_pending(), OutboxMessage.last_error.startswith(mail_states.STANDS_STILL)
+    return *_is_pending(), OutboxMessage.last_error.startswith(mail_states.OUTAGE_PREFIX)
 
 
-def wake(session: Session) -> None:
+def resume_postponed(session: Session) -> None:
     """Make the messages that an outage postponed due now, in case it has been fixed."""
     session.execute(update(OutboxMessage).where(*_is_postponed()).values(next_try_at=clock.now()))
 
 
-def send_again(message: OutboxMessage) -> None:
+def resend(message: OutboxMessage) -> None:
     """Make the message due now, with its attempts reset."""
     message.attempts, message.last_error, message.failed_at = 0, None, None
     message.next_try_at = clock.now()
 
 
-def set_aside(message: OutboxMessage) -> bool:
+def dismiss(message: OutboxMessage) -> bool:
     """Mark a refused message as no longer needed. Returns whether anything changed."""
     last_error = message.last_error or ""
-    if message.failed_at is None or last_error.startswith(mail_states.SET_ASIDE):
+    if message.failed_at is None or last_error.startswith(mail_states.DISMISSED_PREFIX):
         return False
-    message.last_error = mail_states.SET_ASIDE + last_error
+    message.last_error = mail_states.DISMISSED_PREFIX + last_error
     return True
 
 
-def undelivered() -> tuple[ColumnElement[bool], ...]:
+def undelivered_filters() -> tuple[ColumnElement[bool], ...]:
     """Build filters for recently refused messages that a user still has to resend or dismiss."""
-    is_dismissed = func.coalesce(OutboxMessage.last_error, "").startswith(mail_states.SET_ASIDE)
-    return OutboxMessage.failed_at > clock.now() - KEPT_UP, sa.not_(is_dismissed)
+    is_dismissed = func.coalesce(OutboxMessage.last_error, "").startswith(
+        mail_states.DISMISSED_PREFIX
+    )
+    return OutboxMessage.failed_at > clock.now() - UNDELIVERED_MAX_AGE, sa.not_(is_dismissed)
 
 
-def readdress(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage]:
+def change_recipient(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage]:
     """Move pending and refused messages to a corrected address, and return them.
 
     This does not resend the refused ones.
@@ -227,7 +232,7 @@ def readdress(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage
     has_old_address = func.lower(OutboxMessage.recipient) == func.lower(old)
     return session.scalars(
         update(OutboxMessage)
-        .where(sa.and_(*undelivered()) | sa.and_(*_is_pending()), has_old_address)
+        .where(sa.and_(*undelivered_filters()) | sa.and_(*_is_pending()), has_old_address)
         .values(recipient=new)
         .returning(OutboxMessage)
     ).all()
@@ -244,7 +249,9 @@ def messages_about(
     ).all()
 
 
-def forget(session: Session, *, subject_type: str, left: Select[*tuple[int]]) -> None:
+def delete_orphans(
+    session: Session, *, subject_type: str, existing_ids: Select[*tuple[int]]
+) -> None:
     """Delete messages whose subject no longer exists, given a query for the ids that still do.
 
     A message that is being delivered is left until the next call.
@@ -253,7 +260,7 @@ def forget(session: Session, *, subject_type: str, left: Select[*tuple[int]]) ->
     session.execute(
         sa.delete(OutboxMessage).where(
             OutboxMessage.subject_type == subject_type,
-            OutboxMessage.subject_id.not_in(left),
+            OutboxMessage.subject_id.not_in(existing_ids),
             sa.not_(in_progress),
         )
     )

@@ -16,7 +16,7 @@ from flask.cli import run_command
 from app import environment
 from app.config import Settings
 from app.kernel import storage, worker
-from app.kernel.actor import office
+from app.kernel.actor import is_office
 from app.kernel.authz import current_actor
 from app.kernel.settings import settings
 
@@ -25,7 +25,7 @@ log = logging.getLogger(__name__)
 _FILENAME = "public-address"
 
 
-def heed_flask_run(env: MutableMapping[str, str]) -> None:
+def use_flask_run_port(env: MutableMapping[str, str]) -> None:
     """Make links use the port given to ``flask run``, unless a base URL is configured."""
     context = click.get_current_context(silent=True)
     if context is not None and context.command is run_command:
@@ -39,13 +39,13 @@ def init_app(app: Flask) -> None:
         return
     app.extensions["unknown_address"] = True
     with app.app_context():
-        recall()
-    app.before_request(recall)
+        load_saved_url()
+    app.before_request(load_saved_url)
     app.after_request(_save_origin)
-    worker.long_work.subscribe(recall)
+    worker.long_jobs.subscribe(load_saved_url)
 
 
-def recall() -> None:
+def load_saved_url() -> None:
     """Load the saved URL into the settings. Until there is one, links have no host at all."""
     if not current_app.extensions.get("unknown_address"):
         return
@@ -66,7 +66,7 @@ def _save_origin(response: Response) -> Response:
     if g.get("csrf_valid") and request.headers.get("Sec-Fetch-Site") == "same-origin":
         origin = environment.origin(request.headers.get("Origin", ""))
         is_public = origin.startswith("https:") and not environment.is_local(origin)
-        if is_public and origin != settings().base_url and office(current_actor(), None):
+        if is_public and origin != settings().base_url and is_office(current_actor(), None):
             try:
                 storage.write_file(_saved_url_path(), origin.encode())
             except OSError as error:

@@ -4,9 +4,9 @@ import time
 from collections.abc import Callable
 from datetime import timedelta
 
-JUMP = timedelta(minutes=5).total_seconds()
-SETTLES = timedelta(hours=1).total_seconds()
-AWAKE = timedelta(minutes=20).total_seconds()
+JUMP_THRESHOLD = timedelta(minutes=5).total_seconds()
+SETTLING_TIME = timedelta(hours=1).total_seconds()
+MIN_PROCESS_AGE = timedelta(minutes=20).total_seconds()
 
 
 def _uptime() -> float:
@@ -15,7 +15,7 @@ def _uptime() -> float:
     return time.clock_gettime(clock_id)
 
 
-class Pace:
+class ClockJumpDetector:
     """Compares the wall clock with a monotonic counter, which cannot be set.
 
     Both count seconds, so daylight saving time is not a jump. After a jump there is no telling
@@ -30,19 +30,19 @@ class Pace:
         self._offset = clock() - self._started_at
         self._jumped_at: float | None = None
 
-    def steady(self) -> bool:
+    def is_steady(self) -> bool:
         """Whether no jump has been seen for an hour. Call regularly: each call takes a sample."""
         uptime = self._counter()
         offset = self._clock() - uptime
-        if abs(offset - self._offset) > JUMP:
+        if abs(offset - self._offset) > JUMP_THRESHOLD:
             self._jumped_at = uptime
         self._offset = offset
-        return self._jumped_at is None or uptime - self._jumped_at >= SETTLES
+        return self._jumped_at is None or uptime - self._jumped_at >= SETTLING_TIME
 
-    def settled(self) -> bool:
+    def is_settled(self) -> bool:
         """Whether the clock is steady and the process old enough to tell a stall from startup."""
-        return self.steady() and self._counter() - self._started_at >= AWAKE
+        return self.is_steady() and self._counter() - self._started_at >= MIN_PROCESS_AGE
 
 
-_detector = Pace()
-steady, settled = _detector.steady, _detector.settled
+_detector = ClockJumpDetector()
+is_steady, is_settled = _detector.is_steady, _detector.is_settled

@@ -10,11 +10,11 @@ from decimal import Decimal
 from itertools import accumulate, pairwise
 
 from app.kernel.clock import today
-from app.kernel.finding import luhn
-from app.kernel.texts import clean, folded
+from app.kernel.finding import is_luhn_valid
+from app.kernel.texts import clean_text, fold_for_search
 
 
-class UnreadableError(ValueError):
+class ParseError(ValueError):
     """Invalid input. The message says in Swedish what is wrong and how to write the value."""
 
 
@@ -44,12 +44,12 @@ _MAX_YEARS_AHEAD = 30  # how far into the future a two-digit year may lie
 _DATE_HINT = "Skriv datumet som år-månad-dag, till exempel 2017-02-24."
 
 
-def day(text: str, *, year: int | None = None) -> date:
+def parse_date(text: str, *, year: int | None = None) -> date:
     """Parse "2017-02-24", "24/2 2017", "fredag 24 feb 2017" or "170224".
 
     ``year`` is the default for input without a year. Pass it only where the year is obvious.
     """
-    normalized = " ".join(folded(text).lower().split()).rstrip(".,; ")
+    normalized = " ".join(fold_for_search(text).lower().split()).rstrip(".,; ")
     weekday, date_text = _split_weekday(_TIME_SUFFIX.sub("", normalized))
     match = next(
         (candidate for pattern in _DATE_PATTERNS if (candidate := pattern.fullmatch(date_text))),
@@ -57,13 +57,11 @@ def day(text: str, *, year: int | None = None) -> date:
     )
     if match is None:
         lacks_day = _MONTH_AND_YEAR.fullmatch(date_text)
-        raise UnreadableError(f"Skriv vilken dag också. {_DATE_HINT}" if lacks_day else _DATE_HINT)
+        raise ParseError(f"Skriv vilken dag också. {_DATE_HINT}" if lacks_day else _DATE_HINT)
     parsed = _date_from_match(match, normalized, year)
     if weekday and _WEEKDAYS[parsed.weekday()][:3] != weekday[:3]:
         actual_weekday = _WEEKDAYS[parsed.weekday()]
-        raise UnreadableError(
-            f"{parsed} är en {actual_weekday}, inte en {weekday}. Kontrollera dagen."
-        )
+        raise ParseError(f"{parsed} är en {actual_weekday}, inte en {weekday}. Kontrollera dagen.")
     return parsed
 
 
@@ -91,12 +89,12 @@ def _date_from_match(match: re.Match[str], normalized: str, default_year: int | 
     month = MONTHS.index(_ENGLISH_MONTHS.get(name, name)) + 1 if name else int(parts["month"])
     year = parts["year"] or (str(default_year) if default_year else None)
     if year is None:
-        raise UnreadableError(f"Skriv året också, till exempel {match[0]} {_nearest_year(month)}.")
+        raise ParseError(f"Skriv året också, till exempel {match[0]} {_nearest_year(month)}.")
     full_year = _expand_year(year)
     if len(year) == len("17") and full_year and _has_clear_year(match):
         year = full_year
     if len(year) != len("2017") or int(year) not in _VALID_YEARS:
-        raise UnreadableError(
+        raise ParseError(
             f"Året {year} kan inte stämma. Skriv det med fyra siffror: {full_year or today().year}."
         )
     day_of_month = int(parts["day"])
@@ -105,9 +103,7 @@ def _date_from_match(match: re.Match[str], normalized: str, default_year: int | 
     try:
         return date(int(year), month, day_of_month)
     except ValueError:
-        raise UnreadableError(
-            f"Datumet {normalized} finns inte. Kontrollera dag och månad."
-        ) from None
+        raise ParseError(f"Datumet {normalized} finns inte. Kontrollera dag och månad.") from None
 
 
 def _nearest_year(month: int) -> int:
@@ -135,17 +131,17 @@ _TIME = re.compile(
 _TIME_RANGE = re.compile(r"\d\s*(?:-|till|och)\s*(?:kl\.?\s*)?\d")
 
 
-def clock(text: str) -> time:
+def parse_time(text: str) -> time:
     """Parse "09.00", "9", "kl. 9" or "900" as a time of day."""
-    normalized = " ".join(folded(text).lower().split()).rstrip(".,")
+    normalized = " ".join(fold_for_search(text).lower().split()).rstrip(".,")
     if _TIME_RANGE.search(normalized):
-        raise UnreadableError(f"{text.strip()} är två klockslag. Skriv ett, till exempel 09.00.")
+        raise ParseError(f"{text.strip()} är två klockslag. Skriv ett, till exempel 09.00.")
     match = _TIME.fullmatch(normalized)
     hour, minute = (int(part or 0) for part in match.groups()) if match else (99, 0)
     if (hour, minute) == (24, 0):
         return time(0)
     if hour not in range(24) or minute not in range(60):
-        raise UnreadableError("Skriv klockslaget med timme och minut, till exempel 09.00.")
+        raise ParseError("Skriv klockslaget med timme och minut, till exempel 09.00.")
     return time(hour, minute)
 
 
@@ -163,22 +159,25 @@ _MAX_INTEGER = 999_999_999
 def _normalize_number(text: str) -> str:
     """Strip the characters and words that do not affect the value, such as "ca" or Excel's "="."""
     normalized = (
-        " ".join(folded(text).lower().split()).lstrip("'=").strip(_NUMBER_PADDING).rstrip(".,")
+        " ".join(fold_for_search(text).lower().split())
+        .lstrip("'=")
+        .strip(_NUMBER_PADDING)
+        .rstrip(".,")
     )
     return "0" if normalized == "-" else _APPROXIMATELY.sub("", normalized)
 
 
-def whole(text: str) -> int:
+def parse_integer(text: str) -> int:
     """Parse "7", "7 dagar", "50 %", "ca 20" or "1 000"."""
     normalized = _normalize_number(text)
     if _NUMBER_RANGE.search(normalized):
-        raise UnreadableError(f"{text.strip()} är två tal. Skriv ett, till exempel 7.")
+        raise ParseError(f"{text.strip()} är två tal. Skriv ett, till exempel 7.")
     match = _INTEGER.fullmatch(normalized)
     if match is None or _NUMBER_WORD.match(match["unit"] or ""):
-        raise UnreadableError("Skriv ett heltal med siffror, till exempel 7.")
+        raise ParseError("Skriv ett heltal med siffror, till exempel 7.")
     number = int(re.sub(r"[ .]", "", match["number"]))
     if abs(number) > _MAX_INTEGER:
-        raise UnreadableError("Talet är för stort. Kontrollera det.")
+        raise ParseError("Talet är för stort. Kontrollera det.")
     return number
 
 
@@ -202,11 +201,11 @@ _MAX_ORE = 10_000_000_000_000
 _AMBIGUOUS_BELOW_ORE = 1_000  # below this, decimals without "kr" may mean millions
 
 
-def ore(text: str) -> int:
+def parse_ore(text: str) -> int:
     """Parse "600 000", "1.220.000 kr", "1,22 miljoner" or "1220 tkr" into öre."""
-    cells = [cell.strip() for cell in re.split(r"[\t\n]+", clean(text)) if cell.strip()]
+    cells = [cell.strip() for cell in re.split(r"[\t\n]+", clean_text(text)) if cell.strip()]
     if len(cells) > 1:
-        raise UnreadableError(
+        raise ParseError(
             f"Det står flera belopp här: {' och '.join(cells)}. Skriv ett i varje ruta."
         )
     normalized = _normalize_number(text)
@@ -219,7 +218,7 @@ def ore(text: str) -> int:
     match = _AMOUNT.fullmatch(bare)
     if match is None:
         trailing = _TRAILING_WORDS.search(normalized)
-        raise UnreadableError(
+        raise ParseError(
             f"Skriv bara beloppet, utan ”{trailing['words'].strip()}”." if trailing else _MONEY_HINT
         )
     digits = re.sub(r"[ .,']", "", match["whole"])
@@ -235,33 +234,33 @@ def _validate_amount(
     decimals = match["part"] or ""
     if multiplier == 1 and len(decimals) == len("000") and match["whole"] != "0":
         # 1,220 is 1 220 in English, and 1,22 in Swedish
-        raise UnreadableError(f"Menas {match['whole']} {decimals} kr? Skriv det då utan komma.")
+        raise ParseError(f"Menas {match['whole']} {decimals} kr? Skriv det då utan komma.")
     if normalized == bare and decimals and 0 < amount < _AMBIGUOUS_BELOW_ORE:
-        raise UnreadableError(
+        raise ParseError(
             f"Menas {bare} miljoner eller {bare} kr? Skriv beloppet i kronor, till exempel "
             "1 500 000, eller skriv kr efter."
         )
     if amount != amount.to_integral_value():
-        raise UnreadableError("Beloppet har en del av ett öre. Skriv högst två decimaler.")
+        raise ParseError("Beloppet har en del av ett öre. Skriv högst två decimaler.")
     if amount > _MAX_ORE:
-        raise UnreadableError("Beloppet är för stort. Kontrollera det.")
+        raise ParseError("Beloppet är för stort. Kontrollera det.")
 
 
 _EURO = re.compile(r"^(?:€|eur)\s*|\s*(?:€|eur|euro)$")
 _KRONOR = re.compile(r"kr|sek|:-")
 
 
-def euro(text: str) -> int:
+def parse_euro(text: str) -> int:
     """Parse "12 500 €", "EUR 12.500" or "12 500" into whole euros."""
     normalized = _EURO.sub("", _normalize_number(text))
     if _KRONOR.search(normalized):
-        raise UnreadableError("Beloppet står i kronor. Räkna om det till euro.")
+        raise ParseError("Beloppet står i kronor. Räkna om det till euro.")
     try:
-        amount, cents = divmod(ore(f"{normalized} kr"), 100)
-    except UnreadableError:
+        amount, cents = divmod(parse_ore(f"{normalized} kr"), 100)
+    except ParseError:
         cents = 1
     if cents:
-        raise UnreadableError("Skriv beloppet i hela euro med siffror, till exempel 12 500.")
+        raise ParseError("Skriv beloppet i hela euro med siffror, till exempel 12 500.")
     return amount
 
 
@@ -270,17 +269,17 @@ _EMAIL_HINT = "Skriv e-postadressen med @ och punkt, till exempel anna@kommunen.
 _EMAIL_PADDING = " \t\n<>'\"’‘”“,;.()[]|/"
 
 
-def email(text: str) -> str:
+def parse_email(text: str) -> str:
     """Extract "h@x.se" from "Helena Rosvall <h@x.se>", "mailto:h@x.se" or "H@X.SE;"."""
-    normalized = folded(text).casefold()  # Word turns hyphens into dashes
+    normalized = fold_for_search(text).casefold()  # Word turns hyphens into dashes
     tokens = [
         token.strip(_EMAIL_PADDING) for token in re.split(r"[\s,;:<>()\[\]]+|\?\S*", normalized)
     ]
     addresses = list(dict.fromkeys(token for token in tokens if "@" in token))
     if len(addresses) > 1:
-        raise UnreadableError(f"Det står flera adresser här: {' och '.join(addresses)}. Skriv en.")
+        raise ParseError(f"Det står flera adresser här: {' och '.join(addresses)}. Skriv en.")
     if not addresses or not _EMAIL.fullmatch(addresses[0]):
-        raise UnreadableError(_EMAIL_HINT)
+        raise ParseError(_EMAIL_HINT)
     return addresses[0]
 
 
@@ -289,12 +288,14 @@ _ORG_NUMBER = re.compile(r"(?:16)?(\d{6})(\d{4})", re.ASCII)
 _VAT_NUMBER = re.compile(r"se(\d{10})01")
 
 
-def organisation_number(text: str) -> str:
+def parse_organisation_number(text: str) -> str:
     """Normalize "2220001933", "Org.nr 222000-1933" or "SE222000193301" to "222000-1933"."""
-    normalized = re.sub(r"[\s-]|[.,;]+$", "", _ORG_NUMBER_LABEL.sub("", folded(text).lower()))
+    normalized = re.sub(
+        r"[\s-]|[.,;]+$", "", _ORG_NUMBER_LABEL.sub("", fold_for_search(text).lower())
+    )
     match = _ORG_NUMBER.fullmatch(_VAT_NUMBER.sub(r"\1", normalized))
-    if match is None or not luhn("".join(match.groups())):
-        raise UnreadableError("Organisationsnumret stämmer inte. Kontrollera de tio siffrorna.")
+    if match is None or not is_luhn_valid("".join(match.groups())):
+        raise ParseError("Organisationsnumret stämmer inte. Kontrollera de tio siffrorna.")
     return "-".join(match.groups())
 
 
@@ -304,9 +305,9 @@ _AREA_CODE = re.compile(
 )  # the short area codes of the Swedish numbering plan; all others have four digits
 
 
-def telephone(text: str) -> str:
+def parse_phone(text: str) -> str:
     """Normalize "+46 70 174 06 11", "070/1740611" or Excel's "701740611" to "070-174 06 11"."""
-    normalized = _PHONE_LABEL.sub("", folded(text).lower().lstrip("'")).replace("(0)", "")
+    normalized = _PHONE_LABEL.sub("", fold_for_search(text).lower().lstrip("'")).replace("(0)", "")
     digits = re.sub(r"[\s()./-]", "", normalized).rstrip(",;")
     digits = re.sub(r"^(?:\+460?|00460?|46(?=\d{9}$))", "0", digits)
     if re.fullmatch(r"(?:\+|00)\d{7,15}", digits):
@@ -314,7 +315,7 @@ def telephone(text: str) -> str:
     digits = digits if digits.startswith("0") else f"0{digits}"
     area_code = _AREA_CODE.match(digits)
     if area_code is None or not re.fullmatch(r"\d{8,10}", digits):
-        raise UnreadableError("Skriv ett telefonnummer med riktnummer, till exempel 070-174 06 11.")
+        raise ParseError("Skriv ett telefonnummer med riktnummer, till exempel 070-174 06 11.")
     local = digits[area_code.end() :]
     group_sizes = {5: (3, 2), 6: (2, 2, 2), 7: (3, 2, 2), 8: (3, 3, 2)}.get(
         len(local), (len(local),)

@@ -642,7 +642,7 @@ _CITATION = re.compile(rf"\brules? (({_RULE_ID})(?:(?:[,/–-]| and |, )\s*{_RUL
 _STATUTES = frozenset({"FL", "KL", "OSL", "TF"})
 
 
-def named_in(text: str) -> frozenset[str]:
+def find_cited_ids(text: str) -> frozenset[str]:
     """The ids that a text cites: "rule K7", "rules F13/K11, K14", "rules K18–K20"."""
     rule_ids: set[str] = set()
     for match in _CITATION.finditer(text):
@@ -662,7 +662,7 @@ def known_ids() -> frozenset[str]:
     return frozenset(id_ for rule in RULES for id_ in rule.ids)
 
 
-def as_markdown() -> str:
+def render_markdown() -> str:
     """Render the contents of docs/rules.md."""
     lines = [
         "# Regler som Klubba håller reda på",

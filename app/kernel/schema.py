@@ -21,7 +21,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from app.config import ROOT
 from app.kernel import append_only, audit, causes, counters, db, history, outbox, signs
-from app.kernel.health import Condition, HealthState, part
+from app.kernel.health import CheckResult, HealthState, component
 
 if TYPE_CHECKING:
     from alembic.config import Config
@@ -68,7 +68,7 @@ _CHECKS_SQL = {
 
 
 @dataclass(frozen=True, slots=True)
-class SchemaFault:
+class SchemaProblem:
     """What is wrong with the schema, and what to do about it."""
 
     sentence: str
@@ -79,7 +79,7 @@ class SchemaFault:
 
 
 @cache
-def wanted() -> str:
+def head_revision() -> str:
     """Return the Alembic revision that this program needs, without importing Alembic."""
     return (ROOT / "migrations" / ".current-alembic-head").read_text("utf-8").strip()
 
@@ -94,7 +94,9 @@ def migrate(engine: Engine, revision: str = "head") -> None:
         if revision == "head" and not inspect(connection).get_table_names():
             db.Base.metadata.create_all(connection, checkfirst=False)
             connection.execute(text(_CREATE_VERSION_TABLE))
-            connection.execute(text("INSERT INTO alembic_version VALUES (:n)"), {"n": wanted()})
+            connection.execute(
+                text("INSERT INTO alembic_version VALUES (:n)"), {"n": head_revision()}
+            )
             return
     from alembic import command  # noqa: PLC0415 -- as above
 
@@ -102,31 +104,33 @@ def migrate(engine: Engine, revision: str = "head") -> None:
     command.upgrade(alembic_config(engine.url.render_as_string(hide_password=False)), revision)
 
 
-def look(engine: Engine) -> SchemaFault | None:
+def find_problem(engine: Engine) -> SchemaProblem | None:
     """Return what keeps this program from using the database; never creates a SQLite file."""
-    if file := db.missing_file(engine):
-        return SchemaFault(f"Databasen {file} finns inte.", causes.UPGRADE)
+    if file := db.missing_sqlite_path(engine):
+        return SchemaProblem(f"Databasen {file} finns inte.", causes.UPGRADE_ADVICE)
     with engine.connect() as connection:
-        return fault(connection)
+        return compare_with_models(connection)
 
 
-@part(PART)
-def condition() -> Iterator[Condition]:
+@component(PART)
+def check_health() -> Iterator[CheckResult]:
     """Report in ``klubba check`` whether the schema matches the program.
 
     Raises:
         SQLAlchemyError: the database is unreachable, which the database's own check reports.
     """
     engine = db.engine().execution_options(readonly=True)
-    if file := db.missing_file(engine):
+    if file := db.missing_sqlite_path(engine):
         raise SQLAlchemyError(f"{file} does not exist")
-    if problem := look(engine):
-        yield Condition(PART, HealthState.STOPPED, problem.sentence, problem.advice)
+    if problem := find_problem(engine):
+        yield CheckResult(PART, HealthState.STOPPED, problem.sentence, problem.advice)
     else:
-        yield Condition(PART, HealthState.RIGHT, f"Databasen har programmets schema ({wanted()}).")
+        yield CheckResult(
+            PART, HealthState.RIGHT, f"Databasen har programmets schema ({head_revision()})."
+        )
 
 
-def refuse_faulty(url: str) -> None:
+def exit_on_mismatch(url: str) -> None:
     """Exit when the schema does not match; web server and worker call this before they start.
 
     An unreachable database is only logged, since it may come back.
@@ -135,32 +139,34 @@ def refuse_faulty(url: str) -> None:
         SystemExit: with what is wrong and what to do, in Swedish.
     """
     try:
-        with db.engine_at_start(url) as engine:
-            problem = look(engine)
+        with db.startup_engine(url) as engine:
+            problem = find_problem(engine)
     except SQLAlchemyError as error:
-        log.warning("%s", causes.explained(error, None) or error)
+        log.warning("%s", causes.explain_error(error, None) or error)
         return
     if problem:
         raise SystemExit(f"Klubba startar inte. {problem}")
 
 
-def number(connection: Connection) -> str:
+def current_revision(connection: Connection) -> str:
     """Return the database's Alembic revision, or "" when it has none."""
     if not inspect(connection).has_table("alembic_version"):
         return ""
     return connection.scalar(text("SELECT version_num FROM alembic_version")) or ""
 
 
-def fault(connection: Connection) -> SchemaFault | None:
+def compare_with_models(connection: Connection) -> SchemaProblem | None:
     """Compare the database's revision, columns, CHECK values and triggers with the models."""
     tables = {str(name) for name, *_ in _query(connection, _COLUMNS_SQL)}
     if not tables - {"alembic_version"}:
-        return SchemaFault("Databasen är tom.", causes.UPGRADE)
-    revision = number(connection)
-    if revision and revision != wanted():
-        sentence = f"Databasen har schema {revision}, men programmet behöver {wanted()}."
+        return SchemaProblem("Databasen är tom.", causes.UPGRADE_ADVICE)
+    revision = current_revision(connection)
+    if revision and revision != head_revision():
+        sentence = f"Databasen har schema {revision}, men programmet behöver {head_revision()}."
         migration_files = list((ROOT / "migrations" / "versions").glob(f"{revision}_*.py"))
-        return SchemaFault(sentence, causes.UPGRADE if migration_files else _NEWER_SCHEMA_ADVICE)
+        return SchemaProblem(
+            sentence, causes.UPGRADE_ADVICE if migration_files else _NEWER_SCHEMA_ADVICE
+        )
     differences = list(_iter_differences(connection))
     if not differences:
         return None
@@ -169,7 +175,7 @@ def fault(connection: Connection) -> SchemaFault | None:
         [f"och {remaining} skillnader till"] if remaining > 0 else []
     )
     claim = f"säger sig ha schema {revision}" if revision else "har tabeller men inget schemanummer"
-    return SchemaFault(
+    return SchemaProblem(
         f"Databasen {claim}, men skiljer sig: {', '.join(listed)}.", _FOREIGN_SCHEMA_ADVICE
     )
 
@@ -195,8 +201,8 @@ def _iter_differences(connection: Connection) -> Iterator[str]:
         checks = [str(c.sqltext) for c in model.constraints if isinstance(c, CheckConstraint)]
         if set(_SQL_STRING.findall(" ".join(checks))) != check_values[name]:
             yield f"tabellen {name} tillåter andra värden"
-    triggers = {str(name) for name, _ in _query(connection, append_only.PRESENT)}
-    for trigger in sorted(append_only.GUARDS[connection.dialect.name] - triggers):
+    triggers = {str(name) for name, _ in _query(connection, append_only.LIST_TRIGGERS_SQL)}
+    for trigger in sorted(append_only.TRIGGER_NAMES[connection.dialect.name] - triggers):
         yield f"spärren {trigger} saknas"
 
 
@@ -209,7 +215,7 @@ def _query(connection: Connection, sql_by_dialect: dict[str, str]) -> Iterator[t
 _MODEL_MODULES = (audit, counters, history, outbox, signs)  # imported to register their tables
 
 
-def metadata(packages: Iterable[ModuleType]) -> MetaData:
+def load_metadata(packages: Iterable[ModuleType]) -> MetaData:
     """Import the models of every package that has any, and return the complete metadata."""
     for package in packages:
         name = f"{package.__name__}.models"

@@ -6,10 +6,10 @@ from sqlalchemy import ColumnElement, and_, func, or_
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.kernel.search_terms import spellings
-from app.kernel.texts import HYPHENS, SPACES, folded
+from app.kernel.texts import HYPHENS, SPACES, fold_for_search
 
 
-def contains_anyhow(
+def contains_any_spelling(
     session: Session, term: str, *columns: InstrumentedAttribute[str]
 ) -> ColumnElement[bool]:
     """Build a filter: one of the columns contains one of the term's spellings."""
@@ -25,7 +25,7 @@ def contains(
     for each character that has variants, narrows the rows first. The exact test (GLOB on SQLite,
     four times slower) then runs only on what is left.
     """
-    text = folded(text)
+    text = fold_for_search(text)
     escaped = re.sub(r"[/%_]", lambda match: f"/{match[0]}", text)
     loose_pattern = re.sub(r"[ -]", "_", escaped)
     if session.get_bind().dialect.name == "postgresql":

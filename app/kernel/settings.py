@@ -11,6 +11,6 @@ def settings() -> Settings:
     return cast("Settings", current_app.extensions["settings"])
 
 
-def full_address(path: str) -> str:
+def absolute_url(path: str) -> str:
     """Prefix a path with the configured base URL, for links in e-mails."""
     return settings().base_url.rstrip("/") + path

@@ -14,8 +14,8 @@ import xlsxwriter
 
 from app.kernel import finding, money
 
-XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
-CSV = "text/csv; charset=utf-8"
+XLSX_MIMETYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+CSV_MIMETYPE = "text/csv; charset=utf-8"
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +34,7 @@ _LOOKS_NUMERIC = re.compile(r"0\d+|\d+(?:[/-]\d+)+")
 _MAX_COLUMN_WIDTH = 48  # characters
 
 
-def as_csv(header: Sequence[str], rows: Iterable[Row]) -> bytes:
+def to_csv(header: Sequence[str], rows: Iterable[Row]) -> bytes:
     """Write CSV that Swedish Excel opens on a double click: semicolons and a UTF-8 BOM."""
     buffer = io.StringIO()
     writer = csv.writer(buffer, delimiter=";", lineterminator="\r\n")
@@ -48,18 +48,18 @@ def _format_csv_cell(cell: Cell) -> str:
     if isinstance(cell, Ore):
         return f"{money.to_kronor(cell.ore).normalize():f}".replace(".", ",")
     if isinstance(cell, str):
-        return plain(finding.without_numbers(cell))
+        return escape_text(finding.mask_personal_numbers(cell))
     return "" if cell is None else str(cell)
 
 
-def plain(text: str) -> str:
+def escape_text(text: str) -> str:
     """Escape text so that a spreadsheet does not read it as a formula, a number or a date."""
     if _LOOKS_NUMERIC.fullmatch(text):
         return f'="{text}"'  # only digits, slashes and hyphens, so it cannot inject a formula
     return f"'{text}" if text.startswith(_FORMULA_PREFIXES) else text
 
 
-def new_book(buffer: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Workbook:
+def new_workbook(buffer: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Workbook:
     """Create a workbook that never converts strings to formulas, URLs or numbers.
 
     ``made_on`` is used as the creation date, so that the same data gives the same bytes.
@@ -75,10 +75,10 @@ def new_book(buffer: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Workbo
     return book
 
 
-def as_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
+def to_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
     """Write a one-sheet workbook with a frozen header, filters, and typed numbers and dates."""
     buffer = io.BytesIO()
-    book = new_book(buffer, title, made_on)
+    book = new_workbook(buffer, title, made_on)
     sheet = book.add_worksheet(title[:31])
     header_style = {"bold": True, "bottom": 1, "text_wrap": True, "valign": "top"}
     right_aligned = {"align": "right", "indent": 1}  # clear of the next column's text
@@ -125,13 +125,13 @@ def _write_cell(
     if isinstance(cell, Ore):
         cell_format = formats["ore" if cell.ore % 100 else "money"]
         sheet.write_number(row, column, money.to_kronor(cell.ore), cell_format)
-        return len(money.kronor(cell.ore, unit=False))
+        return len(money.format_kronor(cell.ore, unit=False))
     if isinstance(cell, date):
         sheet.write_datetime(row, column, datetime(cell.year, cell.month, cell.day), formats["day"])  # noqa: DTZ001 -- Excel has no time zones
         return len("2017-02-24")
     if isinstance(cell, int):
         sheet.write_number(row, column, cell, formats["number"])
         return len(str(cell))
-    text = finding.without_numbers(cell)
+    text = finding.mask_personal_numbers(cell)
     sheet.write_string(row, column, text)
     return max(map(len, text.splitlines()), default=0)

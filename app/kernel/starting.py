@@ -22,7 +22,7 @@ from app import environment
 from app.config import COMMAND, Settings, SettingsError
 from app.kernel import db, errors, health
 from app.kernel.errors import DomainError
-from app.kernel.health import Condition, HealthState
+from app.kernel.health import CheckResult, HealthState
 from app.kernel.settings import settings
 
 log = logging.getLogger(__name__)
@@ -38,7 +38,7 @@ _LOOK_ALIKES = str.maketrans("018", "OIB", "-–")  # base32 has none of these
 
 
 @dataclass(frozen=True, slots=True)
-class SettingFault:
+class SettingProblem:
     """A missing, weak or misspelt setting, with the problem and the remedy in Swedish."""
 
     name: str
@@ -47,7 +47,7 @@ class SettingFault:
     refused: bool = True  # a new installation does not start with it
 
 
-def faults(config: Settings) -> list[SettingFault]:
+def find_problems(config: Settings) -> list[SettingProblem]:
     """Return the problems with the settings, those that stop a new installation first."""
     problems = [*_check_production(config)] if config.production else [*_check_development(config)]
     return sorted([*problems, *_check_spelling(config)], key=lambda problem: not problem.refused)
@@ -57,9 +57,9 @@ def _is_unset(config: Settings, name: str) -> bool:
     return config.given is not None and name not in config.given
 
 
-def _check_production(config: Settings) -> Iterator[SettingFault]:
+def _check_production(config: Settings) -> Iterator[SettingProblem]:
     if _is_unset(config, "SECRET_KEY") or environment.is_guessable(config.secret_key):
-        yield SettingFault(
+        yield SettingProblem(
             "SECRET_KEY",
             "SECRET_KEY saknas eller går att gissa: då kan andra logga in som vem som helst.",
             f"{environment.HOW_TO_MAKE_ONE} När den byts loggar alla in på nytt och lägger till "
@@ -68,13 +68,13 @@ def _check_production(config: Settings) -> Iterator[SettingFault]:
     yield from _check_data_locations(config)
     yield from _check_base_url(config)
     if config.smtp_security == "none" and config.smtp_host:
-        yield SettingFault(
+        yield SettingProblem(
             "SMTP_SECURITY",
             "SMTP_SECURITY=none: brev och lösenord skickas så att andra kan läsa dem.",
             "Skriv SMTP_SECURITY=starttls eller SMTP_SECURITY=tls.",
         )
     if config.smtp_host and "." not in config.mail_from.rpartition("@")[2]:
-        yield SettingFault(
+        yield SettingProblem(
             "MAIL_FROM",
             f"Brev skickas från {config.mail_from}, dit inga svar når.",
             "Skriv MAIL_FROM= och en adress som någon läser och som e-postservern låter oss "
@@ -83,7 +83,7 @@ def _check_production(config: Settings) -> Iterator[SettingFault]:
         )
 
 
-def _check_data_locations(config: Settings) -> Iterator[SettingFault]:
+def _check_data_locations(config: Settings) -> Iterator[SettingProblem]:
     if not _is_unset(config, "KLUBBA_HOME"):
         return
     alternative = (
@@ -93,15 +93,15 @@ def _check_data_locations(config: Settings) -> Iterator[SettingFault]:
         path = make_url(config.database_url).database
         sentence = f"DATABASE_URL saknas: databasen är {path}, som ingen har valt."
         advice = f"Skriv DATABASE_URL= och var den ska ligga, {alternative}"
-        yield SettingFault("DATABASE_URL", sentence, advice)
+        yield SettingProblem("DATABASE_URL", sentence, advice)
     if _is_unset(config, "KLUBBA_FILES"):
         path = str(config.storage_dir)
         sentence = f"KLUBBA_FILES saknas: handlingarna ligger i {path}, som ingen har valt."
         advice = f"Skriv KLUBBA_FILES= och en mapp, {alternative}"
-        yield SettingFault("KLUBBA_FILES", sentence, advice)
+        yield SettingProblem("KLUBBA_FILES", sentence, advice)
 
 
-def _check_base_url(config: Settings) -> Iterator[SettingFault]:
+def _check_base_url(config: Settings) -> Iterator[SettingProblem]:
     is_local = environment.is_local(config.base_url)
     example = "Skriv KLUBBA_URL=https:// och det namn som besökare ska använda."
     if _is_unset(config, "KLUBBA_URL"):
@@ -110,19 +110,21 @@ def _check_base_url(config: Settings) -> Iterator[SettingFault]:
             example = f"Skriv KLUBBA_URL={config.base_url} om det är rätt adress."
         else:
             sentence = "KLUBBA_URL saknas: länkar i brev och på anslagstavlan leder ingenstans."
-        yield SettingFault("KLUBBA_URL", sentence, example)
+        yield SettingProblem("KLUBBA_URL", sentence, example)
     elif not environment.origin(config.base_url):
-        yield SettingFault("KLUBBA_URL", f"KLUBBA_URL={config.base_url} är ingen adress.", example)
+        yield SettingProblem(
+            "KLUBBA_URL", f"KLUBBA_URL={config.base_url} är ingen adress.", example
+        )
     elif is_local:
         sentence = f"KLUBBA_URL={config.base_url} går bara att öppna på den här datorn."
-        yield SettingFault("KLUBBA_URL", sentence, example, refused=False)
+        yield SettingProblem("KLUBBA_URL", sentence, example, refused=False)
     elif config.base_url.startswith("http:"):
         sentence = "KLUBBA_URL börjar med http: ingen kan logga in utan https."
-        yield SettingFault("KLUBBA_URL", sentence, example)
+        yield SettingProblem("KLUBBA_URL", sentence, example)
     has_no_proxy = config.given is not None and not config.proxies  # we listen to this machine only
     if has_no_proxy and (not is_local or _is_unset(config, "KLUBBA_URL")):
         state = "saknas" if _is_unset(config, "KLUBBA_PROXIES") else "är 0"
-        yield SettingFault(
+        yield SettingProblem(
             "KLUBBA_PROXIES",
             f"KLUBBA_PROXIES {state}: alla besökare ser ut att komma från samma dator, så en som "
             "skriver fel lösenord stänger ute de andra.",
@@ -132,26 +134,26 @@ def _check_base_url(config: Settings) -> Iterator[SettingFault]:
         )
 
 
-def _check_development(config: Settings) -> Iterator[SettingFault]:
+def _check_development(config: Settings) -> Iterator[SettingProblem]:
     if config.unknown_kind:
-        yield SettingFault(
+        yield SettingProblem(
             "KLUBBA_ENV",
             f"KLUBBA_ENV={config.unknown_kind} betyder ingenting: Klubba körs som ett prov, utan "
             "det skydd som skarp drift har.",
             "Skriv KLUBBA_ENV=production, eller KLUBBA_ENV=development om det är ett prov.",
         )
     elif _is_unset(config, "KLUBBA_ENV") and config.base_url.startswith("https:"):
-        yield SettingFault(
+        yield SettingProblem(
             "KLUBBA_ENV",
             f"KLUBBA_ENV saknas: {config.base_url} körs utan det skydd som skarp drift har.",
             "Skriv KLUBBA_ENV=production, eller KLUBBA_ENV=development om det är ett prov.",
         )
 
 
-def _check_spelling(config: Settings) -> Iterator[SettingFault]:
+def _check_spelling(config: Settings) -> Iterator[SettingProblem]:
     for name, suggestion in environment.misspelt(config.given or (), _known_variables()).items():
         advice = f"Menas {suggestion}?" if suggestion else "Ta bort den, eller rätta namnet."
-        yield SettingFault(
+        yield SettingProblem(
             name, f"{name} är ingen inställning.", advice, refused=suggestion in _CRITICAL_VARIABLES
         )
 
@@ -166,10 +168,10 @@ def _known_variables() -> frozenset[str]:
 
 def has_association(database_url: str) -> bool | None:
     """Say whether an association has been set up; None when the database is unreachable."""
-    if db.missing_file(database_url):
+    if db.missing_sqlite_path(database_url):
         return False
     try:
-        with db.engine_at_start(database_url) as engine, engine.connect() as connection:
+        with db.startup_engine(database_url) as engine, engine.connect() as connection:
             row = connection.execute(select(table("association", column("id")))).first()
             return row is not None
     except SQLAlchemyError as error:
@@ -180,7 +182,7 @@ def has_association(database_url: str) -> bool | None:
         return False if no_table else None
 
 
-def read(env: Mapping[str, str]) -> Settings:
+def load_settings(env: Mapping[str, str]) -> Settings:
     """Load the settings; a missing secret is reported together with all other problems.
 
     Raises:
@@ -193,10 +195,10 @@ def read(env: Mapping[str, str]) -> Settings:
         config = Settings.from_env({**env, "SECRET_KEY": "x" * environment.LEAST_SECRET})
         if not config.production:
             raise
-        raise SettingsError(_format_refusal(faults(config))) from None
+        raise SettingsError(_format_refusal(find_problems(config))) from None
 
 
-def begin(app: Flask) -> None:
+def validate_settings(app: Flask) -> None:
     """Validate the settings before the first request is served.
 
     Raises:
@@ -204,7 +206,7 @@ def begin(app: Flask) -> None:
     """
     config: Settings = app.extensions["settings"]
     serving = _is_serving()
-    problems = faults(config)
+    problems = find_problems(config)
     refused = [
         problem
         for problem in problems
@@ -220,7 +222,7 @@ def begin(app: Flask) -> None:
         )
     _log_problems(problems if serving else ())
     if is_set_up is False:
-        log.warning("%s", invitation(config))
+        log.warning("%s", format_set_up_message(config))
 
 
 def _is_serving() -> bool:
@@ -229,19 +231,19 @@ def _is_serving() -> bool:
     return command is None or command.info_name in {"run", "web"}
 
 
-def _is_data_location_problem(config: Settings, problem: SettingFault) -> bool:
+def _is_data_location_problem(config: Settings, problem: SettingProblem) -> bool:
     """Say whether a command in production would put data in a location that nobody chose."""
     return config.production and problem.name in {"DATABASE_URL", "KLUBBA_FILES"}
 
 
-def _format_refusal(problems: Iterable[SettingFault]) -> str:
+def _format_refusal(problems: Iterable[SettingProblem]) -> str:
     lines = (
         f"  {problem.name}\n    {problem.sentence}\n    {problem.advice}" for problem in problems
     )
     return "\n".join(("Klubba startar inte, eftersom inställningar saknas eller är fel.", *lines))
 
 
-def _log_problems(problems: Iterable[SettingFault]) -> None:
+def _log_problems(problems: Iterable[SettingProblem]) -> None:
     for problem in problems:
         log.warning("%s %s", problem.sentence, problem.advice)
 
@@ -269,22 +271,22 @@ def check_set_up_code(secret_key: str, typed: str) -> None:
         raise DomainError("starting.wrong_code", field="code")
 
 
-def invitation(config: Settings) -> str:
+def format_set_up_message(config: Settings) -> str:
     code = set_up_code(config.secret_key)
     return f"Här finns inget förbund ännu. Öppna {config.base_url} och skriv koden {code}."
 
 
-def conditions() -> Iterator[Condition]:
-    problems = faults(settings())
+def check_health() -> Iterator[CheckResult]:
+    problems = find_problems(settings())
     for problem in problems:
-        yield Condition(PART, HealthState.WARNING, problem.sentence, problem.advice)
+        yield CheckResult(PART, HealthState.WARNING, problem.sentence, problem.advice)
     if not problems:
-        yield Condition(PART, HealthState.RIGHT, "Inget saknas bland inställningarna.")
+        yield CheckResult(PART, HealthState.RIGHT, "Inget saknas bland inställningarna.")
 
 
 def init_app(app: Flask, *, from_environment: bool) -> None:
     """Register the health check, and validate settings that came from the environment."""
-    errors.add_sentences(SENTENCES)
-    health.conditions.subscribe(conditions)
+    errors.register_messages(SENTENCES)
+    health.health_checks.subscribe(check_health)
     if from_environment:
-        begin(app)
+        validate_settings(app)

@@ -40,7 +40,7 @@ def write_file(path: Path, content: BinaryIO | bytes) -> None:
             shutil.copyfileobj(BytesIO(content) if isinstance(content, bytes) else content, output)
             output.flush()
             os.fsync(output.fileno())
-        close_to_others(temporary)
+        restrict_permissions(temporary)
         temporary.rename(path)
     finally:
         temporary.unlink(missing_ok=True)
@@ -53,11 +53,11 @@ def make_directory(path: Path) -> None:
     make_directory(path.parent)
     with suppress(FileExistsError):
         path.mkdir(mode=0o700)
-        close_to_others(path)
-    flush_names(path.parent)
+        restrict_permissions(path)
+    fsync_directory(path.parent)
 
 
-def flush_names(directory: Path) -> None:
+def fsync_directory(directory: Path) -> None:
     """Flush a directory's entries to disk, if the file system supports it."""
     try:
         descriptor = os.open(directory, os.O_RDONLY)
@@ -72,7 +72,7 @@ def flush_names(directory: Path) -> None:
         os.close(descriptor)
 
 
-def close_to_others(path: Path) -> None:
+def restrict_permissions(path: Path) -> None:
     """Limit a new path to its owner, and to the group if the parent is group-writable.
 
     The web server and the worker may run as two users in one group. A group-writable parent
@@ -87,7 +87,7 @@ def close_to_others(path: Path) -> None:
             raise
 
 
-class DiskTrouble(Enum):
+class DiskProblem(Enum):
     """A kind of disk failure, with a description and advice in Swedish."""
 
     FULL = "Disken är full.", "Ta bort sådant som inte behövs, eller ge mer plats."
@@ -114,31 +114,31 @@ class DiskTrouble(Enum):
 
 
 _ERRNOS = {
-    DiskTrouble.FULL: (errno.ENOSPC, errno.EDQUOT),
-    DiskTrouble.CLOSED: (errno.EACCES, errno.EPERM),
-    DiskTrouble.READ_ONLY: (errno.EROFS,),
-    DiskTrouble.GONE: (
+    DiskProblem.FULL: (errno.ENOSPC, errno.EDQUOT),
+    DiskProblem.CLOSED: (errno.EACCES, errno.EPERM),
+    DiskProblem.READ_ONLY: (errno.EROFS,),
+    DiskProblem.GONE: (
         *(errno.ENOENT, errno.ENODEV, errno.ENXIO),
         *(errno.ESTALE, errno.ENOTCONN, errno.EHOSTDOWN),  # a disconnected network share
     ),
-    DiskTrouble.NO_FOLDER: (errno.ENOTDIR, errno.EEXIST, errno.EISDIR),
-    DiskTrouble.TOO_LARGE: (errno.EFBIG,),
-    DiskTrouble.BROKEN: (errno.EIO,),
+    DiskProblem.NO_FOLDER: (errno.ENOTDIR, errno.EEXIST, errno.EISDIR),
+    DiskProblem.TOO_LARGE: (errno.EFBIG,),
+    DiskProblem.BROKEN: (errno.EIO,),
 }
 _SQLITE_CODES = {
-    DiskTrouble.FULL: (sqlite3.SQLITE_FULL,),
-    DiskTrouble.CLOSED: (sqlite3.SQLITE_PERM, sqlite3.SQLITE_READONLY),
-    DiskTrouble.GONE: (sqlite3.SQLITE_CANTOPEN,),
-    DiskTrouble.BROKEN: (sqlite3.SQLITE_IOERR, sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB),
+    DiskProblem.FULL: (sqlite3.SQLITE_FULL,),
+    DiskProblem.CLOSED: (sqlite3.SQLITE_PERM, sqlite3.SQLITE_READONLY),
+    DiskProblem.GONE: (sqlite3.SQLITE_CANTOPEN,),
+    DiskProblem.BROKEN: (sqlite3.SQLITE_IOERR, sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB),
 }
 _SQLSTATES = {
-    DiskTrouble.FULL: ("53100",),
-    DiskTrouble.READ_ONLY: ("25006",),
-    DiskTrouble.BROKEN: ("58030",),
+    DiskProblem.FULL: ("53100",),
+    DiskProblem.READ_ONLY: ("25006",),
+    DiskProblem.BROKEN: ("58030",),
 }
 
 
-def trouble(error: BaseException, *paths: Path) -> DiskTrouble | None:
+def diagnose_error(error: BaseException, *paths: Path) -> DiskProblem | None:
     """Classify an OS, SQLite or PostgreSQL error as a disk problem; None if it is not one.
 
     SQLite only reports that it could not open or write, so ``paths`` are inspected for the reason.
@@ -147,7 +147,7 @@ def trouble(error: BaseException, *paths: Path) -> DiskTrouble | None:
         code = getattr(cause, "sqlite_errorcode", None)
         if code is not None:
             problem = _find_problem(_SQLITE_CODES, code & 0xFF)
-            path_problems = (look(path) for path in paths) if problem else ()
+            path_problems = (diagnose_path(path) for path in paths) if problem else ()
             return next(filter(None, path_problems), problem)
         if isinstance(cause, OSError) and (problem := _find_problem(_ERRNOS, cause.errno)):
             return problem
@@ -156,22 +156,22 @@ def trouble(error: BaseException, *paths: Path) -> DiskTrouble | None:
     return None
 
 
-def look(path: Path) -> DiskTrouble | None:
+def diagnose_path(path: Path) -> DiskProblem | None:
     """Return what prevents writing to a directory or an existing file, or None."""
     try:
         stats = os.statvfs(path)
     except OSError as error:
-        return _find_problem(_ERRNOS, error.errno) or DiskTrouble.BROKEN
+        return _find_problem(_ERRNOS, error.errno) or DiskProblem.BROKEN
     if stats.f_flag & os.ST_RDONLY:
-        return DiskTrouble.READ_ONLY
+        return DiskProblem.READ_ONLY
     if not os.access(path, os.W_OK):
-        return DiskTrouble.CLOSED
-    return DiskTrouble.FULL if stats.f_bavail * stats.f_frsize < _MIN_FREE_SPACE else None
+        return DiskProblem.CLOSED
+    return DiskProblem.FULL if stats.f_bavail * stats.f_frsize < _MIN_FREE_SPACE else None
 
 
 def _find_problem(
-    codes_by_problem: Mapping[DiskTrouble, Iterable[object]], code: object
-) -> DiskTrouble | None:
+    codes_by_problem: Mapping[DiskProblem, Iterable[object]], code: object
+) -> DiskProblem | None:
     return next((problem for problem, codes in codes_by_problem.items() if code in codes), None)
 
 
@@ -182,7 +182,7 @@ def _error_chain(error: BaseException | None) -> Iterator[BaseException]:
         error = getattr(error, "orig", None) or error.__cause__ or error.__context__
 
 
-NAMES_FILES = "names_files"
+FILE_REFERENCE = "names_files"
 """Marks a column that refers to stored files: ``mapped_column(info={FILE_REFERENCE: True})``.
 It holds a SHA-256 or a JSON list of {"sha256", "filename"}. A complete backup has all of them."""
 
@@ -200,39 +200,39 @@ class Storage:
 
     def put_file(self, file: BinaryIO) -> str:
         """Like ``put``, but stream from an open file. Replaces a corrupt stored copy."""
-        sha256 = digest_of(file)
-        path = place(self._root, sha256)
+        sha256 = hash_file(file)
+        path = path_for(self._root, sha256)
         make_directory(path.parent)
-        if not is_whole(path):
+        if not is_intact(path):
             write_file(path, file)
         # Sync even if the file existed: a concurrent writer may not have synced it yet.
-        flush_names(path.parent)
+        fsync_directory(path.parent)
         if path.parent not in self._synced:
-            flush_names(self._root)
+            fsync_directory(self._root)
             self._synced.add(path.parent)
         return sha256
 
     def get(self, sha256: str) -> bytes:
         """Return the bytes. Raises FileNotFoundError, or ValueError if the hash does not match."""
-        content = place(self._root, sha256).read_bytes()
+        content = path_for(self._root, sha256).read_bytes()
         if hashlib.sha256(content).hexdigest() != sha256:
             raise ValueError(f"the stored file {sha256} has been changed")
         return content
 
     def open(self, sha256: str) -> BinaryIO:
         """Open the file, verified as in ``get``. The caller closes it."""
-        file = place(self._root, sha256).open("rb")
-        if digest_of(file) != sha256:
+        file = path_for(self._root, sha256).open("rb")
+        if hash_file(file) != sha256:
             file.close()
             raise ValueError(f"the stored file {sha256} has been changed")
         return file
 
 
-def place(root: Path, sha256: str) -> Path:
+def path_for(root: Path, sha256: str) -> Path:
     return root / sha256[:2] / sha256
 
 
-def digest_of(file: BinaryIO) -> str:
+def hash_file(file: BinaryIO) -> str:
     """Return a file's SHA-256 in hex, and rewind the file."""
     digest = hashlib.sha256()
     file.seek(0)
@@ -242,11 +242,11 @@ def digest_of(file: BinaryIO) -> str:
     return digest.hexdigest()
 
 
-def is_whole(path: Path) -> bool:
+def is_intact(path: Path) -> bool:
     """Check that a stored file exists and that its SHA-256 matches its name."""
     try:
         with path.open("rb") as file:
-            return digest_of(file) == path.name
+            return hash_file(file) == path.name
     except FileNotFoundError:
         return False
 
@@ -255,13 +255,13 @@ def init_app(app: Flask, root: Path) -> None:
     app.extensions["storage"] = Storage(root)
 
 
-def storage() -> Storage:
+def get_storage() -> Storage:
     return cast("Storage", current_app.extensions["storage"])
 
 
 log = logging.getLogger(__name__)
 
-PURPOSES = ("pdf", "packet")
+TEMP_PURPOSES = ("pdf", "packet")
 _LOCK_FILE, _PENDING_LOCK_FILE = "upptagen", "snart-upptagen"
 _REMOVE_ATTEMPTS = 20
 _KILL_ATTEMPTS = 250  # five seconds; a process blocked on a broken disk may never exit
@@ -273,9 +273,9 @@ def _temp_prefix(purpose: str) -> str:
 
 
 @contextmanager
-def folder(purpose: str) -> Iterator[Path]:
+def temp_directory(purpose: str) -> Iterator[Path]:
     """Yield an empty directory and remove it afterwards. ``purpose`` is in ``TEMP_PURPOSES``."""
-    clean()
+    clean_temp_directories()
     directory = Path(tempfile.mkdtemp(prefix=_temp_prefix(purpose)))
     with (directory / _PENDING_LOCK_FILE).open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -289,11 +289,11 @@ def folder(purpose: str) -> Iterator[Path]:
                 _remove_temp_directory(directory)
 
 
-def clean() -> None:
+def clean_temp_directories() -> None:
     """Remove the temporary directories left by killed processes."""
     temp_root = Path(tempfile.gettempdir())
     for directory in [
-        path for purpose in PURPOSES for path in temp_root.glob(f"{_temp_prefix(purpose)}*")
+        path for purpose in TEMP_PURPOSES for path in temp_root.glob(f"{_temp_prefix(purpose)}*")
     ]:
         with suppress(OSError):  # another process was first
             if _is_abandoned(directory):
@@ -307,7 +307,7 @@ def _remove_temp_directory(directory: Path) -> None:
     An exiting program may still write there. The directory then keeps its unheld lock file and is
     removed by the next cleanup.
     """
-    end_programs_in(directory)
+    kill_processes_in(directory)
     for _ in range(_REMOVE_ATTEMPTS):
         for entry in directory.iterdir():
             if entry.is_dir() and not entry.is_symlink():
@@ -336,7 +336,7 @@ def _is_abandoned(directory: Path) -> bool:
     return True
 
 
-def end_programs_in(directory: Path) -> None:
+def kill_processes_in(directory: Path) -> None:
     """Kill the programs started with files in a directory, and wait for them to exit.
 
     A killed process lives until it is next scheduled, and may just have started another.

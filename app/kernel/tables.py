@@ -11,15 +11,15 @@ from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 from typing import Any
 
-from app.kernel.reading import UnreadableError
-from app.kernel.texts import clean, one_line
+from app.kernel.reading import ParseError
+from app.kernel.texts import clean_line, clean_text
 
-MOST_ROWS = 20_000
-PACKED = b"PK\x03\x04"
-OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # Office before 2007, and encrypted newer files
-ENCRYPTED = "EncryptedPackage".encode("utf-16-le")
+MAX_ROWS = 20_000
+ZIP_MAGIC = b"PK\x03\x04"
+OLE_MAGIC = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # Office before 2007, and encrypted newer files
+ENCRYPTED_MARKER = "EncryptedPackage".encode("utf-16-le")
 _MAX_COLUMNS = 2_000  # statistics have a column for each month
-_MAX_CELLS = 100 * MOST_ROWS
+_MAX_CELLS = 100 * MAX_ROWS
 _MAX_UNZIPPED_SIZE = 10 * 1024 * 1024  # bytes of XML
 _FORMAT_LITERAL = re.compile(r'"[^"]*"|\[[^\]]*\]|\\.')
 _SEPARATORS = "\t;,|"
@@ -34,7 +34,7 @@ _SAMPLE_ROWS = 200  # for detecting the delimiter
 _SAVE_AS_HINT = "Spara den som Excel-arbetsbok (.xlsx) eller CSV."
 
 
-class TooManyRowsError(UnreadableError):
+class TooManyRowsError(ParseError):
     """The file has more than ``MAX_ROWS`` rows, far more than any real list."""
 
     def __init__(self) -> None:
@@ -62,30 +62,30 @@ class FileSheet:
     @property
     def rows(self) -> list[list[str]]:
         """The cells' texts, normalized and stripped."""
-        return [[clean(cell.text) for cell in row] for row in self.cells]
+        return [[clean_text(cell.text) for cell in row] for row in self.cells]
 
 
-def sheets(content: bytes) -> list[FileSheet]:
+def read_sheets(content: bytes) -> list[FileSheet]:
     """Read the visible sheets of a workbook, or a text file as a single sheet.
 
     Raises:
         ParseError: the file is password-protected, corrupt, too long or of another format.
     """
-    if content.startswith(OLE):
-        if ENCRYPTED in content:
-            raise UnreadableError("Filen är låst med lösenord. Spara den utan lösenord.")
-        raise UnreadableError(f"Filen har ett äldre format som inte kan läsas. {_SAVE_AS_HINT}")
-    if content.startswith(PACKED):
+    if content.startswith(OLE_MAGIC):
+        if ENCRYPTED_MARKER in content:
+            raise ParseError("Filen är låst med lösenord. Spara den utan lösenord.")
+        raise ParseError(f"Filen har ett äldre format som inte kan läsas. {_SAVE_AS_HINT}")
+    if content.startswith(ZIP_MAGIC):
         return [sheet for sheet in _read_zip(content) if not sheet.hidden]
-    text = None if b"%PDF-" in content[:1024] else plain_text(decoded(content))
+    text = None if b"%PDF-" in content[:1024] else as_plain_text(decode_text(content))
     if text is None:
-        raise UnreadableError(f"Filen är ingen tabell. {_SAVE_AS_HINT}")
-    if text.count("\n") > MOST_ROWS:
+        raise ParseError(f"Filen är ingen tabell. {_SAVE_AS_HINT}")
+    if text.count("\n") > MAX_ROWS:
         raise TooManyRowsError
     try:
-        text, rows = separated(text)
+        text, rows = parse_delimited(text)
     except csv.Error as error:  # a cell exceeds the csv module's size limit
-        raise UnreadableError(f"Filen är ingen tabell. {_SAVE_AS_HINT}") from error
+        raise ParseError(f"Filen är ingen tabell. {_SAVE_AS_HINT}") from error
     rows = rows or [[line] for line in text.split("\n")]
     return [FileSheet("", [[SheetCell(cell) for cell in row] for row in rows])]
 
@@ -99,19 +99,19 @@ def _read_zip(content: bytes) -> list[FileSheet]:
             <= _MAX_UNZIPPED_SIZE
         )
         if is_small and "xl/workbook.xml" in sizes:
-            return workbook(content)
-    except UnreadableError:
+            return read_workbook(content)
+    except ParseError:
         raise
     except Exception as error:  # a corrupt file can make the libraries raise anything
-        raise UnreadableError("Filen är skadad och går inte att öppna. Spara den igen.") from error
+        raise ParseError("Filen är skadad och går inte att öppna. Spara den igen.") from error
     if "xl/workbook.xml" in sizes:
-        raise UnreadableError("Arbetsboken är för stor. Spara bara bladet med listan.")
+        raise ParseError("Arbetsboken är för stor. Spara bara bladet med listan.")
     if sizes.keys() & {"word/document.xml", "content.xml"}:
-        raise UnreadableError(f"Filen är ett dokument av annat slag. {_SAVE_AS_HINT}")
-    raise UnreadableError(f"Filen är packad eller ingen tabell. Packa upp den. {_SAVE_AS_HINT}")
+        raise ParseError(f"Filen är ett dokument av annat slag. {_SAVE_AS_HINT}")
+    raise ParseError(f"Filen är packad eller ingen tabell. Packa upp den. {_SAVE_AS_HINT}")
 
 
-def workbook(content: bytes) -> list[FileSheet]:
+def read_workbook(content: bytes) -> list[FileSheet]:
     """Read all sheets, hidden ones too. Formulas give cached values. Raises TooManyRowsError."""
     import openpyxl  # noqa: PLC0415 -- slow to import and rarely needed
 
@@ -130,7 +130,7 @@ def _read_sheet(sheet: Any) -> FileSheet:
         if cell.value is not None and position[1] <= _MAX_COLUMNS
     }
     last_row = max((row for row, _ in cells), default=0)
-    if last_row > MOST_ROWS:
+    if last_row > MAX_ROWS:
         raise TooManyRowsError
     for merged in sheet.merged_cells.ranges:
         for row in range(merged.min_row + 1, min(merged.max_row, last_row) + 1):
@@ -180,13 +180,13 @@ def _format_value(value: object, format_codes: str) -> str:
     return str(value)
 
 
-def plain_text(text: str) -> str | None:
+def as_plain_text(text: str) -> str | None:
     """Normalize line breaks and drop padding. Returns None for markup and binary data."""
     text = re.sub(r"\r+\n?", "\n", _PADDING.sub("", text)).rstrip("\x1a")
     return None if _BINARY.search(text) or _MARKUP.match(text) else text
 
 
-def decoded(content: bytes) -> str:
+def decode_text(content: bytes) -> str:
     """Decode a text file, guessing its encoding."""
     if content[:2] in {b"\xff\xfe", b"\xfe\xff"}:
         return content.decode("utf-16")
@@ -207,7 +207,7 @@ def _fix_mojibake(text: str) -> str:
     return text
 
 
-def separated(text: str) -> tuple[str, list[list[str]]]:
+def parse_delimited(text: str) -> tuple[str, list[list[str]]]:
     """Return the text without Excel's "sep=" line, and its rows (none if it has no delimiter).
 
     The delimiter is the one that gives the most rows the same number of cells.
@@ -222,10 +222,10 @@ def separated(text: str) -> tuple[str, list[list[str]]]:
     return text, [list(map(_unescape_cell, row)) for row in _parse_rows(text, separator)]
 
 
-def pasted(text: str) -> list[list[str]]:
+def parse_pasted(text: str) -> list[list[str]]:
     """Parse cells pasted from a spreadsheet: tab-separated, quoted if they contain a newline."""
     lines = "\n".join(text.splitlines())
-    return [list(map(one_line, row)) for row in _parse_rows(lines, "\t")]
+    return [list(map(clean_line, row)) for row in _parse_rows(lines, "\t")]
 
 
 def _parse_rows(text: str, separator: str, max_rows: int | None = None) -> list[list[str]]:

@@ -41,11 +41,11 @@ _TRAILING_CONJUNCTION = re.compile(r"(?:[,;]|[,;]?\s+samt|[,;]\s+och|(?<!.{60})\
 _FULL_STOP = re.compile(r"(?<=[^\W\d_]{4})\.$")  # after a whole word, and not "m.m."
 _MAX_QUERY_LENGTH = 100
 SPACES, HYPHENS = "\u00a0\u2007\u2009\u202f", "‐‑‒–—−"  # besides the ASCII ones
-SEARCHABLE = str.maketrans(dict.fromkeys(SPACES, " ") | dict.fromkeys(HYPHENS, "-"))
+SEARCH_FOLDING = str.maketrans(dict.fromkeys(SPACES, " ") | dict.fromkeys(HYPHENS, "-"))
 """Translation table from every space and hyphen to the ASCII one. Preserves string offsets."""
 
 
-def clean(text: str) -> str:
+def clean_text(text: str) -> str:
     """Normalize multi-line text for storage."""
     stripped = text.strip()
     if stripped.isascii() and stripped.isprintable():  # fast path for the common case
@@ -53,22 +53,22 @@ def clean(text: str) -> str:
     return unicodedata.normalize("NFC", _INVISIBLE.sub("", _LINE_BREAK.sub("\n", stripped))).strip()
 
 
-def one_line(text: str) -> str:
+def clean_line(text: str) -> str:
     """Normalize a single-line field: line breaks, tabs and runs of spaces become one space."""
-    return _WHITESPACE_RUN.sub(" ", clean(text))
+    return _WHITESPACE_RUN.sub(" ", clean_text(text))
 
 
-def folded(text: str) -> str:
+def fold_for_search(text: str) -> str:
     """Normalize text for comparison: every kind of space and hyphen becomes the ASCII one."""
-    return clean(text).translate(SEARCHABLE)
+    return clean_text(text).translate(SEARCH_FOLDING)
 
 
-def searched(text: str | None) -> str:
+def clean_query(text: str | None) -> str:
     """Normalize a search query: one line, no control characters, limited length."""
-    return _CONTROL.sub("", one_line(text or "")).strip()[:_MAX_QUERY_LENGTH]
+    return _CONTROL.sub("", clean_line(text or "")).strip()[:_MAX_QUERY_LENGTH]
 
 
-def att_clauses(texts: Iterable[str]) -> tuple[str, ...]:
+def split_att_clauses(texts: Iterable[str]) -> tuple[str, ...]:
     """Normalize att-satser for storage: one string each, without "att", bullets or numbering.
 
     Several clauses pasted into one field are split. A line that starts with neither "att" nor a
@@ -77,7 +77,7 @@ def att_clauses(texts: Iterable[str]) -> tuple[str, ...]:
     """
     clauses: list[str] = []
     for text in texts:
-        parts = [clause for clause in _split_clauses(_strip_preamble(clean(text))) if clause]
+        parts = [clause for clause in _split_clauses(_strip_preamble(clean_text(text))) if clause]
         clauses += [_FULL_STOP.sub("", clause) for clause in parts] if len(parts) > 1 else parts
     return tuple(clauses)
 
@@ -101,15 +101,15 @@ def _split_clauses(text: str) -> Iterator[str]:
             starts_clause(line) and not in_sublist and not _is_continuation(previous, line)
         ):
             yield _TRAILING_CONJUNCTION.sub("", clause)
-            clause = _ATT.sub("", unmarked(line))
+            clause = _ATT.sub("", strip_list_marker(line))
         else:
-            clause += f"\n{line}" if in_sublist or line != unmarked(line) else f" {line}"
+            clause += f"\n{line}" if in_sublist or line != strip_list_marker(line) else f" {line}"
     yield clause
 
 
 def _is_continuation(previous: str, line: str) -> bool:
     """Whether ``line`` is the wrapped rest of ``previous`` rather than a new att-sats."""
-    if line != unmarked(line):
+    if line != strip_list_marker(line):
         return False
     if _starts_with_att(line) and _TRAILING_CONJUNCTION.search(previous):
         return False
@@ -120,16 +120,16 @@ def _clause_start_predicate(lines: Sequence[str]) -> Callable[[str], bool]:
     """Choose the predicate that recognizes the first line of an att-sats in this text."""
     if any(map(_starts_with_att, lines[1:])):
         return _starts_with_att
-    if any(line != unmarked(line) for line in lines):
-        return lambda line: line != unmarked(line)
+    if any(line != strip_list_marker(line) for line in lines):
+        return lambda line: line != strip_list_marker(line)
     return lambda _line: True
 
 
 def _starts_with_att(line: str) -> bool:
-    return _ATT.match(unmarked(line)) is not None
+    return _ATT.match(strip_list_marker(line)) is not None
 
 
-def unmarked(line: str) -> str:
+def strip_list_marker(line: str) -> str:
     """Remove a leading bullet or list number."""
     marker = BULLET.match(line) or _LIST_NUMBER.match(line)
     return line[marker.end() :] if marker else line

@@ -12,11 +12,11 @@ from flask import Flask, Response, current_app, request, url_for
 from markupsafe import Markup, escape
 
 from app.kernel import clock, money, occasion
-from app.kernel.authz import csrf_token, current_actor, way
-from app.kernel.components import Components
+from app.kernel.authz import csrf_token, current_actor, url_if_allowed
+from app.kernel.components import ComponentsExtension
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
-from app.kernel.words import capfirst, day_words
+from app.kernel.words import capfirst, format_day
 
 # Skips tags and the contents of textarea and select; group 1 is a date in running text.
 _DATE = re.compile(
@@ -30,10 +30,10 @@ association_of_page: Hook[[], Any] = Hook("ui.association")
 
 def _format_day(value: date | datetime, pattern: str) -> str:
     """Format a date, adding the meeting's number if it is not the first of that day."""
-    return day_words(_to_date(value), pattern) + occasion.number_in_day(value)
+    return format_day(_to_date(value), pattern) + occasion.format_meeting_number(value)
 
 
-def swedish_date(value: date | datetime | None) -> str:
+def full_date(value: date | datetime | None) -> str:
     """Format as "fredag 24 februari 2017"."""
     return _format_day(value, "EEEE d MMMM y") if value else "—"
 
@@ -50,10 +50,10 @@ def short_date(value: date | datetime | None) -> str:
 
 def day_and_month(value: date | None) -> str:
     """Format as "24 feb", for steppers. None gives "", not a dash."""
-    return day_words(value, "d MMM").replace(".", "") if value else ""
+    return format_day(value, "d MMM").replace(".", "") if value else ""
 
 
-def iso(value: date | datetime | None) -> str:
+def iso_date(value: date | datetime | None) -> str:
     """Format as "2017-02-24"."""
     return _to_date(value).isoformat() if value else "—"
 
@@ -66,17 +66,17 @@ def clock_time(value: time | datetime | None) -> str:
     return local.strftime("%H.%M")
 
 
-def moment(value: datetime | None) -> str:
+def date_and_time(value: datetime | None) -> str:
     """Format as "fre 24 feb 2017 kl. 14.02"."""
     return f"{short_date(value)} kl. {clock_time(value)}" if value else "—"
 
 
-def lines(text: str | None) -> Markup:
+def join_lines(text: str | None) -> Markup:
     """Escape plain text, such as an address, and join its lines with ``<br>``."""
     return Markup("<br>").join((text or "").splitlines())
 
 
-def whole_dates(text: object) -> Markup:
+def nowrap_dates(text: object) -> Markup:
     """Keep each "2017-02-24" on one line; browsers otherwise break at the hyphens."""
     if "-" not in (escaped := escape(text)):
         return escaped
@@ -84,11 +84,11 @@ def whole_dates(text: object) -> Markup:
     return Markup(html)  # noqa: S704 -- escaped above
 
 
-def events(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
+def event_rows(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
     """Convert audit log entries for the ``event_list`` macro, with the texts they replaced."""
     return [
         {
-            "when": moment(entry.at),
+            "when": date_and_time(entry.at),
             "iso": entry.at.isoformat(),
             "who": entry.actor_name,
             "text": entry.sentence,
@@ -99,7 +99,7 @@ def events(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
 
 
 def _to_date(value: date | datetime) -> date:
-    return clock.day_of(value) if isinstance(value, datetime) else value
+    return clock.local_date(value) if isinstance(value, datetime) else value
 
 
 def short_name(association: str) -> str:
@@ -108,23 +108,23 @@ def short_name(association: str) -> str:
 
 
 FILTERS: dict[str, Callable[..., Any]] = {
-    "date": swedish_date,
+    "date": full_date,
     "long_date": long_date,
     "short_date": short_date,
     "day_and_month": day_and_month,
-    "iso": iso,
+    "iso": iso_date,
     "clock": clock_time,
-    "moment": moment,
-    "kronor": money.kronor,
+    "moment": date_and_time,
+    "kronor": money.format_kronor,
     "capfirst": capfirst,
-    "events": events,
-    "lines": lines,
-    "whole_dates": whole_dates,
+    "events": event_rows,
+    "lines": join_lines,
+    "whole_dates": nowrap_dates,
     "short_name": short_name,
 }
 
 
-def part(template: str, /, **context: Any) -> Markup:
+def render_partial(template: str, /, **context: Any) -> Markup:
     """Render a template fragment from ``context`` alone, without context processors."""
     return Markup(current_app.jinja_env.get_template(template).render(context))  # noqa: S704 -- it escapes
 
@@ -132,7 +132,7 @@ def part(template: str, /, **context: Any) -> Markup:
 def init_app(app: Flask) -> None:
     """Register filters, extensions, template globals and the static file view."""
     app.jinja_env.filters.update(FILTERS)
-    app.jinja_env.add_extension(Components)
+    app.jinja_env.add_extension(ComponentsExtension)
     app.jinja_env.add_extension("jinja2.ext.do")
     app.jinja_env.trim_blocks = True
     app.jinja_env.lstrip_blocks = True
@@ -149,7 +149,7 @@ def init_app(app: Flask) -> None:
             "csrf_token": csrf_token,
         }
 
-    app.jinja_env.globals.update(csrf_token=csrf_token, way=way)
+    app.jinja_env.globals.update(csrf_token=csrf_token, way=url_if_allowed)
 
 
 _CACHE_FOREVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"

@@ -34,20 +34,20 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
         ClickException: the schema is newer or foreign, the revision is unknown, or the copy or
             the migration failed.
     """
-    fault = schema.look(engine)
-    if fault and fault.advice != causes.UPGRADE:
+    fault = schema.find_problem(engine)
+    if fault and fault.advice != causes.UPGRADE_ADVICE:
         raise click.ClickException(str(fault))
     before = _read_revision(engine)
     if not fault or (before and not _has_pending_migrations(before, revision)):
         report(f"Databasen har redan schema {before}. Ingen uppgradering behövs.")
         return
     if before:
-        if file := db.sqlite_file(engine):
+        if file := db.sqlite_path(engine):
             report(f"En kopia av databasen före uppgraderingen finns i {_copy(engine, file)}")
         else:
             report(_POSTGRESQL_ADVICE)
     _migrate(engine, revision)
-    if revision == "head" and (fault := schema.look(engine)):
+    if revision == "head" and (fault := schema.find_problem(engine)):
         raise click.ClickException(str(fault))
     after = _read_revision(engine)
     if before:
@@ -57,10 +57,10 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
 
 
 def _read_revision(engine: Engine) -> str:
-    if db.missing_file(engine):
+    if db.missing_sqlite_path(engine):
         return ""
     with engine.execution_options(readonly=True).connect() as connection:
-        return schema.number(connection)
+        return schema.current_revision(connection)
 
 
 def _has_pending_migrations(current: str, target: str) -> bool:
@@ -73,7 +73,7 @@ def _has_pending_migrations(current: str, target: str) -> bool:
     except RevisionError:
         raise click.ClickException(
             f"Databasen kan inte uppgraderas från schema {current} till {target}. "
-            f"Det senaste schemat är {schema.wanted()}."
+            f"Det senaste schemat är {schema.head_revision()}."
         ) from None
 
 
@@ -83,23 +83,23 @@ def _copy(engine: Engine, file: Path) -> Path:
     partial = file.with_name(f".{file.name}.partial")
     refusal = "Databasen har inte uppgraderats, eftersom den inte gick att kopiera"
     # The write lock keeps a second upgrade away from that directory and from the chosen name.
-    with backup_database.refusing(refusal, file.parent), engine.begin() as connection:
+    with backup_database.translate_errors(refusal, file.parent), engine.begin() as connection:
         shutil.rmtree(partial, ignore_errors=True)
         storage.make_directory(partial)
         try:
             snapshot = partial / file.name
             _write_snapshot(file, snapshot)
-            prefix = f"{file.name}.schema-{schema.number(connection)}-"
+            prefix = f"{file.name}.schema-{schema.current_revision(connection)}-"
             copy = _keep_snapshot(snapshot, file.parent, prefix)
         finally:
             shutil.rmtree(partial, ignore_errors=True)
-        storage.flush_names(file.parent)
+        storage.fsync_directory(file.parent)
     return copy
 
 
 def _write_snapshot(file: Path, target: Path) -> None:
     with target.open("xb") as snapshot:
-        storage.close_to_others(target)
+        storage.restrict_permissions(target)
         with closing(sqlite3.connect(file)) as source:
             source.execute("VACUUM INTO ?", (str(target),))
         os.fsync(snapshot.fileno())
@@ -113,7 +113,7 @@ def _keep_snapshot(snapshot: Path, folder: Path, prefix: str) -> Path:
     for path in sorted(folder.iterdir()):
         if path.name.startswith(prefix) and filecmp.cmp(path, snapshot, shallow=False):
             return path
-    name = f"{prefix}{clock.local():%Y%m%d-%H%M%S}"
+    name = f"{prefix}{clock.local_now():%Y%m%d-%H%M%S}"
     names = chain([name], (f"{name}-{number}" for number in count(2)))
     paths = map(folder.joinpath, names)
     return snapshot.rename(next(path for path in paths if not os.path.lexists(path)))

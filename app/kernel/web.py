@@ -20,19 +20,19 @@ from werkzeug.routing import IntegerConverter
 from werkzeug.wsgi import wrap_file
 
 from app.kernel import causes, clock, partly, schema, signs, ui
-from app.kernel.actor import office
-from app.kernel.authz import PUBLIC, Sender, V, current_actor, requires, sender
-from app.kernel.errors import DomainError, EditConflict, NotFound, sentences
-from app.kernel.health import stopped
+from app.kernel.actor import is_office
+from app.kernel.authz import PUBLIC, RequestOrigin, ViewT, current_actor, request_origin, requires
+from app.kernel.errors import DomainError, EditConflict, NotFound, format_reasons
+from app.kernel.health import filter_stopped
 from app.kernel.settings import settings
-from app.kernel.spreadsheets import XLSX
-from app.kernel.storage import storage
+from app.kernel.spreadsheets import XLSX_MIMETYPE
+from app.kernel.storage import get_storage
 
 log = logging.getLogger(__name__)
 
-Answer = Response | str | tuple[str | Response, int]
-View = Callable[..., Answer]
-BOTH = ("GET", "POST")  # the methods of a page with a form
+ViewResponse = Response | str | tuple[str | Response, int]
+View = Callable[..., ViewResponse]
+GET_POST = ("GET", "POST")  # the methods of a page with a form
 
 _YEAR_SECONDS = 365 * 24 * 3600
 _CSP = (
@@ -62,7 +62,7 @@ _CHOICE_VALUE = re.compile(r"[a-z0-9_:.-]*")  # a choice value rather than typed
 _MAX_DRAIN = 200 * 1024 * 1024  # bytes
 
 
-class NumberConverter(IntegerConverter):
+class BoundedIntConverter(IntegerConverter):
     """URL integer converter that gives 404 for values too large for an integer column."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -98,24 +98,24 @@ def init_app(app: Flask) -> None:
 @requires(PUBLIC)
 def health() -> Response:
     """Return "ok" if the schema matches the code; a second line reports a stopped worker."""
-    if schema_error := schema.look(current_app.extensions["reading_engine"]):
+    if schema_error := schema.find_problem(current_app.extensions["reading_engine"]):
         log.error("%s", schema_error)
         return Response("databasen passar inte programmet\n", 503, mimetype="text/plain")
-    lines = ["ok", *(condition.sentence for condition in stopped(signs.worker()))]
+    lines = ["ok", *(condition.sentence for condition in filter_stopped(signs.check_worker()))]
     # Expose the URL as the application sees it, to help diagnose a misconfigured proxy.
     headers = {"Link": f'<{request.base_url}>; rel="self"'}
     return Response("".join(f"{line}\n" for line in lines), headers=headers, mimetype="text/plain")
 
 
-def see_other(endpoint: str, **values: Any) -> Response:
+def redirect_to(endpoint: str, **values: Any) -> Response:
     """Redirect with 303 See Other, as after a POST."""
     return cast("Response", flask.redirect(url_for(endpoint, **values), HTTPStatus.SEE_OTHER))
 
 
-def see_done(message: str, endpoint: str, /, **values: Any) -> Response:
+def flash_and_redirect(message: str, endpoint: str, /, **values: Any) -> Response:
     """Flash a success message and redirect with 303."""
     flask.flash(message, "success")
-    return see_other(endpoint, **values)
+    return redirect_to(endpoint, **values)
 
 
 def year_tabs(
@@ -137,26 +137,28 @@ def wants_json() -> bool:
     return request.accept_mimetypes.best == "application/json"
 
 
-def saved(form: Any = None, *, version: int, **extra: Any) -> Response:
+def autosave_ok(form: Any = None, *, version: int, **extra: Any) -> Response:
     """Return the JSON for a successful autosave: time, next version and any skipped fields.
 
     ``extra`` may include ``hidden`` (new values for the form's other hidden fields) and
     ``address`` (the URL to post to from now on, when this save created the object).
     """
-    if form and form.left:
-        extra["wrong"] = form.left
+    if form and form.skipped_fields:
+        extra["wrong"] = form.skipped_fields
     next_version = form.next_version(version) if form else version
     return jsonify(saved_at=ui.clock_time(clock.now()), version=next_version, **extra)
 
 
-def unsaved(form: Any) -> Answer:
+def autosave_failed(form: Any) -> ViewResponse:
     """Return the JSON (422) for an autosave that stored nothing, with the errors."""
-    invalid = {field["name"]: field for field in (*form.left, *partly.wrong_in(form))}
+    invalid = {
+        field["name"]: field for field in (*form.skipped_fields, *partly.list_invalid_fields(form))
+    }
     messages = [text for _, text in form.summary_errors]
     return jsonify(error=422, sentences=messages, wrong=list(invalid.values())), 422
 
 
-class Stored(Protocol):
+class StoredFile(Protocol):
     """A file stored under its SHA-256, typically a ``FileVersion``."""
 
     @property
@@ -172,15 +174,17 @@ class Stored(Protocol):
         """Value of the Content-Type header."""
 
 
-def download_stored(file: Stored) -> Response:
+def download_stored(file: StoredFile) -> Response:
     """Send a stored file unchanged, as an attachment under its own name."""
-    return download(storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
+    return download(
+        get_storage().get(file.sha256), filename=file.filename, media_type=file.media_type
+    )
 
 
-def download_large(file: Stored) -> Response:
+def stream_stored(file: StoredFile) -> Response:
     """Stream a stored file as an attachment without loading it into memory."""
     response = download(b"", filename=file.filename, media_type=file.media_type)
-    stream = storage().open(file.sha256)
+    stream = get_storage().open(file.sha256)
     response.response = wrap_file(request.environ, stream)
     response.content_length = fstat(stream.fileno()).st_size
     response.direct_passthrough = True
@@ -189,7 +193,7 @@ def download_large(file: Stored) -> Response:
 
 def download_xlsx(content: bytes, name: str) -> Response:
     """Send a workbook as an attachment; ``name`` has no extension."""
-    return download(content, filename=f"{name}.xlsx", media_type=XLSX)
+    return download(content, filename=f"{name}.xlsx", media_type=XLSX_MIMETYPE)
 
 
 def download(content: bytes, *, filename: str, media_type: str) -> Response:
@@ -213,7 +217,7 @@ _VIEWER_CSP = (
 )
 
 
-def in_place(response: Response) -> Response:
+def show_inline(response: Response) -> Response:
     """Turn a download into an inline response, with a CSP that lets nothing in it run."""
     disposition = response.headers["Content-Disposition"]
     response.headers["Content-Disposition"] = disposition.replace("attachment", "inline", 1)
@@ -231,7 +235,7 @@ def _add_security_headers(response: Response) -> Response:
     return response
 
 
-def _render_error(code: int, *, status: int | None = None, **values: Any) -> Answer:
+def _render_error(code: int, *, status: int | None = None, **values: Any) -> ViewResponse:
     status = status or code
     if wants_json():
         details = {"sentences": [values["why"]]} if values.get("why") else {}
@@ -244,7 +248,7 @@ def _render_error(code: int, *, status: int | None = None, **values: Any) -> Ans
     return render_template(f"errors/{code}.html", **values), status
 
 
-def _handle_http_error(error: HTTPException) -> Answer:
+def _handle_http_error(error: HTTPException) -> ViewResponse:
     code = error.code or 500
     if code == HTTPStatus.UNAUTHORIZED:
         return _handle_expired_login()
@@ -274,7 +278,7 @@ def _find_canonical_url() -> str | None:
     return f"{quote(path)}?{query}" if query else quote(path)
 
 
-def _handle_csrf_error(_error: CSRFError) -> Answer:
+def _handle_csrf_error(_error: CSRFError) -> ViewResponse:
     """Offer to resubmit the form with a fresh token, unless it came from another site."""
     if rejection := _reject_cross_site():
         return rejection
@@ -282,10 +286,10 @@ def _handle_csrf_error(_error: CSRFError) -> Answer:
     return _render_error(400, hidden=_posted_values(), action=action, cookies=bool(request.cookies))
 
 
-def _reject_cross_site() -> Answer | None:
+def _reject_cross_site() -> ViewResponse | None:
     """Return an error page for a cross-site POST, which we must never offer to resubmit."""
-    origin = sender()
-    if wants_json() or origin in {Sender.OURS, Sender.UNKNOWN}:
+    origin = request_origin()
+    if wants_json() or origin in {RequestOrigin.OURS, RequestOrigin.UNKNOWN}:
         return None
     base_url = settings().base_url
     log.warning(
@@ -293,7 +297,7 @@ def _reject_cross_site() -> Answer | None:
         request.headers.get("Origin"),
         base_url,
     )
-    insecure = origin is Sender.INSECURE
+    insecure = origin is RequestOrigin.INSECURE
     return render_template("errors/400_elsewhere.html", insecure=insecure, address=base_url), 400
 
 
@@ -313,7 +317,7 @@ def _typed_text() -> str:
     return "\n\n".join(text for _, text in texts if not _CHOICE_VALUE.fullmatch(text))
 
 
-def _handle_expired_login() -> Answer:
+def _handle_expired_login() -> ViewResponse:
     """Ask the user to log in again after the session expired, keeping the posted values."""
     if wants_json():
         return jsonify(error=401), 401
@@ -332,17 +336,17 @@ def _handle_expired_login() -> Answer:
     return render_template("errors/401_lapsed.html", **values), 401
 
 
-def too_large_words(message: str) -> Callable[[V], V]:
+def too_large_message(message: str) -> Callable[[ViewT], ViewT]:
     """Set a view's message for an oversized upload (413), rejected before the view runs."""
 
-    def decorator(view: V) -> V:
+    def decorator(view: ViewT) -> ViewT:
         vars(view)["too_large"] = message
         return view
 
     return decorator
 
 
-def _handle_too_large(_error: RequestEntityTooLarge) -> Answer:
+def _handle_too_large(_error: RequestEntityTooLarge) -> ViewResponse:
     # Drain the request body, or the browser shows a broken connection instead of our page.
     stream = request.environ["wsgi.input"]
     remaining = min(request.content_length or 0, _MAX_DRAIN)
@@ -352,7 +356,7 @@ def _handle_too_large(_error: RequestEntityTooLarge) -> Answer:
     return _render_error(413, why=getattr(view, "too_large", ""))
 
 
-def _handle_conflict(error: EditConflict) -> Answer:
+def _handle_conflict(error: EditConflict) -> ViewResponse:
     if wants_json():
         return jsonify(error=409, version=error.version), 409
     names = frozenset({name for name, *_ in error.fields}) | _VERSION_FIELD
@@ -365,8 +369,8 @@ def _handle_conflict(error: EditConflict) -> Answer:
         "action": request.full_path.rstrip("?"),
         "version_name": "version",
         "version_value": error.version,
-        "giving_way": error.giving_way
-        and [*_posted_values(_VERSION_FIELD), ("version", error.giving_way)],
+        "giving_way": error.keep_theirs_version
+        and [*_posted_values(_VERSION_FIELD), ("version", error.keep_theirs_version)],
         "other_person": error.other_person,
         "other_time": error.other_time,
         "back_href": request.referrer or "/",
@@ -374,21 +378,21 @@ def _handle_conflict(error: EditConflict) -> Answer:
     return render_template("errors/409_conflict.html", conflict=conflict), 409
 
 
-def _handle_domain_error(error: DomainError) -> Answer:
+def _handle_domain_error(error: DomainError) -> ViewResponse:
     """Render a ``DomainError`` that no form caught as a 422 page."""
     if wants_json():
-        return jsonify(error=422, sentences=sentences(error)), 422
-    values = {"sentences": sentences(error), "back_href": request.referrer or "/"}
+        return jsonify(error=422, sentences=format_reasons(error)), 422
+    values = {"sentences": format_reasons(error), "back_href": request.referrer or "/"}
     return render_template("errors/422.html", written=_typed_text(), **values), 422
 
 
-def _handle_exception(error: Exception) -> Answer:
+def _handle_exception(error: Exception) -> ViewResponse:
     """Explain a known outage (503); log anything else with its traceback (500)."""
-    cause = causes.cause_of(error, settings())
+    cause = causes.diagnose_error(error, settings())
     if cause is None:
         log.error("Ett fel i programmet", exc_info=error)
         return _render_error(500)
-    log.error("%s", causes.in_a_line(cause, error))
+    log.error("%s", causes.format_for_log(cause, error))
     if wants_json():
         return jsonify(error=503, sentence=cause.words), 503
     return _render_error(503, cause=cause, posted=request.method == "POST")
@@ -399,4 +403,4 @@ def _viewer_role() -> str:
     actor = current_actor() if "_login_user" in flask.g else None
     if actor is None:
         return ""
-    return "office" if office(actor, None) else "other"
+    return "office" if is_office(actor, None) else "other"

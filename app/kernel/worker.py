@@ -15,21 +15,21 @@ from sqlalchemy.orm import Session
 
 from app.config import Settings
 from app.kernel import causes, db, outbox
-from app.kernel.delivery import deliver_one
+from app.kernel.delivery import deliver_next
 from app.kernel.hooks import Hook
-from app.kernel.mail import mailer_for
+from app.kernel.mail import create_mailer
 from app.kernel.mail.letters import Mailer
 from app.kernel.settings import settings as current_settings
 
 log = logging.getLogger(__name__)
 
-REMINDER = 600.0  # seconds between log lines about the same outage
-GRACE = 5.0  # seconds that running work gets to finish when the worker stops
+OUTAGE_LOG_INTERVAL = 600.0  # seconds between log lines about the same outage
+SHUTDOWN_GRACE = 5.0  # seconds that running work gets to finish when the worker stops
 
-now_and_then: Hook[[Session], None] = Hook("worker.now_and_then")
+periodic_tasks: Hook[[Session], None] = Hook("worker.now_and_then")
 """Called every round. The worker runs each subscriber in a separate transaction."""
 
-long_work: Hook[[], None] = Hook("worker.long_work")
+long_jobs: Hook[[], None] = Hook("worker.long_work")
 """Called every round outside any transaction, for slow work that commits as it goes.
 
 Each subscriber has its own thread and runs at most one job per call. It must claim the job in a
@@ -39,7 +39,7 @@ if the worker is killed: on shutdown it gets a few seconds and is then cut off.
 
 
 @cache  # return the same wrapper each time, so that subscribing stays idempotent
-def seldom(work: Callable[[Session], None], seconds: float = 60) -> Callable[[Session], None]:
+def throttle(work: Callable[[Session], None], seconds: float = 60) -> Callable[[Session], None]:
     """Wrap a periodic task that is too expensive for every round, to run once per ``seconds``."""
 
     def throttled(session: Session) -> None:
@@ -53,24 +53,24 @@ def seldom(work: Callable[[Session], None], seconds: float = 60) -> Callable[[Se
 
 def run_round(settings: Settings, mailer: Mailer) -> None:
     """Run everything that is due once, sequentially in this thread."""
-    for work in (partial(_deliver_due_mail, settings, mailer), _run_periodic_tasks, *long_work):
+    for work in (partial(_deliver_due_mail, settings, mailer), _run_periodic_tasks, *long_jobs):
         _run_logging_errors(work)
 
 
 def _deliver_due_mail(
     settings: Settings, mailer: Mailer, stop: threading.Event | None = None
 ) -> None:
-    while deliver_one(settings, mailer) and not (stop and stop.is_set()):
+    while deliver_next(settings, mailer) and not (stop and stop.is_set()):
         pass
 
 
 def _run_periodic_tasks() -> None:
-    for subscriber in now_and_then:
+    for subscriber in periodic_tasks:
         _run_logging_errors(partial(_run_in_transaction, subscriber))
 
 
 def _run_in_transaction(subscriber: Callable[[Session], None]) -> None:
-    with db.own_transaction() as session:
+    with db.new_transaction() as session:
         subscriber(session)
 
 
@@ -79,7 +79,7 @@ def _run_logging_errors(work: Callable[[], None]) -> None:
     try:
         work()
     except Exception as error:
-        if reason := causes.explained(error, current_settings()):
+        if reason := causes.explain_error(error, current_settings()):
             _log_outage(reason)
         else:
             log.exception("En del av bakgrundsarbetet misslyckades och görs om.")
@@ -91,7 +91,7 @@ _outage_logged_at: dict[str, float] = {}
 def _log_outage(reason: str) -> None:
     """Log an outage only occasionally: every thread hits it in every round until it is fixed."""
     now = time.monotonic()
-    if now - _outage_logged_at.get(reason, -REMINDER) >= REMINDER:
+    if now - _outage_logged_at.get(reason, -OUTAGE_LOG_INTERVAL) >= OUTAGE_LOG_INTERVAL:
         _outage_logged_at[reason] = now
         log.warning("Worker väntar och försöker igen. %s", reason)
 
@@ -101,17 +101,17 @@ def run(app: Flask, settings: Settings, *, pause: float = 5.0) -> None:
     stop = threading.Event()
     for signum in (signal.SIGTERM, signal.SIGINT):
         signal.signal(signum, lambda *_: stop.set())
-    work_until(stop, app, settings, pause=pause)
+    run_until(stop, app, settings, pause=pause)
 
 
-def work_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: float) -> None:
+def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: float) -> None:
     """Run each kind of work in a loop in its own thread, until ``stop`` is set.
 
     Work that has not finished :data:`SHUTDOWN_GRACE` seconds later is cut off as if the worker had
     been killed, and the next worker picks it up. An e-mail that is still waiting for the server's
     reply is marked as uncertain.
     """
-    mailer = mailer_for(settings)
+    mailer = create_mailer(settings)
 
     def loop(work: Callable[[], None]) -> None:
         while not stop.is_set():
@@ -119,16 +119,16 @@ def work_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: 
                 _run_logging_errors(work)
             stop.wait(pause)
 
-    tasks = [partial(_deliver_due_mail, settings, mailer, stop), _run_periodic_tasks, *long_work]
+    tasks = [partial(_deliver_due_mail, settings, mailer, stop), _run_periodic_tasks, *long_jobs]
     threads = [threading.Thread(target=loop, args=(work,), daemon=True) for work in tasks]
     with app.app_context():
-        _run_logging_errors(partial(_run_in_transaction, outbox.wake))
+        _run_logging_errors(partial(_run_in_transaction, outbox.resume_postponed))
     for thread in threads:
         thread.start()
     stop.wait()
-    _join_all(threads, GRACE)
+    _join_all(threads, SHUTDOWN_GRACE)
     mailer.stop()
-    _join_all(threads[:1], GRACE)
+    _join_all(threads[:1], SHUTDOWN_GRACE)
 
 
 def _join_all(threads: Iterable[threading.Thread], seconds: float) -> None:

@@ -12,20 +12,20 @@ from app.kernel.outbox import OutboxMessage
 
 def undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
     """Return what did not arrive and somebody has to decide about, the newest first."""
-    statement = select(OutboxMessage).where(*outbox.undelivered())
+    statement = select(OutboxMessage).where(*outbox.undelivered_filters())
     newest = statement.order_by(OutboxMessage.failed_at.desc(), OutboxMessage.id.desc())
     return list(session.scalars(newest.limit(limit)))
 
 
 def number_undelivered(session: Session) -> int:
     """Return how many they are."""
-    statement = select(func.count()).select_from(OutboxMessage).where(*outbox.undelivered())
+    statement = select(func.count()).select_from(OutboxMessage).where(*outbox.undelivered_filters())
     return session.scalar(statement) or 0
 
 
 def letter(session: Session, message_id: int) -> OutboxMessage:
     """Return one letter, locked until the transaction ends; raises NotFound."""
-    return db.required(session.get(OutboxMessage, message_id, with_for_update=True))
+    return db.or_404(session.get(OutboxMessage, message_id, with_for_update=True))
 
 
 def people_at(session: Session, addresses: Iterable[str]) -> dict[str, tuple[int, str]]:

@@ -6,22 +6,22 @@ from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.kernel import db
-from app.kernel.actor import Actor, office, permission
-from app.kernel.authz import acting, requires
+from app.kernel.actor import Actor, is_office, permission
+from app.kernel.authz import require_actor, requires
 from app.kernel.hooks import Task
-from app.kernel.outbox import letter_of
-from app.kernel.web import Answer, see_done
-from app.kernel.words import counted
+from app.kernel.outbox import get_status
+from app.kernel.web import ViewResponse, flash_and_redirect
+from app.kernel.words import pluralize
 from app.letters import queries, services
 
-SEND_AGAIN = permission("letters.send_again", office)
+SEND_AGAIN = permission("letters.send_again", is_office)
 SHOWN = 50
 pages = Blueprint("letters", __name__, url_prefix="/brev")
 
 
 @pages.get("")
 @requires(SEND_AGAIN)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List them with what the server answered, and where the address is corrected."""
     session = db.session()
     found = queries.undelivered(session, limit=SHOWN)
@@ -30,27 +30,27 @@ def index() -> Answer:
     for one in found:
         chosen_at = next(filter(None, (ask(session, one) for ask in services.addressed_at)), None)
         person = people.get(one.recipient.lower())
-        rows.append({"letter": one, "told": letter_of(one), "person": person, "at": chosen_at})
+        rows.append({"letter": one, "told": get_status(one), "person": person, "at": chosen_at})
     number = queries.number_undelivered(session)
     return render_template("letters/index.html", rows=rows, number=number)
 
 
 @pages.post("/<int:message_id>/igen")
 @requires(SEND_AGAIN)
-def again(message_id: int) -> Answer:
+def again(message_id: int) -> ViewResponse:
     """Send one of them again, to the address that the register has now."""
     with db.transaction() as session:
-        address = services.send_again(session, actor=acting(), message_id=message_id)
-    return see_done(f"Brevet skickas igen till {address}.", "letters.index")
+        address = services.send_again(session, actor=require_actor(), message_id=message_id)
+    return flash_and_redirect(f"Brevet skickas igen till {address}.", "letters.index")
 
 
 @pages.post("/<int:message_id>/behovs-inte")
 @requires(SEND_AGAIN)
-def not_needed(message_id: int) -> Answer:
+def not_needed(message_id: int) -> ViewResponse:
     """Take one of them off the list."""
     with db.transaction() as session:
-        services.set_aside(session, actor=acting(), message_id=message_id)
-    return see_done("Brevet är borttaget från listan.", "letters.index")
+        services.set_aside(session, actor=require_actor(), message_id=message_id)
+    return flash_and_redirect("Brevet är borttaget från listan.", "letters.index")
 
 
 def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
@@ -58,5 +58,5 @@ def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     number = queries.number_undelivered(session) if actor.may(SEND_AGAIN) else 0
     if not number:
         return []
-    what = counted(number, "ett brev", "brev")
+    what = pluralize(number, "ett brev", "brev")
     return [Task(f"Skicka om {what} som inte kom fram", url_for("letters.index"))]

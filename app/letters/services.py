@@ -10,7 +10,7 @@ from app.letters import queries
 addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook("letters.addressed_at")
 """Answers with the page where a letter's address is chosen, when that is not the register."""
 
-_note = history.Noting("letters")
+_note = history.Recorder("letters")
 
 
 def send_again(session: Session, *, actor: Actor | None, message_id: int) -> str:
@@ -21,7 +21,7 @@ def send_again(session: Session, *, actor: Actor | None, message_id: int) -> str
     """
     found = queries.letter(session, message_id)
     if found.failed_at is not None:
-        outbox.send_again(found)
+        outbox.resend(found)
         sentence = f"skickade brevet ”{found.heading}” igen till {found.recipient}"
         _note(session, actor, found, "sent_again", sentence)
     return found.recipient
@@ -34,6 +34,6 @@ def set_aside(session: Session, *, actor: Actor | None, message_id: int) -> None
         NotFound: when there is no such letter.
     """
     found = queries.letter(session, message_id)
-    if outbox.set_aside(found):
+    if outbox.dismiss(found):
         sentence = f"noterade att brevet ”{found.heading}” till {found.recipient} inte behövs"
         _note(session, actor, found, "set_aside", sentence)

@@ -15,7 +15,7 @@ from app.registry import services as registry
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.url_map.converters["day"] = routes.DayConverter
     app.register_blueprint(routes.pages)
     app.register_blueprint(by_link.pages)
@@ -32,15 +32,15 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(tasks.summons_tasks)
     hooks.tasks.subscribe(agenda.author_tasks)
     hooks.tasks.subscribe(tasks.reply_tasks)
-    worker.now_and_then.subscribe(summoning.remind_unopened)
-    worker.now_and_then.subscribe(worker.seldom(replying.ask_after_lost_seats))
-    menu.add_place(
+    worker.periodic_tasks.subscribe(summoning.remind_unopened)
+    worker.periodic_tasks.subscribe(worker.throttle(replying.ask_after_lost_seats))
+    menu.add_item(
         app,
         "Möten",
         "Sammanträden",
         "meetings.index",
         order=20,
-        needed=policies.READ_MEETINGS,
+        permission=policies.READ_MEETINGS,
         covers=(  # their pages are parts of a meeting
             *("meetings.", "minutes.", "packets.", "publication.", "dispatch.", "reading."),
             *("review.", "signing.", "correction.", "disclosure.", "earlier."),

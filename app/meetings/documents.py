@@ -182,4 +182,4 @@ def _points(item: ItemRow, blocks: Sequence[Any]) -> list[str]:
 def summons_filename(meeting: Meeting, version: int) -> str:
     """Return "Kallelse 2017-02-24.docx": one of its own for each meeting and revision."""
     revision = f" reviderad {version - 1}" if version > 1 else ""
-    return f"Kallelse {meeting.day.address}{revision}.docx"
+    return f"Kallelse {meeting.day.slug}{revision}.docx"

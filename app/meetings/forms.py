@@ -13,7 +13,7 @@ from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import HiddenInput, URLInput
 
 from app.accounts.queries import PersonRow
-from app.documents.domain import ACCEPT, ALLOWED_WORDS
+from app.documents.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel import forms
 from app.meetings.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
 from app.meetings.domain.agenda import KIND_WORDS
@@ -26,8 +26,8 @@ if TYPE_CHECKING:
 _NOBODY = 0
 
 
-def _secrecy(what: str) -> forms.Text:
-    return forms.Text(
+def _secrecy(what: str) -> forms.TextField:
+    return forms.TextField(
         "Sekretess",
         limit=200,
         description=(
@@ -40,32 +40,32 @@ def _secrecy(what: str) -> forms.Text:
 class MeetingForm(forms.EditForm):
     """When and where, and who calls."""
 
-    body_id = SelectField("Vilka som sammanträder", coerce=forms.chosen_id)
-    held_on = forms.Day("Dag", "Fyll i vilken dag sammanträdet hålls.")
-    starts_at = forms.Clock("Börjar", "Fyll i när sammanträdet börjar.")
-    ends_at = forms.Clock("Slutar", "Fyll i när sammanträdet slutar.")
-    ends_on = forms.Day(
+    body_id = SelectField("Vilka som sammanträder", coerce=forms.coerce_id)
+    held_on = forms.DateField("Dag", "Fyll i vilken dag sammanträdet hålls.")
+    starts_at = forms.TimeField("Börjar", "Fyll i när sammanträdet börjar.")
+    ends_at = forms.TimeField("Slutar", "Fyll i när sammanträdet slutar.")
+    ends_on = forms.DateField(
         "Slutar en annan dag",
         description="Fyll i när sammanträdet hålls under flera dagar. Efter midnatt räcker "
         "klockslaget.",
     )
-    place = forms.Text(
+    place = forms.TextField(
         "Plats",
         "Fyll i var sammanträdet hålls.",
         description="Lokal, gatuadress och ort, som det ska stå i kallelsen.",
     )
-    details = forms.LongText(
+    details = forms.LongTextField(
         "Detaljer",
         limit=2000,
         description="Till exempel lunch, hur man hittar dit, hur förhinder anmäls.",
     )
-    digital_link = forms.Text(
+    digital_link = forms.TextField(
         "Länk för den som deltar på distans",
         limit=1000,
         widget=URLInput(),
         description="Hela adressen. Den börjar med https.",
     )
-    convener_id = SelectField("Sammankallande", [Optional()], coerce=forms.chosen_id)
+    convener_id = SelectField("Sammankallande", [Optional()], coerce=forms.coerce_id)
 
     @classmethod
     def for_meeting(
@@ -93,9 +93,9 @@ class MeetingForm(forms.EditForm):
             self.place.data = latest.place
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return super().given | {"convener_id": self.convener_id.data or None}
+        return super().service_kwargs | {"convener_id": self.convener_id.data or None}
 
 
 def _planned(meeting: Meeting) -> dict[str, Any]:
@@ -111,7 +111,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     """One agenda item with its proposal."""
 
     autosaved = True
-    heading = forms.Text("Rubrik", "Fyll i ärendets rubrik.")
+    heading = forms.TextField("Rubrik", "Fyll i ärendets rubrik.")
     kind = RadioField(
         "Vad ärendet gäller",
         [InputRequired("Välj vad ärendet gäller.")],
@@ -119,21 +119,21 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         coerce=ItemKind,
         default=ItemKind.DECISION,
     )
-    background = forms.RunningText("Bakgrund", description="Det som ledamöterna behöver veta.")
-    clauses = forms.clause_rows()
-    election_of = forms.Text(
+    background = forms.RichTextField("Bakgrund", description="Det som ledamöterna behöver veta.")
+    clauses = forms.clauses_field()
+    election_of = forms.TextField(
         "Vad valet gäller",
         limit=200,
         description="Det som väljs, till exempel justerare eller ersättare i styrelsen.",
     )
-    election_count = forms.Whole("Hur många som väljs", [Optional()])
-    election_term = forms.Text(
+    election_count = forms.WholeNumberField("Hur många som väljs", [Optional()])
+    election_term = forms.TextField(
         "För vilken tid", limit=200, description="Till exempel: för mandatperioden 2019–2022."
     )
-    presenter = forms.Text(
+    presenter = forms.TextField(
         "Föredragande", limit=200, description="Namn och roll, om någon föredrar."
     )
-    planned_minutes = forms.Whole(
+    planned_minutes = forms.WholeNumberField(
         "Beräknad tid i minuter",
         [Optional()],
         description="Starttiderna räknas ut från när sammanträdet börjar.",
@@ -142,7 +142,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     case_id = SelectField(
         "Ärende i diariet",
         [Optional()],
-        coerce=forms.chosen_id,
+        coerce=forms.coerce_id,
         description="Beslutet registreras i ärendet när protokollet är justerat.",
     )
     subordinate = BooleanField(
@@ -150,7 +150,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         description="Får bokstav i stället för eget nummer, till exempel 13 a under Övriga frågor.",
     )
     # One form makes one item, also when it is sent again because the answer never came.
-    once = forms.Text("", widget=HiddenInput(), default=partial(secrets.token_hex, 8))
+    once = forms.TextField("", widget=HiddenInput(), default=partial(secrets.token_hex, 8))
 
     @classmethod
     def for_item(
@@ -166,7 +166,10 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     def to_values(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         details = ((name, self[name].data) for name in ItemDetails.__slots__)
-        same, given = ("heading", "kind", "background", "presenter", "subordinate"), self.given
+        same, given = (
+            ("heading", "kind", "background", "presenter", "subordinate"),
+            self.service_kwargs,
+        )
         return {
             **{name: given[name] for name in same},
             "clauses": self.clause_texts,
@@ -194,21 +197,21 @@ def typed(item: AgendaItem) -> dict[str, Any]:
 class WishForm(forms.Form):
     """A matter that somebody wants a meeting to take up."""
 
-    heading = forms.Text("Ärende", "Skriv vad ärendet gäller.")
-    background = forms.RunningText("Varför ärendet behöver tas upp", limit=4000)
+    heading = forms.TextField("Ärende", "Skriv vad ärendet gäller.")
+    background = forms.RichTextField("Varför ärendet behöver tas upp", limit=4000)
 
 
 class DropForm(forms.Form):
     """Why a waiting matter is struck."""
 
-    reason = forms.LongText("Skäl", "Skriv varför ärendet stryks.", limit=2000)
+    reason = forms.LongTextField("Skäl", "Skriv varför ärendet stryks.", limit=2000)
 
 
 class CopyForm(forms.Form):
     """Which item of another meeting is copied, and whether its annexes go along."""
 
     item_id = RadioField(
-        "Ärende", [InputRequired("Välj ett ärende.")], coerce=forms.chosen_id, choices={}
+        "Ärende", [InputRequired("Välj ett ärende.")], coerce=forms.coerce_id, choices={}
     )
     with_annexes = BooleanField("Kopiera även bilagorna")
 
@@ -217,23 +220,23 @@ class CopyAgendaForm(forms.Form):
     """Which items of the last meeting the agenda begins with."""
 
     items = SelectMultipleField(
-        "Ärenden", [InputRequired("Välj minst ett ärende.")], coerce=forms.chosen_id, choices={}
+        "Ärenden", [InputRequired("Välj minst ett ärende.")], coerce=forms.coerce_id, choices={}
     )
     with_texts = BooleanField("Kopiera även bakgrund och förslag")
 
 
-class AuthorsForm(forms.StoredForm):
+class AuthorsForm(forms.InlineConflictForm):
     """Who may write an item with the office."""
 
-    people = SelectMultipleField("Medförfattare", [Optional()], coerce=forms.chosen_id, choices={})
+    people = SelectMultipleField("Medförfattare", [Optional()], coerce=forms.coerce_id, choices={})
 
 
 class AuthorForm(forms.ClauseForm, forms.EditForm):
     """What a co-author may write: background and proposal."""
 
     autosaved = True
-    background = forms.RunningText("Bakgrund", description="Det som ledamöterna behöver veta.")
-    clauses = forms.clause_rows()
+    background = forms.RichTextField("Bakgrund", description="Det som ledamöterna behöver veta.")
+    clauses = forms.clauses_field()
 
 
 class AnnexForm(forms.Form):
@@ -242,24 +245,24 @@ class AnnexForm(forms.Form):
     file = MultipleFileField(
         "Filer",
         [InputRequired("Välj minst en fil.")],
-        description=f"{ALLOWED_WORDS}. Högst 25 MB åt gången.",
+        description=f"{ALLOWED_TYPES_TEXT}. Högst 25 MB åt gången.",
         render_kw={"accept": ACCEPT, "multiple": True},
     )
-    title = forms.Text(
+    title = forms.TextField(
         "Titel",
         limit=200,
         description="Som det ska stå i kallelsen. Lämnas den tom används filens namn.",
     )
 
 
-class RenameForm(forms.StoredForm):
+class RenameForm(forms.InlineConflictForm):
     """A new title for an annex, and whether it may be secret."""
 
-    title = forms.Text("Titel", "Fyll i bilagans titel.", limit=200)
+    title = forms.TextField("Titel", "Fyll i bilagans titel.", limit=200)
     secrecy = _secrecy("bilagan")
 
 
-class InviteesForm(forms.StoredForm):
+class InviteesForm(forms.InlineConflictForm):
     """Who outside the body gets the summons, and in which column."""
 
     @classmethod
@@ -274,9 +277,9 @@ class InviteesForm(forms.StoredForm):
         return cls.with_fields(fields, data=stored)
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return who is called, as the service wants it; unknown parts are left out."""
-        chosen = [(name.partition("-")[2], part) for name, part in super().given.items()]
+        chosen = [(name.partition("-")[2], part) for name, part in super().service_kwargs.items()]
         invited = [(int(at), InviteePart(part)) for at, part in chosen if part in PART_WORDS]
         return {"invited": invited}
 
@@ -284,7 +287,7 @@ class InviteesForm(forms.StoredForm):
 class SendForm(forms.Form):
     """What the sender confirms; ``after_version`` makes a second click harmless."""
 
-    after_version = forms.Version()
+    after_version = forms.VersionField()
     late_accepted = BooleanField("Skicka kallelsen trots att den är sen")
     with_packet = BooleanField(
         "Bifoga hela handlingspaketet som PDF",
@@ -293,13 +296,13 @@ class SendForm(forms.Form):
             "Blir det större, eller tar det mer än en kvart, går de utan."
         ),
     )
-    release_reason = forms.ReleaseReason()
+    release_reason = forms.ApprovalReasonField()
 
 
 class CancelForm(forms.Form):
     """Why the meeting is cancelled."""
 
-    reason = forms.LongText("Skäl", "Skriv varför sammanträdet ställs in.", limit=2000)
+    reason = forms.LongTextField("Skäl", "Skriv varför sammanträdet ställs in.", limit=2000)
 
 
 PART_WORDS = {
@@ -308,7 +311,7 @@ PART_WORDS = {
 }
 
 
-class ReplyForm(forms.StoredForm):
+class ReplyForm(forms.InlineConflictForm):
     """Whether somebody comes."""
 
     answer = RadioField(
@@ -317,7 +320,7 @@ class ReplyForm(forms.StoredForm):
         choices={str(answer): word for answer, word in ANSWER_WORDS.items()},
         coerce=ReplyAnswer,
     )
-    comment = forms.LongText(
+    comment = forms.LongTextField(
         "Meddelande till kansliet",
         limit=500,
         description="Till exempel att du kommer senare. Bara kansliet läser det.",

@@ -13,8 +13,8 @@ from app.accounts.models import Person
 from app.association.models import Body
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only
-from app.kernel.db import Base, OccasionType, in_enum
-from app.kernel.occasion import Occasion
+from app.kernel.db import Base, OccasionType, enum_check
+from app.kernel.occasion import MeetingDate
 from app.meetings.domain import Hours, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.domain.agenda import ItemKind, StandingPart, WaitingReason
 from app.registry.models import Case
@@ -31,7 +31,7 @@ class Meeting(Base):
 
     __tablename__ = "meeting"
     __table_args__ = (
-        in_enum("state", MeetingState),
+        enum_check("state", MeetingState),
         CheckConstraint(
             "(ends_on IS NULL AND ends_at > starts_at) "
             "OR (ends_on IS NOT NULL AND ends_on > held_on)",
@@ -45,7 +45,7 @@ class Meeting(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))  # where its records go
     held_on: Mapped[date]
     # The same day as addresses and pages name it, apart from the day's other meetings.
-    day: Mapped[Occasion] = mapped_column(OccasionType, unique=True, default=_plain_day)
+    day: Mapped[MeetingDate] = mapped_column(OccasionType, unique=True, default=_plain_day)
     starts_at: Mapped[time]
     ends_at: Mapped[time]
     ends_on: Mapped[date | None]  # when that is another day
@@ -81,8 +81,8 @@ class AgendaItem(Base):
 
     __tablename__ = "agenda_item"
     __table_args__ = (
-        in_enum("kind", ItemKind),
-        in_enum("standing", StandingPart),
+        enum_check("kind", ItemKind),
+        enum_check("standing", StandingPart),
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint("planned_minutes > 0", name="takes_some_time"),
         CheckConstraint("election_count > 0", name="elects_somebody"),
@@ -132,8 +132,8 @@ class WaitingMatter(Base):
 
     __tablename__ = "waiting_matter"
     __table_args__ = (
-        in_enum("reason", WaitingReason),
-        in_enum("kind", ItemKind),
+        enum_check("reason", WaitingReason),
+        enum_check("kind", ItemKind),
         CheckConstraint("heading <> ''", name="has_heading"),
         UniqueConstraint("source"),
         Index(None, "body_id", "agenda_item_id"),
@@ -202,7 +202,7 @@ class Invitee(Base):
     """Somebody outside the body who gets the summons."""
 
     __tablename__ = "invitee"
-    __table_args__ = (in_enum("part", InviteePart), UniqueConstraint("meeting_id", "person_id"))
+    __table_args__ = (enum_check("part", InviteePart), UniqueConstraint("meeting_id", "person_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
@@ -217,7 +217,7 @@ class Summons(Base):
 
     __tablename__ = "summons"
     __table_args__ = (
-        in_enum("kind", SummonsKind),
+        enum_check("kind", SummonsKind),
         UniqueConstraint("meeting_id", "version"),
         CheckConstraint(
             "(kind = 'cancellation') = (file_version_id IS NULL)", name="document_unless_cancelled"
@@ -277,7 +277,7 @@ class Reply(Base):
 
     __tablename__ = "reply"
     __table_args__ = (
-        in_enum("answer", ReplyAnswer),
+        enum_check("answer", ReplyAnswer),
         UniqueConstraint("meeting_id", "person_id"),
         UniqueConstraint("token_hash"),
         CheckConstraint("(answer IS NULL) = (answered_at IS NULL)", name="answered_some_day"),

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.domain import in_text, whose
 from app.kernel import clock, occasion
-from app.kernel.outbox import OutboxMessage, attachment, queue_mail
+from app.kernel.outbox import OutboxMessage, queue_mail, to_attachment
 from app.meetings.domain import SUMMONS_WORDS, MeetingState, SummonsKind, day_in_words
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries.meetings import Convenee
@@ -134,7 +134,7 @@ def calendar(
     if invited:
         event.add("attendee", _attendee(person), encode=False)
     made.add_component(event)
-    return method, occasion.as_kept(made)
+    return method, occasion.serialize_calendar(made)
 
 
 def organiser_of(event: str | None) -> str:
@@ -207,7 +207,7 @@ def send(
         body=text(meeting, letter, person),
         subject_type=Summons.__tablename__,
         subject_id=sent.id,
-        attachments=[attachment(letter.file)] if letter.file else (),
+        attachments=[to_attachment(letter.file)] if letter.file else (),
         calendar=event,
         calendar_method=method,
     )
@@ -260,7 +260,7 @@ def _about_papers(letter: Letter) -> str:
 
 def enclose(message: OutboxMessage, packet: FileVersion) -> None:
     """Add the packet to a letter of the summons that has not left."""
-    message.attachments = [*message.attachments, attachment(packet)]
+    message.attachments = [*message.attachments, to_attachment(packet)]
     message.body = message.body.replace(
         _ATTACHED, f"{_ATTACHED[:-1]} och alla handlingar som en PDF."
     )

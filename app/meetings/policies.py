@@ -1,6 +1,15 @@
 """Who may do what with meetings: each permission is an OR of ANDs."""
 
-from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission, signed_in
+from app.kernel.actor import (
+    Actor,
+    Role,
+    has_role,
+    is_auditor,
+    is_board,
+    is_office,
+    is_signed_in,
+    permission,
+)
 from app.meetings.domain import agenda_is_shared
 from app.meetings.domain.agenda import ItemAccess
 from app.meetings.models import Meeting
@@ -38,22 +47,22 @@ def writes_item(actor: Actor | None, obj: object | None) -> bool:
 
 
 # That there is a meeting, when and where.
-READ_MEETINGS = permission("meetings.read", office, (board, in_its_body), auditor)
+READ_MEETINGS = permission("meetings.read", is_office, (is_board, in_its_body), is_auditor)
 # Follow the link in a summons; without a seat one is told why the papers are not there.
-FOLLOW_SUMMONS = permission("meetings.follow_summons", signed_in)
+FOLLOW_SUMMONS = permission("meetings.follow_summons", is_signed_in)
 # What is on the agenda: a draft is the office's and the chair's until the summons is sent.
 READ_AGENDA = permission(
     "meetings.read_agenda",
-    office,
+    is_office,
     chairs_its_body,
-    (board, in_its_body, is_shared),
-    (auditor, is_shared),
+    (is_board, in_its_body, is_shared),
+    (is_auditor, is_shared),
 )
 # Open an annex: those who may read the agenda, and those whom ``may_read_annex`` lets in.
-READ_ANNEX = permission("meetings.read_annex", signed_in)
+READ_ANNEX = permission("meetings.read_annex", is_signed_in)
 # Plan, change and cancel meetings, write the agenda, send the summons.
-PLAN_MEETINGS = permission("meetings.plan", office)
+PLAN_MEETINGS = permission("meetings.plan", is_office)
 # Ask for a matter to be taken up; the office decides when.
-WISH_MATTER = permission("meetings.wish", office, (board, in_its_body))
+WISH_MATTER = permission("meetings.wish", is_office, (is_board, in_its_body))
 # Write the text, proposal and annexes of one item, and nothing else.
-WRITE_ITEM = permission("meetings.write_item", office, writes_item)
+WRITE_ITEM = permission("meetings.write_item", is_office, writes_item)

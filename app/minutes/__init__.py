@@ -20,7 +20,7 @@ from app.registry.services import case_panels, decision_worded, decisions_read
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(SENTENCES)
+    errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     app.add_template_global(routes.inside, "inside_meeting")
     cli.init_app(app)
@@ -43,12 +43,12 @@ def init_app(app: Flask) -> None:
     seat_used.subscribe(writing_queries.attended_by_seat)
     tasks.subscribe(panel.minutes_tasks)
     audit.verifications.subscribe(attestation.verify_minutes)
-    menu.add_place(
+    menu.add_item(
         app,
         "Möten",
         "Beslut",
         "minutes.latest_decisions",
         order=21,
-        needed=READ_DECISIONS,
+        permission=READ_DECISIONS,
         lists=("minutes.decisions",),
     )

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.documents.cli import MeetingDay
 from app.kernel import cli, db
-from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.errors import DomainError, NotFound, format_error
 from app.minutes import exchange
 
 commands = AppGroup("meeting", help="Whole meetings as files (docs/meeting.schema.json).")
@@ -28,7 +28,7 @@ def export(day: date, name: str | None) -> None:
         except NotFound:
             raise click.ClickException(f"Det finns inget sammanträde den {day}.") from None
         except DomainError as error:
-            raise click.ClickException(sentence(error)) from None
+            raise click.ClickException(format_error(error)) from None
     click.echo(content, nl=False)
 
 
@@ -45,7 +45,7 @@ def _body_id(session: Session, name: str | None) -> int | None:
 @click.argument("file", type=click.File("rb"))
 def import_file(file: BinaryIO) -> None:
     """Read a meeting from FILE ("-" is standard input); all of it or nothing."""
-    with cli.importing() as session:
+    with cli.import_transaction() as session:
         made = exchange.import_meeting(session, actor=None, content=file)
         day = made.held_on.isoformat()
     click.echo(f"Sammanträdet {day} är inläst.")

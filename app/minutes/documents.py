@@ -5,8 +5,8 @@ from datetime import date
 from typing import Any, cast
 
 from app.association.domain import Letterhead, in_text, letterhead, whose
-from app.documents.engine import Value, prose, prose_lines
-from app.kernel.words import capfirst, day_words, listed
+from app.documents.engine import Value, parse_prose, parse_prose_lines
+from app.kernel.words import capfirst, format_day, join_words
 from app.meetings.domain import StandingPart
 from app.minutes.domain import acts, freezing, outcomes, roster, sentences
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, lines_of
@@ -32,7 +32,7 @@ def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
         **_rosters(people),
         "franvarande": _absent(people.absent),
         "plats_och_tid": f"{facts.place}, {outcomes.sittings(facts)}",
-        "justerare": listed(person.name for person in facts.attesters),
+        "justerare": join_words(person.name for person in facts.attesters),
         "justeringens_plats_och_tid": _attestation_words(facts),
         "justeras_senast": dates_of(facts).last_day.isoformat(),
         "paragrafspann": facts.span,
@@ -105,7 +105,7 @@ def extract_context(
         "paragrafspann": runs_label(pattern, runs(sorted(numbers)), year),
         "beslut_forst": frozen["beslut_forst"],
         **signatures_at(frozen, numbers, attested=attested, pattern=pattern, year=year),
-        "justerat": f"Protokollet justerades den {day_words(last)}.",
+        "justerat": f"Protokollet justerades den {format_day(last)}.",
         "anslaget": posted,
         "bestyrkande": {
             "text": "Utdragets överensstämmelse med protokollet intygas.",
@@ -120,9 +120,9 @@ def extract_context(
 def _attestation_words(facts: MinutesFacts) -> str:
     """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", or the last day (rule K7)."""
     place, day, at = facts.attestation_place, facts.attestation_on, facts.attestation_time
-    when = f"senast den {day_words(dates_of(facts).last_day)}"
+    when = f"senast den {format_day(dates_of(facts).last_day)}"
     if day is not None:
-        when = f"{day_words(day, 'EEEE')}en den {day_words(day)}{sentences.at_words(at)}"
+        when = f"{format_day(day, 'EEEE')}en den {format_day(day)}{sentences.at_words(at)}"
     return capfirst(f"{place}, {when}" if place else when)
 
 
@@ -229,7 +229,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "omedelbart_justerad": outcomes.immediate_sentence(one),
         "narvaro": opening_sentences(facts, one.place),
         "jav": list(roster.recusal_sentences(facts, one.place)),
-        "bakgrund": prose(one.background, marked=one.marked_up),
+        "bakgrund": parse_prose(one.background, marked=one.marked_up),
         "forslag_inledning": _lead(charter.proposal_words) if proposal else "",
         "forslag": proposal,
         **acts.deliberation_data(facts, one),
@@ -241,7 +241,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
             *acts.statement_sentences(facts, one.place),
             *sentences.leaving_sentences(facts, one.place),
             *outcomes.closing_notes(one),
-            *prose_lines(one.notes, marked=one.notes_marked_up),
+            *parse_prose_lines(one.notes, marked=one.notes_marked_up),
         ],
         "bilagor": [
             {

@@ -18,9 +18,9 @@ from app.documents.models import FileVersion
 from app.earlier import queries as earlier
 from app.kernel import counters, history, notation
 from app.kernel.actor import Actor
-from app.kernel.exchange import FilePart, Format, Json, LeftOut, Parts, RowLink, moving
+from app.kernel.exchange import FilePart, Format, Json, Omitted, Parts, RowReference, moving
 from app.kernel.json_files import JsonProblem
-from app.kernel.occasion import Occasion
+from app.kernel.occasion import MeetingDate
 from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, Hours, MeetingState
 from app.meetings.models import (
@@ -76,13 +76,13 @@ _VERSION = FilePart(
     whole=True,
     # As it happened: nothing is signed that has been unlocked (rule UNL).
     late=("voided_at", "void_reason"),
-    left={"sha256": LeftOut("the file's own", FILES.sha256)},
+    left={"sha256": Omitted("the file's own", FILES.sha256)},
     parts={
         "signers": FilePart(model=models.Signer, parent="minutes_version_id", least=1),
         "attestations": FilePart(
             model=models.Attestation,
             parent="minutes_version_id",
-            left={"sha256": LeftOut("the version's own", lambda _, __, version: version.sha256)},
+            left={"sha256": Omitted("the version's own", lambda _, __, version: version.sha256)},
         ),
         "extracts": FilePart(model=models.Extract, parent="minutes_version_id"),
     },
@@ -94,7 +94,7 @@ def _series(_file: object, given: Json, meeting: Meeting) -> str | None:
     return terms.series_of(meeting.body_id, meeting.held_on.year) if numbered else None
 
 
-def _day(file: moving.FileReading, given: Json, _: object) -> Occasion:
+def _day(file: moving.Importer, given: Json, _: object) -> MeetingDate:
     body = file.session.scalars(select(Body).where(Body.name == given["body"])).one()
     return meetings.free_occasion(file.session, body, date.fromisoformat(given["held_on"]))
 
@@ -115,7 +115,7 @@ MEETING = Format(
     key="meeting",
     root=FilePart(
         model=Meeting,
-        left={"day": LeftOut("named apart from the day's other meetings here", _day)},
+        left={"day": Omitted("named apart from the day's other meetings here", _day)},
         # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
         instead={MeetingState.POSTED: MeetingState.ATTESTED},
         parts={
@@ -142,7 +142,7 @@ MEETING = Format(
                 "recipients": FilePart(
                     model=SummonsRecipient,
                     parent="summons_id",
-                    left={"outbox_message_id": LeftOut("mail stays where it was sent")},
+                    left={"outbox_message_id": Omitted("mail stays where it was sent")},
                 )
             },
         ),
@@ -163,7 +163,7 @@ MEETING = Format(
             model=models.Paragraph,
             parent="meeting_id",
             place="position",
-            left={"series": LeftOut("made of the body and the year", _series)},
+            left={"series": Omitted("made of the body and the year", _series)},
             parts={
                 "clauses": FilePart(
                     model=models.DecisionClause,
@@ -184,15 +184,15 @@ MEETING = Format(
         "versions": _VERSION,
     },
     links={
-        AgendaItem: RowLink(AgendaItem, "agenda"),
-        models.Attendance: RowLink(models.Attendance, "attendance", by="person"),
+        AgendaItem: RowReference(AgendaItem, "agenda"),
+        models.Attendance: RowReference(models.Attendance, "attendance", by="person"),
         Body: BODY,
         Case: CASES,
         FileVersion: FILES,
         MemberOrganisation: MEMBER,
-        models.MinutesVersion: RowLink(models.MinutesVersion, "versions"),
-        models.Motion: RowLink(models.Motion, "motions", near=True),
-        models.Paragraph: RowLink(models.Paragraph, "paragraphs"),
+        models.MinutesVersion: RowReference(models.MinutesVersion, "versions"),
+        models.Motion: RowReference(models.Motion, "motions", near=True),
+        models.Paragraph: RowReference(models.Paragraph, "paragraphs"),
         Person: PEOPLE,
     },
     lists=(PEOPLE, CASES, FILES),
@@ -236,7 +236,10 @@ def _times(document: Json) -> Iterator[JsonProblem]:
 
 
 def _backwards(path: str, one: Json, *, another_day: bool) -> Iterator[JsonProblem]:
-    starts_at, ends_at = notation.read_clock(one["starts_at"]), notation.read_clock(one["ends_at"])
+    starts_at, ends_at = (
+        notation.parse_iso_time(one["starts_at"]),
+        notation.parse_iso_time(one["ends_at"]),
+    )
     if (
         starts_at
         and ends_at
@@ -386,7 +389,7 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
         NotFound: when there is no such meeting.
         DomainError: when two people cannot be told apart outside this register.
     """
-    return moving.write(session, MEETING, meetings.meeting_on(session, day, body_id))
+    return moving.export_file(session, MEETING, meetings.meeting_on(session, day, body_id))
 
 
 def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:
@@ -397,10 +400,10 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
     Raises:
         ImportRefused: with the path and what was expected, for everything that is wrong.
     """
-    document = moving.read(
+    document = moving.parse_file(
         session, MEETING, content, rules=RULES, here=lambda found: _taken(session, found)
     )
-    file = moving.FileReading(session, actor, MEETING, document)
+    file = moving.Importer(session, actor, MEETING, document)
     made: Meeting = file.run()
     numbers = [one["number"] for one in document["paragraphs"] if one["number"] is not None]
     # The series goes on after these, so that no number is given twice (rule NUM).
@@ -423,12 +426,12 @@ def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
     body = session.scalar(select(Body).where(Body.name == meeting["body"]))
     if body is None:
         return
-    day = notation.read_day(meeting["held_on"])
+    day = notation.parse_iso_date(meeting["held_on"])
     hours = Hours(
         date.fromisoformat(meeting["held_on"]),
         time.fromisoformat(meeting["starts_at"]),
         time.fromisoformat(meeting["ends_at"]),
-        notation.read_day(meeting.get("ends_on")),
+        notation.parse_iso_date(meeting.get("ends_on")),
     )
     same_day = meetings.meetings_that_day(session, body_id=body.id, day=hours.held_on)
     if any(hours.overlaps(other.hours) for other in same_day):
@@ -446,9 +449,9 @@ def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
             yield JsonProblem(f"$.paragraphs[{place}].number", words)
 
 
-def _note(file: moving.FileReading, meeting: Meeting) -> None:
+def _note(file: moving.Importer, meeting: Meeting) -> None:
     """Register what came in, and write in the log that it did (rules O1, O4)."""
-    day, versions = meeting.day.text, list(file.kept[FILES].values())
+    day, versions = meeting.day.text, list(file.cache[FILES].values())
     registry.register_record(
         file.session,
         actor=file.actor,
@@ -456,7 +459,7 @@ def _note(file: moving.FileReading, meeting: Meeting) -> None:
         content=f"Sammanträdet {day}, inläst från fil",
         file_version_ids=[version.id for version in versions],
     )
-    history.note(
+    history.record(
         file.session,
         actor=file.actor,
         action="minutes.import",

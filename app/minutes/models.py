@@ -20,8 +20,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.accounts.models import Person
 from app.association.models import MemberOrganisation
 from app.documents.models import FileVersion
-from app.kernel.append_only import append_only, refuse_unless, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set, reject_unless
+from app.kernel.db import Base, enum_check
 from app.meetings.domain import ItemKind, StandingPart
 from app.meetings.models import AgendaItem, Meeting
 from app.minutes.domain import terms
@@ -56,8 +56,8 @@ class Attendance(Base):
 
     __tablename__ = "attendance"
     __table_args__ = (
-        in_enum("capacity", terms.Capacity),
-        in_enum("mode", terms.Mode),
+        enum_check("capacity", terms.Capacity),
+        enum_check("mode", terms.Mode),
         UniqueConstraint("meeting_id", "person_id"),
         CheckConstraint("NOT (chairs AND attests)", name="chair_is_no_attester"),  # rule ATT
         CheckConstraint("replaces_id IS NULL OR capacity = 'substitute'", name="only_substitutes"),
@@ -97,9 +97,9 @@ class AttendanceChange(Base):
 
     __tablename__ = "attendance_change"
     __table_args__ = (
-        in_enum("kind", terms.ChangeKind),
-        in_enum("ground_kind", terms.RecusalGround),
-        in_enum("ruling", terms.Ruling),
+        enum_check("kind", terms.ChangeKind),
+        enum_check("ground_kind", terms.RecusalGround),
+        enum_check("ruling", terms.Ruling),
         CheckConstraint("kind = 'recused' OR ruling IS NULL", name="only_recusals_are_ruled"),
         CheckConstraint("kind <> 'recused' OR ruling IS NOT NULL", name="recusals_have_ruling"),
         CheckConstraint(
@@ -155,9 +155,9 @@ class Paragraph(Base):
 
     __tablename__ = "paragraph"
     __table_args__ = (
-        in_enum("kind", ItemKind),
-        in_enum("standing", StandingPart),
-        in_enum("outcome", terms.Outcome),
+        enum_check("kind", ItemKind),
+        enum_check("standing", StandingPart),
+        enum_check("outcome", terms.Outcome),
         CheckConstraint("tabled_until IS NULL OR outcome = 'tabled'", name="only_tabled_waits"),
         UniqueConstraint("meeting_id", "agenda_item_id"),
         UniqueConstraint("series", "number"),
@@ -230,7 +230,7 @@ class UnsavedText(Base):
     paragraph: Mapped[Paragraph] = relationship()
 
 
-stay_once_set(Paragraph, "number", "series", "meeting_id")  # rule NUM
+freeze_once_set(Paragraph, "number", "series", "meeting_id")  # rule NUM
 
 
 motion_mover = Table(
@@ -245,7 +245,7 @@ class Motion(Base):
     """What one or several persons moved at a §; a withdrawn one is kept and never printed (K3)."""
 
     __tablename__ = "motion"
-    __table_args__ = (in_enum("kind", terms.MotionKind),)
+    __table_args__ = (enum_check("kind", terms.MotionKind),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
@@ -282,9 +282,9 @@ class Ballot(Base):
 
     __tablename__ = "ballot"
     __table_args__ = (
-        in_enum("kind", terms.BallotKind),
-        in_enum("majority", terms.Majority),
-        in_enum("casting", terms.Choice),
+        enum_check("kind", terms.BallotKind),
+        enum_check("majority", terms.Majority),
+        enum_check("casting", terms.Choice),
         CheckConstraint("casting IS NULL OR casting <> 'abstains'", name="casting_decides"),
         CheckConstraint("casting IS NULL OR kind = 'question'", name="lots_in_elections"),
         CheckConstraint("lot_fell_on = '' OR kind = 'election'", name="no_lots_in_questions"),
@@ -327,7 +327,7 @@ class Vote(Base):
     """How one person voted in an open ballot; to abstain is a vote that counts for neither."""
 
     __tablename__ = "vote"
-    __table_args__ = (in_enum("choice", terms.Choice),)
+    __table_args__ = (enum_check("choice", terms.Choice),)
 
     ballot_id: Mapped[int] = mapped_column(
         ForeignKey("ballot.id", ondelete="CASCADE"), primary_key=True
@@ -381,7 +381,7 @@ class Statement(Base):
 
     __tablename__ = "statement"
     __table_args__ = (
-        in_enum("kind", terms.StatementKind),
+        enum_check("kind", terms.StatementKind),
         CheckConstraint("text <> ''", name="said"),
     )
 
@@ -476,7 +476,7 @@ class Signer(Base):
 
     __tablename__ = "signer"
     __table_args__ = (
-        in_enum("role", terms.SignerRole),
+        enum_check("role", terms.SignerRole),
         UniqueConstraint("minutes_version_id", "person_id"),
     )
 
@@ -494,7 +494,7 @@ class Attestation(Base):
 
     __tablename__ = "attestation"
     __table_args__ = (
-        in_enum("method", terms.AttestationMethod),
+        enum_check("method", terms.AttestationMethod),
         UniqueConstraint("minutes_version_id", "person_id"),
         ForeignKeyConstraint(
             ["minutes_version_id", "person_id"],
@@ -544,7 +544,7 @@ class Extract(Base):
 
 append_only(MinutesVersion, mutable=("voided_at", "void_reason"))
 # What everybody has signed is never voided, and what was voided never holds again (rule UNL).
-refuse_unless(
+reject_unless(
     MinutesVersion,
     "signed_by_all_holds",
     """OLD.voided_at IS NULL AND EXISTS (
@@ -552,11 +552,11 @@ refuse_unless(
     ON a.minutes_version_id = s.minutes_version_id AND a.person_id = s.person_id
     WHERE s.minutes_version_id = OLD.id AND a.id IS NULL
 )""",
-    act="UPDATE OF voided_at, void_reason",
+    operation="UPDATE OF voided_at, void_reason",
 )
 append_only(Signer)
 # Who signs is settled when a version is frozen: nobody joins those who have begun (rule ATT).
-refuse_unless(
+reject_unless(
     Signer,
     "before_signatures",
     """NOT EXISTS (
@@ -564,7 +564,7 @@ refuse_unless(
 )""",
 )
 # Nobody signs a § by itself that they were recused from (rules ATT, IMM).
-refuse_unless(
+reject_unless(
     Signer,
     "not_recused",
     """NOT EXISTS (
@@ -580,7 +580,7 @@ refuse_unless(
 )
 append_only(Attestation)
 # What has been unlocked is not signed (rule UNL).
-refuse_unless(
+reject_unless(
     Attestation,
     "of_holding_version",
     """EXISTS (

@@ -3,7 +3,7 @@
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import object_session
 
-from app.kernel.actor import Actor, Role, auditor, board, office, permission, signed_in
+from app.kernel.actor import Actor, Role, is_auditor, is_board, is_office, is_signed_in, permission
 from app.meetings.domain import MeetingState
 from app.meetings.policies import chairs_its_body, in_its_body
 from app.minutes.domain.terms import ATTESTED, ChangeKind
@@ -66,35 +66,35 @@ def signed_by_all(_actor: Actor | None, obj: object | None) -> bool:
 
 # Write the minutes and mark attendance while they are a draft.
 WRITE_MINUTES = permission(
-    "minutes.write", office, chairs_its_body, takes_its_minutes, leads_instead
+    "minutes.write", is_office, chairs_its_body, takes_its_minutes, leads_instead
 )
 # Read them: a draft is the office's, the chair's and the secretary's, a frozen version the body's.
 READ_MINUTES = permission(
     "minutes.read",
-    office,
+    is_office,
     chairs_its_body,
-    (board, in_its_body, is_frozen),
-    (auditor, is_attested),
+    (is_board, in_its_body, is_frozen),
+    (is_auditor, is_attested),
     takes_its_minutes,
     leads_instead,
 )
 # Freeze and unlock them, and register what was signed on paper.
-FREEZE_MINUTES = permission("minutes.freeze", office)
+FREEZE_MINUTES = permission("minutes.freeze", is_office)
 # Sign the frozen version oneself.
-ATTEST_MINUTES = permission("minutes.attest", (signed_in, signs))
+ATTEST_MINUTES = permission("minutes.attest", (is_signed_in, signs))
 # Read a § that was frozen by itself, before the whole minutes are (rule IMM).
 READ_IMMEDIATE = permission(
     "minutes.read_immediate",
-    office,
-    (board, of_its_body),
-    (signed_in, signs),
-    (auditor, signed_by_all),
+    is_office,
+    (is_board, of_its_body),
+    (is_signed_in, signs),
+    (is_auditor, signed_by_all),
 )
 # Read a version that was voided when it was unlocked; it does not hold (rule UNL).
-READ_VOIDED = permission("minutes.read_voided", office, (signed_in, signs))
+READ_VOIDED = permission("minutes.read_voided", is_office, (is_signed_in, signs))
 # Take certified extracts.
-TAKE_EXTRACTS = permission("minutes.extract", office)
+TAKE_EXTRACTS = permission("minutes.extract", is_office)
 # Read the list of the year's decisions.
-READ_DECISIONS = permission("minutes.decisions", office, board, auditor)
+READ_DECISIONS = permission("minutes.decisions", is_office, is_board, is_auditor)
 # See in that list what has been frozen but not yet attested.
-READ_UNATTESTED_DECISIONS = permission("minutes.unattested_decisions", office)
+READ_UNATTESTED_DECISIONS = permission("minutes.unattested_decisions", is_office)

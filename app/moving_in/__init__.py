@@ -9,17 +9,17 @@ from app.moving_in.services import drafting, saving
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    worker.long_work.subscribe(saving.save_next)
-    worker.now_and_then.subscribe(worker.seldom(drafting.discard_forgotten, 3600))
-    menu.add_place(
+    worker.long_jobs.subscribe(saving.save_next)
+    worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_forgotten, 3600))
+    menu.add_item(
         app,
-        menu.OWN,
+        menu.USER_MENU,
         "Flytta in",
         "moving_in.index",
         order=73,
-        needed=domain.MOVE_IN,
+        permission=domain.MOVE_IN,
         covers=("moving_in.",),
     )

@@ -11,9 +11,9 @@ import click
 from flask.cli import AppGroup
 from sqlalchemy.exc import DBAPIError
 
-from app.documents.domain import MAX_UPLOAD
+from app.documents.domain import MAX_UPLOAD_SIZE
 from app.kernel import db
-from app.kernel.errors import DomainError, sentence
+from app.kernel.errors import DomainError, format_error
 from app.moving_in import documents, queries
 from app.moving_in.domain import moves
 from app.moving_in.domain.rows import Context, ImportRow, texts
@@ -75,7 +75,7 @@ def _context() -> Context:
 def _files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:
     for path in paths:
         if str(path) == "-":
-            yield documents.PASTED, sys.stdin.buffer.read(MAX_UPLOAD + 1)
+            yield documents.PASTED, sys.stdin.buffer.read(MAX_UPLOAD_SIZE + 1)
         elif path.is_dir():
             inside = [
                 one
@@ -88,7 +88,7 @@ def _files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:
             yield from _files(inside)
         else:
             with path.open("rb") as file:
-                yield path.name, file.read(MAX_UPLOAD + 1)
+                yield path.name, file.read(MAX_UPLOAD_SIZE + 1)
 
 
 def _print_reading(kind: Kind, reading: drafting.Reading, *, whole: bool) -> bool:
@@ -125,7 +125,7 @@ def _save(kind: Kind, readings: Sequence[drafting.Reading], context: Context) ->
         raise click.ClickException("Förbundet är inte upplagt ännu. Gör det först, i webbläsaren.")
     by_part: dict[int, drafting.Reading] = {}
     try:
-        with db.own_transaction() as session:
+        with db.new_transaction() as session:
             move = drafting.add(session, actor=None, readings=readings)
             by_part = {part.id: one for part, one in zip(move.parts, readings, strict=True)}
             hidden = not sys.stderr.isatty()
@@ -137,7 +137,7 @@ def _save(kind: Kind, readings: Sequence[drafting.Reading], context: Context) ->
             click.echo(f"{where}: Fel. {' '.join(said.values())}", err=True)
         raise click.ClickException(_NOTHING) from None
     except DomainError as error:
-        raise click.ClickException(sentence(error)) from None
+        raise click.ClickException(format_error(error)) from None
     for part in move.parts:
         click.echo(f"{part.name}: {moves.outcome(part.saved, part.known)}")
 

@@ -11,7 +11,7 @@ from wtforms.validators import Optional
 
 from app.kernel import editing
 from app.kernel.forms import Form
-from app.kernel.texts import clean
+from app.kernel.texts import clean_text
 from app.moving_in import documents
 from app.moving_in.domain.moves import RowCorrection
 from app.moving_in.domain.rows import Field, Group, ImportRow, Type, texts
@@ -108,7 +108,7 @@ def marks(group: Group, row: ImportRow) -> str:
 
 
 def _mark(name: str, text: str) -> str:
-    return f"{name}:{editing.mark(clean(text)):x}"
+    return f"{name}:{editing.content_version(clean_text(text)):x}"
 
 
 def _correction(values: Mapping[str, str]) -> RowCorrection:

@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy import ForeignKey, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from app.kernel.counters import never_reused
-from app.kernel.db import Base, in_enum
+from app.kernel.counters import prevent_id_reuse
+from app.kernel.db import Base, enum_check
 from app.moving_in.domain.moves import MoveState
 
 
@@ -17,7 +17,7 @@ class Move(Base):
     """One import: some files that are saved together."""
 
     __tablename__ = "move"
-    __table_args__ = (in_enum("state", MoveState),)
+    __table_args__ = (enum_check("state", MoveState),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     state: Mapped[MoveState] = mapped_column(default=MoveState.DRAFT)
@@ -49,4 +49,4 @@ class MovePart(Base):
     made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)  # its share
 
 
-never_reused(Move)
+prevent_id_reuse(Move)

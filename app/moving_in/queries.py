@@ -38,7 +38,7 @@ def move(session: Session, move_id: int, *, locked: bool = False) -> Move:
     """Return an import, or raise NotFound; ``locked`` waits until no other import is changed."""
     if locked:
         session.execute(select(Association.id).with_for_update(key_share=True))
-    return db.required(session.get(Move, move_id, populate_existing=locked))
+    return db.or_404(session.get(Move, move_id, populate_existing=locked))
 
 
 def moves(session: Session, state: MoveState | None = None) -> Sequence[Move]:
@@ -116,7 +116,7 @@ def key_sets(made: Mapping[str, Sequence[Any]]) -> set[tuple[str, Any]]:
 def taken_back(session: Session) -> set[tuple[str, Any]]:
     """Return what stands for ever although its import has been taken back."""
     made = session.scalars(select(Move.made).where(Move.state == MoveState.TAKEN_BACK))
-    return {one for rows in made for one in key_sets(rows) if one[0] in append_only.SEALED}
+    return {one for rows in made for one in key_sets(rows) if one[0] in append_only.SEALED_TABLES}
 
 
 def logged_since(

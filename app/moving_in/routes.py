@@ -9,10 +9,10 @@ from flask import Blueprint, flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.kernel import db, history
-from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, sentence
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import DomainError, format_error
 from app.kernel.forms import Form
-from app.kernel.web import BOTH, Answer, see_done, see_other, wants_json
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, wants_json
 from app.moving_in import forms, queries
 from app.moving_in.domain import MOVE_IN, moves
 from app.moving_in.domain.moves import STATE_WORDS, MoveState
@@ -28,9 +28,9 @@ _MOVE = f"{_START}/<int:move_id>"
 _MOST_FAULTS = 30  # in the summary; every one stands at its row
 
 
-@pages.route(_START, methods=BOTH)
+@pages.route(_START, methods=GET_POST)
 @requires(MOVE_IN)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Take files or pasted text, and list the imports that there are."""
     form = forms.BringForm()
     if form.validate_on_submit() and (move := _bring(form)):
@@ -46,17 +46,17 @@ def index() -> Answer:
         }
         for one in queries.moves(db.session())
     ]
-    return form.rendered("moving_in/index.html", listed=listed, kinds=KINDS.values())
+    return form.render("moving_in/index.html", listed=listed, kinds=KINDS.values())
 
 
-@pages.route(f"{_MOVE}/fler", methods=BOTH)
+@pages.route(f"{_MOVE}/fler", methods=GET_POST)
 @requires(MOVE_IN)
-def more(move_id: int) -> Answer:
+def more(move_id: int) -> ViewResponse:
     """Add files to a draft."""
     found, form = queries.move(db.session(), move_id), forms.BringForm()
     if form.validate_on_submit() and _bring(form, move_id):
         return _brought(found)
-    return form.rendered("moving_in/more.html", move=found)
+    return form.render("moving_in/more.html", move=found)
 
 
 def _called(move: Move) -> str:
@@ -72,20 +72,22 @@ def _bring(form: forms.BringForm, move_id: int | None = None) -> Move | None:
     readings = [drafting.read(name, content, context, kind) for name, content in form.brought()]
     readings += [drafting.too_large(name, size) for name, size in form.left_behind()]
     if not readings:
-        form.refuse(DomainError("moving_in.nothing", field="files"))
+        form.add_domain_error(DomainError("moving_in.nothing", field="files"))
     elif not wants_json() and all(one.refusal for one in readings):
-        form.refusal_sentences += [one.refusal for one in readings]
+        form.general_errors += [one.refusal for one in readings]
     else:
-        return form.makes(drafting.add, actor=acting(), readings=readings, move_id=move_id)
+        return form.run_for_result(
+            drafting.add, actor=require_actor(), readings=readings, move_id=move_id
+        )
     return None
 
 
-def _brought(move: Move) -> Answer:
+def _brought(move: Move) -> ViewResponse:
     if wants_json():  # a script that sends one file at a time
         return jsonify(
             more=url_for(".more", move_id=move.id), done=url_for(".move", move_id=move.id)
         )
-    return see_other(".move", move_id=move.id)
+    return redirect_to(".move", move_id=move.id)
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,7 +129,7 @@ def _placed(move: Move) -> list[_Placed]:
 
 @pages.get(_MOVE)
 @requires(MOVE_IN)
-def move(move_id: int) -> Answer:
+def move(move_id: int) -> ViewResponse:
     """Show what was understood, how far the saving has come, or what came of it."""
     session = db.session()
     found = queries.move(session, move_id)
@@ -139,12 +141,12 @@ def move(move_id: int) -> Answer:
         parts=drafting.in_order(found),
         state=STATE_WORDS[found.state],
         outcome=moves.outcome,
-        entries=history.events(session, found),
+        entries=history.list_entries(session, found),
         progress=found.state is MoveState.SAVING and (saving.progress(move_id), saving.size(found)),
     )
 
 
-def _review(session: Session, move: Move, page: int) -> Answer:
+def _review(session: Session, move: Move, page: int) -> ViewResponse:
     placed = _placed(move)
     last = placed[-1].page if placed else 1
     page = min(max(page, 1), last)
@@ -192,7 +194,9 @@ def _known(session: Session, one: _Placed) -> str:
     if any(one.faults()) or not moves.to_save(one.kind.by_name, one.row):
         return ""
     try:
-        return one.kind.known(Saving(session, acting(), one.part.name, one.part.content), one.row)
+        return one.kind.known(
+            Saving(session, require_actor(), one.part.name, one.part.content), one.row
+        )
     except DomainError:  # told when it is to be saved
         return ""
 
@@ -223,7 +227,7 @@ def _view(kind: Kind, row: ImportRow, place: str, known: str) -> dict[str, Any]:
 
 @pages.post(_MOVE)
 @requires(MOVE_IN)
-def correct(move_id: int) -> Answer:
+def correct(move_id: int) -> ViewResponse:
     """Keep the corrections, and then save, turn the page, drop a file, or add a row or files."""
     act, _, said = request.form.get("do", "").partition(":")
     new = None  # the row that is added
@@ -242,20 +246,20 @@ def correct(move_id: int) -> Answer:
             elif act == "same":
                 drafting.fill_in_the_rest(session, move_id=move_id, place=said)
     except DomainError as error:
-        flash(sentence(error), "info")
-        return see_other(".move", move_id=move_id)
+        flash(format_error(error), "info")
+        return redirect_to(".move", move_id=move_id)
     if act == "save":
         _save(move_id)
     if act == "more":
-        return see_other(".more", move_id=move_id)
+        return redirect_to(".more", move_id=move_id)
     page = number if act == "page" else request.args.get("sida", type=int)
-    return see_other(".move", move_id=move_id, sida=page, ny=new and 1, _anchor=new)
+    return redirect_to(".move", move_id=move_id, sida=page, ny=new and 1, _anchor=new)
 
 
 def _save(move_id: int) -> None:
     try:
         with db.transaction() as session:
-            saving.ask(session, actor=acting(), move_id=move_id)
+            saving.ask(session, actor=require_actor(), move_id=move_id)
     except DomainError as error:
         with db.transaction() as session:
             saving.keep_refusals(session, move_id=move_id, error=error)
@@ -263,23 +267,23 @@ def _save(move_id: int) -> None:
 
 @pages.post(f"{_MOVE}/avbryt")
 @requires(MOVE_IN)
-def discard(move_id: int) -> Answer:
+def discard(move_id: int) -> ViewResponse:
     """Throw a draft away."""
-    if Form().does(drafting.discard, move_id=move_id):
-        return see_done("Inflyttningen är avbruten. Inget har sparats.", ".index")
-    return see_other(".move", move_id=move_id)
+    if Form().run_service(drafting.discard, move_id=move_id):
+        return flash_and_redirect("Inflyttningen är avbruten. Inget har sparats.", ".index")
+    return redirect_to(".move", move_id=move_id)
 
 
-@pages.route(f"{_MOVE}/ta-tillbaka", methods=BOTH)
+@pages.route(f"{_MOVE}/ta-tillbaka", methods=GET_POST)
 @requires(MOVE_IN)
-def take_back(move_id: int) -> Answer:
+def take_back(move_id: int) -> ViewResponse:
     """Say what builds on an import, or ask and then take it back."""
     found, form = queries.move(db.session(), move_id), Form()
     if found.state is not MoveState.SAVED:
-        return see_other(".move", move_id=move_id)
-    if form.submits(taking_back.take_back, move_id=move_id):
-        return see_done("Inflyttningen är tillbakatagen.", ".index")
-    return form.rendered(
+        return redirect_to(".move", move_id=move_id)
+    if form.run_on_submit(taking_back.take_back, move_id=move_id):
+        return flash_and_redirect("Inflyttningen är tillbakatagen.", ".index")
+    return form.render(
         "moving_in/take_back.html",
         move=found,
         called=_called(found),
@@ -287,14 +291,14 @@ def take_back(move_id: int) -> Answer:
     )
 
 
-@pages.route(f"{_MOVE}/filer/<int:part_id>/ta-tillbaka", methods=BOTH)
+@pages.route(f"{_MOVE}/filer/<int:part_id>/ta-tillbaka", methods=GET_POST)
 @requires(MOVE_IN)
-def take_back_file(move_id: int, part_id: int) -> Answer:
+def take_back_file(move_id: int, part_id: int) -> ViewResponse:
     """Ask, and then take back one of an import's files."""
     found, form = queries.move(db.session(), move_id), Form()
     name = next((one.name for one in found.parts if one.id == part_id and one.made), None)
     if name is None or found.state is not MoveState.SAVED:
-        return see_other(".move", move_id=move_id)
-    if form.submits(taking_back.take_back_file, move_id=move_id, part_id=part_id):
-        return see_done(f"{name} är tillbakatagen.", ".move", move_id=move_id)
-    return form.rendered("moving_in/take_back.html", move=found, called=name, reasons=[])
+        return redirect_to(".move", move_id=move_id)
+    if form.run_on_submit(taking_back.take_back_file, move_id=move_id, part_id=part_id):
+        return flash_and_redirect(f"{name} är tillbakatagen.", ".move", move_id=move_id)
+    return form.render("moving_in/take_back.html", move=found, called=name, reasons=[])

@@ -15,4 +15,6 @@ def init_app(app: Flask) -> None:
         (11, "Väntar på andra", "overview.waiting", REMIND_OTHERS, ()),
         (12, "Nytt", "overview.news", FOLLOW_OTHERS, ()),
     ):
-        menu.add_place(app, "Översikt", label, endpoint, order=order, needed=needed, covers=covers)
+        menu.add_item(
+            app, "Översikt", label, endpoint, order=order, permission=needed, covers=covers
+        )

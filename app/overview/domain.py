@@ -7,10 +7,10 @@ from datetime import date, datetime, timedelta
 from enum import StrEnum
 from itertools import takewhile
 
-from app.kernel.actor import auditor, board, office, permission, signed_in
+from app.kernel.actor import is_auditor, is_board, is_office, is_signed_in, permission
 from app.kernel.hooks import Task
-from app.kernel.money import HARD_SPACE
-from app.kernel.occasion import address_of
+from app.kernel.money import NBSP
+from app.kernel.occasion import date_slug
 
 _WHOLE, _BEGINNING = 8, 5  # tasks of one kind: shown whole up to so many, else only the first
 _NUMBER = re.compile(r"\d+")
@@ -32,7 +32,7 @@ def once(rows: Iterable[Happening], *, limit: int) -> list[Happening]:
     """Return the newest of what was done over and over again, at most ``limit`` rows."""
     unique: dict[tuple[str, str, str], Happening] = {}
     for row in rows:
-        meeting = address_of(row.meeting_on) if row.meeting_on else row.about
+        meeting = date_slug(row.meeting_on) if row.meeting_on else row.about
         unique.setdefault((row.who, row.sentence, meeting), row)
     # One act may be logged on a part and on the whole, which alone has a name.
     named = {(row.who, row.sentence) for row in unique.values() if row.about}
@@ -97,9 +97,9 @@ class When(StrEnum):
 
 def when(task: Task, today: date, meeting: date | None) -> When:
     """Return where a task stands; ``meeting`` is the next one after today."""
-    if task.late(today):
+    if task.is_overdue(today):
         return When.LATE
-    if meeting and (task.due == meeting or meeting_of(task) == address_of(meeting)):
+    if meeting and (task.due == meeting or meeting_of(task) == date_slug(meeting)):
         return When.MEETING
     if task.due is None:  # only what has no last day can wait for when it suits
         return When.ANY_TIME
@@ -114,17 +114,17 @@ def later_day(task: Task, today: date, meeting: date | None) -> date:
 
 def waits_for_others(task: Task, today: date) -> bool:
     """Say whether it is somebody else's alone; once its day has passed, somebody has to remind."""
-    return task.others and not task.late(today)
+    return task.others and not task.is_overdue(today)
 
 
 def spaced(number: int) -> str:
     """Write a number as in Swedish, "4 000", never broken between lines."""
-    return f"{number:,}".replace(",", HARD_SPACE)
+    return f"{number:,}".replace(",", NBSP)
 
 
-SEE_OVERVIEW = permission("overview.see", signed_in)
+SEE_OVERVIEW = permission("overview.see", is_signed_in)
 # What others have done; the office also sees what it waits for, to remind them.
-READ_LOG = permission("overview.read_log", office, auditor)
-FOLLOW_OTHERS = permission("overview.follow_others", office, board, auditor)
-REMIND_OTHERS = permission("overview.remind_others", office)
-CHECK_INSTALLATION = permission("overview.check_installation", office)
+READ_LOG = permission("overview.read_log", is_office, is_auditor)
+FOLLOW_OTHERS = permission("overview.follow_others", is_office, is_board, is_auditor)
+REMIND_OTHERS = permission("overview.remind_others", is_office)
+CHECK_INSTALLATION = permission("overview.check_installation", is_office)

@@ -31,10 +31,10 @@ from app.documents.models import Stationery
 from app.economy.models import PaymentRequest
 from app.followup.models import Initiative
 from app.kernel import db, history
-from app.kernel.actor import BOARD, Actor, auditor, office
+from app.kernel.actor import BOARD_ROLES, Actor, is_auditor, is_office
 from app.kernel.counters import Counter
 from app.kernel.history import AuditEntry
-from app.kernel.occasion import Occasion
+from app.kernel.occasion import MeetingDate
 from app.kernel.outbox import OutboxMessage
 from app.meetings.domain import NOT_OVER, UNSENT, MeetingEvent, MeetingState
 from app.meetings.models import Meeting
@@ -68,12 +68,12 @@ _UNTOLD = (
 
 def sees_everything(actor: Actor) -> bool:
     """Say whether the person works at the office or audits it."""
-    return office(actor, None) or auditor(actor, None)
+    return is_office(actor, None) or is_auditor(actor, None)
 
 
 def own_bodies(actor: Actor) -> list[int]:
     """Return the bodies whose meetings the person goes to."""
-    return sorted({body for role, body in actor.seats if body is not None and role in BOARD})
+    return sorted({body for role, body in actor.seats if body is not None and role in BOARD_ROLES})
 
 
 def coming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
@@ -109,7 +109,7 @@ _FEWEST = 3  # in a board
 
 def beginning(session: Session) -> Beginning | None:
     """Return how far a new association has come; nothing once it has sent a summons."""
-    board = select(Seat.person_id).where(Seat.role.in_(BOARD)).distinct()
+    board = select(Seat.person_id).where(Seat.role.in_(BOARD_ROLES)).distinct()
     logins = select(User.id).where(User.person_id.in_(board))
     found = session.execute(
         select(
@@ -135,13 +135,13 @@ def bodies(session: Session, addresses: set[str]) -> dict[str, str]:
     """Return the names of the bodies that meet, by what the meetings' addresses have."""
     if not addresses:
         return {}
-    days = [Occasion.read(one) for one in sorted(addresses)]
+    days = [MeetingDate.from_slug(one) for one in sorted(addresses)]
     rows = session.execute(
         select(Meeting.day, Body.name)
         .join(Body, Body.id == Meeting.body_id)
         .where(Meeting.day.in_(days))
     )
-    return {day.address: name for day, name in rows}
+    return {day.slug: name for day, name in rows}
 
 
 def _about(model: Any) -> ColumnElement[bool]:
@@ -218,11 +218,11 @@ def happenings(session: Session, actor: Actor, since: datetime) -> list[Happenin
         .order_by(AuditEntry.at.desc(), AuditEntry.id.desc())
         .limit(_READ)
     )
-    return db.read(session, Happening, statement)
+    return db.fetch_all(session, Happening, statement)
 
 
 def log(session: Session, year: int) -> list[Happening]:
     """Return all that was done during a year, oldest first (rule O4)."""
     told = AuditEntry.action.not_in(_UNTOLD)
-    statement = _logged(*_of_the_year()).where(*history.during(year), told)
-    return db.read(session, Happening, statement.order_by(AuditEntry.at, AuditEntry.id))
+    statement = _logged(*_of_the_year()).where(*history.in_year(year), told)
+    return db.fetch_all(session, Happening, statement.order_by(AuditEntry.at, AuditEntry.id))

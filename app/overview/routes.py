@@ -15,11 +15,11 @@ from app.accounts import queries as accounts
 from app.association import queries as association
 from app.kernel import clock, db, signs, starting, ui
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, requires
-from app.kernel.hooks import Task, in_order, tasks
+from app.kernel.authz import require_actor, requires
+from app.kernel.hooks import Task, sort_tasks, tasks
 from app.kernel.settings import settings
-from app.kernel.spreadsheets import as_xlsx
-from app.kernel.web import Answer, download_xlsx, see_other
+from app.kernel.spreadsheets import to_xlsx
+from app.kernel.web import ViewResponse, download_xlsx, redirect_to
 from app.meetings.domain import STATE_WORDS, UNSENT, journey, replying
 from app.meetings.policies import READ_AGENDA
 from app.meetings.queries.replies import replies_ahead
@@ -40,9 +40,9 @@ _WEEK = timedelta(days=7)
 
 @pages.get("/oversikt")
 @requires(domain.SEE_OVERVIEW)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show today's meeting, what the person has to do by when, and what others have done."""
-    session, actor, day = db.session(), acting(), clock.today()
+    session, actor, day = db.session(), require_actor(), clock.today()
     meetings = queries.coming_meetings(session, actor, day)
     today = [one for one in meetings if one.held_on <= day]
     meetings = meetings[len(today) :]
@@ -62,8 +62,8 @@ def index() -> Answer:
     since, happenings = _happenings(limit=_FEW)
     return render_template(
         "overview/index.html",
-        stopped=signs.standing_still(session) if _looks_after() else [],
-        faults=starting.faults(settings()) if _looks_after() else [],
+        stopped=signs.current_failures(session) if _looks_after() else [],
+        faults=starting.find_problems(settings()) if _looks_after() else [],
         looks_after=_looks_after(),
         steps=_first_steps(session) if new and actor.may(domain.REMIND_OTHERS) else [],
         groups=[
@@ -149,7 +149,7 @@ def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: dat
 
 @pages.get("/oversikt/att-gora")
 @requires(domain.SEE_OVERVIEW)
-def todo() -> Answer:
+def todo() -> ViewResponse:
     """Show everything there is to do, or what begins with the words "som", page by page."""
     beginning = request.args.get("som", "")
     return _page_of_tasks([task for task in _tasks() if task.text.startswith(beginning)], beginning)
@@ -157,24 +157,24 @@ def todo() -> Answer:
 
 @pages.get("/oversikt/vantar-pa-andra")
 @requires(domain.REMIND_OTHERS)
-def waiting() -> Answer:
+def waiting() -> ViewResponse:
     """Show what somebody else is to do."""
     return _page_of_tasks([task for task in _tasks() if task.others], waiting=True)
 
 
 @pages.get("/oversikt/nytt")
 @requires(domain.FOLLOW_OTHERS)
-def news() -> Answer:
+def news() -> ViewResponse:
     """Show what others have done since the person was here last."""
     since, happenings = _happenings(limit=_PAGE)
     year = clock.today().year
-    years = (year, year - 1) if acting().may(domain.READ_LOG) else ()
+    years = (year, year - 1) if require_actor().may(domain.READ_LOG) else ()
     return render_template("overview/news.html", since=since, happenings=happenings, years=years)
 
 
 @pages.get("/oversikt/logg-<int(min=1900, max=2999):year>.xlsx")
 @requires(domain.READ_LOG)
-def log(year: int) -> Answer:
+def log(year: int) -> ViewResponse:
     """Hand out who did what during a year, for Excel."""
     rows = (
         (
@@ -186,11 +186,13 @@ def log(year: int) -> Answer:
         for one in queries.log(db.session(), year)
     )
     title = f"Logg {year}"
-    content = as_xlsx(title, ("När", "Vem", "Vad", "Gäller"), rows, made_on=clock.today())
+    content = to_xlsx(title, ("När", "Vem", "Vad", "Gäller"), rows, made_on=clock.today())
     return download_xlsx(content, title)
 
 
-def _page_of_tasks(found: list[Task], beginning: str = "", *, waiting: bool = False) -> Answer:
+def _page_of_tasks(
+    found: list[Task], beginning: str = "", *, waiting: bool = False
+) -> ViewResponse:
     page = max(1, request.args.get("sida", 1, type=int))
     return render_template(
         "overview/todo.html",
@@ -205,7 +207,7 @@ def _page_of_tasks(found: list[Task], beginning: str = "", *, waiting: bool = Fa
 
 def _happenings(limit: int) -> tuple[datetime | None, list[domain.Happening]]:
     """Return when the person was here last, and what others have done since."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     since = accounts.previous_login(session, actor.user_id)
     rows = queries.happenings(session, actor, since or clock.now() - _WEEK)
     return since, domain.once(rows, limit=limit)
@@ -217,26 +219,26 @@ def _heading(when: domain.When, coming: date | None) -> str:
 
 @pages.get("/oversikt/kontroll")
 @requires(domain.CHECK_INSTALLATION)
-def installation() -> Answer:
+def installation() -> ViewResponse:
     """Show what the last look at the installation saw."""
-    return render_template("overview/installation.html", report=signs.kept(db.session()))
+    return render_template("overview/installation.html", report=signs.load_report(db.session()))
 
 
 @pages.post("/oversikt/kontroll")
 @requires(domain.CHECK_INSTALLATION)
-def look_now() -> Answer:
+def look_now() -> ViewResponse:
     """Look at the installation now."""
-    signs.look_and_keep()
-    return see_other("overview.installation")
+    signs.run_checks_and_save()
+    return redirect_to("overview.installation")
 
 
 def _looks_after() -> bool:
-    return acting().may(domain.CHECK_INSTALLATION)
+    return require_actor().may(domain.CHECK_INSTALLATION)
 
 
 def _tasks() -> list[Task]:
-    answers = tasks(db.session(), acting(), clock.today())
-    return in_order([task for answer in answers for task in answer])
+    answers = tasks(db.session(), require_actor(), clock.today())
+    return sort_tasks([task for answer in answers for task in answer])
 
 
 def _more(more: domain.More) -> dict[str, str]:
@@ -258,7 +260,7 @@ def _task(task: Task, body: str) -> dict[str, Any]:
         "text": task.text,
         "href": task.href,
         "due": _near(task.due, clock.today()) if task.due else "",
-        "late": task.late(clock.today()),
+        "late": task.is_overdue(clock.today()),
         "rule": ", ".join(filter(None, (body, task.rule))),
     }
 

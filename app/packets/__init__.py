@@ -9,10 +9,10 @@ from app.packets import domain, routes, services
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    worker.long_work.subscribe(make_packets)
-    worker.long_work.subscribe(copy_annexes)
+    worker.long_jobs.subscribe(make_packets)
+    worker.long_jobs.subscribe(copy_annexes)
     by_link.packet_wanted.subscribe(services.for_letters)
     paper_panels.subscribe(routes.paper_panel)
 

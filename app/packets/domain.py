@@ -11,7 +11,7 @@ from enum import StrEnum
 from itertools import accumulate
 
 from app.documents.domain import CSV, DOCX, JPEG, ODP, ODS, ODT, PDF, PNG, PPTX, TXT, XLSX
-from app.kernel.occasion import address_of
+from app.kernel.occasion import date_slug
 
 FRONT = "Handlingar"
 
@@ -99,7 +99,7 @@ class Contents:
     @property
     def filename(self) -> str:
         """Return "Handlingar 2017-02-24.pdf"."""
-        return f"{FRONT} {address_of(self.held_on)}.pdf"
+        return f"{FRONT} {date_slug(self.held_on)}.pdf"
 
     def fingerprint(self) -> str:
         """Return a SHA-256 of all that the packet shows; another one means that it is old."""

@@ -6,9 +6,9 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.models import FileVersion
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.kernel.machine import JobState
-from app.kernel.storage import NAMES_FILES
+from app.kernel.storage import FILE_REFERENCE
 from app.meetings.models import Meeting
 
 
@@ -17,7 +17,7 @@ class Packet(Base):
 
     __tablename__ = "packet"
     __table_args__ = (
-        in_enum("state", JobState),
+        enum_check("state", JobState),
         CheckConstraint("(state = 'done') = (file_version_id IS NOT NULL)", name="done_has_file"),
         CheckConstraint("(state = 'failed') = (failed_because <> '')", name="failed_says_why"),
         CheckConstraint("done_papers <= total_papers", name="progress_within"),
@@ -53,4 +53,4 @@ class PdfCopy(Base):
     __tablename__ = "pdf_copy"
 
     source_sha256: Mapped[str] = mapped_column(primary_key=True)
-    pdf_sha256: Mapped[str] = mapped_column(info={NAMES_FILES: True})
+    pdf_sha256: Mapped[str] = mapped_column(info={FILE_REFERENCE: True})

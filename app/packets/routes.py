@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.documents.domain import size_words
+from app.documents.domain import format_size
 from app.kernel import db, ui
-from app.kernel.actor import Actor, office, permission
-from app.kernel.authz import acting, authorize, requires
-from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.actor import Actor, is_office, permission
+from app.kernel.authz import authorize, require_actor, requires
+from app.kernel.errors import DomainError, NotFound, format_error
 from app.kernel.hooks import PanelLink
-from app.kernel.machine import UNDER_WAY, JobState
-from app.kernel.web import Answer, download_large, see_done
+from app.kernel.machine import ACTIVE_JOB_STATES, JobState
+from app.kernel.web import ViewResponse, flash_and_redirect, stream_stored
 from app.meetings import queries as meetings
 from app.meetings.domain import PaperPanel
 from app.meetings.policies import READ_AGENDA, READ_MEETINGS
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 READ_PACKETS = permission("packets.read", *READ_AGENDA.grants)
-MAKE_PACKETS = permission("packets.make", office)
+MAKE_PACKETS = permission("packets.make", is_office)
 
 
 pages = Blueprint("packets", __name__, url_prefix="/sammantraden")
@@ -37,21 +37,21 @@ def _meeting(day: date) -> Meeting:
     """Return the meeting of a day to those who may read its papers; a draft is not there (O5)."""
     meeting = meetings.meeting_on(db.session(), day)
     authorize(READ_MEETINGS, meeting)
-    if not acting().may(READ_PACKETS, meeting):
+    if not require_actor().may(READ_PACKETS, meeting):
         raise NotFound
     return meeting
 
 
 @pages.get(_PACKET)
 @requires(READ_PACKETS)
-def packet(day: date) -> Answer:
+def packet(day: date) -> ViewResponse:
     """Show how far the packet has come, and where it is when it is done."""
     return _page(_meeting(day))
 
 
-def _page(meeting: Meeting, refusal: str = "") -> Answer:
+def _page(meeting: Meeting, refusal: str = "") -> ViewResponse:
     session = db.session()
-    office = acting().may(MAKE_PACKETS, meeting)
+    office = require_actor().may(MAKE_PACKETS, meeting)
     last = queries.newest(session, meeting.id, drafts=office)
     done = queries.newest(session, meeting.id, drafts=office, states={JobState.DONE})
     contents = services.contents_of(session, meeting)
@@ -61,10 +61,10 @@ def _page(meeting: Meeting, refusal: str = "") -> Answer:
         office=office,
         papers=1 + len(contents.papers),
         last=last,
-        under_way=last is not None and last.state in UNDER_WAY,
+        under_way=last is not None and last.state in ACTIVE_JOB_STATES,
         failed=last if last is not None and last.state is JobState.FAILED else None,
         done=done,
-        size=size_words(done.file_version.size) if done and done.file_version else "",
+        size=format_size(done.file_version.size) if done and done.file_version else "",
         old=done is not None and done.fingerprint != contents.fingerprint(),
         refusal=refusal,
     )
@@ -73,27 +73,27 @@ def _page(meeting: Meeting, refusal: str = "") -> Answer:
 
 @pages.post(_PACKET)
 @requires(MAKE_PACKETS)
-def make(day: date) -> Answer:
+def make(day: date) -> ViewResponse:
     """Ask for the packet; one that is under way is followed instead."""
     meeting = _meeting(day)
     authorize(MAKE_PACKETS, meeting)
     try:
         with db.transaction() as session:
-            services.ask(session, actor=acting(), meeting=meeting)
+            services.ask(session, actor=require_actor(), meeting=meeting)
     except DomainError as error:
-        return _page(meeting, sentence(error))
+        return _page(meeting, format_error(error))
     words = "Handlingspaketet är beställt. Du kan lämna sidan medan det görs."
-    return see_done(words, "packets.packet", day=day)
+    return flash_and_redirect(words, "packets.packet", day=day)
 
 
 @pages.get(f"{_PACKET}.pdf")
 @requires(READ_PACKETS)
-def packet_file(day: date) -> Answer:
+def packet_file(day: date) -> ViewResponse:
     """Give the newest packet, a little at a time: it may be large."""
     meeting = _meeting(day)
-    drafts = acting().may(MAKE_PACKETS, meeting)
+    drafts = require_actor().may(MAKE_PACKETS, meeting)
     found = queries.newest(db.session(), meeting.id, drafts=drafts, states={JobState.DONE})
-    return download_large(db.required(found.file_version if found else None))
+    return stream_stored(db.or_404(found.file_version if found else None))
 
 
 def paper_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:
@@ -112,10 +112,10 @@ def paper_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel 
 def _link(last: Packet, href: str, *, old: bool) -> PanelLink:
     """Return where the packet is and how far it has come."""
     text = "Hela handlingspaketet som PDF"
-    if last.state in UNDER_WAY:
+    if last.state in ACTIVE_JOB_STATES:
         note = domain.progress_words(last.done_papers, last.total_papers)
         return PanelLink(text, href, note, "Görs nu", "current")
     if last.state is JobState.FAILED:
         return PanelLink(text, href, "", "Gick inte att göra", "late")
-    note = f"{last.pages} sidor, {ui.moment(last.finished_at)}"
+    note = f"{last.pages} sidor, {ui.date_and_time(last.finished_at)}"
     return PanelLink(text, href, note, "Gammalt", "warning") if old else PanelLink(text, href, note)

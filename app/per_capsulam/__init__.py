@@ -13,7 +13,7 @@ from app.sealing.services import may_read_pdf
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.notified)
     number_series.subscribe(services.decision_series)
@@ -21,4 +21,4 @@ def init_app(app: Flask) -> None:
     case_panels.subscribe(routes.decisions_panel)
     may_read_pdf.subscribe(routes.may_read_pdf)
     audit.verifications.subscribe(services.verify_answers)
-    worker.now_and_then.subscribe(services.watch_deadlines)
+    worker.periodic_tasks.subscribe(services.watch_deadlines)

@@ -7,9 +7,9 @@ from sqlalchemy.orm import Session
 
 from app.accounts.domain import assurance_words
 from app.association import queries as association_queries
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.kernel import clock, ui
-from app.kernel.words import moment_words
+from app.kernel.words import format_datetime
 from app.minutes.domain.sentences import vacant_words
 from app.per_capsulam import queries
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, votes_words
@@ -41,8 +41,8 @@ def decision_context(
         "skickad": ui.long_date(sent),
         "svarstid": ui.long_date(found.deadline),
         "formen": _FORM.format(who=who),
-        "skal": prose(found.reason),
-        "bakgrund": prose(found.background, marked=found.marked_up),
+        "skal": parse_prose(found.reason),
+        "bakgrund": parse_prose(found.background, marked=found.marked_up),
         "forslag_inledning": charter.proposal_words,
         "forslag": list(found.clauses),
         "handlingar": [
@@ -83,5 +83,5 @@ def _answer(one: PerCapsulamAnswer, roles: Mapping[int, str]) -> dict[str, str]:
         "medlem": one.voter.member,
         "form": "Ja" if one.form is FormAnswer.YES else FORM_WORDS[one.form],
         "sak": MATTER_WORDS[one.matter] if one.matter else "–",
-        "tid": f"{moment_words(one.answered_at)}, {assurance_words(one.assurance)}",
+        "tid": f"{format_datetime(one.answered_at)}, {assurance_words(one.assurance)}",
     }

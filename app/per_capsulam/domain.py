@@ -13,7 +13,7 @@ from enum import StrEnum
 
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.kernel.machine import Machine, Transition
+from app.kernel.machine import StateMachine, Transition
 
 SOURCE = "per_capsulam:"  # what a waiting notification comes from
 REMIND_BEFORE = timedelta(days=2)
@@ -166,7 +166,7 @@ def _impartial(facts: AskingFacts) -> str | None:
 
 _ASK = (_turned_on, _complete, _timely, _quorate, _chaired, _reachable, _impartial)
 S, E = PcState, PcEvent
-per_capsulam_machine: Machine[PcState, PcEvent, AskingFacts | None] = Machine(
+per_capsulam_machine: StateMachine[PcState, PcEvent, AskingFacts | None] = StateMachine(
     "per_capsulam",
     PcState.DRAFT,
     [

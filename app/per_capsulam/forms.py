@@ -9,9 +9,18 @@ from flask_wtf.file import MultipleFileField
 from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired, Optional
 
-from app.documents.domain import ACCEPT, ALLOWED_WORDS
+from app.documents.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel import forms
-from app.kernel.forms import ClauseForm, Day, Form, LongText, OneOf, RunningText, StrongForm, Text
+from app.kernel.forms import (
+    ClauseForm,
+    DateField,
+    EnumRadioField,
+    Form,
+    LongTextField,
+    ReauthForm,
+    RichTextField,
+    TextField,
+)
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, MatterAnswer
 from app.per_capsulam.services import QuestionFacts
 
@@ -20,26 +29,26 @@ if TYPE_CHECKING:
     from app.per_capsulam.models import PerCapsulamDecision
 
 
-class QuestionForm(ClauseForm, forms.StoredForm):
+class QuestionForm(ClauseForm, forms.InlineConflictForm):
     """A question to every regular, with the proposal."""
 
     considered = BooleanField(
         "Vi har övervägt ett kort sammanträde på distans och ett brådskande beslut av ordföranden"
     )
-    heading = Text("Vad frågan gäller", "Fyll i vad frågan gäller.")
-    reason = LongText(
+    heading = TextField("Vad frågan gäller", "Fyll i vad frågan gäller.")
+    reason = LongTextField(
         "Varför frågan inte kan vänta till ett sammanträde",
         "Skriv varför frågan inte kan vänta till ett sammanträde.",
         limit=4000,
     )
-    background = RunningText("Bakgrund")
-    clauses = forms.clause_rows()
-    deadline = Day(
+    background = RichTextField("Bakgrund")
+    clauses = forms.clauses_field()
+    deadline = DateField(
         "Sista dag att svara",
         "Fyll i sista dag att svara.",
         description="Har inte alla svarat den dagen fattas inget beslut.",
     )
-    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.chosen_id)
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id)
 
     @classmethod
     def from_question(cls, found: PerCapsulamDecision) -> QuestionForm:
@@ -50,7 +59,7 @@ class QuestionForm(ClauseForm, forms.StoredForm):
 
     def to_facts(self) -> QuestionFacts:
         """Return what was typed, as the services want it."""
-        return QuestionFacts(**self.given_but("clauses"), clauses=self.clause_texts)
+        return QuestionFacts(**self.service_kwargs_except("clauses"), clauses=self.clause_texts)
 
 
 class PapersForm(Form):
@@ -59,10 +68,10 @@ class PapersForm(Form):
     file = MultipleFileField(
         "Filer",
         [InputRequired("Välj minst en fil.")],
-        description=f"{ALLOWED_WORDS}. Högst 25 MB åt gången.",
+        description=f"{ALLOWED_TYPES_TEXT}. Högst 25 MB åt gången.",
         render_kw={"accept": ACCEPT, "multiple": True},
     )
-    title = Text("Titel", limit=200, description="Lämnas den tom används filens namn.")
+    title = TextField("Titel", limit=200, description="Lämnas den tom används filens namn.")
 
 
 class SendForm(forms.VersionForm):
@@ -75,7 +84,7 @@ class CallInForm(Form):
     """Which substitute answers for a place that stands empty."""
 
     person_id = RadioField(
-        "Ersättare", [InputRequired("Välj en ersättare.")], coerce=forms.chosen_id
+        "Ersättare", [InputRequired("Välj en ersättare.")], coerce=forms.coerce_id
     )
 
     def offer(self, seats: Iterable[SeatRow], *, member: str) -> None:
@@ -89,13 +98,13 @@ class CallInForm(Form):
 class WithdrawForm(Form):
     """Why a question is taken back."""
 
-    reason = LongText("Skäl", "Skriv varför frågan tas tillbaka.", limit=1000)
+    reason = LongTextField("Skäl", "Skriv varför frågan tas tillbaka.", limit=1000)
 
 
-class AnswerForm(StrongForm):
+class AnswerForm(ReauthForm):
     """A regular's answer, about the form and about the matter."""
 
-    form = OneOf(
+    form = EnumRadioField(
         "Godtar du att beslutet fattas per capsulam?",
         FORM_WORDS | {FormAnswer.RECUSED: "Jag är jävig"},
         "Svara om du godtar formen.",
@@ -106,14 +115,14 @@ class AnswerForm(StrongForm):
         choices={str(value): word for value, word in MATTER_WORDS.items()},
         validate_choice=False,
     )
-    statement = LongText("Yttrande", limit=4000)
+    statement = LongTextField("Yttrande", limit=4000)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.matter.flags.optional = False  # it is asked of everybody who accepts the form
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         known = {str(value): value for value in MatterAnswer}
-        return {**self.given_but(), "matter": known.get(self.matter.data)}
+        return {**self.service_kwargs_except(), "matter": known.get(self.matter.data)}

@@ -19,8 +19,8 @@ from app.association.domain import ROLE_WORDS
 from app.association.models import Body
 from app.documents.models import FileVersion
 from app.kernel.actor import Role
-from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, freeze_once_set
+from app.kernel.db import Base, enum_check
 from app.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, label
 from app.registry.models import Case
 
@@ -30,7 +30,7 @@ class PerCapsulamDecision(Base):
 
     __tablename__ = "per_capsulam_decision"
     __table_args__ = (
-        in_enum("state", PcState),
+        enum_check("state", PcState),
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint("(state = 'decided') = (number IS NOT NULL)", name="decided_has_number"),
         CheckConstraint("(number IS NULL) = (decided_on IS NULL)", name="decided_on_a_day"),
@@ -158,7 +158,7 @@ class PerCapsulamAnswer(Base):
 
     __tablename__ = "per_capsulam_answer"
     __table_args__ = (
-        in_enum("form", FormAnswer),
+        enum_check("form", FormAnswer),
         CheckConstraint("matter IS NULL OR matter IN ('yes', 'no')", name="matter_known"),
         CheckConstraint("form <> 'yes' OR matter IS NOT NULL", name="answers_the_matter"),
         UniqueConstraint("voter_id"),
@@ -192,7 +192,7 @@ class PerCapsulamAnswer(Base):
 
 append_only(PerCapsulamVoter)
 append_only(PerCapsulamAnswer)
-stay_once_set(
+freeze_once_set(
     PerCapsulamDecision,
     "frozen_sha256",
     "frozen",
@@ -203,7 +203,7 @@ stay_once_set(
     "marked_up",
     "deadline",
 )
-stay_once_set(
+freeze_once_set(
     PerCapsulamDecision,
     "number",
     "year",

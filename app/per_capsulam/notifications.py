@@ -5,8 +5,8 @@ from sqlalchemy.orm import Session
 from app.association.domain import in_text
 from app.association.services import name_of
 from app.kernel.outbox import queue_mail
-from app.kernel.settings import full_address
-from app.kernel.ui import swedish_date
+from app.kernel.settings import absolute_url
+from app.kernel.ui import full_date
 from app.per_capsulam.models import PerCapsulamDecision, PerCapsulamVoter
 
 _ASKED = """Hej {name}
@@ -93,8 +93,8 @@ def _send(
             association=name_of(session),
             body=in_text(found.body.name),
             heading=found.heading,
-            deadline=swedish_date(found.deadline),
-            link=full_address(f"/per-capsulam/{found.id}"),
+            deadline=full_date(found.deadline),
+            link=absolute_url(f"/per-capsulam/{found.id}"),
         ),
         subject_type=PerCapsulamDecision.__tablename__,
         subject_id=found.id,

@@ -1,6 +1,6 @@
 """Who may read, prepare and answer questions per capsulam."""
 
-from app.kernel.actor import Actor, auditor, board, office, permission, signed_in
+from app.kernel.actor import Actor, is_auditor, is_board, is_office, is_signed_in, permission
 from app.per_capsulam.domain import PcState, answers_for_place
 from app.per_capsulam.models import PerCapsulamDecision
 
@@ -21,8 +21,10 @@ def is_asked(actor: Actor | None, obj: object | None) -> bool:
     )
 
 
-READ_PER_CAPSULAM = permission("per_capsulam.read", office, (board, is_sent), (auditor, is_sent))
+READ_PER_CAPSULAM = permission(
+    "per_capsulam.read", is_office, (is_board, is_sent), (is_auditor, is_sent)
+)
 # Follow the link in a letter; whose seat has ended is told what it means.
-FOLLOW_PER_CAPSULAM = permission("per_capsulam.follow", signed_in)
-PREPARE_PER_CAPSULAM = permission("per_capsulam.prepare", office)
-ANSWER_PER_CAPSULAM = permission("per_capsulam.answer", (board, is_asked))
+FOLLOW_PER_CAPSULAM = permission("per_capsulam.follow", is_signed_in)
+PREPARE_PER_CAPSULAM = permission("per_capsulam.prepare", is_office)
+ANSWER_PER_CAPSULAM = permission("per_capsulam.answer", (is_board, is_asked))

@@ -39,7 +39,7 @@ def decision(session: Session, decision_id: int, *, locked: bool = False) -> Per
         own = PerCapsulamDecision.id == decision_id
         session.execute(select(PerCapsulamDecision.id).where(own).with_for_update())
     found = session.get(PerCapsulamDecision, decision_id, options=_WHOLE, populate_existing=locked)
-    return db.required(found)
+    return db.or_404(found)
 
 
 def decisions(session: Session, *, drafts: bool) -> Sequence[PerCapsulamDecision]:
@@ -105,7 +105,7 @@ def of_case(session: Session, case_id: int) -> Sequence[PerCapsulamDecision]:
 
 def paper(found: PerCapsulamDecision, paper_id: int) -> PerCapsulamPaper:
     """Return one paper of a question; raises NotFound."""
-    return db.required(next((one for one in found.papers if one.id == paper_id), None))
+    return db.or_404(next((one for one in found.papers if one.id == paper_id), None))
 
 
 def of_file(session: Session, file_version_id: int) -> PerCapsulamDecision | None:

@@ -14,11 +14,11 @@ from app.association import queries as association_queries
 from app.delegation.services import case_choices
 from app.kernel import db, editing, history, ui
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, authorize, requires
-from app.kernel.errors import DomainError, sentences
+from app.kernel.authz import authorize, require_actor, requires
+from app.kernel.errors import DomainError, format_reasons
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import BOTH, Answer, download_stored, see_done, see_other
-from app.kernel.words import listed
+from app.kernel.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
+from app.kernel.words import join_words
 from app.minutes.domain.sentences import vacant_words
 from app.per_capsulam import forms, policies, queries, services
 from app.per_capsulam.domain import (
@@ -44,7 +44,7 @@ ONE = "/<int:decision_id>"
 
 @pages.get(f"{ONE}/handlingar/<int:paper_id>")
 @requires(policies.READ_PER_CAPSULAM)
-def paper(decision_id: int, paper_id: int) -> Answer:
+def paper(decision_id: int, paper_id: int) -> ViewResponse:
     """Give the bytes of one paper."""
     found = queries.decision(db.session(), decision_id)
     authorize(policies.READ_PER_CAPSULAM, found)
@@ -53,12 +53,12 @@ def paper(decision_id: int, paper_id: int) -> Answer:
 
 @pages.get(ONE)
 @requires(policies.FOLLOW_PER_CAPSULAM)
-def decision(decision_id: int) -> Answer:
+def decision(decision_id: int) -> ViewResponse:
     """Show a question: what is asked, the papers, who has answered and how it ended.
 
     Letters lead here, also when a seat has ended since.
     """
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     found = queries.decision(session, decision_id)
     own = {voter.id for voter in found.voters if voter.person_id == actor.person_id}
     if own and not actor.may(policies.READ_PER_CAPSULAM, found):
@@ -86,8 +86,8 @@ def decision(decision_id: int) -> Answer:
         matter_words=MATTER_WORDS,
         shown_by=domain.assurance_words,
         votes=votes_words(queries.answers_of(found)) if found.number else "",
-        export=sealing.export_of(session, file_id, sealed=True) if file_id else None,
-        entries=history.events(session, found),
+        export=sealing.find_export(session, file_id, sealed=True) if file_id else None,
+        entries=history.list_entries(session, found),
         lacking=_lacking(session, found),
     )
 
@@ -97,10 +97,10 @@ def _lacking(session: Session, found: PerCapsulamDecision) -> list[str]:
     if found.state is not PcState.DRAFT:
         return []
     reasons = services.lacking(session, found)
-    return sentences(DomainError("transition.blocked", reasons=reasons))
+    return format_reasons(DomainError("transition.blocked", reasons=reasons))
 
 
-def _left(found: PerCapsulamDecision, own: set[int]) -> Answer:
+def _left(found: PerCapsulamDecision, own: set[int]) -> ViewResponse:
     """Tell somebody who was asked, and whose seat has ended, what that means for the answer."""
     return render_template(
         "per_capsulam/left.html",
@@ -114,21 +114,21 @@ def _left(found: PerCapsulamDecision, own: set[int]) -> Answer:
 
 @pages.get(f"{ONE}/beslut.docx")
 @requires(policies.READ_PER_CAPSULAM)
-def decision_file(decision_id: int) -> Answer:
+def decision_file(decision_id: int) -> ViewResponse:
     """Give the Word document, byte by byte as it was registered."""
     found = queries.decision(db.session(), decision_id)
     authorize(policies.READ_PER_CAPSULAM, found)
     file = found.file_version
     if file is None:
-        return see_other("per_capsulam.decision", decision_id=decision_id)
+        return redirect_to("per_capsulam.decision", decision_id=decision_id)
     return download_stored(file)
 
 
-@pages.route(f"{ONE}/svara", methods=BOTH)
+@pages.route(f"{ONE}/svara", methods=GET_POST)
 @requires(policies.FOLLOW_PER_CAPSULAM)
-def answer(decision_id: int) -> Answer:
+def answer(decision_id: int) -> ViewResponse:
     """Answer, about the form and about the matter, after strong login."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     found = queries.decision(session, decision_id)
     own = {voter.id for voter in found.voters if voter.person_id == actor.person_id}
     if own and not actor.may(policies.ANSWER_PER_CAPSULAM, found):
@@ -136,39 +136,41 @@ def answer(decision_id: int) -> Answer:
         if any(one.voter_id in own for one in found.counted):
             why = "answered"
         flash(SENTENCES[f"per_capsulam.{why}"], "info")
-        return see_other("per_capsulam.decision", decision_id=decision_id)
+        return redirect_to("per_capsulam.decision", decision_id=decision_id)
     authorize(policies.ANSWER_PER_CAPSULAM, found)
     form = forms.AnswerForm()
-    if form.submits(services.answer, decision_id=decision_id):
-        return see_done("Ditt svar är sparat.", "per_capsulam.decision", decision_id=decision_id)
-    return form.rendered(
+    if form.run_on_submit(services.answer, decision_id=decision_id):
+        return flash_and_redirect(
+            "Ditt svar är sparat.", "per_capsulam.decision", decision_id=decision_id
+        )
+    return form.render(
         "per_capsulam/answer.html", found=found, has=accounts.second_factors(session, actor.user_id)
     )
 
 
-@pages.route(f"{ONE}/platser/<int:voter_id>", methods=BOTH)
+@pages.route(f"{ONE}/platser/<int:voter_id>", methods=GET_POST)
 @requires(policies.PREPARE_PER_CAPSULAM)
-def call_in(decision_id: int, voter_id: int) -> Answer:
+def call_in(decision_id: int, voter_id: int) -> ViewResponse:
     """Choose the substitute who answers for a regular whose seat has ended."""
     session = db.session()
     found = queries.decision(session, decision_id)
     places = queries.places(session, found)
     before = next((voter for voter in places.vacant if voter.id == voter_id), None)
     if found.state is not PcState.ASKED or before is None:
-        return see_other("per_capsulam.decision", decision_id=decision_id)
+        return redirect_to("per_capsulam.decision", decision_id=decision_id)
     form = forms.CallInForm()
     form.offer(places.substitutes, member=before.member)
-    if form.submits(services.call_in, decision_id=decision_id, voter_id=voter_id):
+    if form.run_on_submit(services.call_in, decision_id=decision_id, voter_id=voter_id):
         told = "Ersättaren får frågan nu."
-        return see_done(told, "per_capsulam.decision", decision_id=decision_id)
-    return form.rendered("per_capsulam/call_in.html", found=found, before=before)
+        return flash_and_redirect(told, "per_capsulam.decision", decision_id=decision_id)
+    return form.render("per_capsulam/call_in.html", found=found, before=before)
 
 
 @pages.get("")
 @requires(policies.READ_PER_CAPSULAM)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List every question, with what is uncertain about the form (rule PC)."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     may_prepare = actor.may(policies.PREPARE_PER_CAPSULAM)
     return render_template(
         "per_capsulam/index.html",
@@ -179,60 +181,62 @@ def index() -> Answer:
     )
 
 
-@pages.route("/ny", methods=BOTH)
+@pages.route("/ny", methods=GET_POST)
 @requires(policies.PREPARE_PER_CAPSULAM)
-def new() -> Answer:
+def new() -> ViewResponse:
     """Say that the form is uncertain and what is safer, and begin a question all the same."""
     if not association_queries.charter(db.session()).per_capsulam:
-        return see_other("per_capsulam.index")
+        return redirect_to("per_capsulam.index")
     form = forms.QuestionForm()
-    form.makes_new = True
+    form.prevent_double_submit = True
     if _sent(form) and (
-        made := form.makes(services.prepare, actor=acting(), facts=form.to_facts())
+        made := form.run_for_result(services.prepare, actor=require_actor(), facts=form.to_facts())
     ):
-        return see_other("per_capsulam.papers", decision_id=made.id)
-    return form.rendered("per_capsulam/question.html", found=None)
+        return redirect_to("per_capsulam.papers", decision_id=made.id)
+    return form.render("per_capsulam/question.html", found=None)
 
 
 def _sent(form: forms.QuestionForm) -> bool:
     """Offer the cases; say whether the question was sent, and not only a row added or moved."""
     form.case_id.choices = case_choices(db.session())
-    return form.sent_whole()
+    return form.edit_rows_or_validate()
 
 
 def _draft(decision_id: int) -> PerCapsulamDecision:
     """Return a question that can still be changed; any other is shown as it is."""
     found = queries.decision(db.session(), decision_id)
     if found.state is not PcState.DRAFT:
-        abort(see_other("per_capsulam.decision", decision_id=decision_id))
+        abort(redirect_to("per_capsulam.decision", decision_id=decision_id))
     return found
 
 
-@pages.route(f"{ONE}/andra", methods=BOTH)
+@pages.route(f"{ONE}/andra", methods=GET_POST)
 @requires(policies.PREPARE_PER_CAPSULAM)
-def edit(decision_id: int) -> Answer:
+def edit(decision_id: int) -> ViewResponse:
     """Change a draft."""
     found = _draft(decision_id)
     form = forms.QuestionForm.from_question(found)
-    if _sent(form) and form.does(
-        services.edit, actor=acting(), decision_id=decision_id, facts=form.to_facts()
+    if _sent(form) and form.run_service(
+        services.edit, actor=require_actor(), decision_id=decision_id, facts=form.to_facts()
     ):
-        return see_done("Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id)
-    return form.rendered("per_capsulam/question.html", found=found)
+        return flash_and_redirect(
+            "Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id
+        )
+    return form.render("per_capsulam/question.html", found=found)
 
 
-@pages.route(f"{ONE}/handlingar", methods=BOTH)
+@pages.route(f"{ONE}/handlingar", methods=GET_POST)
 @requires(policies.PREPARE_PER_CAPSULAM)
-def papers(decision_id: int) -> Answer:
+def papers(decision_id: int) -> ViewResponse:
     """Add the papers of a draft."""
     found = _draft(decision_id)
     form = forms.PapersForm()
     if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
+        with form.catch_domain_errors(), db.transaction() as session:
             for file in form.file.data:
                 services.add_paper(
                     session,
-                    actor=acting(),
+                    actor=require_actor(),
                     decision_id=decision_id,
                     filename=file.filename or "",
                     content=file.read(),
@@ -240,51 +244,58 @@ def papers(decision_id: int) -> Answer:
                 )
         if not form.summary_errors:
             told = "Handlingarna är tillagda."
-            return see_done(told, "per_capsulam.papers", decision_id=decision_id)
-    return form.rendered("per_capsulam/papers.html", found=found)
+            return flash_and_redirect(told, "per_capsulam.papers", decision_id=decision_id)
+    return form.render("per_capsulam/papers.html", found=found)
 
 
 @pages.post(f"{ONE}/handlingar/<int:paper_id>/ta-bort")
 @requires(policies.PREPARE_PER_CAPSULAM)
-def remove_paper(decision_id: int, paper_id: int) -> Answer:
+def remove_paper(decision_id: int, paper_id: int) -> ViewResponse:
     """Take a paper from a draft."""
     with db.transaction() as session:
-        services.remove_paper(session, actor=acting(), decision_id=decision_id, paper_id=paper_id)
-    return see_other("per_capsulam.papers", decision_id=decision_id)
+        services.remove_paper(
+            session, actor=require_actor(), decision_id=decision_id, paper_id=paper_id
+        )
+    return redirect_to("per_capsulam.papers", decision_id=decision_id)
 
 
-@pages.route(f"{ONE}/skicka", methods=BOTH)
+@pages.route(f"{ONE}/skicka", methods=GET_POST)
 @requires(policies.PREPARE_PER_CAPSULAM)
-def send(decision_id: int) -> Answer:
+def send(decision_id: int) -> ViewResponse:
     """Show who will be asked, and send the question."""
     found = _draft(decision_id)
     form = forms.SendForm(
-        version=editing.mark([found.version_id, [one.id for one in found.papers]])
+        version=editing.content_version([found.version_id, [one.id for one in found.papers]])
     )
-    if form.overtaken():
-        return see_other("per_capsulam.decision", decision_id=decision_id)
+    if form.is_stale():
+        return redirect_to("per_capsulam.decision", decision_id=decision_id)
     voters = queries.regulars(db.session(), found.body_id)
-    if form.validate_on_submit() and form.does(
-        services.send, actor=acting(), decision_id=decision_id, **form.given_but("version")
+    if form.validate_on_submit() and form.run_service(
+        services.send,
+        actor=require_actor(),
+        decision_id=decision_id,
+        **form.service_kwargs_except("version"),
     ):
         told = f"Frågan skickas nu till {len(voters)} ledamöter."
-        return see_done(told, "per_capsulam.decision", decision_id=decision_id)
+        return flash_and_redirect(told, "per_capsulam.decision", decision_id=decision_id)
     vacant = association_queries.charter(db.session()).board_seats - len(voters)
     empty = vacant_words(vacant) if vacant > 0 else ""
-    return form.rendered("per_capsulam/send.html", found=found, voters=voters, empty=empty)
+    return form.render("per_capsulam/send.html", found=found, voters=voters, empty=empty)
 
 
-@pages.route(f"{ONE}/aterta", methods=BOTH)
+@pages.route(f"{ONE}/aterta", methods=GET_POST)
 @requires(policies.PREPARE_PER_CAPSULAM)
-def withdraw(decision_id: int) -> Answer:
+def withdraw(decision_id: int) -> ViewResponse:
     """Ask why, and take the question back."""
     found = queries.decision(db.session(), decision_id)
     if found.state not in {PcState.DRAFT, PcState.ASKED}:
-        return see_other("per_capsulam.decision", decision_id=decision_id)
+        return redirect_to("per_capsulam.decision", decision_id=decision_id)
     form = forms.WithdrawForm()
-    if form.submits(services.withdraw, decision_id=decision_id):
-        return see_done("Frågan är återtagen.", "per_capsulam.decision", decision_id=decision_id)
-    return form.rendered("per_capsulam/withdraw.html", found=found)
+    if form.run_on_submit(services.withdraw, decision_id=decision_id):
+        return flash_and_redirect(
+            "Frågan är återtagen.", "per_capsulam.decision", decision_id=decision_id
+        )
+    return form.render("per_capsulam/withdraw.html", found=found)
 
 
 def answer_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
@@ -327,9 +338,9 @@ def _missing(session: Session, one: PerCapsulamDecision) -> list[Task]:
     names = [voter.name for voter in places.vacant]
     lacking = [seat.name for seat, _ in places.new if queries.lacks(session, seat)]
     if names:
-        text = f"Ordna vem som svarar i stället för {listed(names)}"
+        text = f"Ordna vem som svarar i stället för {join_words(names)}"
     elif lacking:
-        text = f"Ordna så att {listed(lacking)} kan svara"
+        text = f"Ordna så att {join_words(lacking)} kan svara"
     else:
         return []
     return [
@@ -350,7 +361,7 @@ def decisions_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         PanelLink(
             text=one.label,
             href=url_for("per_capsulam.decision", decision_id=one.id),
-            note=f"{one.heading}, {ui.swedish_date(one.decided_on or one.deadline)}",
+            note=f"{one.heading}, {ui.full_date(one.decided_on or one.deadline)}",
         )
         for one in queries.of_case(session, case.id)
     )

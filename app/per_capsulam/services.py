@@ -16,9 +16,9 @@ from app.documents import engine, kinds
 from app.documents import services as documents
 from app.kernel import clock, counters, history, texts
 from app.kernel.actor import Actor
-from app.kernel.audit import Finding, Verified
-from app.kernel.errors import DomainError, sentence
-from app.kernel.words import counted, listed
+from app.kernel.audit import Finding, Verification
+from app.kernel.errors import DomainError, format_error
+from app.kernel.words import join_words, pluralize
 from app.minutes.domain.freezing import AttestedMinutes
 from app.per_capsulam import documents as papers
 from app.per_capsulam import domain, models, notifications, queries
@@ -27,9 +27,9 @@ from app.registry import queries as register
 from app.registry import services as registry
 from app.sealing import services as sealing
 
-_note = history.Noting("per_capsulam")
+_note = history.Recorder("per_capsulam")
 
-_step = history.Stepping(domain.per_capsulam_machine)
+_step = history.Transitioner(domain.per_capsulam_machine)
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,8 +82,8 @@ def _fill(session: Session, found: models.PerCapsulamDecision, facts: QuestionFa
     found.reason = facts.reason.strip()
     background = facts.background.strip()
     if background != found.background:
-        found.background, found.marked_up = background, engine.is_marked_up(background)
-    found.clauses = list(texts.att_clauses(facts.clauses))
+        found.background, found.marked_up = background, engine.has_markup(background)
+    found.clauses = list(texts.split_att_clauses(facts.clauses))
     found.deadline = facts.deadline
 
 
@@ -141,10 +141,10 @@ def lacking(session: Session, found: models.PerCapsulamDecision) -> list[str]:
 
 def _reasons(facts: AskingFacts) -> list[str]:
     """Return what stops a question: codes, and a whole sentence where people are named."""
-    names = listed(facts.unreachable)
+    names = join_words(facts.unreachable)
     return [
-        sentence(DomainError(code, names=names)) if code == "per_capsulam.no_login" else code
-        for code in domain.per_capsulam_machine.reasons(PcState.DRAFT, PcEvent.SEND, facts)
+        format_error(DomainError(code, names=names)) if code == "per_capsulam.no_login" else code
+        for code in domain.per_capsulam_machine.blocking_reasons(PcState.DRAFT, PcEvent.SEND, facts)
     ]
 
 
@@ -299,7 +299,10 @@ def _watch(session: Session, decision_id: int) -> None:
 
 
 def _is_time(found: models.PerCapsulamDecision) -> bool:
-    return clock.today() >= found.deadline - domain.REMIND_BEFORE and clock.local().hour >= _MORNING
+    return (
+        clock.today() >= found.deadline - domain.REMIND_BEFORE
+        and clock.local_now().hour >= _MORNING
+    )
 
 
 def _silent(
@@ -313,7 +316,7 @@ def _lapse(session: Session, found: models.PerCapsulamDecision) -> None:
     places = queries.places(session, found)
     silent = [voter.name for voter in _silent(found, places.seated)]
     silent += [seat.name for seat, _ in places.new]
-    missing = [f"Svar saknades från {listed(silent)} när svarstiden gick ut."] if silent else []
+    missing = [f"Svar saknades från {join_words(silent)} när svarstiden gick ut."] if silent else []
     if places.vacant:
         names = ", ".join(voter.name for voter in places.vacant)
         missing.append(f"Ingen hade tagit över platsen efter {names}.")
@@ -327,7 +330,7 @@ def _remind(
     silent = _silent(found, voters)
     for voter in silent:
         notifications.remind(session, found, voter)
-    people = counted(len(silent), "en ledamot", "ledamöter")
+    people = pluralize(len(silent), "en ledamot", "ledamöter")
     if silent:
         _note(session, None, found, "reminded", f"påminde {people} om att svara")
 
@@ -385,7 +388,7 @@ def _decide(session: Session, actor: Actor | None, found: models.PerCapsulamDeci
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
     """
     today = clock.today()
-    number = counters.take(session, domain.series(today.year))
+    number = counters.allocate(session, domain.series(today.year))
     name, seats = label(number, today.year), queries.regulars(session, found.body_id)
     answers = queries.answers_of(found, led_by=queries.leader(seats))
     won, roles = domain.carried(answers), {seat.person_id: seat.role_word for seat in seats}
@@ -396,7 +399,7 @@ def _decide(session: Session, actor: Actor | None, found: models.PerCapsulamDeci
     found.carried, found.file_version = won, stored
     sentence = f"{'svarade sist; ' if actor else ''}{name} är beslutat"
     _step(session, actor, found, PcEvent.DECIDE, sentence)
-    sealing.ask(session, source=stored, sealed=True)
+    sealing.request_pdf(session, source=stored, sealed=True)
     told = f"beslutat per capsulam den {today.isoformat()}"
     files = [paper.file_version_id for paper in found.papers]
     outside.register_and_notify(
@@ -502,11 +505,11 @@ def _ask(
     _note(session, actor, found, "asked", f"frågade {voter.name} {why}".strip())
 
 
-def verify_answers(session: Session) -> Iterable[Verified]:
+def verify_answers(session: Session) -> Iterable[Verification]:
     """Check every frozen question, what each answer was about, and the decision's document."""
     sent = queries.decisions(session, drafts=False)
     findings = tuple(finding for one in sent for finding in _faults(one))
-    yield Verified(f"{len(sent)} frågor per capsulam", findings)
+    yield Verification(f"{len(sent)} frågor per capsulam", findings)
 
 
 def _faults(found: models.PerCapsulamDecision) -> Iterator[Finding]:
@@ -518,7 +521,7 @@ def _faults(found: models.PerCapsulamDecision) -> Iterator[Finding]:
     for paper in found.papers:
         if paper.file_version.sha256 not in (found.frozen or ""):
             yield Finding(place, f"Handlingen {paper.title} hörde inte till den låsta frågan.")
-    if found.file_version is not None and documents.fault(found.file_version.sha256):
+    if found.file_version is not None and documents.describe_file_damage(found.file_version.sha256):
         yield Finding(place, f"Beslutet {found.label} är ändrat eller borta.")
 
 

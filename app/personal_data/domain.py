@@ -7,7 +7,7 @@ from typing import Any
 from app.applications import domain
 from app.applications.domain import PART_WORDS, form
 from app.association.domain import ROLE_WORDS
-from app.kernel.actor import office, permission, signed_in
+from app.kernel.actor import is_office, is_signed_in, permission
 from app.meetings.domain import ANSWER_WORDS
 from app.minutes.domain.ballots import CHOICE_WORDS
 from app.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
@@ -311,5 +311,5 @@ LEFT: Mapping[str, str] = {
 """Tables that name somebody and are not in the copy, and why."""
 
 
-READ_OWN_DATA = permission("personal_data.read_own", signed_in)
-GIVE_OUT_DATA = permission("personal_data.give_out", office)
+READ_OWN_DATA = permission("personal_data.read_own", is_signed_in)
+GIVE_OUT_DATA = permission("personal_data.give_out", is_office)

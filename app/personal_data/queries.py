@@ -11,12 +11,12 @@ from sqlalchemy.orm import Session
 
 from app.accounts.models import Person, User
 from app.casework.queries.lists import named_in
-from app.kernel.db import Base, table_of
+from app.kernel.db import Base, get_table
 from app.kernel.history import AuditEntry
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 from app.kernel.outbox import OutboxMessage
 from app.kernel.searching import contains
-from app.kernel.texts import folded
+from app.kernel.texts import fold_for_search
 from app.personal_data import domain
 from app.personal_data.domain import Held, Told
 
@@ -25,7 +25,7 @@ _HELD = [held for parts in domain.PARTS.values() for held in parts]
 _SUBJECT = ("subject_type", "subject_id")
 Hop = tuple[Column[Any], Column[Any]]  # a column that points, and the key that it points at
 
-_PERSON, _USER = table_of(Person), table_of(User)
+_PERSON, _USER = get_table(Person), get_table(User)
 
 
 def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
@@ -41,7 +41,7 @@ def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
 def _to_former_addresses(session: Session, person: Person) -> Iterator[ColumnElement[bool]]:
     """Yield the letters to each address that the person has left, while it was the person's."""
     changes = select(AuditEntry.details["before"]["email"].as_string(), AuditEntry.at).where(
-        _names(table_of(AuditEntry).c.subject_id, person)
+        _names(get_table(AuditEntry).c.subject_id, person)
     )
     since = None
     for address, until in session.execute(changes.order_by(AuditEntry.id)):
@@ -73,7 +73,7 @@ def _copy(
 
 def people(session: Session, *, name: str, email: str) -> Sequence[Person]:
     """Return the persons with an address, or with every word of a name."""
-    words, names = folded(name).split(), (Person.given_name, Person.family_name)
+    words, names = fold_for_search(name).split(), (Person.given_name, Person.family_name)
     ways = [and_(*(contains(session, word, *names) for word in words))] if words else []
     if email:
         user = select(User.person_id).where(func.lower(User.email) == email.lower())
@@ -116,7 +116,7 @@ def _rows(session: Session, held: Held, ours: ColumnElement[bool]) -> Iterator[F
 
 def _said(column: Column[Any], value: Any) -> Any:
     words = domain.WORDS.get((column.table.name, column.name), {})
-    return kronor(value) if column.name == "ore" else words.get(value, value)
+    return format_kronor(value) if column.name == "ore" else words.get(value, value)
 
 
 def _joined(table: Table, *targets: Table) -> FromClause:

@@ -10,10 +10,10 @@ from flask import Blueprint, Response, render_template, request
 from app.accounts import queries as accounts
 from app.association import queries as association
 from app.kernel import clock, db, ui
-from app.kernel.authz import PUBLIC, acting, requires
-from app.kernel.forms import EmailAddress, Form, Text
-from app.kernel.spreadsheets import Cell, as_xlsx
-from app.kernel.web import BOTH, Answer, download_xlsx
+from app.kernel.authz import PUBLIC, require_actor, requires
+from app.kernel.forms import EmailField, Form, TextField
+from app.kernel.spreadsheets import Cell, to_xlsx
+from app.kernel.web import GET_POST, ViewResponse, download_xlsx
 from app.personal_data import queries, services
 from app.personal_data.domain import GIVE_OUT_DATA, READ_OWN_DATA, Told
 
@@ -23,8 +23,8 @@ pages = Blueprint("personal_data", __name__, url_prefix="/personuppgifter")
 class WhoForm(Form):
     """Whom the office looks for."""
 
-    name = Text("Namn", "Fyll i namnet på den som frågar.")
-    email = EmailAddress("E-postadress")
+    name = TextField("Namn", "Fyll i namnet på den som frågar.")
+    email = EmailField("E-postadress")
 
 
 _HEAD = ("Del", "Rad", "Uppgift", "Innehåll")
@@ -34,14 +34,14 @@ _FILE = "fil"
 
 @pages.get("")
 @requires(PUBLIC)
-def notice() -> Answer:
+def notice() -> ViewResponse:
     """Tell who is responsible, why, how long, and whom to ask."""
     return render_template("personal_data/notice.html", charter=association.charter(db.session()))
 
 
 @pages.get("/mina")
 @requires(READ_OWN_DATA)
-def own() -> Answer:
+def own() -> ViewResponse:
     """Show all that is stored about the one who asks."""
     return render_template("personal_data/own.html", parts=_parts(_own()), shown=_SHOWN)
 
@@ -50,25 +50,25 @@ def own() -> Answer:
 @requires(READ_OWN_DATA)
 def own_file() -> Response:
     """Give the same as a file."""
-    return _file(_own(), acting().name)
+    return _file(_own(), require_actor().name)
 
 
 def _own() -> list[Told]:
     session = db.session()
-    person = accounts.person_entity(session, acting().person_id)
+    person = accounts.person_entity(session, require_actor().person_id)
     return queries.about(session, person, themselves=True)
 
 
-@pages.route("/om/<int:person_id>", methods=BOTH)
+@pages.route("/om/<int:person_id>", methods=GET_POST)
 @requires(GIVE_OUT_DATA)
-def about(person_id: int) -> Answer:
+def about(person_id: int) -> ViewResponse:
     """Let the office take out the copy for somebody who has no login."""
     person = accounts.person(db.session(), person_id)
     form = Form()
     told: list[Told] = []
     if form.validate_on_submit():
         with db.transaction() as session:
-            told = services.copy_for(session, actor=acting(), person_id=person_id)
+            told = services.copy_for(session, actor=require_actor(), person_id=person_id)
         if request.form.get("som") == _FILE:
             return _file(told, person.name)
     return render_template(
@@ -76,19 +76,19 @@ def about(person_id: int) -> Answer:
     )
 
 
-@pages.route("/om", methods=BOTH)
+@pages.route("/om", methods=GET_POST)
 @requires(GIVE_OUT_DATA)
-def about_others() -> Answer:
+def about_others() -> ViewResponse:
     """Let the office take out the copy for somebody who is only named, as in an application."""
     form = WhoForm()
     told: list[Told] | None = None
-    who = form.given
+    who = form.service_kwargs
     if form.validate_on_submit():
         with db.transaction() as session:
-            told = services.copy_for_others(session, actor=acting(), **who)
+            told = services.copy_for_others(session, actor=require_actor(), **who)
         if told and request.form.get("som") == _FILE:
             return _file(told, who["name"])
-    return form.rendered(
+    return form.render(
         "personal_data/others.html",
         people=queries.people(db.session(), **who) if told is not None else (),
         parts=None if told is None else _parts(told),
@@ -108,13 +108,13 @@ def _words(value: Any) -> str:
     if isinstance(value, bool):
         return "Ja" if value else "Nej"
     if isinstance(value, datetime):
-        return ui.moment(value)
-    return ui.iso(value) if isinstance(value, date) else str(value)
+        return ui.date_and_time(value)
+    return ui.iso_date(value) if isinstance(value, date) else str(value)
 
 
 def _file(told: Iterable[Told], name: str) -> Response:
     today = clock.today()
-    content = as_xlsx("Personuppgifter", _HEAD, _cells(told), made_on=today)
+    content = to_xlsx("Personuppgifter", _HEAD, _cells(told), made_on=today)
     return download_xlsx(content, f"Personuppgifter {name} {today}")
 
 

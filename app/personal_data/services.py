@@ -9,7 +9,7 @@ from app.kernel.actor import Actor
 from app.personal_data import queries
 from app.personal_data.domain import Told
 
-_note = history.Noting("personal_data")
+_note = history.Recorder("personal_data")
 _TOOK = "tog fram en kopia av det som finns lagrat om"
 
 

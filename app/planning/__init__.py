@@ -8,16 +8,16 @@ from app.planning import domain, routes
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     hooks.tasks.subscribe(routes.duty_tasks)
-    menu.add_place(
+    menu.add_item(
         app,
         "Året",
         "Årsplan",
         "planning.this_year",
         order=50,
-        needed=domain.SEE_PLAN,
+        permission=domain.SEE_PLAN,
         lists=("planning.year",),
         covers=("planning.",),
     )

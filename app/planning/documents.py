@@ -6,7 +6,7 @@ from datetime import date, datetime
 from app.association.domain import Charter, Letterhead, letterhead, whose
 from app.documents.engine import Properties, Value
 from app.kernel import clock
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.planning.domain import DeadlineKind, Duty, deadlines
 from app.planning.models import MeetingPlan, PlannedMeeting
 
@@ -23,7 +23,7 @@ def plan_context(
     today: date,
 ) -> Context:
     """Return the data of a plan in the vocabulary of SAMMANTRADESPLAN."""
-    day = clock.day_of(plan.adopted_at) if plan.adopted_at else today
+    day = clock.local_date(plan.adopted_at) if plan.adopted_at else today
     adopted = f"fastställd {day.isoformat()}" if plan.adopted_at else "förslag"
     return {
         "forbund": letterhead(association),
@@ -71,7 +71,7 @@ def _meeting(day: PlannedMeeting, charter: Charter) -> Context:
 def short_day(day: date, *, weekday: bool = False) -> str:
     """Return "fre 24 feb", or without the weekday."""
     pattern = "EEE d MMM" if weekday else "d MMM"
-    return day_words(day, pattern).replace(".", "")
+    return format_day(day, pattern).replace(".", "")
 
 
 def _duty(duty: Duty) -> Context:

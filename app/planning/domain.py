@@ -8,9 +8,9 @@ from enum import StrEnum
 from itertools import pairwise
 
 from app.association.domain import Charter
-from app.kernel.actor import auditor, board, office, permission
-from app.kernel.occasion import is_day_off, is_public_day_off
-from app.kernel.words import day_words
+from app.kernel.actor import is_auditor, is_board, is_office, permission
+from app.kernel.occasion import is_day_off, is_holiday
+from app.kernel.words import format_day
 
 _DAY = timedelta(days=1)
 _POSTING_DAYS = 2  # rule K19
@@ -117,9 +117,9 @@ def _nearest(day: date, year: int, taken: set[date]) -> date:
 
 def _off(day: date) -> str:
     """Return why nobody is expected at work."""
-    if is_public_day_off(day):
+    if is_holiday(day):
         return "helgdag eller helgdagsafton"
-    return day_words(day, "EEEE")
+    return format_day(day, "EEEE")
 
 
 def shortcomings(days: Iterable[date], year: int, today: date) -> list[str]:
@@ -153,7 +153,7 @@ def _none_between(first: date, last: date, days: Iterable[date], today: date) ->
 
 
 def _long(day: date) -> str:
-    return f"den {day_words(day, 'd MMMM')}"
+    return f"den {format_day(day, 'd MMMM')}"
 
 
 class PlanState(StrEnum):
@@ -330,7 +330,7 @@ def _point(day: date, radius: float) -> tuple[float, float]:
     return round(x, 1), round(y, 1)
 
 
-SEE_PLAN = permission("planning.see", office, board, auditor)
-MAKE_PLAN = permission("planning.make", office)
+SEE_PLAN = permission("planning.see", is_office, is_board, is_auditor)
+MAKE_PLAN = permission("planning.make", is_office)
 # One's own calendar address: whoever has meetings to see.
-OWN_CALENDAR = permission("planning.own_calendar", office, board, auditor)
+OWN_CALENDAR = permission("planning.own_calendar", is_office, is_board, is_auditor)

@@ -5,28 +5,28 @@ from datetime import date
 from flask import request
 
 from app.kernel import reading
-from app.kernel.forms import Clock, Day, StoredForm, Text
+from app.kernel.forms import DateField, InlineConflictForm, TextField, TimeField
 from app.planning.models import PlannedMeeting
 
 
-class DayOfYear(Day):
+class DayOfYear(DateField):
     """A day of the year whose plan is written: "28 maj" is enough."""
 
-    def read(self, text: str) -> date:
+    def parse(self, text: str) -> date:
         """Read the date, in the year of the page when none is typed."""
-        return reading.day(text, year=(request.view_args or {}).get("year"))
+        return reading.parse_date(text, year=(request.view_args or {}).get("year"))
 
 
-class DayForm(StoredForm):
+class DayForm(InlineConflictForm):
     """When and where one meeting of a plan is to be."""
 
     held_on = DayOfYear("Dag", "Fyll i vilken dag sammanträdet hålls.")
-    starts_at = Clock("Börjar", "Fyll i när sammanträdet börjar.")
-    ends_at = Clock("Slutar", "Fyll i när sammanträdet slutar.")
+    starts_at = TimeField("Börjar", "Fyll i när sammanträdet börjar.")
+    ends_at = TimeField("Slutar", "Fyll i när sammanträdet slutar.")
     ends_on = DayOfYear(
         "Slutar en annan dag", description="Fyll i när sammanträdet hålls under flera dagar."
     )
-    place = Text("Plats", "Fyll i var sammanträdet hålls.")
+    place = TextField("Plats", "Fyll i var sammanträdet hålls.")
 
     def suggest(self, latest: PlannedMeeting | None) -> None:
         """Begin at the hours and place of the plan's last meeting."""
@@ -35,11 +35,11 @@ class DayForm(StoredForm):
             self.place.data = latest.place
 
 
-class DutyForm(StoredForm):
+class DutyForm(InlineConflictForm):
     """When something the year asks for was done, and where it is written."""
 
-    done_on = Day("Dag", "Fyll i vilken dag det gjordes.")
-    reference = Text(
+    done_on = DateField("Dag", "Fyll i vilken dag det gjordes.")
+    reference = TextField(
         "Var det står",
         "Skriv var det beslutades eller lämnades.",
         limit=200,

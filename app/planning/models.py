@@ -8,7 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.models import Body
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.meetings.domain import Hours, MeetingState
 from app.meetings.models import Meeting
 from app.planning.domain import DutyKind, PlanState
@@ -19,7 +19,7 @@ class MeetingPlan(Base):
 
     __tablename__ = "meeting_plan"
     __table_args__ = (
-        in_enum("state", PlanState),
+        enum_check("state", PlanState),
         UniqueConstraint("body_id", "year"),
         CheckConstraint("(state = 'adopted') = (adopted_at IS NOT NULL)", name="adopted_some_day"),
     )
@@ -81,7 +81,7 @@ class DutyDone(Base):
 
     __tablename__ = "duty_done"
     __table_args__ = (
-        in_enum("kind", DutyKind),
+        enum_check("kind", DutyKind),
         UniqueConstraint("year", "kind"),
         CheckConstraint("reference <> ''", name="has_reference"),
     )

@@ -11,7 +11,7 @@ from app.accounts.domain import hash_token
 from app.accounts.models import User
 from app.association.domain import BodyKind
 from app.kernel import clock, db
-from app.kernel.actor import Actor, office
+from app.kernel.actor import Actor, is_office
 from app.kernel.history import AuditEntry
 from app.meetings import queries as meetings
 from app.meetings.domain import UNSENT, MeetingState
@@ -50,7 +50,7 @@ def days(
 
 def planned(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
     """Return one day of a plan; raises NotFound for another plan's."""
-    return db.required(next((day for day in plan.days if day.id == day_id), None))
+    return db.or_404(next((day for day in plan.days if day.id == day_id), None))
 
 
 def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
@@ -99,8 +99,8 @@ def asked(session: Session, *years: int) -> tuple[Duty, ...]:
 
 def began(session: Session) -> date:
     """Return the day when the association began here."""
-    first = db.remembered(session, "began", lambda: session.scalar(select(func.min(AuditEntry.at))))
-    return clock.day_of(first) if first else date.min
+    first = db.memoize(session, "began", lambda: session.scalar(select(func.min(AuditEntry.at))))
+    return clock.local_date(first) if first else date.min
 
 
 def duty_row(session: Session, year: int, kind: DutyKind) -> DutyDone | None:
@@ -118,7 +118,7 @@ def feed_owner(session: Session, token: str) -> int:
 
     A calendar ends with the login.
     """
-    return db.required(
+    return db.or_404(
         session.scalar(
             select(CalendarFeed.person_id)
             .join(User, User.person_id == CalendarFeed.person_id)
@@ -130,7 +130,7 @@ def feed_owner(session: Session, token: str) -> int:
 def feed_meetings(session: Session, actor: Actor, since: date) -> Sequence[Meeting]:
     """Return the meetings that a person may know of from a day on: the office's are all."""
     bodies = [body_id for _, body_id in actor.seats if body_id is not None]
-    own = () if office(actor, None) else (Meeting.body_id.in_(bodies),)
+    own = () if is_office(actor, None) else (Meeting.body_id.in_(bodies),)
     return meetings.meetings(session, Meeting.held_on >= since, *own)
 
 

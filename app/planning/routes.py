@@ -14,11 +14,18 @@ from app.association import queries as association
 from app.association.domain import Charter
 from app.documents.domain import DOCX
 from app.kernel import clock, db, history
-from app.kernel.actor import Actor, office
-from app.kernel.authz import PUBLIC, acting, requires
+from app.kernel.actor import Actor, is_office
+from app.kernel.authz import PUBLIC, require_actor, requires
 from app.kernel.hooks import Task
-from app.kernel.web import BOTH, Answer, download, see_done, see_other, year_tabs
-from app.kernel.words import counted
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    download,
+    flash_and_redirect,
+    redirect_to,
+    year_tabs,
+)
+from app.kernel.words import pluralize
 from app.meetings.domain import STATE_WORDS
 from app.planning import documents, domain, notifications, queries, services
 from app.planning.domain import Duty, PlanState, deadlines
@@ -45,26 +52,28 @@ def _plan(session: Session, year: int) -> MeetingPlan | None:
 
 
 def _opened(session: Session, year: int) -> MeetingPlan:
-    return db.required(_plan(session, year))
+    return db.or_404(_plan(session, year))
 
 
 @pages.get("/sammantraden/plan")
 @requires(domain.SEE_PLAN)
-def this_year() -> Answer:
+def this_year() -> ViewResponse:
     """Go to the year that is."""
-    return see_other("planning.year", year=clock.today().year)
+    return redirect_to("planning.year", year=clock.today().year)
 
 
 @pages.get("/sammantraden/plan/senaste")
 @requires(domain.SEE_PLAN)
-def latest() -> Answer:
+def latest() -> ViewResponse:
     """Go to the plan that got a day last."""
-    return see_other("planning.year", year=queries.last_planned(db.session()) or clock.today().year)
+    return redirect_to(
+        "planning.year", year=queries.last_planned(db.session()) or clock.today().year
+    )
 
 
 @pages.get(YEAR)
 @requires(domain.SEE_PLAN)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """Show a year: its meetings with the days that hang on them, the cycle, what it asks for."""
     session, today = db.session(), clock.today()
     charter = association.charter(session)
@@ -84,10 +93,10 @@ def year(year: int) -> Answer:
         duties=[_duty(duty, today) for duty in asked],
         wheel=domain.wheel(year, _marks(days, charter, asked), today),
         earlier=queries.last_before(session, body_id=board, year=year),
-        may_plan=acting().may(domain.MAKE_PLAN),
+        may_plan=require_actor().may(domain.MAKE_PLAN),
         adopted=plan is not None and plan.state is PlanState.ADOPTED,
         unmade=sum(day.meeting is None for day in days),
-        events=history.events(session, plan) if plan else [],
+        events=history.list_entries(session, plan) if plan else [],
         calendar_href=url_for("planning.calendar"),
     )
 
@@ -129,7 +138,7 @@ def _marks(
 
 @pages.get(f"{YEAR}.docx")
 @requires(domain.SEE_PLAN)
-def word(year: int) -> Answer:
+def word(year: int) -> ViewResponse:
     """Answer with the plan as a Word document, as it stands now."""
     session = db.session()
     made = services.render_plan(session, plan=_opened(session, year))
@@ -139,70 +148,73 @@ def word(year: int) -> Answer:
 
 @pages.post(f"{YEAR}/forslag")
 @requires(domain.MAKE_PLAN)
-def propose(year: int) -> Answer:
+def propose(year: int) -> ViewResponse:
     """Make a proposal after the year before."""
     with db.transaction() as session:
         board = association.board(session)
-        services.propose(session, actor=acting(), body_id=board.id, year=year)
+        services.propose(session, actor=require_actor(), body_id=board.id, year=year)
     words = "Förslaget är gjort. Gå igenom dagarna och ändra det som inte passar."
-    return see_done(words, "planning.year", year=year)
+    return flash_and_redirect(words, "planning.year", year=year)
 
 
 @pages.post(f"{YEAR}/faststall")
 @requires(domain.MAKE_PLAN)
-def adopt(year: int) -> Answer:
+def adopt(year: int) -> ViewResponse:
     """Make meetings of the plan."""
     with db.transaction() as session:
         plan = _opened(session, year)
-        made = services.adopt(session, actor=acting(), plan=plan)
-    word = counted(made, "1 sammanträde är planerat.", "sammanträden är planerade.")
-    return see_done(f"Planen är fastställd. {word}", "planning.year", year=year)
+        made = services.adopt(session, actor=require_actor(), plan=plan)
+    word = pluralize(made, "1 sammanträde är planerat.", "sammanträden är planerade.")
+    return flash_and_redirect(f"Planen är fastställd. {word}", "planning.year", year=year)
 
 
-@pages.route(f"{YEAR}/nytt", methods=BOTH)
+@pages.route(f"{YEAR}/nytt", methods=GET_POST)
 @requires(domain.MAKE_PLAN)
-def add_day(year: int) -> Answer:
+def add_day(year: int) -> ViewResponse:
     """Add a meeting to the plan."""
     plan, form = _opened(db.session(), year), DayForm()
     if not form.is_submitted():
         form.suggest(plan.days[-1] if plan.days else None)
-    if form.validate_on_submit() and form.does(
-        services.add_day, actor=acting(), plan=plan, facts=form.to(services.DayFacts)
+    if form.validate_on_submit() and form.run_service(
+        services.add_day,
+        actor=require_actor(),
+        plan=plan,
+        facts=form.to_dataclass(services.DayFacts),
     ):
-        return see_done("Sammanträdet är med i planen.", "planning.year", year=year)
+        return flash_and_redirect("Sammanträdet är med i planen.", "planning.year", year=year)
     heading = "Lägg till ett sammanträde"
-    return form.rendered("planning/day.html", year=year, page_heading=heading, row=None)
+    return form.render("planning/day.html", year=year, page_heading=heading, row=None)
 
 
-@pages.route(_DAY, methods=BOTH)
+@pages.route(_DAY, methods=GET_POST)
 @requires(domain.MAKE_PLAN)
-def edit_day(year: int, day_id: int) -> Answer:
+def edit_day(year: int, day_id: int) -> ViewResponse:
     """Change one meeting of the plan."""
     plan = _opened(db.session(), year)
     row = queries.planned(plan, day_id)
     form = DayForm(obj=row)
     if not form.is_submitted():
         form.ends_on.data = row.hours.other_day
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         services.edit_day,
-        actor=acting(),
+        actor=require_actor(),
         plan=plan,
         day_id=day_id,
-        facts=form.to(services.DayFacts),
+        facts=form.to_dataclass(services.DayFacts),
     ):
-        return see_done("Sammanträdet är ändrat i planen.", "planning.year", year=year)
+        return flash_and_redirect("Sammanträdet är ändrat i planen.", "planning.year", year=year)
     heading = f"Ändra sammanträdet {row.held_on.isoformat()}"
-    return form.rendered("planning/day.html", year=year, page_heading=heading, row=row)
+    return form.render("planning/day.html", year=year, page_heading=heading, row=row)
 
 
 @pages.post(f"{_DAY}/ta-bort")
 @requires(domain.MAKE_PLAN)
-def remove_day(year: int, day_id: int) -> Answer:
+def remove_day(year: int, day_id: int) -> ViewResponse:
     """Take one meeting out of the plan."""
     with db.transaction() as session:
         plan = _opened(session, year)
-        services.remove_day(session, actor=acting(), plan=plan, day_id=day_id)
-    return see_done("Sammanträdet är borttaget ur planen.", "planning.year", year=year)
+        services.remove_day(session, actor=require_actor(), plan=plan, day_id=day_id)
+    return flash_and_redirect("Sammanträdet är borttaget ur planen.", "planning.year", year=year)
 
 
 _DUTY = f"{YEAR}/uppgift/<kind>"
@@ -210,43 +222,47 @@ _DUTY = f"{YEAR}/uppgift/<kind>"
 
 def _one_asked(year: int, kind: str) -> Duty:
     asked = queries.asked(db.session(), year)
-    return db.required(next((one for one in asked if one.kind == kind), None))
+    return db.or_404(next((one for one in asked if one.kind == kind), None))
 
 
-@pages.route(_DUTY, methods=BOTH)
+@pages.route(_DUTY, methods=GET_POST)
 @requires(domain.MAKE_PLAN)
-def duty(year: int, kind: str) -> Answer:
+def duty(year: int, kind: str) -> ViewResponse:
     """Note when something the year asks for was done, and where it is written."""
     asked = _one_asked(year, kind)
     form = DutyForm(obj=asked)
-    if form.submits(services.mark_duty, year=year, kind=asked.kind):
-        return see_done("Det är noterat.", "planning.year", year=year)
-    return form.rendered("planning/duty.html", year=year, duty=asked)
+    if form.run_on_submit(services.mark_duty, year=year, kind=asked.kind):
+        return flash_and_redirect("Det är noterat.", "planning.year", year=year)
+    return form.render("planning/duty.html", year=year, duty=asked)
 
 
 @pages.post(f"{_DUTY}/galler-inte")
 @requires(domain.MAKE_PLAN)
-def not_ours(year: int, kind: str) -> Answer:
+def not_ours(year: int, kind: str) -> ViewResponse:
     """Note that it does not concern the association that year."""
-    duty: dict[str, Any] = {"actor": acting(), "year": year, "kind": _one_asked(year, kind).kind}
+    duty: dict[str, Any] = {
+        "actor": require_actor(),
+        "year": year,
+        "kind": _one_asked(year, kind).kind,
+    }
     with db.transaction() as session:
         services.mark_duty(session, **duty, done_on=clock.today(), reference=domain.NOT_OURS)
-    return see_done("Det är noterat.", "planning.year", year=year)
+    return flash_and_redirect("Det är noterat.", "planning.year", year=year)
 
 
 @pages.post(f"{_DUTY}/angra")
 @requires(domain.MAKE_PLAN)
-def undo_duty(year: int, kind: str) -> Answer:
+def undo_duty(year: int, kind: str) -> ViewResponse:
     """Take back that it is done."""
     asked = _one_asked(year, kind)
     with db.transaction() as session:
-        services.unmark_duty(session, actor=acting(), year=year, kind=asked.kind)
-    return see_done("Noteringen är tillbakatagen.", "planning.year", year=year)
+        services.unmark_duty(session, actor=require_actor(), year=year, kind=asked.kind)
+    return flash_and_redirect("Noteringen är tillbakatagen.", "planning.year", year=year)
 
 
 def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Point out to the office what the year asks for, from its day until it is done (F18, F20)."""
-    if not office(actor, None):
+    if not is_office(actor, None):
         return []
     years = [today.year]
     if date.min < queries.began(session) < date(today.year, 1, 1):
@@ -276,15 +292,15 @@ _PAST = timedelta(days=92)
 _NO_USER = 0
 
 
-@pages.route("/kalender", methods=BOTH)
+@pages.route("/kalender", methods=GET_POST)
 @requires(domain.OWN_CALENDAR)
-def calendar() -> Answer:
+def calendar() -> ViewResponse:
     """Tell how to subscribe; making an address shows its secret this once."""
     token = ""
     if request.method == "POST":
         with db.transaction() as session:
-            token = services.make_feed(session, actor=acting())
-    feed = queries.feed_of(db.session(), acting().person_id)
+            token = services.make_feed(session, actor=require_actor())
+    feed = queries.feed_of(db.session(), require_actor().person_id)
     return render_template(
         "planning/calendar.html",
         address=url_for("planning.own_feed", token=token, _external=True) if token else "",
@@ -295,11 +311,11 @@ def calendar() -> Answer:
 
 @pages.post("/kalender/sluta")
 @requires(domain.OWN_CALENDAR)
-def stop_calendar() -> Answer:
+def stop_calendar() -> ViewResponse:
     """Stop one's address."""
     with db.transaction() as session:
-        services.remove_feed(session, actor=acting())
-    return see_done("Kalenderadressen fungerar inte längre.", "planning.calendar")
+        services.remove_feed(session, actor=require_actor())
+    return flash_and_redirect("Kalenderadressen fungerar inte längre.", "planning.calendar")
 
 
 @pages.get("/kalender/sammantraden.ics")
@@ -317,7 +333,7 @@ def own_feed(token: str) -> Response:
     session = db.session()
     owner = _owner(session, token)
     found = queries.feed_meetings(session, owner, clock.today() - _PAST)
-    charter = association.charter(session) if office(owner, None) else None
+    charter = association.charter(session) if is_office(owner, None) else None
     return _calendar(found, charter, private=True)
 
 

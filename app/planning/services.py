@@ -11,7 +11,7 @@ from app.accounts.domain import hash_token
 from app.association import queries as association
 from app.documents.engine import Rendered
 from app.documents.kinds import SAMMANTRADESPLAN
-from app.documents.services import fill
+from app.documents.services import render_document
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -22,7 +22,7 @@ from app.planning import documents, queries
 from app.planning.domain import DutyKind, PlanState, duties, proposed_days
 from app.planning.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting
 
-_note = history.Noting("planning")
+_note = history.Recorder("planning")
 
 
 @dataclass(frozen=True, slots=True)
@@ -240,7 +240,7 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
         queries.asked(session, plan.year),
         today=clock.today(),
     )
-    return fill(
+    return render_document(
         session, SAMMANTRADESPLAN, context, documents.plan_properties(plan, head, clock.now())
     )
 

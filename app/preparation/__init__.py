@@ -13,7 +13,7 @@ from app.registry import services as registry
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.jinja_env.globals.update(stance_words=STANCE_WORDS, ground_words=domain.GROUND_WORDS)
     registry.matter_lost.subscribe(agenda_services.lost)
     registry.matter_moved.subscribe(agenda_services.moved)

@@ -13,10 +13,10 @@ from app.applications.domain.budget import budget_of
 from app.applications.domain.changes import CHANGE, applied_words
 from app.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.association import queries as association
-from app.documents.domain import in_a_name
-from app.documents.engine import prose
+from app.documents.domain import clean_filename_part
+from app.documents.engine import parse_prose
 from app.kernel import clock, money
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.preparation import queries
 from app.preparation.domain import GROUND_WORDS, OPINION_WORDS, Ground
 from app.rulings import queries as ruling_queries
@@ -33,15 +33,15 @@ def report_context(session: Session, meeting: GroupMeeting) -> Context:
     matters = sorted({one.application for one in rounds}, key=lambda one: one.id)
     numbers = ", ".join(filter(None, (one.case_number for one in matters)))
     group, day = meeting.body.name, meeting.held_on
-    heading = f"Rapport från {group} den {day_words(day)}"
+    heading = f"Rapport från {group} den {format_day(day)}"
     return {
         **head(session, "Grupprapport", heading, numbers, by=group, day=day),
-        "motesdag": day_words(meeting.held_on, "EEEE 'den' d MMMM y"),
+        "motesdag": format_day(meeting.held_on, "EEEE 'den' d MMMM y"),
         "plats": meeting.place,
         "narvarande": [_person(line) for line in meeting.present.splitlines() if line.strip()],
         "franvarande": [_person(line) for line in meeting.absent.splitlines() if line.strip()],
         "arenden": [_matter(number, one) for number, one in enumerate(rounds, start=1)],
-        "ovrigt": prose(meeting.other_points, pasted=True),
+        "ovrigt": parse_prose(meeting.other_points, pasted=True),
     }
 
 
@@ -60,7 +60,7 @@ def _matter(number: int, found: Preparation) -> Context:
         "rubrik": matter.name,
         "dnr": matter.case_number,
         "sokande": f"{matter.organisation} söker {applied}.",
-        "anteckningar": prose(found.notes, pasted=True),
+        "anteckningar": parse_prose(found.notes, pasted=True),
         "jav": [
             f"{one.organisation} har anmält jäv."
             for one in found.opinions
@@ -68,7 +68,7 @@ def _matter(number: int, found: Preparation) -> Context:
         ],
         "stallning_inledning": f"{found.group} föreslår styrelsen" if stands else "",
         "stallning": [stands] if stands else [],
-        "skal": prose(found.position_text, pasted=True),
+        "skal": parse_prose(found.position_text, pasted=True),
         "utan_stallning": "" if stands else f"{found.group} har inte tagit ställning.",
     }
 
@@ -77,7 +77,7 @@ def position_clause(found: Preparation, name: str) -> str:
     """Return where the group stands as an att-sats without "att", or nothing."""
     if found.position is None:
         return ""
-    amount = money.kronor(found.position_ore) if found.position_ore is not None else ""
+    amount = money.format_kronor(found.position_ore) if found.position_ore is not None else ""
     return {
         Stance.GRANT: f"bevilja ansökan om medfinansiering av {name}",
         Stance.GRANT_IN_PART: (
@@ -120,12 +120,12 @@ def _summary(session: Session, application: Application, answers: dict[str, Any]
     """Return the application in short; of a change, what it would change and why."""
     table = ruling_queries.comparison(session, application)
     if table is None:
-        return prose(answers.get("initiative", {}).get("summary") or "", pasted=True)
+        return parse_prose(answers.get("initiative", {}).get("summary") or "", pasted=True)
     return [
         {"mellanrubrik": "Det här ändras enligt ansökan"},
         *_compared(table),
         {"mellanrubrik": "Huvudmannens skäl"},
-        *prose(answers.get(CHANGE, {}).get("reason") or "", pasted=True),
+        *parse_prose(answers.get(CHANGE, {}).get("reason") or "", pasted=True),
     ]
 
 
@@ -149,12 +149,12 @@ def _facts(application: Application, answers: dict[str, Any]) -> list[dict[str, 
 def _preparation_period(application: Application) -> str:
     if application.starts_on is None or application.ends_on is None:
         return ""
-    return f"{day_words(application.starts_on)} – {day_words(application.ends_on)}"
+    return f"{format_day(application.starts_on)} – {format_day(application.ends_on)}"
 
 
 def _amounts(years: Sequence[tuple[int, int]], total: int) -> list[dict[str, str]]:
-    rows = [{"ar": str(year), "sokt": money.kronor(ore)} for year, ore in years]
-    return [*rows, {"ar": "Summa", "sokt": money.kronor(total)}] if rows else []
+    rows = [{"ar": str(year), "sokt": money.format_kronor(ore)} for year, ore in years]
+    return [*rows, {"ar": "Summa", "sokt": money.format_kronor(total)}] if rows else []
 
 
 def _preparation(found: Preparation | None) -> Context:
@@ -172,7 +172,7 @@ def _preparation(found: Preparation | None) -> Context:
         "sammanrakning": found.tally.summary,
         "yttranden": [_opinion(one) for one in found.opinions],
         "stallningstagande": found.sentence,
-        "stallningstagande_skal": prose(found.position_text, pasted=True),
+        "stallningstagande_skal": parse_prose(found.position_text, pasted=True),
         "utan_beredning": "",
     }
 
@@ -181,7 +181,7 @@ def _opinion(one: Opinion) -> dict[str, str]:
     return {
         "medlem": one.organisation,
         "yttrande": opinion_word(one),
-        "belopp": money.kronor(one.ore) if one.ore is not None else "",
+        "belopp": money.format_kronor(one.ore) if one.ore is not None else "",
         "skal": _reasons(one),
     }
 
@@ -218,7 +218,7 @@ def _frame(year: YearWith) -> dict[str, str]:
 
 
 def _kronor(ore: int | None) -> str:
-    return "" if ore is None else money.kronor(ore)
+    return "" if ore is None else money.format_kronor(ore)
 
 
 def report_filename(meeting: GroupMeeting) -> str:
@@ -232,7 +232,7 @@ def brief_filename(application: Application) -> str:
 
 
 def _plain(name: str) -> str:
-    return in_a_name(name)[:60].strip()
+    return clean_filename_part(name)[:60].strip()
 
 
 def official_letter_context(
@@ -259,11 +259,11 @@ def official_letter_context(
         "sokt": applied_words(application.applied_ore).capitalize(),
         "sokt_per_ar": _by_year(budget_of(answers.get("budget")).applied),
         "sammanfattning": _summary(session, application, answers),
-        "beredning": prose(
+        "beredning": parse_prose(
             f"{prepared}\n\n{found.position_text if found else ''}".strip(), pasted=True
         ),
         "ram": _frame_rows(frame, ruling, proposed=application.state is ApplicationState.ON_AGENDA),
-        "skal": prose(ruling.reasons, pasted=True),
+        "skal": parse_prose(ruling.reasons, pasted=True),
         "foreslas_inledning": _lead(session),
         "forslag": list(clauses(ruling, ruling_queries.matter_of(application), lines)),
         "underskrift": _signed_by(session),
@@ -288,10 +288,10 @@ def _frame_rows(
 def _frame_row(one: FrameYear, asked: int, *, others: int) -> dict[str, str]:
     return {
         "ar": str(one.year),
-        "ram": money.kronor(one.frame) if one.frame is not None else "saknas",
-        "beslutat": money.kronor(one.decided),
-        "reserverat": money.kronor(one.elsewhere),
-        "andra": money.kronor(others),
-        "forslag": money.kronor(asked),
-        "kvar": money.kronor(one.if_here) if one.if_here is not None else "okänt",
+        "ram": money.format_kronor(one.frame) if one.frame is not None else "saknas",
+        "beslutat": money.format_kronor(one.decided),
+        "reserverat": money.format_kronor(one.elsewhere),
+        "andra": money.format_kronor(others),
+        "forslag": money.format_kronor(asked),
+        "kvar": money.format_kronor(one.if_here) if one.if_here is not None else "okänt",
     }

@@ -9,8 +9,8 @@ from typing import Any
 
 from app.applications.domain import OpinionState, Stance, budget, form
 from app.kernel.errors import DomainError
-from app.kernel.machine import Machine, Transition
-from app.kernel.money import kronor
+from app.kernel.machine import StateMachine, Transition
+from app.kernel.money import format_kronor
 
 
 class OpinionEvent(StrEnum):
@@ -20,7 +20,7 @@ class OpinionEvent(StrEnum):
     RECUSE = "recuse"
 
 
-OPINION_MACHINE: Machine[OpinionState, OpinionEvent, None] = Machine(
+OPINION_MACHINE: StateMachine[OpinionState, OpinionEvent, None] = StateMachine(
     "opinion",
     OpinionState.OPEN,
     [
@@ -112,7 +112,7 @@ def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore:
         if ore is None:
             raise DomainError("opinion.amount_missing", field="ore")
         if not 0 < ore < applied_ore:
-            applied = kronor(applied_ore)
+            applied = format_kronor(applied_ore)
             raise DomainError("opinion.amount_not_part", field="ore", applied=applied)
     if stance is not Stance.GRANT and not text.strip():
         raise DomainError("opinion.text_missing", field="text")

@@ -11,7 +11,16 @@ from wtforms.validators import InputRequired, Optional
 from app.applications.domain import STANCE_WORDS, Stance
 from app.applications.forms import NumbersForm
 from app.kernel import forms, ui
-from app.kernel.forms import Day, EditForm, Form, LongText, Money, StoredForm, Text, Ticks
+from app.kernel.forms import (
+    DateField,
+    EditForm,
+    Form,
+    InlineConflictForm,
+    LongTextField,
+    MoneyField,
+    MultiCheckboxField,
+    TextField,
+)
 from app.preparation import domain
 from app.preparation.domain import Ground
 from app.registry.domain import MeetingAhead
@@ -34,8 +43,8 @@ class AssignForm(Form):
     """Which group prepares, when it meets, and by when the members answer."""
 
     body_id = RadioField("Grupp", [InputRequired("Välj vilken grupp som ska bereda ansökan.")])
-    meets_on = Day("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
-    due_on = Day("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
+    meets_on = DateField("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
+    due_on = DateField("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
 
     @classmethod
     def for_bodies(cls, bodies: Iterable[Body]) -> AssignForm:
@@ -47,11 +56,11 @@ class AssignForm(Form):
         return form
 
 
-class TimesForm(StoredForm):
+class TimesForm(InlineConflictForm):
     """When the group meets, and by when the members answer."""
 
-    meets_on = Day("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
-    due_on = Day("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
+    meets_on = DateField("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
+    due_on = DateField("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
 
 
 class ReasonForm(NumbersForm):
@@ -59,7 +68,7 @@ class ReasonForm(NumbersForm):
 
     where = "skälet"
 
-    reason = LongText(
+    reason = LongTextField(
         "Skäl", "Skriv varför ansökan går till styrelsen utan beredning.", limit=2_000
     )
 
@@ -75,13 +84,15 @@ class OpinionForm(NumbersForm, EditForm):
         [Optional()],
         choices={**_WORDS, domain.RECUSED_WORD: "Vi anmäler jäv och avstår"},
     )
-    ore = Money("Belopp som ni tillstyrker", description="Bara när ni tillstyrker till en del.")
+    ore = MoneyField(
+        "Belopp som ni tillstyrker", description="Bara när ni tillstyrker till en del."
+    )
     ground = RadioField(
         "Vad jävet beror på",
         [Optional()],
         choices={**{str(k): v for k, v in domain.GROUND_WORDS.items()}, "": "Inget jäv"},
     )
-    text = LongText(
+    text = LongTextField(
         "Skäl",
         limit=domain.MEMBERS_OPINION_LIMIT,
         description="Skriv kort vad som väger för och emot. Nämn aldrig enskilda deltagare.",
@@ -123,9 +134,9 @@ class OpinionForm(NumbersForm, EditForm):
         return right and not wrong
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return super().given | {
+        return super().service_kwargs | {
             "stance": _BY_WORD.get(self.stance.data or ""),
             "ground": Ground(self.ground.data) if self.recused and self.ground.data else None,
         }
@@ -137,9 +148,13 @@ class PositionForm(NumbersForm, EditForm):
     where = "ställningstagandet"
 
     stance = RadioField("Gruppens ställningstagande", [Optional()], choices=_WORDS)
-    ore = Money("Belopp som gruppen tillstyrker", description="Bara vid tillstyrkan till en del.")
-    text = LongText("Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget.")
-    notes = LongText(
+    ore = MoneyField(
+        "Belopp som gruppen tillstyrker", description="Bara vid tillstyrkan till en del."
+    )
+    text = LongTextField(
+        "Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget."
+    )
+    notes = LongTextField(
         "Anteckningar från mötet",
         limit=20_000,
         description="Står i gruppens rapport. En rad som börjar med bindestreck blir en punkt.",
@@ -157,17 +172,17 @@ class PositionForm(NumbersForm, EditForm):
         return form
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return super().given | {"stance": _BY_WORD.get(self.stance.data or "")}
+        return super().service_kwargs | {"stance": _BY_WORD.get(self.stance.data or "")}
 
 
 class NewMeetingForm(Form):
     """A group's meeting that is not noted yet."""
 
     body_id = SelectField("Grupp", [InputRequired("Välj grupp.")])
-    held_on = Day("Dag", "Fyll i vilken dag gruppen möts.")
-    place = Text("Plats")
+    held_on = DateField("Dag", "Fyll i vilken dag gruppen möts.")
+    place = TextField("Plats")
 
     @classmethod
     def for_bodies(cls, bodies: Iterable[Body]) -> NewMeetingForm:
@@ -181,19 +196,19 @@ class GroupMeetingForm(NumbersForm, EditForm):
     """When and where a group met, who was there, what else came up."""
 
     where = "anteckningarna"
-    beyond_version = True  # the ticks are of the seats as they are now
+    has_unversioned_data = True  # the ticks are of the seats as they are now
 
-    held_on = Day("Dag", "Fyll i vilken dag gruppen möts.")
-    place = Text("Plats")
-    seated = Ticks(
+    held_on = DateField("Dag", "Fyll i vilken dag gruppen möts.")
+    place = TextField("Plats")
+    seated = MultiCheckboxField(
         "Närvarande", description="De som inte är markerade står som frånvarande i rapporten."
     )
-    others = LongText(
+    others = LongTextField(
         "Fler närvarande",
         limit=2_000,
         description="Ett namn på varje rad, till exempel Ann Ek, Norrsele kommun.",
     )
-    other_points = LongText(
+    other_points = LongTextField(
         "Övriga punkter",
         limit=20_000,
         description="En rad som börjar med bindestreck blir en punkt.",
@@ -218,7 +233,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
         return form
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         choices = [str(name) for name in self.seated.choices or ()]
         chosen = [name for name in choices if name in (self.seated.data or ())]
@@ -267,11 +282,11 @@ class AgendaForm(forms.Form):
     meeting_id = RadioField(
         "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=int, choices={}
     )
-    background = forms.RunningText(
+    background = forms.RichTextField(
         "Bakgrund",
         description="Står ovanför förslaget på dagordningen och i protokollet.",
     )
-    presenter = forms.Text("Föredragande")
+    presenter = forms.TextField("Föredragande")
     with_brief = BooleanField("Beredningsunderlaget", default=True)
     with_application = BooleanField("Ansökan som den skickades in", default=True)
 

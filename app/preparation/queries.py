@@ -85,12 +85,12 @@ def last_preparation(session: Session, application_id: int) -> Preparation | Non
 
 def preparation(session: Session, preparation_id: int) -> Preparation:
     """Return one round; raises NotFound."""
-    return db.required(session.get(Preparation, preparation_id))
+    return db.or_404(session.get(Preparation, preparation_id))
 
 
 def opinion(session: Session, opinion_id: int) -> Opinion:
     """Return one opinion; raises NotFound."""
-    return db.required(session.get(Opinion, opinion_id))
+    return db.or_404(session.get(Opinion, opinion_id))
 
 
 def _of_day(day: date) -> ColumnElement[bool]:
@@ -188,7 +188,7 @@ def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
         .where(mine)
         .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
     )
-    return db.read(session, AskedRow, statement)
+    return db.fetch_all(session, AskedRow, statement)
 
 
 def applied_years(session: Session, application_id: int) -> list[tuple[int, int]]:
@@ -249,7 +249,7 @@ def matters_by_meeting(session: Session) -> dict[int, int]:
 
 def group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
     """Return one group meeting with its body; raises NotFound."""
-    return db.required(session.scalar(_meetings().where(GroupMeeting.id == meeting_id)))
+    return db.or_404(session.scalar(_meetings().where(GroupMeeting.id == meeting_id)))
 
 
 def group_meeting_of(session: Session, *, body_id: int, held_on: date) -> GroupMeeting | None:

@@ -16,7 +16,7 @@ from app.registry.services import appeal_ends
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(public.site)
     app.register_blueprint(public.notices)
     app.register_blueprint(routes.pages)
@@ -25,19 +25,19 @@ def init_app(app: Flask) -> None:
     notice_sentence.subscribe(services.announced_sentence)
     board_used.subscribe(queries.has_notices)
     appeal_ends.subscribe(services.appeal_ends)
-    worker.now_and_then.subscribe(services.take_down_due)
-    worker.now_and_then.subscribe(proving.queue_warning_when_unseen)
+    worker.periodic_tasks.subscribe(services.take_down_due)
+    worker.periodic_tasks.subscribe(proving.queue_warning_when_unseen)
     public.init_app(app)
     register_renderer("anslagsbevis", proving.render_proof)
     workspace_panels.subscribe(routes.notice_panel)
     hooks.tasks.subscribe(routes.notice_tasks)
     audit.verifications.subscribe(services.verify_postings)
-    menu.add_place(
+    menu.add_item(
         app,
         menu.PUBLIC_PAGES,
         "Anslagstavla",
         "notices.index",
         order=90,
-        needed=PUBLIC,
+        permission=PUBLIC,
         covers=("notices.",),
     )

@@ -5,8 +5,8 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.domain import Charter
-from app.kernel.history import SYSTEM
-from app.kernel.words import day_words, moment_words
+from app.kernel.history import SYSTEM_NAME
+from app.kernel.words import format_datetime, format_day
 from app.minutes.domain.freezing import AttestedMinutes
 from app.publication.domain import Pause, Shown, duration
 from app.publication.models import Posting
@@ -109,15 +109,15 @@ def closing_context(
 
 def _by(name: str) -> str:
     """Return who did it: a person, or the system by itself."""
-    return "Automatiskt, av ärendehanteringssystemet Klubba" if name == SYSTEM else name
+    return "Automatiskt, av ärendehanteringssystemet Klubba" if name == SYSTEM_NAME else name
 
 
 def _conclusion(posting: Posting, down_on: date) -> str:
-    first, last = day_words(posting.posted_on), day_words(posting.last_day)
+    first, last = format_day(posting.posted_on), format_day(posting.last_day)
     if posting.broken_at is not None:
         return (
             f"Anslaget sattes upp den {first} men visades inte hela tiden. Det togs ned den "
-            f"{day_words(down_on)} och ersattes av ett nytt anslag."
+            f"{format_day(down_on)} och ersattes av ett nytt anslag."
         )
     return (
         f"Anslaget satt uppe från och med den {first} till och med den {last}, "
@@ -145,7 +145,7 @@ def _how(posting: Posting, shown: Shown | None, tolerance: timedelta) -> Iterato
 
 def _pause(pause: Pause) -> dict[str, str]:
     return {
-        "fran": moment_words(pause.begins),
-        "till": moment_words(pause.ends),
+        "fran": format_datetime(pause.begins),
+        "till": format_datetime(pause.ends),
         "langd": duration(pause.length),
     }

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, time, timedelta
 
 from app.association.domain import in_text, whose
 from app.kernel import clock, occasion
-from app.kernel.words import day_words, moment_words
+from app.kernel.words import format_datetime, format_day
 
 APPEAL_DAYS = 21
 POSTING_DAYS = 2
@@ -117,7 +117,7 @@ def notice_title(body_name: str, meeting_on: date, *, immediate: str = "") -> st
     ``immediate`` is the § of one attested at once: "§ 62 i styrelsens protokoll den … är omedelbart
     justerad" (rule IMM).
     """
-    day = day_words(meeting_on)
+    day = format_day(meeting_on)
     if not immediate:
         return f"{whose(body_name)} protokoll den {day} är justerat"
     lower = whose(in_text(body_name))
@@ -129,7 +129,7 @@ def last_day_to_appeal(posted_on: date) -> date:
 
     Three weeks from the day of posting, moved past Saturdays, Sundays and public holidays.
     """
-    return occasion.working_day_from(posted_on + timedelta(days=APPEAL_DAYS))
+    return occasion.working_day_on_or_after(posted_on + timedelta(days=APPEAL_DAYS))
 
 
 def period(posted_on: date) -> Period:
@@ -140,7 +140,7 @@ def period(posted_on: date) -> Period:
 
 def by_hand_on(take_down_on: date) -> date:
     """Return when somebody takes a notice down by hand: the first working day from that day on."""
-    return occasion.working_day_from(take_down_on)
+    return occasion.working_day_on_or_after(take_down_on)
 
 
 def post_by(attested_on: date) -> date:
@@ -148,7 +148,7 @@ def post_by(attested_on: date) -> date:
 
     The second day after, moved past days off.
     """
-    return occasion.working_day_from(attested_on + timedelta(days=POSTING_DAYS))
+    return occasion.working_day_on_or_after(attested_on + timedelta(days=POSTING_DAYS))
 
 
 def midnight(day: date) -> datetime:
@@ -195,7 +195,7 @@ def _days(posted_at: datetime, until: datetime) -> Iterator[tuple[datetime, date
     """Return the parts of Swedish days between two moments."""
     begins = posted_at
     while begins < until:
-        ends = midnight(clock.day_of(begins) + timedelta(days=1))
+        ends = midnight(clock.local_date(begins) + timedelta(days=1))
         yield begins, min(ends, until)
         begins = ends
 
@@ -219,7 +219,7 @@ def duration(length: timedelta) -> str:
 def between(pauses: Iterable[Pause]) -> str:
     """Return "mellan 2016-12-01 kl. 02.00 och 2016-12-02 kl. 05.20", and so on for each."""
     return " samt ".join(
-        f"mellan {moment_words(one.begins)} och {moment_words(one.ends)}" for one in pauses
+        f"mellan {format_datetime(one.begins)} och {format_datetime(one.ends)}" for one in pauses
     )
 
 

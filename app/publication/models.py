@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.models import NoticeBoard
 from app.documents.models import FileVersion
-from app.kernel.append_only import append_only, refuse_when, stay_once_set
+from app.kernel.append_only import append_only, freeze_once_set, reject_when
 from app.kernel.db import Base
 from app.minutes.models import MinutesVersion
 
@@ -76,7 +76,7 @@ _SET_ONCE = ("taken_down_at", "broken_at", "proof_id", "closing_proof_id")
 
 append_only(Posting, mutable=_SET_ONCE)
 for _column in _SET_ONCE:
-    stay_once_set(Posting, _column)
+    freeze_once_set(Posting, _column)
 
 # A whole notice comes down when its last day is over in Sweden, not before (rules K19, K20).
 # SQLite knows no time zones: it lets through what is early by the hours of the summer.
@@ -86,10 +86,10 @@ _EARLY = {
     "postgresql": _DOWN
     + "NEW.taken_down_at < (NEW.take_down_on::timestamp AT TIME ZONE 'Europe/Stockholm')",
 }
-refuse_when(Posting, "down_too_early", "UPDATE OF taken_down_at", _EARLY)
-refuse_when(Posting, "never_up", "INSERT", _EARLY)
+reject_when(Posting, "down_too_early", "UPDATE OF taken_down_at", _EARLY)
+reject_when(Posting, "never_up", "INSERT", _EARLY)
 # The appeal period is three weeks at the least (rule K20).
-refuse_when(
+reject_when(
     Posting,
     "too_short",
     "INSERT",
@@ -102,7 +102,7 @@ refuse_when(
 # What was seen stays seen: a span only grows.
 append_only(BoardWatch, mutable=("last_seen_at", "longest_pause"))
 _SHRINKS = "NEW.last_seen_at < OLD.last_seen_at OR NEW.longest_pause < OLD.longest_pause"
-refuse_when(
+reject_when(
     BoardWatch,
     "shrinks",
     "UPDATE OF last_seen_at, longest_pause",

@@ -152,18 +152,18 @@ def notices(session: Session, today: date) -> list[NoticeRow]:
 
     What stands alike on two digital boards is one notice.
     """
-    rows = db.read(session, NoticeRow, _up(today=today))
+    rows = db.fetch_all(session, NoticeRow, _up(today=today))
     alike = {(x.body_name, x.meeting_on, x.paragraphs, x.posted_on, x.broken_at): x for x in rows}
     return list(alike.values())
 
 
 def notice(session: Session, posting_id: int, today: date) -> NoticeRow | None:
     """Return one notice on the public board, None when it has come down; raises NotFound."""
-    for row in db.read(session, NoticeRow, _up(today=today)):
+    for row in db.fetch_all(session, NoticeRow, _up(today=today)):
         if row.id == posting_id:
             return row
     digital = select(Posting.id).join(Posting.notice_board).where(NoticeBoard.digital)
-    db.required(session.scalar(digital.where(Posting.id == posting_id)))
+    db.or_404(session.scalar(digital.where(Posting.id == posting_id)))
     return None
 
 
@@ -175,8 +175,8 @@ def has_notices(session: Session, board_id: int) -> bool:
 
 def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
     """Return the coming meetings of the board whose summons has been sent, also the cancelled."""
-    coming = db.read(session, MeetingNotice, _coming(today=today))
-    return [one._replace(place=finding.without_numbers(one.place)) for one in coming]
+    coming = db.fetch_all(session, MeetingNotice, _coming(today=today))
+    return [one._replace(place=finding.mask_personal_numbers(one.place)) for one in coming]
 
 
 @prepared
@@ -280,7 +280,7 @@ def last_days(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]
         .where(MinutesVersion.meeting_id.in_(meeting_ids))
         .group_by(MinutesVersion.meeting_id, Paragraph.number)
     )
-    return db.read(session, AppealRow, statement)
+    return db.fetch_all(session, AppealRow, statement)
 
 
 def attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
@@ -328,7 +328,7 @@ def postings_of_version(session: Session, version_id: int) -> Sequence[Posting]:
 
 def posting(session: Session, *, meeting_id: int, posting_id: int) -> Posting:
     """Return one notice about this very meeting; raises NotFound."""
-    return db.required(session.scalar(_postings(meeting_id).where(Posting.id == posting_id)))
+    return db.or_404(session.scalar(_postings(meeting_id).where(Posting.id == posting_id)))
 
 
 def still_up(session: Session) -> Sequence[Posting]:
@@ -390,7 +390,7 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
         )
         .order_by(Meeting.held_on, MinutesVersion.id, NoticeBoard.id)
     )
-    return db.read(session, WaitingBoard, statement)
+    return db.fetch_all(session, WaitingBoard, statement)
 
 
 def spans(session: Session, since: datetime) -> list[Span]:

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from hashlib import sha256
 
-from app.kernel.words import listed
+from app.kernel.words import join_words
 
 Digests = Mapping[str, Mapping[str, str]]
 """By item id (as text), the digest of each part of the item as it was shown."""
@@ -63,7 +63,7 @@ def _change_words(before: Mapping[str, str] | None, now: Mapping[str, str]) -> s
         return "Nytt sedan du läste"
     known = {**before, "text": now["text"]} if "background" in before else before
     words = [word for part, word in _PARTS.items() if known.get(part) != now.get(part)]
-    return f"Ändrat sedan du läste: {listed(words)}" if words else ""
+    return f"Ändrat sedan du läste: {join_words(words)}" if words else ""
 
 
 def kept_offline(last_day: date, today: date) -> bool:

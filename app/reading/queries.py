@@ -31,7 +31,7 @@ class NoteRow(NamedTuple):
 
 def notes(session: Session, *, meeting_id: int, person_id: int) -> tuple[NoteRow, ...]:
     """Return a person's own notes on a meeting, in the order they were begun."""
-    return tuple(db.read(session, NoteRow, _notes(meeting_id=meeting_id, person_id=person_id)))
+    return tuple(db.fetch_all(session, NoteRow, _notes(meeting_id=meeting_id, person_id=person_id)))
 
 
 def notes_by_item(
@@ -106,7 +106,7 @@ class MarkRow(NamedTuple):
 
 def read_mark(session: Session, *, meeting_id: int, person_id: int) -> MarkRow | None:
     """Return what a person has read of a meeting, or None before the first time."""
-    return db.read_one(session, MarkRow, _mark(meeting_id=meeting_id, person_id=person_id))
+    return db.fetch_first(session, MarkRow, _mark(meeting_id=meeting_id, person_id=person_id))
 
 
 @prepared
@@ -134,7 +134,7 @@ def _copies(*, meeting_id: int) -> Statement:
 
 def readable_as_pdf(session: Session, meeting_id: int) -> dict[str, str]:
     """Return the PDFs that the meeting's office files have become, by the SHA-256 of each."""
-    rows = db.rows(session, _copies(meeting_id=meeting_id))
+    rows = db.fetch_rows(session, _copies(meeting_id=meeting_id))
     return {row.source_sha256: row.pdf_sha256 for row in rows}
 
 

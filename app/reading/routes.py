@@ -17,11 +17,11 @@ from app.documents import services as documents
 from app.documents.domain import CSV, JPEG, PDF, PNG, TXT
 from app.documents.pdf import drawing
 from app.kernel import clock, db, web
-from app.kernel.authz import PUBLIC, acting, authorize, current_actor, requires
+from app.kernel.authz import PUBLIC, authorize, current_actor, require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.forms import Form, LongText, Version
-from app.kernel.storage import storage
-from app.kernel.web import Answer
+from app.kernel.forms import Form, LongTextField, VersionField
+from app.kernel.storage import get_storage
+from app.kernel.web import ViewResponse
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingState
@@ -43,13 +43,13 @@ pages = Blueprint("reading", __name__, url_prefix="/sammantraden")
 class NoteForm(Form):
     """A note and the version that it builds on."""
 
-    text = LongText("Min anteckning")
-    version = Version()
+    text = LongTextField("Min anteckning")
+    version = VersionField()
 
 
 @pages.get("/<day:day>/las-handlingar/arbetare.js")
 @requires(PUBLIC)
-def worker(day: date) -> Answer:
+def worker(day: date) -> ViewResponse:
     """Give the script that keeps the papers of this one meeting on the device (ADR 19).
 
     It is the same for everybody and holds nothing about anybody; it may only see this page.
@@ -60,7 +60,7 @@ def worker(day: date) -> Answer:
 
 @pages.get("/utan-nat.js")
 @requires(PUBLIC)
-def way_in() -> Answer:
+def way_in() -> ViewResponse:
     """Give the script that leads from any page to kept papers when there is no network."""
     return _script("way-in-worker.js", scope=f"{request.script_root}/")
 
@@ -93,19 +93,19 @@ def _meeting(day: date) -> Meeting:
 
 def _read(session: Session, meeting: Meeting) -> meetings.Papers:
     """Return what the person reads: the office what is being written, others what was sent."""
-    return meetings.papers(session, meeting, written=acting().may(PLAN_MEETINGS, meeting))
+    return meetings.papers(session, meeting, written=require_actor().may(PLAN_MEETINGS, meeting))
 
 
 def _annex(meeting: Meeting, number: int) -> meetings.AnnexRow:
-    office = acting().may(PLAN_MEETINGS, meeting)
+    office = require_actor().may(PLAN_MEETINGS, meeting)
     return meetings.annex_read(db.session(), meeting, number, written=office)
 
 
 @pages.get(_PAPERS)
 @requires(READ_AGENDA)
-def papers(day: date) -> Answer:
+def papers(day: date) -> ViewResponse:
     """Show everything about one meeting on one page, with what is new and one's own notes."""
-    meeting, actor, session = _meeting(day), acting(), db.session()
+    meeting, actor, session = _meeting(day), require_actor(), db.session()
     read = _read(session, meeting)
     items = read.items
     own = {"meeting_id": meeting.id, "person_id": actor.person_id}
@@ -164,7 +164,7 @@ class ListedPaper(NamedTuple):
     version: str
     kind: str
     copied: bool
-    pages: drawing.Sizes
+    pages: drawing.PageSizes
 
 
 def _papers(
@@ -185,7 +185,7 @@ def _papers(
     ]
 
 
-def _pages(annex: meetings.AnnexRow, copies: Mapping[str, str]) -> drawing.Sizes:
+def _pages(annex: meetings.AnnexRow, copies: Mapping[str, str]) -> drawing.PageSizes:
     pdf = annex.sha256 if annex.media_type == PDF else copies.get(annex.sha256)
     try:
         return _sizes(pdf) if pdf else ()
@@ -194,13 +194,13 @@ def _pages(annex: meetings.AnnexRow, copies: Mapping[str, str]) -> drawing.Sizes
 
 
 @lru_cache(maxsize=_MEASURED)
-def _sizes(pdf: str) -> drawing.Sizes:
-    return drawing.sizes(storage().get(pdf))
+def _sizes(pdf: str) -> drawing.PageSizes:
+    return drawing.get_page_sizes(get_storage().get(pdf))
 
 
 @lru_cache(maxsize=_DRAWN)
 def _picture(pdf: str, number: int) -> bytes | None:
-    return drawing.picture(storage().get(pdf), number)
+    return drawing.render_page(get_storage().get(pdf), number)
 
 
 def _at_their_items(notes: Iterable[NoteRow], items: Iterable[meetings.ItemRow]) -> list[NoteRow]:
@@ -219,8 +219,8 @@ def _at_their_items(notes: Iterable[NoteRow], items: Iterable[meetings.ItemRow])
 def _first_time(meeting: Meeting, shown: domain.Digests) -> None:
     """Note what is read the first time, so that the next time shows what has changed."""
     try:
-        with db.own_transaction() as own:
-            services.mark_read(own, actor=acting(), meeting=meeting, shown=shown)
+        with db.new_transaction() as own:
+            services.mark_read(own, actor=require_actor(), meeting=meeting, shown=shown)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera vad som har lästs.")
@@ -231,7 +231,7 @@ def _opened(meeting: Meeting) -> None:
     session = db.session()
     sent = meetings.last_document(session, meeting.id)
     if sent is not None:
-        summoning.remember_opening(session, summons_id=sent.id, person_id=acting().person_id)
+        summoning.remember_opening(session, summons_id=sent.id, person_id=require_actor().person_id)
 
 
 def _size() -> domain.TextSize:
@@ -242,21 +242,23 @@ def _size() -> domain.TextSize:
 
 @pages.post(_PAPERS)
 @requires(READ_AGENDA)
-def mark_read(day: date) -> Answer:
+def mark_read(day: date) -> ViewResponse:
     """Take the marks of what has changed away: the person has read it."""
     meeting = _meeting(day)
     with db.transaction() as session:
         items = _read(session, meeting).items
-        services.mark_read(session, actor=acting(), meeting=meeting, shown=queries.shown(items))
-    return web.see_done("Allt är markerat som läst.", "reading.papers", day=day)
+        services.mark_read(
+            session, actor=require_actor(), meeting=meeting, shown=queries.shown(items)
+        )
+    return web.flash_and_redirect("Allt är markerat som läst.", "reading.papers", day=day)
 
 
 @pages.post(f"{_PAPERS}/textstorlek")
 @requires(READ_AGENDA)
-def text_size(day: date) -> Answer:
+def text_size(day: date) -> ViewResponse:
     """Remember on this device how large the text is to be."""
     wanted = request.form.get("size", "")
-    answer = make_response(web.see_other("reading.papers", day=day))
+    answer = make_response(web.redirect_to("reading.papers", day=day))
     if wanted in set(domain.TextSize):
         answer.set_cookie(
             _SIZE_COOKIE, wanted, max_age=_YEAR, samesite="Lax", secure=request.is_secure, path="/"
@@ -266,58 +268,60 @@ def text_size(day: date) -> Answer:
 
 @pages.post(f"{_PAPERS}/anteckning/<int:item_id>")
 @requires(READ_AGENDA)
-def note(day: date, item_id: int) -> Answer:
+def note(day: date, item_id: int) -> ViewResponse:
     """Keep one's own note; answers autosave with the version that the next save builds on."""
     meeting, form = _meeting(day), NoteForm()
     if not form.validate_on_submit():
         if web.wants_json():
-            return web.unsaved(form)
-        return form.rendered("reading/note.html", day=day, item_id=item_id)
+            return web.autosave_failed(form)
+        return form.render("reading/note.html", day=day, item_id=item_id)
     with db.transaction() as session:
         version = services.save_note(
             session,
-            actor=acting(),
+            actor=require_actor(),
             meeting=meeting,
             item_id=item_id,
-            **form.given,
+            **form.service_kwargs,
             sent={item.id: item.heading for item in _read(session, meeting).items},
         )
     if web.wants_json():
-        return web.saved(form, version=version)
+        return web.autosave_ok(form, version=version)
     anchor = f"anteckning-{item_id}"
-    return web.see_done("Anteckningen är sparad.", "reading.papers", day=day, _anchor=anchor)
+    return web.flash_and_redirect(
+        "Anteckningen är sparad.", "reading.papers", day=day, _anchor=anchor
+    )
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>")
 @requires(READ_AGENDA)
-def paper(day: date, number: int) -> Answer:
+def paper(day: date, number: int) -> ViewResponse:
     """Give one annex to read in the browser when it can show it, else to save."""
     found = _annex(_meeting(day), number)
-    content = documents.content(found)
+    content = documents.read_content(found)
     kind = found.media_type
     if kind in {TXT, CSV}:  # a table of values is read as text
         kind = f"{TXT}; charset={_encoding(content)}"
     answer = web.download(content, filename=found.filename, media_type=kind)
-    return web.in_place(answer) if found.media_type in _SHOWN else answer
+    return web.show_inline(answer) if found.media_type in _SHOWN else answer
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/pdf")
 @requires(READ_AGENDA)
-def paper_as_pdf(day: date, number: int) -> Answer:
+def paper_as_pdf(day: date, number: int) -> ViewResponse:
     """Give an office file to read in the browser, as the PDF that it became for a packet."""
     found = _annex(_meeting(day), number)
-    copy = db.required(packets.copy_of(db.session(), found.sha256))
+    copy = db.or_404(packets.copy_of(db.session(), found.sha256))
     name = f"{found.filename.rpartition('.')[0]}.pdf"
-    return web.in_place(web.download(storage().get(copy), filename=name, media_type=PDF))
+    return web.show_inline(web.download(get_storage().get(copy), filename=name, media_type=PDF))
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/sida/<int:page>.webp")
 @requires(READ_AGENDA)
-def paper_page(day: date, number: int, page: int) -> Answer:
+def paper_page(day: date, number: int, page: int) -> ViewResponse:
     """Give one page of an annex as a picture."""
     found = _annex(_meeting(day), number)
     pdf = found.sha256 if found.media_type == PDF else packets.copy_of(db.session(), found.sha256)
-    drawn = db.required(_picture(pdf, page) if pdf and _sizes(pdf) else None)
+    drawn = db.or_404(_picture(pdf, page) if pdf and _sizes(pdf) else None)
     answer = Response(drawn, content_type="image/webp")
     answer.headers["Cache-Control"] = f"private, max-age={_YEAR}, immutable"
     return answer

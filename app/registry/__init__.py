@@ -17,12 +17,18 @@ _TABS = (
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
-    errors.add_sentences(exchange.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(exchange.SENTENCES)
     settings_changing.subscribe(services.check_settings)
     number_series.subscribe(services.case_series)
     app.register_blueprint(routes.pages)
     for order, (label, endpoint, covers) in enumerate(_TABS, start=60):
-        menu.add_place(
-            app, "Diarium", label, endpoint, order=order, needed=domain.READ_REGISTER, covers=covers
+        menu.add_item(
+            app,
+            "Diarium",
+            label,
+            endpoint,
+            order=order,
+            permission=domain.READ_REGISTER,
+            covers=covers,
         )

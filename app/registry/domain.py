@@ -9,13 +9,13 @@ from datetime import date, datetime
 from enum import StrEnum
 from typing import Any, NamedTuple
 
-from app.kernel.actor import auditor, office, permission
+from app.kernel.actor import is_auditor, is_office, permission
 from app.kernel.errors import DomainError
 from app.kernel.hooks import PanelLink
-from app.kernel.machine import Machine, Transition
-from app.kernel.occasion import next_working_day, working_days_after
-from app.kernel.spreadsheets import as_csv
-from app.kernel.texts import folded
+from app.kernel.machine import StateMachine, Transition
+from app.kernel.occasion import count_working_days, next_working_day
+from app.kernel.spreadsheets import to_csv
+from app.kernel.texts import fold_for_search
 
 
 class CaseState(StrEnum):
@@ -52,7 +52,7 @@ COUNTERPART_WORDS = {
     RecordDirection.INTERNAL: "Av",
 }
 
-CASE_MACHINE: Machine[CaseState, CaseEvent, None] = Machine(
+CASE_MACHINE: StateMachine[CaseState, CaseEvent, None] = StateMachine(
     "case",
     CaseState.OPEN,
     [
@@ -183,7 +183,7 @@ _ANYHOW = re.compile(r"(?P<year>\d{4})(?:\s*/\s*|[- ](?=\d{4}))(?P<serial>\d+)")
 
 def sought(pattern: str, text: str) -> str:
     """Return what is looked for; a case number as the register writes it ("Dnr 2017/3")."""
-    bare = _DNR.sub("", folded(text))
+    bare = _DNR.sub("", fold_for_search(text))
     number = bare.rstrip(".,;")
     found = read_case_number(pattern, number)
     if found is None and (anyhow := _ANYHOW.fullmatch(number)):
@@ -251,7 +251,7 @@ def days_late(direction: RecordDirection, *, dated: date, registered_on: date) -
     """
     if direction is RecordDirection.INTERNAL:
         return 0
-    return max(0, working_days_after(dated, registered_on) - 1)
+    return max(0, count_working_days(dated, registered_on) - 1)
 
 
 class PutOff(NamedTuple):
@@ -367,7 +367,7 @@ _LOG_HEAD = ("Tid", "Vem", "Vad (kod)", "Händelse", "Uppgifter")
 
 def log_as_csv(rows: Iterable[LogRow]) -> bytes:
     """Return the log as CSV that Excel opens (rule O4)."""
-    return as_csv(_LOG_HEAD, map(_log_row, rows))
+    return to_csv(_LOG_HEAD, map(_log_row, rows))
 
 
 def _log_row(row: LogRow) -> tuple[str, ...]:
@@ -376,5 +376,5 @@ def _log_row(row: LogRow) -> tuple[str, ...]:
     return (f"{at:%Y-%m-%d %H:%M:%S}", *map(str, texts), facts)
 
 
-READ_REGISTER = permission("registry.read", office, auditor)
-KEEP_REGISTER = permission("registry.keep", office)
+READ_REGISTER = permission("registry.read", is_office, is_auditor)
+KEEP_REGISTER = permission("registry.keep", is_office)

@@ -19,12 +19,12 @@ from app.documents import services as documents
 from app.documents.domain import clean_filename
 from app.documents.models import Document, FileVersion
 from app.kernel import exchange
-from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import FilePart, FileSurvey, Json, LeftOut, ListedRows, Reference
-from app.kernel.exchange.moving import FileReading, Writing
+from app.kernel.errors import DomainError, format_error
+from app.kernel.exchange import FilePart, Json, ListedRows, Omitted, Reference, ValidationContext
+from app.kernel.exchange.moving import Exporter, Importer
 from app.kernel.json_files import JsonProblem
-from app.kernel.notation import keys_for
-from app.kernel.storage import storage
+from app.kernel.notation import unique_slugs
+from app.kernel.storage import get_storage
 from app.registry import queries, services
 from app.registry.models import Case, Record
 
@@ -32,21 +32,21 @@ TEXT: Json = {"type": "string"}
 WORDS: Json = {"$ref": "#/$defs/words"}
 
 _MARKED = {
-    f"confidentiality_{name}": LeftOut("an authority marks its own register")
+    f"confidentiality_{name}": Omitted("an authority marks its own register")
     for name in ("provision", "authority", "marked_on")
 }
 
-_STRUCK = LeftOut("what is struck is in no file")
-_SORTED = LeftOut("made from the name")
-_OWN = LeftOut("told by the person where the file is read")
+_STRUCK = Omitted("what is struck is in no file")
+_SORTED = Omitted("made from the name")
+_OWN = Omitted("told by the person where the file is read")
 PERSON = FilePart(model=Person, left={"sort_key": _SORTED})
 SOMEBODY_ROW = FilePart(model=Person, left={"sort_key": _SORTED, "telephone": _OWN, "title": _OWN})
 CASE = FilePart(
     model=Case,
     left={
-        "responsible_id": LeftOut("whoever has the case where the file is read"),
+        "responsible_id": Omitted("whoever has the case where the file is read"),
         "struck_at": _STRUCK,
-        "state": LeftOut("the case is open where the file is read"),
+        "state": Omitted("the case is open where the file is read"),
         **_MARKED,
     },
 )
@@ -55,17 +55,17 @@ RECORD = FilePart(
     parent="case_id",
     left={
         "struck_at": _STRUCK,
-        "moved_in": LeftOut("told by the register where the file is read"),
-        "serial": LeftOut("given by the register where the file is read"),
-        "registered_at": LeftOut("given by the register where the file is read"),
-        "registered_by": LeftOut("given by the register where the file is read"),
+        "moved_in": Omitted("told by the register where the file is read"),
+        "serial": Omitted("given by the register where the file is read"),
+        "registered_at": Omitted("given by the register where the file is read"),
+        "registered_by": Omitted("given by the register where the file is read"),
         **_MARKED,
     },
 )
 VERSION = FilePart(
-    model=FileVersion, parent="document_id", left={"size": LeftOut("the content's own")}
+    model=FileVersion, parent="document_id", left={"size": Omitted("the content's own")}
 )
-_ALONE = LeftOut("each file is a document of its own, with one version")
+_ALONE = Omitted("each file is a document of its own, with one version")
 SINGLE = FilePart(
     model=FileVersion,
     parent="document_id",
@@ -73,29 +73,32 @@ SINGLE = FilePart(
 )
 
 
-def written_row(file: Writing, part: FilePart, row: Any) -> Json:
+def written_row(file: Exporter, part: FilePart, row: Any) -> Json:
     """Return what a file says of a row that names no others."""
     values = {name: (column, getattr(row, name)) for name, column in part.columns()}
     return {
-        n: exchange.written_value(value)
+        n: exchange.serialize_value(value)
         for n, (c, value) in values.items()
-        if file.has_column(c, value)
+        if file.include_column(c, value)
     }
 
 
 def read_row(part: FilePart, given: Json) -> dict[str, Any]:
     """Return what a file has of such a row, as its columns have it."""
     return {
-        name: exchange.read_value(one, given[name]) for name, one in part.columns() if name in given
+        name: exchange.deserialize_value(one, given[name])
+        for name, one in part.columns()
+        if name in given
     }
 
 
 def shape_of(part: FilePart, **more: Json) -> Json:
     """Return the schema of such a row, with what else the file says beside it."""
     columns = dict(part.columns())
-    needed = [name for name, one in columns.items() if exchange.is_needed(one)]
-    return exchange.closed(
-        {name: exchange.described(one) for name, one in columns.items()} | more, [*needed, *more]
+    needed = [name for name, one in columns.items() if exchange.is_required(one)]
+    return exchange.object_schema(
+        {name: exchange.column_schema(one) for name, one in columns.items()} | more,
+        [*needed, *more],
     )
 
 
@@ -119,20 +122,20 @@ class Named(Reference):
     def __init__(self, model: type[Any], what: str, add: str) -> None:
         self._model, self._what, self._add = model, what, add
 
-    def written(self, file: Writing, own: Any) -> str:
+    def serialize(self, file: Exporter, own: Any) -> str:
         """Return the name."""
         return str(file.session.get_one(self._model, own).name)
 
-    def missing(self, file: FileSurvey, given: Any) -> str | None:
+    def check_in_database(self, file: ValidationContext, given: Any) -> str | None:
         """Say that there is no such one here, and which there are."""
         ask = select(self._model.name).order_by(self._model.id)
-        names = file.once(self, lambda: file.session.scalars(ask).all())
+        names = file.memoize(self, lambda: file.session.scalars(ask).all())
         if given in names:
             return None
         known = f" Nu finns: {', '.join(names) or 'inget'}."
         return f"{self._what} {given} finns inte här. Lägg till {self._add} under Förbundet.{known}"
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the one with the name."""
         found = select(self._model.id).where(self._model.name == given)
         return int(file.session.scalars(found).one())
@@ -144,11 +147,11 @@ class Somebody(Reference):
     same = ("given_name", "family_name", "email", "organisation")
     shape = shape_of(SOMEBODY_ROW)
 
-    def written(self, file: Writing, own: Any) -> Any:
+    def serialize(self, file: Exporter, own: Any) -> Any:
         """Return what tells the person from others."""
         return written_row(file, SOMEBODY_ROW, file.session.get_one(Person, own))
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the same person here, or of a new one."""
         same = (getattr(Person, name) == given[name] for name in self.same)
         found = file.session.scalar(select(Person.id).where(*same).order_by(Person.id).limit(1))
@@ -167,19 +170,19 @@ class _Keyed(ListedRows):
     expected: str  # "en nyckel"
     one: Reference
 
-    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
         """Report a name that nothing in the list has."""
-        known = given in file.places(self.name, self.key)
+        known = given in file.positions_by_key(self.name, self.key)
         return None if known else f"väntade {self.expected} ur $.{self.name}, fann {given}."
 
-    def arrive(self, file: FileReading) -> None:
+    def import_all(self, file: Importer) -> None:
         """Find or make all of them."""
         for given in file.document[self.name]:
-            file.kept[self][given[self.key]] = self.one.read(file, given, None)
+            file.cache[self][given[self.key]] = self.one.resolve(file, given, None)
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the one that is named."""
-        return int(file.kept[self][given])
+        return int(file.cache[self][given])
 
 
 class People(_Keyed):
@@ -188,35 +191,35 @@ class People(_Keyed):
     name, key, expected, one = "people", "key", "en nyckel", Somebody()
     shape = KEY
 
-    def items(self) -> Json:
+    def item_schema(self) -> Json:
         """Return the schema of a person."""
         return shape_of(PERSON, key=self.shape)
 
-    def _keys(self, file: Writing) -> dict[int, str]:
-        kept: dict[int, str] = file.kept[self]
+    def _keys(self, file: Exporter) -> dict[int, str]:
+        kept: dict[int, str] = file.cache[self]
         if not kept:
-            ids = set(file.ids(self))
+            ids = set(file.referenced_ids(self))
             rows = file.session.scalars(select(Person).where(Person.id.in_(ids)))
             people = sorted(rows, key=_identity)
             for one, other in pairwise(people):
                 if _identity(one) == _identity(other):
                     raise DomainError("exchange.same_person", name=one.name)
-            keys = keys_for(person.name for person in people)
+            keys = unique_slugs(person.name for person in people)
             kept |= {person.id: key for person, key in zip(people, keys, strict=True)}
         return kept
 
-    def written(self, file: Writing, own: Any) -> Any:
+    def serialize(self, file: Exporter, own: Any) -> Any:
         """Return the person's key."""
         return self._keys(file)[own]
 
-    def all_written(self, file: Writing) -> list[Json]:
+    def serialize_all(self, file: Exporter) -> list[Json]:
         """Return everybody, by name."""
         return [
             {"key": key} | written_row(file, PERSON, file.session.get_one(Person, own))
             for own, key in self._keys(file).items()
         ]
 
-    def problems(self, document: Json) -> Iterator[JsonProblem]:
+    def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Report who stands there twice."""
         people = document[self.name]
         yield from twice("$.people[{}].key", [one["key"] for one in people], "nyckeln")
@@ -233,11 +236,11 @@ class OneCase(Reference):
 
     shape = shape_of(CASE)
 
-    def written(self, file: Writing, own: Any) -> Any:
+    def serialize(self, file: Exporter, own: Any) -> Any:
         """Return the case."""
         return written_row(file, CASE, file.session.get_one(Case, own))
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the case with its number here, or of a new one."""
         found = queries.find_case(file.session, given["number"])
         if found is None:
@@ -254,22 +257,22 @@ class Cases(_Keyed):
     least = 1
     shape = WORDS
 
-    def items(self) -> Json:
+    def item_schema(self) -> Json:
         """Return the schema of a case."""
         return OneCase.shape
 
-    def written(self, file: Writing, own: Any) -> Any:
+    def serialize(self, file: Exporter, own: Any) -> Any:
         """Return the case's number."""
         return file.session.get_one(Case, own).number
 
-    def all_written(self, file: Writing) -> list[Json]:
+    def serialize_all(self, file: Exporter) -> list[Json]:
         """Return every case, by number."""
-        cases = [file.session.get_one(Case, own) for own in set(file.ids(self))]
+        cases = [file.session.get_one(Case, own) for own in set(file.referenced_ids(self))]
         return [
             written_row(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)
         ]
 
-    def problems(self, document: Json) -> Iterator[JsonProblem]:
+    def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Report numbers that stand there twice."""
         numbers = [case["number"] for case in document[self.name]]
         yield from twice("$.cases[{}].number", numbers, "ärendenumret")
@@ -285,39 +288,39 @@ class Files(ListedRows):
     name = "documents"
     no_bytes = "väntade base64 utan mellanslag och radbyten."
     other_bytes = "väntade {}, som är innehållets. Filen kan ha ändrats på vägen."
-    shape = exchange.closed(
+    shape = exchange.object_schema(
         {
-            "document": exchange.PLACE,
-            "version": exchange.described(inspect(FileVersion).columns["number"]),
+            "document": exchange.POSITION_SCHEMA,
+            "version": exchange.column_schema(inspect(FileVersion).columns["number"]),
         },
         ("document", "version"),
     )
 
-    def items(self) -> Json:
+    def item_schema(self) -> Json:
         """Return the schema of a document."""
         versions = {"type": "array", "minItems": 1, "items": shape_of(VERSION, content=_CONTENT)}
         fields = {"kind": WORDS, "title": TEXT, "versions": versions}
-        return exchange.closed(fields, fields)
+        return exchange.object_schema(fields, fields)
 
-    def written(self, file: Writing, own: Any) -> Any:
+    def serialize(self, file: Exporter, own: Any) -> Any:
         """Return the place of the file's document and the number of its version."""
         version = file.session.get_one(FileVersion, own)
-        first = (len(file.kept[self]) + 1, set[FileVersion]())
-        place, named = file.kept[self].setdefault(version.document_id, first)
+        first = (len(file.cache[self]) + 1, set[FileVersion]())
+        place, named = file.cache[self].setdefault(version.document_id, first)
         named.add(version)
         if version.document.kind == _SCAN:
-            named.update(documents_queries.versions(file.session, version.document_id))
+            named.update(documents_queries.list_versions(file.session, version.document_id))
         return {"document": place, "version": version.number}
 
-    def all_written(self, file: Writing) -> list[Json]:
+    def serialize_all(self, file: Exporter) -> list[Json]:
         """Return every document that was named, with the versions that were."""
         return [
             _titled(versions[0]) | {"versions": [_file(file, one) for one in versions]}
-            for _, named in file.kept[self].values()
+            for _, named in file.cache[self].values()
             for versions in [sorted(named, key=lambda one: one.number)]
         ]
 
-    def problems(self, document: Json) -> Iterator[JsonProblem]:
+    def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Report files that are not what the file says."""
         for place, one in enumerate(document[self.name]):
             path = f"$.documents[{place}].versions"
@@ -340,35 +343,35 @@ class Files(ListedRows):
         try:
             media_type = documents.check_upload(version["filename"], content)
         except DomainError as refusal:
-            yield JsonProblem(f"{path}.content", sentence(refusal))
+            yield JsonProblem(f"{path}.content", format_error(refusal))
             return
         if media_type != version["media_type"]:
             yield JsonProblem(f"{path}.media_type", f"väntade {media_type}.")
 
-    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
         """Report a place where there is no file."""
-        known = file.once(self, lambda: set(_numbered(file.document[self.name])))
+        known = file.memoize(self, lambda: set(_numbered(file.document[self.name])))
         place = given["document"], given["version"]
         return None if place in known else "väntade ett dokument och en version ur $.documents."
 
-    def arrive(self, file: FileReading) -> None:
+    def import_all(self, file: Importer) -> None:
         """Keep every file, with the day and the name that it was first kept with."""
         for place, one in enumerate(file.document[self.name], start=1):
             document = file.add(Document(kind=one["kind"], title=one["title"]))
             for version in one["versions"]:
                 made = _keep(file, document, version)
-                file.kept[self][place, version["number"]] = made
+                file.cache[self][place, version["number"]] = made
 
-    def read(self, file: FileReading, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the version."""
         return int(self.row(file, given).id)
 
-    def row(self, file: FileReading, given: Json) -> FileVersion:
+    def row(self, file: Importer, given: Json) -> FileVersion:
         """Return the version."""
-        found: FileVersion = file.kept[self][given["document"], given["version"]]
+        found: FileVersion = file.cache[self][given["document"], given["version"]]
         return found
 
-    def sha256(self, file: FileReading, given: Json, _parent: object) -> str:
+    def sha256(self, file: Importer, given: Json, _parent: object) -> str:
         """Return the SHA-256 of the bytes that a row names as its file."""
         return self.row(file, given["file"]).sha256
 
@@ -376,43 +379,43 @@ class Files(ListedRows):
 class SingleFiles(Files):
     """Every file with its bytes, each a document of its own, by its place in the list."""
 
-    shape = exchange.PLACE
+    shape = exchange.POSITION_SCHEMA
     no_bytes = "väntade filens innehåll som base64."
     other_bytes = "kontrollsumman stämmer inte med innehållet."
 
-    def items(self) -> Json:
+    def item_schema(self) -> Json:
         """Return the schema of a file."""
         return shape_of(SINGLE, kind=WORDS, title=TEXT, content=_CONTENT)
 
-    def written(self, file: Writing, own: Any) -> Any:
+    def serialize(self, file: Exporter, own: Any) -> Any:
         """Return the file's place."""
-        return file.kept[self].setdefault(own, len(file.kept[self]) + 1)
+        return file.cache[self].setdefault(own, len(file.cache[self]) + 1)
 
-    def all_written(self, file: Writing) -> list[Json]:
+    def serialize_all(self, file: Exporter) -> list[Json]:
         """Return every file that was named."""
-        found = [file.session.get_one(FileVersion, own) for own in file.kept[self]]
+        found = [file.session.get_one(FileVersion, own) for own in file.cache[self]]
         return [_titled(one) | _file(file, one, SINGLE) for one in found]
 
-    def problems(self, document: Json) -> Iterator[JsonProblem]:
+    def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Report files that are not what the file says."""
         for place, one in enumerate(document[self.name]):
             yield from self.wrong(f"$.documents[{place}]", one)
 
-    def fault(self, file: FileSurvey, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
         """Report a place after the last."""
         most = len(file.document[self.name])
         words = f"väntade en plats bland $.documents, högst {most}, fann {given}."
         return None if given <= most else words
 
-    def arrive(self, file: FileReading) -> None:
+    def import_all(self, file: Importer) -> None:
         """Keep every file."""
         for place, one in enumerate(file.document[self.name], start=1):
             document = file.add(Document(kind=one["kind"], title=one["title"]))
-            file.kept[self][place] = _keep(file, document, one)
+            file.cache[self][place] = _keep(file, document, one)
 
-    def row(self, file: FileReading, given: Any) -> FileVersion:
+    def row(self, file: Importer, given: Any) -> FileVersion:
         """Return the file."""
-        found: FileVersion = file.kept[self][given]
+        found: FileVersion = file.cache[self][given]
         return found
 
 
@@ -425,15 +428,15 @@ def _titled(version: FileVersion) -> Json:
     return {"kind": version.document.kind, "title": version.document.title}
 
 
-def _file(file: Writing, version: FileVersion, part: FilePart = VERSION) -> Json:
-    content = base64.b64encode(documents.content(version)).decode("ascii")
+def _file(file: Exporter, version: FileVersion, part: FilePart = VERSION) -> Json:
+    content = base64.b64encode(documents.read_content(version)).decode("ascii")
     return written_row(file, part, version) | {"content": content}
 
 
-def _keep(file: FileReading, document: Document, given: Json) -> FileVersion:
+def _keep(file: Importer, document: Document, given: Json) -> FileVersion:
     content = decoded(given["content"]) or b""
     facts = {"number": 1, "edited_by_hand": False} | read_row(VERSION, given)
-    facts |= {"sha256": storage().put(content), "size": len(content)}
+    facts |= {"sha256": get_storage().put(content), "size": len(content)}
     made: FileVersion = file.add(FileVersion(document_id=document.id, **facts))
     return made
 

@@ -6,7 +6,7 @@ from typing import Any, Self
 from wtforms import MultipleFileField, RadioField, SearchField, SelectField
 
 from app.kernel import clock, texts
-from app.kernel.forms import Day, EditForm, Form, StoredForm, Text
+from app.kernel.forms import DateField, EditForm, Form, InlineConflictForm, TextField
 from app.registry import domain
 from app.registry.domain import CaseState, RecordDirection
 from app.registry.models import Case, Record
@@ -24,7 +24,7 @@ def _number(text: Any) -> int | None:
 class FilterForm(Form):
     """What the list of cases is narrowed to; sent by GET, so it never fails."""
 
-    text = SearchField("Sök i diariet", filters=[texts.searched])
+    text = SearchField("Sök i diariet", filters=[texts.clean_query])
     year = SelectField("År", coerce=_number, validate_choice=False)
     state = SelectField(
         "Läge",
@@ -53,13 +53,15 @@ class FilterForm(Form):
 class CaseForm(EditForm):
     """A case: what it is about, with whom, and who is responsible."""
 
-    heading = Text(
+    heading = TextField(
         "Ärendemening",
         "Fyll i en ärendemening: vad ärendet gäller, i en rad.",
         description="Skriv kort vad ärendet gäller. Ta inte med personuppgifter eller något "
         "som kan omfattas av sekretess.",
     )
-    counterpart = Text("Avsändare eller mottagare", description="Den som ärendet rör, om någon.")
+    counterpart = TextField(
+        "Avsändare eller mottagare", description="Den som ärendet rör, om någon."
+    )
     responsible_id = SelectField("Ansvarig", coerce=_number)
 
     @classmethod
@@ -77,19 +79,19 @@ class CaseForm(EditForm):
 class RecordForm(Form):
     """A record with its statutory facts and files."""
 
-    makes_new = True
+    prevent_double_submit = True
     direction = RadioField(
         "Vilken sorts handling är det?",
         choices={str(value): word for value, word in domain.DIRECTION_WORDS.items()},
         default=str(RecordDirection.IN),
     )
-    dated = Day("Datum", "Fyll i den dag då handlingen kom in, skickades eller upprättades.")
-    counterpart = Text(
+    dated = DateField("Datum", "Fyll i den dag då handlingen kom in, skickades eller upprättades.")
+    counterpart = TextField(
         "Avsändare eller mottagare",
         description="Vem handlingen kom från eller skickades till. "
         "Behövs inte för en upprättad handling.",
     )
-    content = Text(
+    content = TextField(
         "Innehåll",
         "Fyll i kort vad handlingen gäller.",
         description="Skriv kort vad handlingen gäller, utan uppgifter som kan omfattas av "
@@ -116,20 +118,20 @@ class RecordForm(Form):
         return [(file.filename, file.read()) for file in chosen]
 
 
-class MarkForm(StoredForm):
+class MarkForm(InlineConflictForm):
     """A confidentiality mark: provision, day, authority (rule O3)."""
 
-    provision = Text(
+    provision = TextField(
         "Bestämmelse",
         "Ange vilken bestämmelse som sekretessen stöder sig på.",
         description="Till exempel 26 kap. 1 § offentlighets- och sekretesslagen.",
     )
-    authority = Text(
+    authority = TextField(
         "Myndighet",
         "Ange vilken myndighet som har gjort anteckningen.",
         description="Den myndighet som gör anteckningen, oftast förbundet självt.",
     )
-    marked_on = Day("Dag", "Fyll i den dag då anteckningen görs.")
+    marked_on = DateField("Dag", "Fyll i den dag då anteckningen görs.")
 
     @classmethod
     def for_marked(cls, marked: Case | Record, authority: str) -> Self:

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.accounts.models import Person
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.registry.domain import CaseState, RecordDirection
 
 _O3 = (
@@ -25,7 +25,7 @@ class Case(Base):
 
     __tablename__ = "case_file"
     __table_args__ = (
-        in_enum("state", CaseState),
+        enum_check("state", CaseState),
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint(_O3, name="confidentiality_whole"),  # rule O3
         Index(
@@ -60,7 +60,7 @@ class Record(Base):
 
     __tablename__ = "record"
     __table_args__ = (
-        in_enum("direction", RecordDirection),
+        enum_check("direction", RecordDirection),
         UniqueConstraint("case_id", "serial"),
         CheckConstraint("content <> ''", name="has_content"),  # rule O2
         CheckConstraint("direction = 'internal' OR counterpart <> ''", name="has_counterpart"),

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.association import queries as association
 from app.association.domain import Charter
-from app.documents.domain import size_words
+from app.documents.domain import format_size
 from app.documents.models import FileVersion
 from app.kernel import clock, db, history, search_terms, searching
 from app.kernel.db import Base, Statement, prepared
@@ -70,7 +70,7 @@ class FileRow:
     @property
     def size_words(self) -> str:
         """Return the size in words: "120 kB"."""
-        return size_words(self.size)
+        return format_size(self.size)
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +98,7 @@ class RecordRow:
 
 
 def _days_late(direction: RecordDirection, dated: date, registered_at: datetime) -> int:
-    registered_on = clock.day_of(registered_at)
+    registered_on = clock.local_date(registered_at)
     return days_late(direction, dated=dated, registered_on=registered_on)
 
 
@@ -122,12 +122,12 @@ def find_cases(session: Session, numbers: Collection[str]) -> Sequence[Case]:
 
 def case_by_number(session: Session, number: str) -> Case:
     """Return the case with a number; raises NotFound."""
-    return db.required(find_case(session, number))
+    return db.or_404(find_case(session, number))
 
 
 def years(session: Session) -> tuple[int, ...]:
     """Return the years from the newest case to the oldest."""
-    return db.years(session, Case.opened_on)
+    return db.list_years(session, Case.opened_on)
 
 
 def cases(
@@ -137,10 +137,10 @@ def cases(
     asked = _listed(wanted.year, wanted.state, (page - 1) * PAGE, PAGE + 1).where(
         *among, *_narrowing(session, wanted)
     )
-    found = db.rows(session, asked).mappings().all()
+    found = db.fetch_rows(session, asked).mappings().all()
     ids = [row["id"] for row in found]
     late = _late_in(session, ids)
-    latest = {one.case_id: one for one in db.read(session, Latest, _newest(case_ids=ids))}
+    latest = {one.case_id: one for one in db.fetch_all(session, Latest, _newest(case_ids=ids))}
     return [
         CaseRow(**row, late=late.get(row["id"], 0), latest=latest.get(row["id"])) for row in found
     ]
@@ -198,10 +198,14 @@ def _listed(year: int | None, state: CaseState | None, start: int, number: int) 
 
 
 def _narrowing(session: Session, wanted: CaseFilter) -> Iterator[ColumnElement[bool]]:
-    for word in search_terms.words(sought(session, wanted.text)):
-        in_record = searching.contains_anyhow(session, word, Record.content, Record.counterpart)
+    for word in search_terms.split_query(sought(session, wanted.text)):
+        in_record = searching.contains_any_spelling(
+            session, word, Record.content, Record.counterpart
+        )
         yield or_(
-            searching.contains_anyhow(session, word, Case.number, Case.heading, Case.counterpart),
+            searching.contains_any_spelling(
+                session, word, Case.number, Case.heading, Case.counterpart
+            ),
             select(Record.id).where(Record.case_id == Case.id, _RECORD_STANDS, in_record).exists(),
         )
     if wanted.late:  # which the database cannot see by itself
@@ -225,7 +229,7 @@ def _late_in(session: Session, case_ids: Sequence[int] | None = None) -> dict[in
     asked = _registered_after() if case_ids is None else _registered_after(case_ids=case_ids)
     return Counter(
         row.case_id
-        for row in db.rows(session, asked)
+        for row in db.fetch_rows(session, asked)
         if _days_late(row.direction, row.dated, row.registered_at)
     )
 
@@ -257,7 +261,7 @@ def records(session: Session, case_id: int) -> list[RecordRow]:
     for row in rows:
         own = files.setdefault(row.Record, [])
         if row.id is not None:
-            own.append(db.part(FileRow, row))
+            own.append(db.from_row(FileRow, row))
     return [_record_row(row, tuple(own)) for row, own in files.items()]
 
 
@@ -266,7 +270,7 @@ def _record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
         name: getattr(row, f"confidentiality_{name}")
         for name in ("provision", "authority", "marked_on")
     }
-    return db.part(RecordRow, row, files=files, **mark)
+    return db.from_row(RecordRow, row, files=files, **mark)
 
 
 def record(session: Session, *, case_id: int, serial: int) -> Record:
@@ -276,7 +280,7 @@ def record(session: Session, *, case_id: int, serial: int) -> Record:
         .where(Record.case_id == case_id, Record.serial == serial, _RECORD_STANDS)
         .options(joinedload(Record.case))
     )
-    return db.required(found)
+    return db.or_404(found)
 
 
 def record_file(
@@ -285,7 +289,7 @@ def record_file(
     """Return a file of one record; raises NotFound for any other file."""
     files = record(session, case_id=case_id, serial=serial).files
     own = (one.file_version for one in files if one.file_version_id == file_version_id)
-    return db.required(next(own, None))
+    return db.or_404(next(own, None))
 
 
 def standing(session: Session, *among: ColumnElement[bool]) -> Sequence[Case]:
@@ -324,5 +328,5 @@ def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
 def log(session: Session, *, year: int) -> Sequence[history.AuditEntry]:
     """Return everything that was done in the register during a year, oldest first (rule O4)."""
     own = history.AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__])
-    found = select(history.AuditEntry).where(own, *history.during(year))
+    found = select(history.AuditEntry).where(own, *history.in_year(year))
     return session.scalars(found.order_by(history.AuditEntry.id)).all()

@@ -157,8 +157,8 @@ def beside(session: Session, case_id: int | None, actor: Actor) -> domain.Beside
     )
 
 
-_note = history.Noting("registry")
-_step = history.Stepping(domain.CASE_MACHINE)
+_note = history.Recorder("registry")
+_step = history.Transitioner(domain.CASE_MACHINE)
 _LABELS = {
     "heading": "Ärendemening",
     "counterpart": "Avsändare eller mottagare",
@@ -243,7 +243,7 @@ def _next_number(session: Session, year: int) -> str:
     """Take numbers from the year's locked counter until one is free (rule O9)."""
     pattern = association.charter(session).case_pattern
     while True:
-        serial = counters.take(session, domain.series(year))
+        serial = counters.allocate(session, domain.series(year))
         number = domain.case_number(pattern, year=year, serial=serial)
         # A number may have come in from another register, or by an earlier pattern.
         if queries.find_case(session, number) is None:
@@ -366,7 +366,7 @@ def register_document(
     counterpart: str = "",
 ) -> FileVersion:
     """Make a document, as :func:`documents.make` does, and register it as ``content`` in a case."""
-    made = documents.make(
+    made = documents.render_and_store(
         session, kind, context, properties, actor=actor, filename=filename, after=after
     )
     register_record(
@@ -393,9 +393,9 @@ def _register(
 ) -> Record:
     made = Record(
         case=case,
-        serial=counters.take(session, f"record:{case.id}"),
+        serial=counters.allocate(session, f"record:{case.id}"),
         registered_at=clock.now(),
-        registered_by=actor.name if actor else history.SYSTEM,
+        registered_by=actor.name if actor else history.SYSTEM_NAME,
         moved_in=moved_in,
         files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(files)],
         **asdict(facts),
@@ -464,7 +464,7 @@ def strike(
         case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
         _note(session, actor, case, "strike", f"makulerade det inflyttade ärendet {case.number}")
     for year in sorted({year for year, _ in _serials(session, cases)}):
-        counters.fall_back(session, domain.series(year), partial(_highest, session, year))
+        counters.release_imported(session, domain.series(year), partial(_highest, session, year))
 
 
 def _serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:

@@ -10,13 +10,13 @@ SENTENCES = {
 
 
 def init_app(_app: Flask) -> None:
-    errors.add_sentences(SENTENCES)
-    worker.long_work.subscribe(look_through)
+    errors.register_messages(SENTENCES)
+    worker.long_jobs.subscribe(scan_files)
 
 
-def look_through() -> None:
+def scan_files() -> None:
     """Worker step: scan the newest upload that has not been scanned."""
     # Imported lazily: only the worker needs the file parsers, and they use a lot of memory.
-    from app.release.services.files import look_at_next  # noqa: PLC0415
+    from app.release.services.files import scan_next_file  # noqa: PLC0415
 
-    look_at_next()
+    scan_next_file()

@@ -7,29 +7,29 @@ from sqlalchemy import JSON, CheckConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.kernel.append_only import append_only
-from app.kernel.db import Base, in_enum
-from app.kernel.finding import What
+from app.kernel.db import Base, enum_check
+from app.kernel.finding import SensitiveKind
 
 
-class Release(Base):
+class FindingApproval(Base):
     """A user's approval to send out a finding. Records where it was, never its text."""
 
     __tablename__ = "release"
     __table_args__ = (
-        in_enum("what", What),
+        enum_check("what", SensitiveKind),
         CheckConstraint("reason <> ''", name="has_reason"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     key: Mapped[str] = mapped_column(unique=True)  # of the finding
-    what: Mapped[What]
+    what: Mapped[SensitiveKind]
     found_in: Mapped[str]  # "Ärende 6"
     reason: Mapped[str]
     decided_at: Mapped[datetime]
     decided_by: Mapped[str]
 
 
-class FileLook(Base):
+class FileScan(Base):
     """The scan result for a file, keyed by content so that identical files are scanned once."""
 
     __tablename__ = "file_look"
@@ -39,4 +39,4 @@ class FileLook(Base):
     finds: Mapped[list[Any]] = mapped_column(JSON)  # [what, place in the file, text]
 
 
-append_only(Release)
+append_only(FindingApproval)

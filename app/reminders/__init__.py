@@ -9,10 +9,15 @@ from app.reminders.services import arriving
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    worker.now_and_then.subscribe(services.send_due)
-    worker.now_and_then.subscribe(arriving.mail_office)
-    menu.add_place(
-        app, "Insatser", "Påminnelser", "reminders.index", order=33, needed=domain.SEND_REMINDERS
+    worker.periodic_tasks.subscribe(services.send_due)
+    worker.periodic_tasks.subscribe(arriving.mail_office)
+    menu.add_item(
+        app,
+        "Insatser",
+        "Påminnelser",
+        "reminders.index",
+        order=33,
+        permission=domain.SEND_REMINDERS,
     )

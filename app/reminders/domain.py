@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime, timedelta
 
-from app.kernel.actor import office, permission
-from app.kernel.occasion import working_day_from
+from app.kernel.actor import is_office, permission
+from app.kernel.occasion import working_day_on_or_after
 
-SEND_REMINDERS = permission("reminders.send", office)
+SEND_REMINDERS = permission("reminders.send", is_office)
 USUAL_DAYS = (-3, 2)
 """Days from the last day on which one is reminded: some before it, some after."""
 
@@ -45,9 +45,9 @@ def next_day(
 ) -> date | None:
     """Return the day of the next reminder that the program sends by itself, or None."""
     if is_time(numbers, since=since, due_on=due_on, last=last, today=today):
-        return working_day_from(today)
+        return working_day_on_or_after(today)
     coming = [day for day in _days(numbers, since, due_on, last) if day > today]
-    return working_day_from(coming[0]) if coming else None
+    return working_day_on_or_after(coming[0]) if coming else None
 
 
 def is_time_for_news(came: Sequence[datetime], now: datetime) -> bool:

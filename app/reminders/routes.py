@@ -3,10 +3,10 @@
 from flask import Blueprint, flash, render_template, request
 
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.forms import Form
-from app.kernel.web import Answer, see_other
-from app.kernel.words import counted
+from app.kernel.web import ViewResponse, redirect_to
+from app.kernel.words import pluralize
 from app.reminders import queries, services
 from app.reminders.domain import SEND_REMINDERS
 
@@ -16,7 +16,7 @@ pages = Blueprint("reminders", __name__, url_prefix="/paminnelser")
 
 @pages.get("")
 @requires(SEND_REMINDERS)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show who is awaited with what, and the latest reminders."""
     session, today = db.session(), clock.today()
     found = services.standings(session)
@@ -42,23 +42,25 @@ def _asked() -> list[queries.Key]:
 
 @pages.post("/skicka")
 @requires(SEND_REMINDERS)
-def send() -> Answer:
+def send() -> ViewResponse:
     """Remind of one thing or several now."""
     form = Form()
-    if number := form.makes(services.send, actor=acting(), keys=_asked()):
-        flash(f"Påminnelsen är skickad till {counted(number, 'en person', 'personer')}.", "success")
-    form.flash_refusals()
-    return see_other("reminders.index")
+    if number := form.run_for_result(services.send, actor=require_actor(), keys=_asked()):
+        flash(
+            f"Påminnelsen är skickad till {pluralize(number, 'en person', 'personer')}.", "success"
+        )
+    form.flash_errors()
+    return redirect_to("reminders.index")
 
 
 @pages.post("/stoppa")
 @requires(SEND_REMINDERS)
-def stop() -> Answer:
+def stop() -> ViewResponse:
     """Let the program remind nobody of something, or begin again."""
     wanted = request.form.get("stoppad") == "ja"
     form = Form()
-    if form.does(services.stop, actor=acting(), keys=_asked(), wanted=wanted):
+    if form.run_service(services.stop, actor=require_actor(), keys=_asked(), wanted=wanted):
         told = "Inga fler påminnelser går av sig själva." if wanted else "Påminnelserna går igen."
         flash(told, "success")
-    form.flash_refusals()
-    return see_other("reminders.index")
+    form.flash_errors()
+    return redirect_to("reminders.index")

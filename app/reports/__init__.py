@@ -13,7 +13,7 @@ from app.reports.routes import panels, results
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
     awaited.subscribe(notifications.awaited)
@@ -23,13 +23,15 @@ def init_app(app: Flask) -> None:
     initiative_panels.subscribe(panels.results_panel)
     initiative_panels.subscribe(panels.reports_panel)
     public_panels.subscribe(panels.public_panel)
-    menu.add_place(
+    menu.add_item(
         app,
         "Insatser",
         "Rapporter",
         "results.index",
         order=32,
-        needed=domain.SEE_ALL,
+        permission=domain.SEE_ALL,
         covers=("figures.",),
     )
-    menu.add_place(app, "Insatser", "Läget", "results.situation", order=32, needed=domain.SEE_ALL)
+    menu.add_item(
+        app, "Insatser", "Läget", "results.situation", order=32, permission=domain.SEE_ALL
+    )

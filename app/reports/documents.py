@@ -7,16 +7,16 @@ from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from app.association.domain import Letterhead, letterhead
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.figures import domain
 from app.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
 from app.figures.domain.goals import VERDICT_WORDS, GoalVerdict, JudgedGoal, summary
 from app.figures.domain.showing import HIDDEN, number
 from app.kernel import clock
-from app.kernel.money import kronor
-from app.kernel.notation import keys_for
+from app.kernel.money import format_kronor
+from app.kernel.notation import unique_slugs
 from app.kernel.spreadsheets import Ore, Row
-from app.kernel.words import day_words, listed
+from app.kernel.words import format_day, join_words
 from app.reports.domain.results import COLUMNS, NOT_PERSONS, Counted
 from app.reports.domain.sheet import Sheet, remarks
 from app.reports.queries import Schedule, Situation
@@ -47,7 +47,7 @@ _LONGEST_NAME = 80
 
 def filename(title: str, suffix: str = "docx") -> str:
     """Return the name of a file."""
-    return f"{keys_for([title])[0][:_LONGEST_NAME]}.{suffix}"
+    return f"{unique_slugs([title])[0][:_LONGEST_NAME]}.{suffix}"
 
 
 def report_context(
@@ -70,7 +70,7 @@ def report_context(
         } | {"ongoing": [domain.ongoing(every, one) for one in domain.GENDERS]}
         when = f"sedan {sheet.since}" if sheet.since else "under hela tiden"
         parts.append(_participants(f"Deltagare {when}", sheet, flow, every))
-    whole = f" och för hela insatsen sedan den {day_words(initiative.starts_on)}"
+    whole = f" och för hela insatsen sedan den {format_day(initiative.starts_on)}"
     return {
         "forbund": letterhead(association),
         "dokumenttyp": period.name,
@@ -87,7 +87,7 @@ def report_context(
         "mal": [goal_row(sheet.outcome(key)) for key in sheet.goals],
         **_money(sheet),
         "texter": [
-            {"rubrik": one.label, "text": prose(sheet.text(name), pasted=True)}
+            {"rubrik": one.label, "text": parse_prose(sheet.text(name), pasted=True)}
             for name, one in sheet.texts.items()
             if sheet.text(name)
         ],
@@ -139,16 +139,17 @@ def goal_row(goal: JudgedGoal) -> Context:
 def _money(sheet: Sheet) -> Context:
     def row(label: str, granted: int, used: int) -> Context:
         amounts = {"beviljat": granted, "anvant": used, "kvar": granted - used}
-        return {"rad": label, **{name: kronor(ore) for name, ore in amounts.items()}}
+        return {"rad": label, **{name: format_kronor(ore) for name, ore in amounts.items()}}
 
     granted = sum(one.ore for one in sheet.lines.values())
     used = domain.total(sheet.counts, Measure.USED)
     said = []
     if question := sheet.questions.get("forecast"):
-        said.append(f"{question.label}: {kronor(sheet.count('forecast'))}.")
+        said.append(f"{question.label}: {format_kronor(sheet.count('forecast'))}.")
     if sheet.period.final and used < granted:
         said.append(
-            f"{kronor(granted - used)} av det beviljade är inte använt. Det som är utbetalt men "
+            f"{format_kronor(granted - used)} av det beviljade är inte använt. "
+            "Det som är utbetalt men "
             "inte använt betalas tillbaka."
         )
     return {
@@ -166,7 +167,7 @@ def _line(label: str, line: Counted) -> Context:
 
 
 def _amounts(*ore: int | None) -> Context:
-    written = ("–" if one is None else kronor(one) for one in ore)
+    written = ("–" if one is None else format_kronor(one) for one in ore)
     return dict(zip(("beviljat", "anvant", "prognos"), written, strict=True))
 
 
@@ -184,7 +185,10 @@ def _sums(found: Situation) -> tuple[int, int | None, int | None]:
 def _deviations(found: Situation) -> Iterator[str]:
     """Yield what the board may want to ask about."""
     if found.outside:
-        yield f"Inte med i tabellerna, eftersom rapporterna kom tidigare: {listed(found.outside)}."
+        yield (
+            "Inte med i tabellerna, eftersom rapporterna kom tidigare: "
+            f"{join_words(found.outside)}."
+        )
     for one in found.standings:
         name = one.initiative.name
         for goal in one.goals:
@@ -193,9 +197,9 @@ def _deviations(found: Situation) -> Iterator[str]:
         for decision in one.unsigned:
             yield f"Ändringen av {name} ({decision}) räknas här först när den är undertecknad."
         if (over := (one.used or 0) - one.granted) > 0:
-            yield f"{name} har använt {kronor(over)} mer än beviljat."
+            yield f"{name} har använt {format_kronor(over)} mer än beviljat."
         elif (over := (one.forecast or 0) - one.granted) > 0:
-            yield f"{name} räknar med att använda {kronor(over)} mer än beviljat."
+            yield f"{name} räknar med att använda {format_kronor(over)} mer än beviljat."
 
 
 def situation_context(
@@ -337,6 +341,6 @@ def figures_table(
                     domain.GENDERS.get(one.gender),
                     None if money else one.value,
                     Ore(one.value) if money else None,
-                    clock.day_of(batch.given_at),
+                    clock.local_date(batch.given_at),
                     batch.given_by,
                 )

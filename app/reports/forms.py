@@ -5,7 +5,15 @@ from typing import Any
 from wtforms import RadioField, SelectField
 from wtforms.validators import Optional
 
-from app.kernel.forms import EditForm, LongText, Money, Text, ValidationError, VersionForm, Whole
+from app.kernel.forms import (
+    EditForm,
+    LongTextField,
+    MoneyField,
+    TextField,
+    ValidationError,
+    VersionForm,
+    WholeNumberField,
+)
 from app.reports.domain.sheet import Question, Sheet, Sort
 
 _MOST = 100_000
@@ -14,7 +22,7 @@ _MOST = 100_000
 class ActForm(VersionForm):
     """Something done with a report as it was read."""
 
-    reason = LongText("Skäl", limit=2_000)
+    reason = LongTextField("Skäl", limit=2_000)
 
     def asks(self, label: str) -> None:
         """Ask for the reason in the words of this act."""
@@ -36,25 +44,25 @@ class ReportForm(EditForm):
         return [(href, labels.get(href, "") + text) for href, text in super().summary_errors]
 
 
-class _Count(Whole):
+class _Count(WholeNumberField):
     """A number of people."""
 
-    def read(self, text: str) -> int:
+    def parse(self, text: str) -> int:
         """Read a dash as nobody, and refuse per cent, which would pass for people (rule SHARE)."""
         if "%" in text or "procent" in text.lower():
             raise ValidationError("Skriv antalet personer, inte procent.")
-        value = 0 if text in {"-", "–", "—"} else super().read(text)
+        value = 0 if text in {"-", "–", "—"} else super().parse(text)
         if not 0 <= value <= _MOST:
             raise ValidationError("Skriv ett antal mellan 0 och 100 000.")
         return value
 
 
-class _Amount(Money):
+class _Amount(MoneyField):
     """What is used or will be."""
 
-    def read(self, text: str) -> int:
+    def parse(self, text: str) -> int:
         """Read the amount, which is never below nothing."""
-        ore = super().read(text)
+        ore = super().parse(text)
         if ore < 0:
             raise ValidationError("Skriv beloppet utan minustecken.")
         return ore
@@ -65,8 +73,10 @@ def _field(question: Question) -> Any:
         kind = SelectField if question.sort is Sort.MEASURE else RadioField
         return kind(question.label, [Optional()], choices=dict(question.choices))
     if question.sort is Sort.TEXT:
-        return LongText(question.label, limit=10_000)
-    return {Sort.COUNT: _Count, Sort.MONEY: _Amount, Sort.LINE: Text}[question.sort](question.label)
+        return LongTextField(question.label, limit=10_000)
+    return {Sort.COUNT: _Count, Sort.MONEY: _Amount, Sort.LINE: TextField}[question.sort](
+        question.label
+    )
 
 
 def report_form(sheet: Sheet, version: int) -> ReportForm:

@@ -10,8 +10,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.models import FileVersion
 from app.figures.models import FigureBatch
-from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum, part
+from app.kernel.append_only import append_only, freeze_once_set
+from app.kernel.db import Base, enum_check, from_row
 from app.reports.domain import Period, ReportState
 
 
@@ -20,7 +20,7 @@ class ProgressReport(Base):
 
     __tablename__ = "progress_report"
     __table_args__ = (
-        in_enum("state", ReportState),
+        enum_check("state", ReportState),
         UniqueConstraint("initiative_id", "number"),
         CheckConstraint("ends_on >= starts_on", name="ends_after_start"),
     )
@@ -45,7 +45,7 @@ class ProgressReport(Base):
     @property
     def period(self) -> Period:
         """Return its days as they were last saved."""
-        return part(Period, self)
+        return from_row(Period, self)
 
 
 class ReportVersion(Base):
@@ -67,4 +67,4 @@ class ReportVersion(Base):
 
 
 append_only(ReportVersion, mutable=("accepted_at",))
-stay_once_set(ReportVersion, "accepted_at")
+freeze_once_set(ReportVersion, "accepted_at")

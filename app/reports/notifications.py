@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.kernel import clock, finding, settings
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.reminders.services import Awaited, ReminderLetter, queue_letter
 from app.reports import queries
 from app.reports.domain import Period
@@ -33,8 +33,8 @@ def place(initiative: Initiative, number: int) -> str:
 def _letter(
     session: Session, initiative: Initiative, period: Period, heading: str, text: str
 ) -> ReminderLetter:
-    name = finding.without_numbers(initiative.name)
-    link = settings.full_address(place(initiative, period.number))
+    name = finding.mask_personal_numbers(initiative.name)
+    link = settings.absolute_url(place(initiative, period.number))
     return ReminderLetter(
         people=queries.recipients(session, initiative),
         heading=heading.format(f"{period.name.lower()}en om {name}"),
@@ -47,7 +47,7 @@ def _letter(
 
 
 def _last_day(period: Period, today: date) -> str:
-    day = day_words(period.due_on)
+    day = format_day(period.due_on)
     return (
         f"Sista dagen var den {day}, så skicka den så snart ni kan."
         if period.late(today)

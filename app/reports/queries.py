@@ -22,7 +22,7 @@ from app.followup import queries as followup
 from app.followup.domain import InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel.errors import NotFound
-from app.kernel.words import counted, day_words
+from app.kernel.words import format_day, pluralize
 from app.registry.models import Record, RecordFile
 from app.reports import domain
 from app.reports.domain import Period, ReportState
@@ -397,15 +397,15 @@ def _latest(reports: Sequence[Sequence[FigureCount]], measure: Measure) -> int |
 def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
     """Yield how far the year's figures can be trusted."""
     sent = _sent_about(own, year)
-    yield f"Till och med {day_words(sent[-1].ends_on)}." if sent else "Ingen rapport."
+    yield f"Till och med {format_day(sent[-1].ends_on)}." if sent else "Ingen rapport."
     if sent and sent[0].starts_on != max(date(year, 1, 1), own.initiative.starts_on):
-        yield f"Räknat från {day_words(sent[0].starts_on)}."
+        yield f"Räknat från {format_day(sent[0].starts_on)}."
     if not all(own.sent[one.number].accepted_at for one in sent):
         yield "Inte godkänt ännu."
     if late := sum(
         one.unsent and one.late(today) for one in own.periods if one.starts_on.year <= year
     ):
-        yield counted(late, "En rapport är sen.", "rapporter är sena.")
+        yield pluralize(late, "En rapport är sen.", "rapporter är sena.")
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,9 +15,9 @@ from app.figures import services as figures
 from app.followup import services as followup
 from app.followup.domain import InitiativeState
 from app.kernel import clock, editing, history
-from app.kernel.actor import Actor, office
+from app.kernel.actor import Actor, is_office
 from app.kernel.errors import DomainError
-from app.kernel.finding import numbers_shown
+from app.kernel.finding import truncated_personal_numbers
 from app.registry import services as registry
 from app.registry.domain import RecordDirection
 from app.reminders.services.arriving import arrived
@@ -29,8 +29,8 @@ from app.reports.models import ProgressReport, ReportVersion
 if TYPE_CHECKING:
     from app.followup.models import Initiative
 
-_note = history.Noting("report")
-_step = history.Stepping(REPORT_MACHINE)
+_note = history.Recorder("report")
+_step = history.Transitioner(REPORT_MACHINE)
 
 
 def _open(session: Session, initiative: Initiative, number: int) -> tuple[queries.Schedule, Sheet]:
@@ -62,7 +62,7 @@ def _as_read(own: queries.Schedule, number: int, version: int) -> ProgressReport
 
 def _refuse_numbers(text: str, field: str) -> None:
     """Stop what looks like a personnummer before it is stored (rule F6)."""
-    for number in numbers_shown(text):
+    for number in truncated_personal_numbers(text):
         raise DomainError("report.personal_number", field=field, number=number)
 
 
@@ -88,7 +88,9 @@ def save(
         EditConflict: when somebody else saved first.
     """
     own, sheet = _open(session, initiative, number)
-    given = {name: answers[name] for name in sheet.questions if editing.shown(answers.get(name))}
+    given = {
+        name: answers[name] for name in sheet.questions if editing.format_value(answers.get(name))
+    }
     for name, value in given.items():
         if isinstance(value, str):
             _refuse_numbers(value, name)
@@ -101,7 +103,7 @@ def save(
     editing.save(session, row, {"answers": given}, version=version, texts=texts)
     session.flush()
     # One row in the log for a stretch of writing, not one for each field.
-    latest = [(one.action, one.user_id) for one in history.events(session, row, limit=1)]
+    latest = [(one.action, one.user_id) for one in history.list_entries(session, row, limit=1)]
     if latest != [("report.saved", actor.user_id)]:
         _note(session, actor, row, "saved", "skrev i rapporten")
     return row
@@ -133,7 +135,9 @@ def send(
         reason=sheet.text("reason"),
     )
     head = association.get_association(session)
-    by = f"{actor.name}, förbundets kansli, åt huvudmannen" if office(actor, None) else actor.name
+    by = (
+        f"{actor.name}, förbundets kansli, åt huvudmannen" if is_office(actor, None) else actor.name
+    )
     context = documents.report_context(
         sheet, initiative, head, by=by, serial=serial, today=clock.today()
     )

@@ -11,7 +11,7 @@ from app.review import domain, routes, services
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     minutes.frozen.subscribe(services.queue_to_signers)
     minutes.unlocked.subscribe(services.queue_to_those_who_signed)
@@ -20,4 +20,4 @@ def init_app(app: Flask) -> None:
     minutes.paragraph_panels.subscribe(routes.comment_panel)
     workspace_panels.subscribe(routes.review_panel)
     tasks.subscribe(routes.review_tasks)
-    worker.now_and_then.subscribe(services.remind)
+    worker.periodic_tasks.subscribe(services.remind)

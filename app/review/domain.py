@@ -9,7 +9,7 @@ from typing import Any
 
 from app.kernel.clock import STOCKHOLM
 from app.kernel.word_diff import TextPiece, diff_words
-from app.kernel.words import listed
+from app.kernel.words import join_words
 from app.minutes.domain.freezing import AttestationDates
 
 FRONT = 0  # the place of what is no §: who was there, where and when, who signs
@@ -147,7 +147,7 @@ def changed_words(before: Fingerprints, data: Data) -> str:
     found = [labels[place] for place in changed_places(before, data)]
     if not found:
         return "inget har ändrats sedan dess"
-    return f"{listed(found)} har ändrats sedan dess"
+    return f"{join_words(found)} har ändrats sedan dess"
 
 
 def differences(place: int, before: Data | None, after: Data) -> list[Difference]:

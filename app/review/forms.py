@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from wtforms import HiddenField
 
-from app.kernel.forms import Form, LongText
+from app.kernel.forms import Form, LongTextField
 
 
 class CommentForm(Form):
     """What somebody wants to say about one § or the front page."""
 
-    makes_new = True
+    prevent_double_submit = True
     place = HiddenField()
-    text = LongText("Din kommentar", "Skriv en kommentar.", limit=5000)
+    text = LongTextField("Din kommentar", "Skriv en kommentar.", limit=5000)
 
     def stand_at(self, place: int, label: str) -> CommentForm:
         """Return the form with ids and a label of its own, since a page has one for each §."""
@@ -32,7 +32,7 @@ class CommentForm(Form):
 class RefusalForm(Form):
     """Send the minutes back to the secretary."""
 
-    reason = LongText(
+    reason = LongTextField(
         "Vad behöver rättas?",
         "Skriv varför protokollet skickas tillbaka, så att det kan rättas.",
         limit=2000,

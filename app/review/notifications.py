@@ -109,7 +109,7 @@ def queue_frozen(session: Session, letter: Letter, to: tuple[str, str], own: str
 
 def _when(letter: Letter) -> str:
     frozen_at, last = letter.version.frozen_at, ui.long_date(letter.dates.last_day)
-    if letter.dates.late(clock.day_of(frozen_at)):
+    if letter.dates.late(clock.local_date(frozen_at)):
         return f"Sista dagen var {last}. Justera så snart du kan."
     return f"Första dag: {ui.long_date(frozen_at)}\nSista dag: {last}"
 

@@ -63,7 +63,7 @@ def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[models.R
 
 def comment(session: Session, comment_id: int) -> models.ReviewComment:
     """Return one comment's row; raises NotFound."""
-    return db.required(session.get(models.ReviewComment, comment_id))
+    return db.or_404(session.get(models.ReviewComment, comment_id))
 
 
 def addresses(session: Session, version_id: int) -> dict[int, str]:
@@ -108,7 +108,7 @@ def refusal(session: Session, version_id: int) -> models.ReviewRefusal | None:
 
 def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
     """Return what each signer has read of this version and those before it, the oldest first."""
-    return db.read(
+    return db.fetch_all(
         session,
         ReadingRow,
         select(
@@ -159,7 +159,7 @@ def waiting(session: Session) -> list[WaitingSigner]:
         .where(Attestation.id.is_(None))
         .order_by(Meeting.held_on, MinutesVersion.id, Signer.id)
     )
-    return db.read(session, WaitingSigner, statement)
+    return db.fetch_all(session, WaitingSigner, statement)
 
 
 def unresolved(session: Session) -> list[Commented]:
@@ -178,7 +178,7 @@ def unresolved(session: Session) -> list[Commented]:
         .group_by(Meeting.id, Meeting.held_on)
         .order_by(Meeting.held_on)
     )
-    return db.read(session, Commented, statement)
+    return db.fetch_all(session, Commented, statement)
 
 
 def sent_back(session: Session) -> list[SentBack]:
@@ -200,7 +200,7 @@ def sent_back(session: Session) -> list[SentBack]:
         )
         .order_by(Meeting.held_on)
     )
-    return db.read(session, SentBack, statement)
+    return db.fetch_all(session, SentBack, statement)
 
 
 def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | None:
@@ -222,4 +222,4 @@ def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | N
         left.label("unresolved"),
     )
     newest = statement.where(versions_of(meeting_id, None)).order_by(MinutesVersion.number.desc())
-    return db.read_one(session, Round, newest)
+    return db.fetch_first(session, Round, newest)

@@ -13,12 +13,12 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.association.domain import Charter
 from app.kernel import clock, db, ui
-from app.kernel.actor import Actor, Permission, office, permission, signed_in
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.actor import Actor, Permission, is_office, is_signed_in, permission
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import Answer, see_done
-from app.kernel.words import counted
+from app.kernel.web import ViewResponse, flash_and_redirect
+from app.kernel.words import pluralize
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState, Panel, PanelLack
 from app.meetings.policies import READ_MEETINGS
@@ -39,27 +39,27 @@ if TYPE_CHECKING:
 pages = Blueprint("review", __name__, url_prefix="/sammantraden/<day:day>/granskning")
 
 # Read the round: the text, the comments, who is ready. Working material until attested (rule O5).
-READ_REVIEW = permission("review.read", office, (signed_in, signs))
+READ_REVIEW = permission("review.read", is_office, (is_signed_in, signs))
 # Write a comment at a §.
-COMMENT_MINUTES = permission("review.comment", office, (signed_in, signs))
+COMMENT_MINUTES = permission("review.comment", is_office, (is_signed_in, signs))
 # Say that one is ready, or send the minutes back.
-JUDGE_MINUTES = permission("review.judge", (signed_in, signs))
+JUDGE_MINUTES = permission("review.judge", (is_signed_in, signs))
 
 
 @pages.get("")
 @requires(READ_REVIEW)
-def newest(day: date) -> Answer:
+def newest(day: date) -> ViewResponse:
     """Show the version that was frozen last."""
     meeting = meetings.meeting_on(db.session(), day)
-    return review(day, db.required(queries.round_of(db.session(), meeting.id)).version_id)
+    return review(day, db.or_404(queries.round_of(db.session(), meeting.id)).version_id)
 
 
 @pages.get("/<int:version_id>")
 @requires(READ_REVIEW)
-def review(day: date, version_id: int) -> Answer:
+def review(day: date, version_id: int) -> ViewResponse:
     """Show one version with the comments on it, and to a signer what has changed."""
     version = _version(day, version_id, READ_REVIEW)
-    actor = acting()
+    actor = require_actor()
     if services.is_open(version) and version.is_signer(actor.person_id):
         services.remember_reading(db.session(), version=version, person_id=actor.person_id)
     return _page(version)
@@ -67,7 +67,7 @@ def review(day: date, version_id: int) -> Answer:
 
 @pages.post("/<int:version_id>/kommentera")
 @requires(COMMENT_MINUTES)
-def comment(day: date, version_id: int) -> Answer:
+def comment(day: date, version_id: int) -> ViewResponse:
     """Write a comment at a §."""
     version = _version(day, version_id, COMMENT_MINUTES)
     form = CommentForm()
@@ -75,9 +75,9 @@ def comment(day: date, version_id: int) -> Answer:
     if place is None or place not in domain.parts_of(version.data):
         raise NotFound
     form.stand_at(place, domain.labels_of(version.data)[place])
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         services.comment,
-        actor=acting(),
+        actor=require_actor(),
         version_id=version.id,
         paragraph_id=_paragraph_id(version, place),
         text=form.text.data or "",
@@ -94,67 +94,67 @@ def _paragraph_id(version: MinutesVersion, place: int) -> int | None:
 
 @pages.post("/<int:version_id>/klar")
 @requires(JUDGE_MINUTES)
-def ready(day: date, version_id: int) -> Answer:
+def ready(day: date, version_id: int) -> ViewResponse:
     """Mark that one has nothing more to say."""
     return _judge(day, version_id, services.mark_ready, "Du har klarmarkerat protokollet.")
 
 
 @pages.post("/<int:version_id>/inte-klar")
 @requires(JUDGE_MINUTES)
-def not_ready(day: date, version_id: int) -> Answer:
+def not_ready(day: date, version_id: int) -> ViewResponse:
     """Take the mark back."""
     return _judge(day, version_id, services.take_back_ready, "Klarmarkeringen är borttagen.")
 
 
-def _judge(day: date, version_id: int, act: Callable[..., None], done: str) -> Answer:
+def _judge(day: date, version_id: int, act: Callable[..., None], done: str) -> ViewResponse:
     version = _version(day, version_id, JUDGE_MINUTES)
     form = RefusalForm(formdata=None)
-    if form.does(act, actor=acting(), version_id=version.id):
+    if form.run_service(act, actor=require_actor(), version_id=version.id):
         return _back(version, done)
     return _page(_again(version), refused=form)
 
 
 @pages.post("/<int:version_id>/skicka-tillbaka")
 @requires(JUDGE_MINUTES)
-def refuse(day: date, version_id: int) -> Answer:
+def refuse(day: date, version_id: int) -> ViewResponse:
     """Send the minutes back to the secretary with a reason."""
     version = _version(day, version_id, JUDGE_MINUTES)
     form = RefusalForm()
-    if form.submits(services.refuse, version_id=version.id):
+    if form.run_on_submit(services.refuse, version_id=version.id):
         return _back(version, "Protokollet är skickat tillbaka till sekreteraren.")
     return _page(_again(version), refused=form)
 
 
 @pages.post("/kommentar/<int:comment_id>/atgardad")
 @requires(WRITE_MINUTES)
-def resolve(day: date, comment_id: int) -> Answer:
+def resolve(day: date, comment_id: int) -> ViewResponse:
     """Note that a comment has been seen to."""
     return _see_to(day, comment_id, services.resolve, "Kommentaren är avslutad.")
 
 
 @pages.post("/kommentar/<int:comment_id>/oppna")
 @requires(WRITE_MINUTES)
-def reopen(day: date, comment_id: int) -> Answer:
+def reopen(day: date, comment_id: int) -> ViewResponse:
     """Take that back."""
     return _see_to(day, comment_id, services.reopen, "Kommentaren är öppen igen.")
 
 
-def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> Answer:
+def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> ViewResponse:
     session = db.session()
     meeting = meetings.meeting_on(session, day)
-    if not acting().may(READ_MINUTES, meeting):
+    if not require_actor().may(READ_MINUTES, meeting):
         raise NotFound
     authorize(WRITE_MINUTES, meeting)
     version = queries.comment(session, comment_id).version
     if version.meeting_id != meeting.id:
         raise NotFound
     with db.transaction() as writing:
-        found = act(writing, actor=acting(), comment_id=comment_id)
+        found = act(writing, actor=require_actor(), comment_id=comment_id)
     # Back to the § where it is written, or to the round while nothing is written.
     facts = minutes.minutes_whole(db.session(), meeting.id)
     one = facts.paragraph(found.paragraph_id or 0)
     if facts.writable and one is not None:
-        return see_done(done, "minutes.edit", day=meeting.day, place=one.place)
+        return flash_and_redirect(done, "minutes.edit", day=meeting.day, place=one.place)
     return _back(version, done, one.number if one else domain.FRONT)
 
 
@@ -162,7 +162,7 @@ def _version(day: date, version_id: int, needed: Permission) -> MinutesVersion:
     """Return the version of that very meeting; it does not exist for anybody else (rule O5)."""
     session = db.session()
     version = minutes.version(session, version_id)
-    if version.meeting.day != day or not acting().may(needed, version):
+    if version.meeting.day != day or not require_actor().may(needed, version):
         raise NotFound
     return version
 
@@ -172,11 +172,11 @@ def _again(version: MinutesVersion) -> MinutesVersion:
     return minutes.version(db.session(), version.id)
 
 
-def _back(version: MinutesVersion, done: str, place: int | None = None) -> Answer:
+def _back(version: MinutesVersion, done: str, place: int | None = None) -> ViewResponse:
     """Return to the version, at one § or at the top."""
     anchor = None if place is None else f"granska-{place}"
     day = version.meeting.day
-    return see_done(done, "review.review", day=day, version_id=version.id, _anchor=anchor)
+    return flash_and_redirect(done, "review.review", day=day, version_id=version.id, _anchor=anchor)
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,8 +196,8 @@ def _page(
     *,
     commented: CommentForm | None = None,
     refused: RefusalForm | None = None,
-) -> Answer:
-    session, actor = db.session(), acting()
+) -> ViewResponse:
+    session, actor = db.session(), require_actor()
     data = version.data
     open_ = services.is_open(version)
     signer = version.is_signer(actor.person_id)
@@ -240,7 +240,7 @@ def _newer(version: MinutesVersion) -> int | None:
     """Return the version that has taken the place of one that was unlocked, None before that."""
     if version.voided_at is None or version.paragraph_id is not None:
         return None
-    newest = db.required(queries.round_of(db.session(), version.meeting_id)).version_id
+    newest = db.or_404(queries.round_of(db.session(), version.meeting_id)).version_id
     return newest if newest != version.id else None
 
 
@@ -331,7 +331,10 @@ def comment_panel(
         acts=tuple(
             PanelAct(
                 row.text,
-                f"{row.written_by}, {ui.moment(row.written_at)}, version {row.version.number}",
+                (
+                    f"{row.written_by}, {ui.date_and_time(row.written_at)}, "
+                    f"version {row.version.number}"
+                ),
                 "Markera som avslutad",
                 url_for("review.resolve", day=facts.held_on, comment_id=row.id),
             )
@@ -393,7 +396,7 @@ def review_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
         return Panel()
     href = url_for("review.newest", day=meeting.day)
     word, kind = ("Pågår", "current") if last.open else ("Tillbaka hos sekreteraren", "warning")
-    words = counted(
+    words = pluralize(
         last.unresolved, "1 kommentar är inte avslutad", "kommentarer är inte avslutade"
     )
     lack = PanelLack(words, href, "warning")
@@ -431,7 +434,7 @@ def _sent_back(one: queries.SentBack) -> Task:
 
 
 def _commented(one: queries.Commented) -> Task:
-    many = counted(one.comments, "en kommentar", "kommentarer")
+    many = pluralize(one.comments, "en kommentar", "kommentarer")
     return Task(
         f"Läs {many} till protokollet från den {ui.long_date(one.held_on)}",
         url_for("review.review", day=one.held_on, version_id=one.version_id),

@@ -32,7 +32,7 @@ SIGN_PATH = "/sammantraden/{day}/justering"
 WRITE_PATH = "/sammantraden/{day}/protokoll/skriv"
 MORNING = 7  # the hour in Sweden before which nobody is reminded
 
-_note = history.Noting("review")
+_note = history.Recorder("review")
 
 
 def is_open(version: MinutesVersion) -> bool:
@@ -71,7 +71,7 @@ def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> noti
         association=association.get_association(session).name,
         what=f"{immediate} i protokollet" if immediate else "Protokollet",
         meeting=f"sammanträdet den {ui.long_date(held.day)} ({domain.spoken(held.body.name)})",
-        link=settings.full_address(path.format(day=held.day.address, version=version.id)),
+        link=settings.absolute_url(path.format(day=held.day.slug, version=version.id)),
         dates=minutes.attestation(session, version.meeting_id),
     )
 
@@ -246,7 +246,7 @@ def remember_reading(session: Session, *, version: MinutesVersion, person_id: in
     if queries.has_read(session, version_id=version.id, person_id=person_id):
         return
     try:
-        with db.own_transaction() as own:
+        with db.new_transaction() as own:
             note_reading(own, version=version, person_id=person_id)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
@@ -258,7 +258,7 @@ def remind(session: Session) -> None:
 
     Safe to run again: nobody gets two letters about the same version on one day.
     """
-    if clock.local().hour < MORNING:
+    if clock.local_now().hour < MORNING:
         return
     charter, today = association.charter(session), clock.today()
     for signer in queries.waiting(session):

@@ -15,12 +15,12 @@ from app.rulings.services import decisions
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
-    errors.add_sentences(frame_rules.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(frame_rules.SENTENCES)
     registry.decision_recorded.subscribe(decisions.record)
     registry.returns_itself.subscribe(decisions.returns_itself)
     applicant_letters.subscribe(extracts.list_decision_letters)
     applicant_contacts.subscribe(extracts.list_applicant_contacts)
-    menu.add_place(
-        app, "Ekonomi", "Ram", "applications.frame", order=40, needed=policies.FOLLOW_MONEY
+    menu.add_item(
+        app, "Ekonomi", "Ram", "applications.frame", order=40, permission=policies.FOLLOW_MONEY
     )

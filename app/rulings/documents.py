@@ -13,16 +13,16 @@ from app.applications.domain.changes import as_text
 from app.applications.domain.form import ShownTable
 from app.applications.models import Application
 from app.association import queries as association
-from app.documents.engine import prose
+from app.documents.engine import parse_prose
 from app.kernel import clock, money
 from app.kernel.actor import Role
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.rulings import models, queries
 from app.rulings.domain import GRANTING, OUTCOME_SENTENCES, OUTCOMES
 
 
 def _compared(table: ShownTable | None) -> list[Any]:
-    return prose(as_text(table), marked=True) if table else []
+    return parse_prose(as_text(table), marked=True) if table else []
 
 
 _OPENINGS = {
@@ -63,7 +63,10 @@ def _signed_by(session: Session) -> dict[str, str]:
 
 
 def _by_year(amounts: Mapping[int, int]) -> list[dict[str, str]]:
-    return [{"ar": str(year), "belopp": money.kronor(ore)} for year, ore in sorted(amounts.items())]
+    return [
+        {"ar": str(year), "belopp": money.format_kronor(ore)}
+        for year, ore in sorted(amounts.items())
+    ]
 
 
 def _period(application: Application) -> str:
@@ -87,8 +90,8 @@ def letter_context(
     asking = (application.extends if application.topic else None) or application
     organisation = application_queries.answers(session, asking.id).get("organisation", {})
     table = queries.comparison(session, application) if row.kind in GRANTING else None
-    label = paragraph.paragraph_label.replace(" ", money.HARD_SPACE)
-    where = f"den {day_words(paragraph.meeting_on)}, {label}"
+    label = paragraph.paragraph_label.replace(" ", money.NBSP)
+    where = f"den {format_day(paragraph.meeting_on)}, {label}"
     heading = f"Beslut om er ansökan, {application.name}"
     return {
         **head(
@@ -104,9 +107,9 @@ def letter_context(
         "beslut_inledning": charter.decision_words.strip().rstrip(":"),
         "beslut": list(paragraph.clauses),  # the words that were attested
         "belopp": _by_year(ruling.by_year) if ruling.total and not table else [],
-        "summa": money.kronor(ruling.total) if ruling.total and not table else "",
+        "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",
         "andring": _compared(table),
-        "skal": prose(" ".join(ruling.reasons.split())),
+        "skal": parse_prose(" ".join(ruling.reasons.split())),
         "nu": list(_CHANGE_COMES if table else _NEXT[row.kind]),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
         "overklagande": _how_to_appeal(charter.how_to_appeal, appeal_ends)
@@ -118,7 +121,7 @@ def letter_context(
 
 def _how_to_appeal(text: str, last_day: date | None) -> str:
     known = (
-        f"Sista dagen att överklaga det här beslutet är den {day_words(last_day)}."
+        f"Sista dagen att överklaga det här beslutet är den {format_day(last_day)}."
         if last_day
         else ""
     )

@@ -13,7 +13,7 @@ from wtforms.validators import InputRequired
 from app.applications.domain import DecisionKind
 from app.applications.forms import NumbersForm
 from app.kernel import forms
-from app.kernel.errors import sentence
+from app.kernel.errors import format_error
 from app.rulings import domain
 from app.rulings.domain import DECISION_WORDS, AppliedLine, Cell, Ruling
 
@@ -31,29 +31,29 @@ class RulingForm(NumbersForm, forms.EditForm):
         choices={str(kind): word for kind, word in DECISION_WORDS.items()},
         coerce=DecisionKind,
     )
-    conditions = forms.LongText(
+    conditions = forms.LongTextField(
         "Villkor",
         limit=_TEXT,
         description="Ett på varje rad, till exempel: Insatsen redovisar två gånger om året.",
     )
-    reasons = forms.LongText(
+    reasons = forms.LongTextField(
         "Skäl",
         limit=_TEXT,
         description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",
     )
-    refer_to = forms.LongText(
+    refer_to = forms.LongTextField(
         "Återremitteras till och för",
         limit=_TEXT,
         description="Fortsätt meningen: återremittera ärendet …, till exempel till "
         "utvecklingsgruppen för att beskriva målgruppen.",
     )
-    table_to = forms.Day(
+    table_to = forms.DateField(
         "Bordläggs till sammanträdet", description="Lämna tomt för nästa sammanträde."
     )
-    ends_on = forms.Day(
+    ends_on = forms.DateField(
         "Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta."
     )
-    ground = forms.Text(
+    ground = forms.TextField(
         "Varför är det samma beslut som i paragrafen?",
         description="Till exempel: paragrafen säger medfinansiera, med samma belopp. Det står i "
         "loggen.",
@@ -90,7 +90,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         )
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         return {"wanted": self.ruling, "version": self.version.data or 0}
 
@@ -106,7 +106,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         faults = domain.cell_errors(self.lines, self.ruling.amounts)
         for (year, position), error in faults.items():
             field = self.cell(year, position)
-            field.errors = [*field.errors, sentence(error)]
+            field.errors = [*field.errors, format_error(error)]
         return fine and not faults
 
     def _amount_typed(self) -> bool:
@@ -121,7 +121,7 @@ def ruling_form(
 ) -> RulingForm:
     """Return the form with one field for each line and year, filled from a ruling."""
     fields = {
-        domain.cell_name(year, line.position): forms.Money(f"{line.text} {year}")
+        domain.cell_name(year, line.position): forms.MoneyField(f"{line.text} {year}")
         for line in lines
         for year in line.years
         if domain.can_be_parted(lines)
@@ -147,9 +147,9 @@ def ruling_form(
 class FrameForm(forms.Form):
     """The frame of one year."""
 
-    year = forms.Whole("År")
-    ore = forms.Money("Ram för insatser")
-    source = forms.Text(
+    year = forms.WholeNumberField("År")
+    ore = forms.MoneyField("Ram för insatser")
+    source = forms.TextField(
         "Beslut", description="Var ramen är beslutad, till exempel Budget 2017, § 66/2016."
     )
-    version = forms.Version()
+    version = forms.VersionField()

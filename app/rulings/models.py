@@ -12,7 +12,7 @@ from app.applications import domain
 from app.applications.models import Application
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.rulings.domain import Stage
 
 
@@ -40,8 +40,8 @@ class ApplicationDecision(Base):
 
     __tablename__ = "application_decision"
     __table_args__ = (
-        in_enum("stage", Stage),
-        in_enum("kind", domain.DecisionKind),
+        enum_check("stage", Stage),
+        enum_check("kind", domain.DecisionKind),
         UniqueConstraint("application_id", "round", "stage"),
         CheckConstraint(
             "stage = 'decision' OR record_id IS NULL", name="only_decisions_take_effect"

@@ -7,18 +7,18 @@ from app.sealing import cli, domain, routes, services
 
 
 def init_app(app: Flask) -> None:
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    worker.long_work.subscribe(make_pdfs)
+    worker.long_jobs.subscribe(make_pdfs)
     hooks.tasks.subscribe(routes.sealing_tasks)
     audit.verifications.subscribe(services.verify_pdfs)
-    health.conditions.subscribe(services.seal)
+    health.health_checks.subscribe(services.check_health)
 
 
 def make_pdfs() -> None:
     """Worker step: generate the oldest queued PDF, if any."""
     # Imported lazily: only the worker needs the PDF libraries, and they use a lot of memory.
-    from app.sealing.services.making import make_next  # noqa: PLC0415
+    from app.sealing.services.making import run_next_export  # noqa: PLC0415
 
-    make_next()
+    run_next_export()

@@ -6,7 +6,7 @@ import click
 from flask.cli import AppGroup
 
 from app.kernel import db, ui
-from app.kernel.errors import DomainError, sentence
+from app.kernel.errors import DomainError, format_error
 from app.sealing import services
 
 commands = AppGroup("sealing", help="The seal of the association.")
@@ -19,7 +19,7 @@ def init() -> None:
         with db.new_session(read_only=True) as session:
             click.echo(services.prepare_key(session))
     except DomainError as error:
-        raise click.ClickException(sentence(error)) from error
+        raise click.ClickException(format_error(error)) from error
 
 
 @commands.command("check")
@@ -29,7 +29,7 @@ def check(file: Path) -> None:
     try:
         seal = services.check_seal(file.read_bytes())
     except DomainError as error:
-        raise click.ClickException(sentence(error)) from error
+        raise click.ClickException(format_error(error)) from error
     if not seal.valid:
         raise click.ClickException(seal.fault)
-    click.echo(f"Förseglad av {seal.signer} {ui.moment(seal.at)} och oförändrad.")
+    click.echo(f"Förseglad av {seal.signer} {ui.date_and_time(seal.at)} och oförändrad.")

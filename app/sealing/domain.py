@@ -3,16 +3,16 @@
 from dataclasses import dataclass
 from datetime import datetime
 
-from app.kernel.actor import office, permission, signed_in
+from app.kernel.actor import is_office, is_signed_in, permission
 from app.kernel.machine import JobState
 
-STATE_WORDS = {
+STATE_LABELS = {
     JobState.QUEUED: "Köad",
     JobState.RUNNING: "Görs nu",
     JobState.DONE: "Klar",
     JobState.FAILED: "Misslyckades",
 }
-STATE_MARKS = {
+STATE_STYLES = {
     JobState.QUEUED: "coming",
     JobState.RUNNING: "current",
     JobState.DONE: "done",
@@ -56,5 +56,5 @@ SENTENCES = {
 }
 
 
-FOLLOW_PDF = permission("sealing.follow", signed_in)
-MAKE_PDF_AGAIN = permission("sealing.make_again", office)
+VIEW_EXPORT = permission("sealing.follow", is_signed_in)
+RETRY_EXPORT = permission("sealing.make_again", is_office)

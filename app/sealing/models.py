@@ -6,9 +6,9 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.models import FileVersion
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.kernel.machine import JobState
-from app.sealing.domain import STATE_MARKS, STATE_WORDS
+from app.sealing.domain import STATE_LABELS, STATE_STYLES
 
 
 class PdfExport(Base):
@@ -16,7 +16,7 @@ class PdfExport(Base):
 
     __tablename__ = "pdf_export"
     __table_args__ = (
-        in_enum("state", JobState),
+        enum_check("state", JobState),
         UniqueConstraint("source_id", "sealed"),
         CheckConstraint("(state = 'done') = (file_version_id IS NOT NULL)", name="done_has_file"),
         CheckConstraint("(state = 'failed') = (failed_because <> '')", name="failed_says_why"),
@@ -41,9 +41,9 @@ class PdfExport(Base):
     @property
     def state_word(self) -> str:
         """The state's Swedish label, such as "Görs nu"."""
-        return STATE_WORDS[self.state]
+        return STATE_LABELS[self.state]
 
     @property
     def state_mark(self) -> str:
         """The style of the state's status tag."""
-        return STATE_MARKS[self.state]
+        return STATE_STYLES[self.state]

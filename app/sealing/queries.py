@@ -21,7 +21,7 @@ class FinishedPdf(NamedTuple):
     stored: FileVersion
 
 
-def export_of(session: Session, source_id: int, *, sealed: bool) -> PdfExport | None:
+def find_export(session: Session, source_id: int, *, sealed: bool) -> PdfExport | None:
     """Return a file version's export, finished or not; None if none was requested."""
     return session.scalar(
         select(PdfExport)
@@ -30,7 +30,7 @@ def export_of(session: Session, source_id: int, *, sealed: bool) -> PdfExport | 
     )
 
 
-def export_of_bytes(session: Session, sha256: str) -> PdfExport | None:
+def find_export_by_sha256(session: Session, sha256: str) -> PdfExport | None:
     """Return the oldest unsealed export of any file with this SHA-256, or None."""
     return session.scalar(
         select(PdfExport)
@@ -41,19 +41,19 @@ def export_of_bytes(session: Session, sha256: str) -> PdfExport | None:
     )
 
 
-def export(session: Session, export_id: int) -> PdfExport:
+def get_export(session: Session, export_id: int) -> PdfExport:
     """Load an export with its source document and PDF; raises ``NotFound``."""
     source = joinedload(PdfExport.source).joinedload(FileVersion.document)
     options = source, joinedload(PdfExport.file_version)
-    return db.required(session.get(PdfExport, export_id, options=options))
+    return db.or_404(session.get(PdfExport, export_id, options=options))
 
 
-def export_for_update(session: Session, export_id: int) -> PdfExport:
+def get_export_for_update(session: Session, export_id: int) -> PdfExport:
     """Lock an export until the commit; raises ``NotFound``."""
-    return db.required(session.get(PdfExport, export_id, with_for_update=True))
+    return db.or_404(session.get(PdfExport, export_id, with_for_update=True))
 
 
-def troubled(session: Session) -> Sequence[PdfExport]:
+def list_failed_or_blocked(session: Session) -> Sequence[PdfExport]:
     """Return the exports that failed or are blocked by a server problem, oldest first."""
     is_blocked = (PdfExport.state == JobState.QUEUED) & PdfExport.trouble.is_not(None)
     return session.scalars(
@@ -64,7 +64,7 @@ def troubled(session: Session) -> Sequence[PdfExport]:
     ).all()
 
 
-def finished(session: Session) -> list[FinishedPdf]:
+def list_finished(session: Session) -> list[FinishedPdf]:
     """Return all generated PDFs, oldest first."""
     source, stored = aliased(FileVersion, name="source"), aliased(FileVersion, name="stored")
     statement = (
@@ -73,4 +73,4 @@ def finished(session: Session) -> list[FinishedPdf]:
         .join(stored, PdfExport.file_version_id == stored.id)
         .order_by(PdfExport.id)
     )
-    return db.read(session, FinishedPdf, statement)
+    return db.fetch_all(session, FinishedPdf, statement)

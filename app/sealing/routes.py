@@ -12,15 +12,15 @@ from sqlalchemy.orm import Session
 from app.documents import domain
 from app.kernel import clock, db, machine
 from app.kernel.actor import Actor
-from app.kernel.authz import PUBLIC, acting, authorize, requires
+from app.kernel.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
 from app.kernel.settings import settings
-from app.kernel.web import BOTH, Answer, download_large, see_other, too_large_words
-from app.kernel.words import counted
+from app.kernel.web import GET_POST, ViewResponse, redirect_to, stream_stored, too_large_message
+from app.kernel.words import pluralize
 from app.sealing import queries, services
-from app.sealing.domain import FOLLOW_PDF, MAKE_PDF_AGAIN, SealCheck
+from app.sealing.domain import RETRY_EXPORT, VIEW_EXPORT, SealCheck
 from app.sealing.models import PdfExport
 
 
@@ -43,65 +43,65 @@ _EXPIRY_WARNING = timedelta(days=60)
 def _load_export(export_id: int) -> PdfExport:
     """Load an export for the office or a reader of its document; others get 404."""
     session = db.session()
-    export = queries.export(session, export_id)
-    authorize(FOLLOW_PDF, export)
-    if not acting().may(MAKE_PDF_AGAIN, export) and not services.may_read(
-        session, acting(), export
+    export = queries.get_export(session, export_id)
+    authorize(VIEW_EXPORT, export)
+    if not require_actor().may(RETRY_EXPORT, export) and not services.may_read(
+        session, require_actor(), export
     ):
         raise NotFound
     return export
 
 
 @pages.get(_PDF_URL)
-@requires(FOLLOW_PDF)
-def pdf(export_id: int) -> Answer:
+@requires(VIEW_EXPORT)
+def pdf(export_id: int) -> ViewResponse:
     """Show the export's progress, with a link to the PDF when it is done."""
     export = _load_export(export_id)
     return render_template(
         "sealing/pdf.html",
         export=export,
-        under_way=export.state in machine.UNDER_WAY,
-        office=acting().may(MAKE_PDF_AGAIN, export),
-        readable=services.may_read(db.session(), acting(), export),
-        size=domain.size_words(export.file_version.size) if export.file_version else "",
+        under_way=export.state in machine.ACTIVE_JOB_STATES,
+        office=require_actor().may(RETRY_EXPORT, export),
+        readable=services.may_read(db.session(), require_actor(), export),
+        size=domain.format_size(export.file_version.size) if export.file_version else "",
     )
 
 
 @pages.post(_PDF_URL)
-@requires(MAKE_PDF_AGAIN)
-def again(export_id: int) -> Answer:
+@requires(RETRY_EXPORT)
+def again(export_id: int) -> ViewResponse:
     """Requeue a failed export. In any other state, just redirect to its progress page."""
     export = _load_export(export_id)
-    authorize(MAKE_PDF_AGAIN, export)
+    authorize(RETRY_EXPORT, export)
     with suppress(DomainError), db.transaction() as session:  # another user may have been first
-        services.ask_again(session, actor=acting(), export=export)
-    return see_other("sealing.pdf", export_id=export_id)
+        services.retry_export(session, actor=require_actor(), export=export)
+    return redirect_to("sealing.pdf", export_id=export_id)
 
 
 @pages.get(f"{_PDF_URL}/fil.pdf")
-@requires(FOLLOW_PDF)
-def pdf_file(export_id: int) -> Answer:
+@requires(VIEW_EXPORT)
+def pdf_file(export_id: int) -> ViewResponse:
     """Send the exact bytes that were sealed to a user who may read the source document."""
     session = db.session()
-    export = queries.export(session, export_id)
-    authorize(FOLLOW_PDF, export)
-    if export.file_version is None or not services.may_read(session, acting(), export):
+    export = queries.get_export(session, export_id)
+    authorize(VIEW_EXPORT, export)
+    if export.file_version is None or not services.may_read(session, require_actor(), export):
         raise NotFound
-    return download_large(export.file_version)
+    return stream_stored(export.file_version)
 
 
-@pages.route("/kontrollera", methods=BOTH)
+@pages.route("/kontrollera", methods=GET_POST)
 @requires(PUBLIC)
-@too_large_words(
+@too_large_message(
     "Filen är för stor för att kontrolleras här. Dela eller ändra den inte, för då går sigillet "
     "sönder. Hör av dig till förbundet, så kontrollerar kansliet den."
 )
-def check() -> Answer:
+def check() -> ViewResponse:
     """Let anyone verify that a PDF has the association's seal and is unchanged. Stores nothing."""
     form = CheckForm()
     seal = _check_upload(form.file.data.read()) if form.validate_on_submit() else None
     filename = form.file.data.filename if seal else ""
-    return form.rendered("sealing/check.html", check=seal, name=filename)
+    return form.render("sealing/check.html", check=seal, name=filename)
 
 
 def _check_upload(content: bytes) -> SealCheck:
@@ -114,9 +114,9 @@ def _check_upload(content: bytes) -> SealCheck:
 
 def sealing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return the office's tasks: blocked or failed exports, and an expiring certificate."""
-    if not actor.may(MAKE_PDF_AGAIN):
+    if not actor.may(RETRY_EXPORT):
         return []
-    exports = queries.troubled(session)
+    exports = queries.list_failed_or_blocked(session)
     blocked = [export for export in exports if export.state is machine.JobState.QUEUED]
     failed_tasks = [
         Task(
@@ -133,18 +133,18 @@ def _blocked_tasks(blocked: list[PdfExport]) -> Iterator[Task]:
     """Yield one task per server problem, however many exports it blocks."""
     for trouble, count in Counter(export.trouble or "" for export in blocked).items():
         first_id = next(export.id for export in blocked if export.trouble == trouble)
-        text = counted(count, "En PDF väntar på servern", "PDF:er väntar på servern")
+        text = pluralize(count, "En PDF väntar på servern", "PDF:er väntar på servern")
         yield Task(text=text, href=url_for("sealing.pdf", export_id=first_id), rule=trouble)
 
 
 def _certificate_tasks(today: date) -> list[Task]:
     if settings().seal.key_file is None:
         return []
-    expires_at = services.expires_on()
+    expires_at = services.get_certificate_expiry()
     if expires_at is None:
         text = "Be den som sköter servern rätta nyckeln till förbundets sigill"
         return [Task(text=text, href=url_for("sealing.check"))]
-    day = clock.day_of(expires_at)
+    day = clock.local_date(expires_at)
     if day > today + _EXPIRY_WARNING:
         return []
     text = "Skaffa ett nytt certifikat till förbundets sigill"

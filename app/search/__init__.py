@@ -12,7 +12,7 @@ def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     app.register_blueprint(routes.pages)
     app.cli.add_command(commands)
-    worker.long_work.subscribe(services.fill_some)
+    worker.long_jobs.subscribe(services.fill_some)
 
 
 commands = AppGroup("search", help="The index of the search.")

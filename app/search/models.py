@@ -9,7 +9,7 @@ from datetime import date
 from sqlalchemy import ForeignKey, Index, String, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.search.domain import Kind
 
 # Letters are compared by their numbers, so that both databases find the same beginnings.
@@ -20,7 +20,7 @@ class SearchEntry(Base):
     """One thing that can be found."""
 
     __tablename__ = "search_entry"
-    __table_args__ = (in_enum("kind", Kind), UniqueConstraint("kind", "subject_id"))
+    __table_args__ = (enum_check("kind", Kind), UniqueConstraint("kind", "subject_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     kind: Mapped[Kind]
@@ -46,7 +46,7 @@ class SearchFilling(Base):
     """How far things of a kind that were there before the index have come into it."""
 
     __tablename__ = "search_filling"
-    __table_args__ = (in_enum("kind", Kind),)
+    __table_args__ = (enum_check("kind", Kind),)
 
     kind: Mapped[Kind] = mapped_column(primary_key=True)
     reached: Mapped[int]  # the last id that has been looked at

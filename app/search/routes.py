@@ -10,7 +10,7 @@ from app.decisions.services import announced_grants
 from app.kernel import db, texts
 from app.kernel.authz import PUBLIC, current_actor, requires
 from app.kernel.lemmas import WordToken
-from app.kernel.web import Answer
+from app.kernel.web import ViewResponse
 from app.publication.domain import DecisionLine
 from app.search import queries
 from app.search.domain import GROUP_OF, GROUPS, Group, Kind, Piece, Told, marked, passage
@@ -33,10 +33,10 @@ class Hit(NamedTuple):
 
 @pages.get("/sok")
 @requires(PUBLIC)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show what somebody may read that holds every word."""
     session, actor = db.session(), current_actor()
-    text = texts.searched(request.args.get("q"))
+    text = texts.clean_query(request.args.get("q"))
     page = min(max(1, request.args.get("sida", 1, type=int)), _MOST_PAGES)
     group = next((one for one in GROUPS if one.key == request.args.get("visa")), None)
     words = queries.wanted(session, text)

@@ -51,7 +51,7 @@ def words_of(one: Told) -> dict[str, int]:
     texts = ((one.text, Weight.TEXT), (one.note, Weight.TEXT), (one.heading, Weight.HEADING))
     day = one.day.isoformat() if one.day else ""
     for text, weight in (*texts, (day, Weight.TEXT), (one.name, Weight.NAME)):
-        said = list(lemmas.tokens(text))
+        said = list(lemmas.tokenize(text))
         # "2017/12" is all of a case's number, and a part of that of its records.
         least = min(len(said) - 1, 2) if weight is Weight.NAME else 0
         for token in said:
@@ -85,7 +85,7 @@ def fill(*, most: int | None = None) -> int:
     number = 0
     for kind in Kind:
         while most is None or number < most:
-            with db.own_transaction() as session:
+            with db.new_transaction() as session:
                 taken = _fill(session, kind)
             if not taken:
                 break
@@ -96,7 +96,7 @@ def fill(*, most: int | None = None) -> int:
 
 
 def fill_some() -> None:
-    """Take in some things; the worker asks again (``worker.long_work``)."""
+    """Take in some things; the worker asks again (``worker.long_jobs``)."""
     fill(most=_IN_A_ROUND)
 
 
@@ -107,7 +107,7 @@ def _fill(session: Session, kind: Kind) -> int:
         session.add(state)
     if state.whole:
         return 0
-    key = db.table_of(sources.SOURCES[kind].table).c.id
+    key = db.get_table(sources.SOURCES[kind].table).c.id
     ids = session.scalars(
         select(key).where(key > state.reached).order_by(key).limit(_AT_ONCE)
     ).all()
@@ -138,7 +138,7 @@ def _index_touched(session: Session) -> None:
 
 
 def _subjects(session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]) -> list[int]:
-    own = db.table_of(sources.SOURCES[kind].table).c.id
+    own = db.get_table(sources.SOURCES[kind].table).c.id
     by_column: dict[Any, set[int]] = defaultdict(set)
     for column, value in touched:
         by_column[column].add(value)

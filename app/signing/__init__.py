@@ -19,7 +19,7 @@ def init_app(app: Flask) -> None:
     found = app.extensions["settings"]
     if isinstance(found, Settings):
         ways.read(found)
-    errors.add_sentences(SENTENCES)
+    errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.make_attested_document)
     signed_files.subscribe(queries.attested_document)
@@ -28,7 +28,7 @@ def init_app(app: Flask) -> None:
     unlocked.subscribe(services.cancel_all)
     may_read_pdf.subscribe(routes.may_read_pdf)
     verifications.subscribe(returned.verify)
-    worker.long_work.subscribe(_work)
+    worker.long_jobs.subscribe(_work)
 
 
 def _work() -> None:

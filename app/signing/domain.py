@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 from app.accounts.domain import assurance_words
 from app.kernel.clock import STOCKHOLM
 from app.kernel.errors import DomainError
-from app.kernel.words import listed
+from app.kernel.words import join_words
 from app.minutes.domain.terms import METHOD_WORDS, AttestationMethod, runs
 
 if TYPE_CHECKING:
@@ -376,7 +376,7 @@ def _short(text: str) -> str:
 def in_words(numbers: Sequence[int]) -> str:
     """Return pages in words: "sidan 4", "sidorna 1–3 och 5"."""
     words = [f"{first}–{last}" if last > first else str(first) for first, last in runs(numbers)]
-    return f"sid{'an' if len(numbers) == 1 else 'orna'} {listed(words)}"
+    return f"sid{'an' if len(numbers) == 1 else 'orna'} {join_words(words)}"
 
 
 SENTENCES = {

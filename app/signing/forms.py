@@ -8,7 +8,7 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, HiddenField
 from wtforms.validators import InputRequired
 
-from app.kernel.forms import Day, Form, LongText, StrongForm, Ticks
+from app.kernel.forms import DateField, Form, LongTextField, MultiCheckboxField, ReauthForm
 
 if TYPE_CHECKING:
     from app.minutes.models import MinutesVersion
@@ -17,14 +17,14 @@ if TYPE_CHECKING:
 class UnlockForm(Form):
     """Open frozen minutes again."""
 
-    reason = LongText(
+    reason = LongTextField(
         "Varför behöver protokollet låsas upp?",
         "Skriv varför protokollet låses upp. Skälet sparas i historiken.",
         limit=1000,
     )
 
 
-class ApproveForm(StrongForm):
+class ApproveForm(ReauthForm):
     """Sign in the tool, showing again who one is, about the bytes that the page shows."""
 
     sha256 = HiddenField()
@@ -34,9 +34,9 @@ class _FileForm(Form):
     """A form whose ``file`` the services take as a name and bytes."""
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was sent, as the services want it."""
-        given = self.given_but("checked")
+        given = self.service_kwargs_except("checked")
         file = given.pop("file", None)
         return given | ({"filename": file.filename, "content": file.read()} if file else {})
 
@@ -45,13 +45,13 @@ class PaperForm(_FileForm):
     """Register what one or several have signed on paper."""
 
     sha256 = HiddenField()
-    person_ids = Ticks(
+    person_ids = MultiCheckboxField(
         "Vilka har skrivit under?",
         [InputRequired("Välj minst en person som har skrivit under.")],
         coerce=int,
         description="Välj flera om deras underskrifter finns på samma skannade sidor.",
     )
-    attested_on = Day("Datum på underskriften", "Ange den dag då sidan skrevs under.")
+    attested_on = DateField("Datum på underskriften", "Ange den dag då sidan skrevs under.")
     file = FileField(
         "Skannad underskriven sida",
         [FileRequired("Välj den skannade sidan.")],
@@ -84,7 +84,7 @@ class AcceptForm(PaperForm):
     """Whose signatures a signed PDF shows, after somebody has read it."""
 
     file = None
-    attested_on = Day("Dag", "Ange den dag då den sista skrev under.")
+    attested_on = DateField("Dag", "Ange den dag då den sista skrev under.")
     checked = BooleanField(
         "Jag har läst det som är tillagt, och det visar att de har skrivit under",
         [InputRequired("Läs filen och kryssa i rutan.")],
@@ -101,4 +101,4 @@ class ReplaceForm(_FileForm):
         [FileRequired("Välj den skannade sidan.")],
         description="PDF, JPEG eller PNG. Den förra filen finns kvar här.",
     )
-    reason = LongText("Varför byts filen?", "Skriv varför filen byts.", limit=1000)
+    reason = LongTextField("Varför byts filen?", "Skriv varför filen byts.", limit=1000)

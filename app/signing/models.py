@@ -7,8 +7,8 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.models import FileVersion
-from app.kernel.append_only import append_only, refuse_unless
-from app.kernel.db import Base, in_enum
+from app.kernel.append_only import append_only, reject_unless
+from app.kernel.db import Base, enum_check
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import MinutesVersion
 from app.signing.domain import SigningState
@@ -35,8 +35,8 @@ class SigningRequest(Base):
 
     __tablename__ = "signing_request"
     __table_args__ = (
-        in_enum("method", AttestationMethod),
-        in_enum("state", SigningState),
+        enum_check("method", AttestationMethod),
+        enum_check("state", SigningState),
         ForeignKeyConstraint(
             ["minutes_version_id", "person_id"],
             ["signer.minutes_version_id", "signer.person_id"],
@@ -92,7 +92,7 @@ class AttestedDocument(Base):
 
 append_only(AttestedDocument)
 # A document with signatures is of a version that holds and that every signer has signed.
-refuse_unless(
+reject_unless(
     AttestedDocument,
     "of_signed_version",
     """EXISTS (

@@ -93,7 +93,7 @@ def request_for_update(session: Session, version_id: int, request_id: int) -> Si
 
 def request(session: Session, request_id: int) -> SigningRequest:
     """Return what a service was asked; raises NotFound."""
-    return db.required(session.get(SigningRequest, request_id))
+    return db.or_404(session.get(SigningRequest, request_id))
 
 
 def own_request(
@@ -111,7 +111,7 @@ def request_by_reference(session: Session, reference: str) -> SigningRequest:
     found = session.scalar(
         select(SigningRequest).where(SigningRequest.reference == reference).with_for_update()
     )
-    return db.required(found)
+    return db.or_404(found)
 
 
 def signed_versions(session: Session) -> Sequence[MinutesVersion]:

@@ -11,19 +11,19 @@ from app.social_accounts.routes import documents, examples, figures
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     blueprints = [part.pages for part in (routes, documents, examples, figures)]
     for one in blueprints:
         app.register_blueprint(one)
     tasks.subscribe(examples.example_tasks)
     public_offers.subscribe(documents.offers)
-    menu.add_place(
+    menu.add_item(
         app,
         "Året",
         "Mål",
         "social_accounts.this_year",
         order=59,
-        needed=domain.SEE_GOALS,
+        permission=domain.SEE_GOALS,
         lists=(
             "social_accounts.year",
             "social_documents.page",

@@ -10,12 +10,12 @@ from wtforms.validators import InputRequired, Optional
 from app.kernel.forms import (
     EditForm,
     Form,
-    LongText,
-    RunningText,
-    Text,
+    LongTextField,
+    RichTextField,
+    TextField,
     VersionForm,
-    Whole,
-    chosen_id,
+    WholeNumberField,
+    coerce_id,
 )
 from app.social_accounts.domain import gender, goals
 from app.social_accounts.domain.examples import PARTS
@@ -34,7 +34,7 @@ def _grouped(yardsticks: Mapping[str, goals.Yardstick]) -> dict[str, Any]:
 class Placed(EditForm):
     """Something with a place in a list; what is new comes last."""
 
-    place = SelectField("Plats i ordningen", coerce=chosen_id, validate_choice=False)
+    place = SelectField("Plats i ordningen", coerce=coerce_id, validate_choice=False)
 
     @classmethod
     def among(cls, rows: Sequence[object], row: object, **stored: Any) -> Self:
@@ -56,14 +56,14 @@ class StartForm(Form):
 class IntroForm(EditForm):
     """The introduction of the socialt bokslut."""
 
-    text = RunningText("Inledning", limit=_PROSE)
+    text = RichTextField("Inledning", limit=_PROSE)
 
 
 class AreaForm(Placed):
     """A goal area."""
 
-    name = Text("Namn", "Skriv vad målområdet heter.", limit=80)
-    text = RunningText(
+    name = TextField("Namn", "Skriv vad målområdet heter.", limit=80)
+    text = RichTextField(
         "Text i det sociala bokslutet",
         limit=_PROSE,
         description="Står före områdets mål. Resultaten skriver Klubba ut i en tabell.",
@@ -73,10 +73,10 @@ class AreaForm(Placed):
 class GoalForm(Placed):
     """A goal, what it is measured by, and its target."""
 
-    text = Text(
+    text = TextField(
         "Mål", "Skriv målet.", description="Till exempel: Deltagarna går vidare till arbete."
     )
-    area_id = SelectField("Målområde", coerce=chosen_id)
+    area_id = SelectField("Målområde", coerce=coerce_id)
     measure = SelectField(
         "Mäts med",
         [InputRequired("Välj vad målet mäts med.")],
@@ -87,7 +87,7 @@ class GoalForm(Placed):
         choices={one.value: word for one, word in goals.BOUND_WORDS.items()},
         default=goals.Bound.AT_LEAST.value,
     )
-    target = Whole(
+    target = WholeNumberField(
         "Målvärde",
         description="Procent för en andel, annars ett antal. Lämna tomt för ja eller nej.",
     )
@@ -107,8 +107,8 @@ class GoalForm(Placed):
 class ResultForm(EditForm):
     """How a goal came out."""
 
-    result: Any = Text("Resultat", limit=120)
-    comment = LongText(
+    result: Any = TextField("Resultat", limit=120)
+    comment = LongTextField(
         "Kommentar",
         limit=1000,
         description="Behövs när målet inte är uppnått eller inte går att bedöma.",
@@ -126,16 +126,18 @@ class YesForm(ResultForm):
 class MeasureForm(EditForm):
     """A measure of the gender index."""
 
-    name = Text("Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen.")
+    name = TextField(
+        "Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen."
+    )
     source = SelectField(
         "Vad som jämförs",
         [InputRequired("Välj vad som jämförs.")],
         description="För en enkätfråga jämförs kvinnors och mäns andel höga svar.",
     )
-    women = Whole("Kvinnor")
-    women_whole = Whole("Av antal kvinnor som svarade")
-    men = Whole("Män")
-    men_whole = Whole("Av antal män som svarade")
+    women = WholeNumberField("Kvinnor")
+    women_whole = WholeNumberField("Av antal kvinnor som svarade")
+    men = WholeNumberField("Män")
+    men_whole = WholeNumberField("Av antal män som svarade")
 
     def offer(self, sources: Mapping[str, goals.Yardstick]) -> None:
         """Give the sources to choose among."""
@@ -150,9 +152,9 @@ class MeasureForm(EditForm):
         return right
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what is filled in, with the numbers together."""
-        found = super().given
+        found = super().service_kwargs
         numbers = {name: found.pop(name) for name in gender.NUMBERS}
         return found | {"numbers": numbers}
 
@@ -160,16 +162,18 @@ class MeasureForm(EditForm):
 class ReopenForm(Form):
     """Why a final year is opened."""
 
-    reason = Text("Varför året öppnas", "Skriv varför året öppnas igen.", limit=200)
+    reason = TextField("Varför året öppnas", "Skriv varför året öppnas igen.", limit=200)
 
 
 class ExampleForm(EditForm):
     """A good example."""
 
-    heading = Text(PARTS["heading"], "Skriv en rubrik.", limit=120)
-    situation = LongText(PARTS["situation"], "Skriv hur läget var.", limit=2000)
-    together = LongText(PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000)
-    changed = LongText(PARTS["changed"], "Skriv vad som förändrades.", limit=2000)
+    heading = TextField(PARTS["heading"], "Skriv en rubrik.", limit=120)
+    situation = LongTextField(PARTS["situation"], "Skriv hur läget var.", limit=2000)
+    together = LongTextField(
+        PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000
+    )
+    changed = LongTextField(PARTS["changed"], "Skriv vad som förändrades.", limit=2000)
 
     @property
     def texts(self) -> dict[str, str]:
@@ -186,7 +190,7 @@ class AnswerForm(VersionForm):
         choices={"ja": "Ja, exemplet behöver skrivas om", "nej": "Nej, exemplet får visas"},
         description="Tänk på en granne, en släkting eller en tidigare arbetskamrat som läser.",
     )
-    remark = LongText(
+    remark = LongTextField(
         "Kommentar",
         limit=1000,
         description="Behövs när du svarar ja, och när du svarar nej fast Klubba pekar ut ord.",

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
 from app.kernel import db
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.social_accounts.domain.examples import PARTS, Access, ExampleState
 from app.social_accounts.domain.goals import Aim, Bound
 
@@ -76,7 +76,7 @@ class YearGoal(Base):
 
     __tablename__ = "year_goal"
     __table_args__ = (
-        in_enum("bound", Bound),
+        enum_check("bound", Bound),
         CheckConstraint("(bound = 'yes') = (target IS NULL)", name="has_target"),
     )
 
@@ -97,7 +97,7 @@ class YearGoal(Base):
     @property
     def aim(self) -> Aim:
         """Return the goal as the rules want it."""
-        return db.part(Aim, self)
+        return db.from_row(Aim, self)
 
 
 class GenderMeasure(Base):
@@ -127,7 +127,7 @@ class GoodExample(Base):
 
     __tablename__ = "good_example"
     __table_args__ = (
-        in_enum("state", ExampleState),
+        enum_check("state", ExampleState),
         UniqueConstraint("year", "heading"),
         CheckConstraint(  # rule ANON
             "state <> 'passed' OR (read_by_id IS NOT NULL AND read_by_id <> written_by_id "

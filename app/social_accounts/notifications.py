@@ -23,7 +23,7 @@ Läs kommentaren och skriv om exemplet här:
 
 
 def _text(words: str, actor: Actor, example: GoodExample) -> str:
-    link = settings.full_address(f"/mal/{example.year}/goda-exempel/{example.id}")
+    link = settings.absolute_url(f"/mal/{example.year}/goda-exempel/{example.id}")
     return words.format(name=actor.name, year=example.year, link=link)
 
 

@@ -23,8 +23,8 @@ from app.figures.domain.goals import GoalVerdict, JudgedGoal
 from app.indicators import queries as indicators
 from app.indicators.domain import KeyFigure
 from app.kernel import clock, db
-from app.kernel.actor import OFFICE
-from app.kernel.words import listed
+from app.kernel.actor import OFFICE_ROLES
+from app.kernel.words import join_words
 from app.reports import queries as reports
 from app.reports.queries import Schedule, awaited, reported
 from app.social_accounts import models
@@ -88,9 +88,7 @@ class Sources:
     @cached_property
     def schedules(self) -> list[Schedule]:
         """Return the reports of all initiatives."""
-        return db.remembered(
-            self.session, "schedules", lambda: reports.every_schedule(self.session)
-        )
+        return db.memoize(self.session, "schedules", lambda: reports.every_schedule(self.session))
 
     @cached_property
     def awaited(self) -> list[str]:
@@ -133,7 +131,7 @@ class Sources:
 
     def _pair(self, measure: models.GenderMeasure) -> gender.Pair | None:
         if measure.women is not None:
-            return db.part(gender.Pair, measure)
+            return db.from_row(gender.Pair, measure)
         if found := self.key_figures.get(measure.source):
             women, men = (found.genders.get(one) for one in (Gender.WOMEN, Gender.MEN))
             if women and men:
@@ -288,7 +286,9 @@ def _participants(sources: Sources) -> list[str | Table]:
     names = {own.initiative.id: own.initiative.name for own in sources.schedules}
     said = [found.results.summary(), "Den som deltar i två insatser räknas i båda."]
     if sources.awaited:
-        said.append(f"Alla rapporter för året har inte kommit in från {listed(sources.awaited)}.")
+        said.append(
+            f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}."
+        )
     return [" ".join(said).strip(), *found.tables(names)]
 
 
@@ -369,7 +369,7 @@ def examples(session: Session, year: int) -> Sequence[GoodExample]:
 
 def example(session: Session, year: int, example_id: int) -> GoodExample:
     """Return one example; raises NotFound."""
-    return db.required(session.scalar(select(GoodExample).filter_by(year=year, id=example_id)))
+    return db.or_404(session.scalar(select(GoodExample).filter_by(year=year, id=example_id)))
 
 
 def waiting_examples(session: Session) -> Sequence[GoodExample]:
@@ -380,13 +380,16 @@ def waiting_examples(session: Session) -> Sequence[GoodExample]:
 
 def readers(session: Session, found: GoodExample, *, chair: bool) -> list[association.SeatRow]:
     """Return the chairs, or else those of the office, who have not written in an example."""
-    seats, roles = association.all_seats_at(session, clock.today()), CHAIRS if chair else OFFICE
+    seats, roles = (
+        association.all_seats_at(session, clock.today()),
+        CHAIRS if chair else OFFICE_ROLES,
+    )
     return [s for s in seats if s.role in roles and s.person_id not in found.access.writers]
 
 
 def equivalents_file(session: Session, file_id: int) -> EquivalentsFile:
     """Return what one of SCB's files said; raises NotFound."""
-    return db.required(session.get(EquivalentsFile, file_id))
+    return db.or_404(session.get(EquivalentsFile, file_id))
 
 
 def unsaved_files(session: Session) -> Sequence[EquivalentsFile]:

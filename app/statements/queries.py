@@ -19,7 +19,7 @@ from app.figures.domain.exhibits import Chart, Table
 from app.followup.models import Initiative
 from app.kernel import clock, db
 from app.kernel.hooks import Hook
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.reports import queries as reports
 from app.reports.queries import situation
 from app.statements import domain
@@ -105,7 +105,7 @@ def of_money(
     if whole:
         own += fields.of_whole_year(made.tables)
     else:
-        period = f"1 januari–{day_words(found.now.ends_on)}" if found else None
+        period = f"1 januari–{format_day(found.now.ends_on)}" if found else None
         own.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
         own += fields.expected("Prognos", forecast.operations(lines) if forecast else {})
     faults = _faults(session, found.now, made.tables, signed, names) if found else ()
@@ -131,7 +131,7 @@ def _by_name(*every: domain.ProseField) -> dict[str, domain.ProseField]:
 
 
 def _names(session: Session) -> dict[int, str]:
-    return dict(db.rows(session, _named()).all())
+    return dict(db.fetch_rows(session, _named()).all())
 
 
 @db.prepared
@@ -140,9 +140,7 @@ def _named() -> db.Statement:
 
 
 def _periods(session: Session, year: int) -> dict[date, BookOutcome]:
-    return db.remembered(
-        session, f"periods {year}", lambda: books.periods(session, [year - 1, year])
-    )
+    return db.memoize(session, f"periods {year}", lambda: books.periods(session, [year - 1, year]))
 
 
 def _own(session: Session, year: int) -> list[BookOutcome]:
@@ -236,7 +234,7 @@ def _paid(session: Session, outcome: BookOutcome) -> dict[int, int]:
     What is paid after the turn of the year belongs to the year's books all the same.
     """
     last = date.max if outcome.whole_year else outcome.ends_on
-    found = db.rows(session, _paid_until(year=outcome.year, last=last))
+    found = db.fetch_rows(session, _paid_until(year=outcome.year, last=last))
     return {key: int(ore or 0) for key, ore in found.all()}
 
 

@@ -8,7 +8,7 @@ from app.figures.services import as_workbook
 from app.kernel import db
 from app.kernel.authz import requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download_xlsx
+from app.kernel.web import ViewResponse, download_xlsx
 from app.statements import queries
 from app.statements.domain import SEE_STATEMENTS, PaperKind, Statements, operations
 
@@ -21,7 +21,7 @@ def _title(found: Statements) -> str:
 
 @pages.get("/bokslut")
 @requires(SEE_STATEMENTS)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """Show the tables as the books are today, and "Stämmer det?"."""
     found = queries.closing(db.session(), known_year(year))
     return render_template(
@@ -31,16 +31,16 @@ def year(year: int) -> Answer:
 
 @pages.get("/bokslut/<key>")
 @requires(SEE_STATEMENTS)
-def accounts(year: int, key: str) -> Answer:
+def accounts(year: int, key: str) -> ViewResponse:
     """Show the accounts behind an amount that no page of the books has; ``till`` picks a book."""
     books = queries.ending_on(db.session(), known_year(year), request.args.get("till", ""))
-    found = operations.accounts(db.required(books), db.required(operations.AMOUNTS.get(key)))
+    found = operations.accounts(db.or_404(books), db.or_404(operations.AMOUNTS.get(key)))
     return render_template("statements/behind.html", year=year, accounts=found)
 
 
 @pages.get("/bokslut.xlsx")
 @requires(SEE_STATEMENTS)
-def workbook(year: int) -> Answer:
+def workbook(year: int) -> ViewResponse:
     """Give the tables, or those under one heading, with a sheet for each."""
     found = queries.closing(db.session(), known_year(year))
     wanted = request.args.get("del")

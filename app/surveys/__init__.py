@@ -11,17 +11,17 @@ from app.surveys.routes import answering, links, questions
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(answering.pages)
     tasks.subscribe(routes.tasks)
     initiative_panels.subscribe(links.panel)
-    menu.add_place(
+    menu.add_item(
         app,
         "Året",
         "Enkäter",
         "surveys.index",
         order=52,
-        needed=domain.SEE_SURVEYS,
+        permission=domain.SEE_SURVEYS,
         covers=("surveys.",),
     )

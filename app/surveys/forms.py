@@ -9,16 +9,16 @@ from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField, T
 from wtforms.validators import InputRequired, NumberRange, Optional, ValidationError
 
 from app.figures.domain import GENDERS, Gender
-from app.kernel.errors import DomainError, sentence
+from app.kernel.errors import DomainError, format_error
 from app.kernel.forms import (
-    Day,
+    DateField,
     EditForm,
     Form,
-    LongText,
-    StoredForm,
-    Text,
-    Whole,
-    chosen_id,
+    InlineConflictForm,
+    LongTextField,
+    TextField,
+    WholeNumberField,
+    coerce_id,
 )
 from app.kernel.texts import BULLET
 from app.surveys.domain import AskedQuestion, Group, catalogue, counting, pasting, seems_best_first
@@ -35,8 +35,8 @@ _OWN = "own"
 
 
 class _Named(Form):
-    title = Text("Namn", "Skriv vad enkäten ska heta.", limit=100)
-    year = Whole("År", _YEAR, description="Det år som svaren ska redovisas på.")
+    title = TextField("Namn", "Skriv vad enkäten ska heta.", limit=100)
+    year = WholeNumberField("År", _YEAR, description="Det år som svaren ska redovisas på.")
 
 
 class NewForm(_Named):
@@ -48,21 +48,23 @@ class NewForm(_Named):
 class DetailsForm(_Named, EditForm):
     """What is said about a survey."""
 
-    intro = LongText("Inledning", limit=1000, description="Står ovanför frågorna. Skriv enkelt.")
-    last_day = Day("Sista svarsdag", description="Därefter tar länkarna inte emot fler svar.")
+    intro = LongTextField(
+        "Inledning", limit=1000, description="Står ovanför frågorna. Skriv enkelt."
+    )
+    last_day = DateField("Sista svarsdag", description="Därefter tar länkarna inte emot fler svar.")
 
 
-class GroupForm(StoredForm):
+class GroupForm(InlineConflictForm):
     """Those who get the same questions."""
 
-    name = Text("Gruppens namn", "Skriv vad gruppen ska heta.", limit=80)
+    name = TextField("Gruppens namn", "Skriv vad gruppen ska heta.", limit=80)
     asks_gender = BooleanField("Fråga om kön, så att kvinnor och män kan redovisas för sig")
 
 
 class KeyFigureForm(EditForm):
     """How a question is counted, which those who answer never see."""
 
-    positive = Whole(
+    positive = WholeNumberField(
         "Hur många av de bästa svaren räknas till nyckeltalet?",
         _COUNT,
         description="Tomt betyder två, eller ett om alternativen är färre än fyra. Skriv 0 om "
@@ -71,7 +73,7 @@ class KeyFigureForm(EditForm):
     indicator = SelectField(
         "Hör till indikator",
         [Optional()],
-        coerce=chosen_id,
+        coerce=coerce_id,
         default=0,
         choices={"0": "Ingen"}
         | {
@@ -107,15 +109,19 @@ class KeyFigureForm(EditForm):
 class QuestionForm(KeyFigureForm):
     """One question with its answers."""
 
-    text = Text("Fråga", "Skriv frågan.", description="Fråga om en sak i taget, med vanliga ord.")
-    help = Text("Förklaring", description="Står under frågan, till exempel på enklare svenska.")
+    text = TextField(
+        "Fråga", "Skriv frågan.", description="Fråga om en sak i taget, med vanliga ord."
+    )
+    help = TextField(
+        "Förklaring", description="Står under frågan, till exempel på enklare svenska."
+    )
     scale = RadioField(
         "Svarsalternativ",
         [InputRequired("Välj svarsalternativ.")],
         choices={key: ", ".join(one.answers) for key, one in catalogue.SCALES.items()}
         | {_OWN: "Egna, som jag skriver här nedanför"},
     )
-    answers = LongText(
+    answers = LongTextField(
         "Egna svarsalternativ",
         limit=1000,
         description="Ett på varje rad, från det sämsta till det bästa.",
@@ -154,10 +160,10 @@ def _usually_positive(answers: Sequence[str]) -> int:
     return 1 if len(answers) < 4 else 2  # noqa: PLR2004 -- as the field's description says
 
 
-class AskedForm(StoredForm):
+class AskedForm(InlineConflictForm):
     """How many have been asked by one link."""
 
-    asked = Whole(
+    asked = WholeNumberField(
         "Antal tillfrågade",
         _COUNT,
         description="Alla som har fått länken eller en blankett. Ger svarsfrekvensen.",
@@ -168,8 +174,8 @@ class LinkForm(AskedForm):
     """A new link."""
 
     group = RadioField("Grupp", [InputRequired("Välj en grupp.")])
-    initiative_id = SelectField("Insats", coerce=chosen_id, default=0)
-    name = Text(
+    initiative_id = SelectField("Insats", coerce=coerce_id, default=0)
+    name = TextField(
         "Annan indelning",
         limit=80,
         description="I stället för en insats, till exempel en kommun. Syns för den som svarar.",
@@ -184,7 +190,7 @@ class LinkForm(AskedForm):
 def translation_form(texts: Iterable[str], before: Mapping[str, str], version: int) -> EditForm:
     """Return a form with a field for each Swedish text."""
     fields = {
-        field_of(text): (LongText if "\n" in text else Text)(
+        field_of(text): (LongTextField if "\n" in text else TextField)(
             text, limit=2000, default=before.get(text)
         )
         for text in texts
@@ -192,7 +198,7 @@ def translation_form(texts: Iterable[str], before: Mapping[str, str], version: i
     return EditForm.with_fields(fields, version=version)
 
 
-class BundleForm(StoredForm):
+class BundleForm(InlineConflictForm):
     """The counts of some paper forms: for each gender a row for each question."""
 
     ticket = HiddenField(default=secrets.token_hex)
@@ -211,7 +217,9 @@ class BundleForm(StoredForm):
         for gender, rows in counts.items():
             fields[f"pasted-{gender}"] = TextAreaField("Rader från Excel")
             fields |= {
-                f"{gender}-{key}-{at}": Whole(labels[key][at], _COUNT, default=number or None)
+                f"{gender}-{key}-{at}": WholeNumberField(
+                    labels[key][at], _COUNT, default=number or None
+                )
                 for key, row in rows.items()
                 for at, number in enumerate(row)
             }
@@ -241,7 +249,7 @@ class BundleForm(StoredForm):
             try:
                 rows = pasting.read_counts(field.data, self.questions)
             except DomainError as error:
-                field.errors = [sentence(error)]
+                field.errors = [format_error(error)]
                 continue
             field.data, field.raw_data = "", None
             for key, row in rows.items():

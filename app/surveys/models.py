@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, enum_check
 from app.surveys.domain import AskedQuestion, Group, SurveyState
 
 _OWNED = "all, delete-orphan"
@@ -18,7 +18,7 @@ class Survey(Base):
     """Questions to some groups in one year."""
 
     __tablename__ = "survey"
-    __table_args__ = (in_enum("state", SurveyState), UniqueConstraint("year", "title"))
+    __table_args__ = (enum_check("state", SurveyState), UniqueConstraint("year", "title"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int]

@@ -23,12 +23,12 @@ def every(session: Session) -> Sequence[Survey]:
 
 def survey(session: Session, survey_id: int) -> Survey:
     """Return a survey; raises NotFound."""
-    return db.required(session.get(Survey, survey_id))
+    return db.or_404(session.get(Survey, survey_id))
 
 
 def lock(session: Session, found: Survey) -> None:
     """Let others who change a survey wait, and read it anew; raises NotFound when it is gone."""
-    db.required(session.scalar(select(Survey.id).where(Survey.id == found.id).with_for_update()))
+    db.or_404(session.scalar(select(Survey.id).where(Survey.id == found.id).with_for_update()))
     session.flush()
     session.expire_all()
 
@@ -67,7 +67,7 @@ class Link:
 
 def link(session: Session, code: str) -> Link | None:
     """Return the link that has a code."""
-    return db.read_one(session, Link, _link(code=code))
+    return db.fetch_first(session, Link, _link(code=code))
 
 
 @db.prepared

@@ -14,14 +14,14 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(audit.pages)
     app.register_blueprint(exports.pages)
-    errors.add_sentences(SENTENCES)
-    menu.add_place(
+    errors.register_messages(SENTENCES)
+    menu.add_item(
         app,
         "Året",
         "Årets gång",
         "year.index",
         order=45,
-        needed=SEE_YEAR,
+        permission=SEE_YEAR,
         lists=("year.show",),
         covers=("year.", "audit.", "statements.", "exports."),
     )

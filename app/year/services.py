@@ -11,12 +11,12 @@ from app.year.domain.exports import TOOLS, siblings
 from app.year.models import ExportTool, ExportValue
 from app.year.queries import exports as queries
 
-_note = history.Noting("export")
+_note = history.Recorder("export")
 
 
 def _locked(session: Session, name: str) -> ExportTool:
     """Return the tool's row; others who write about the tool wait until the commit."""
-    counters.locked(session, f"export.{name}")
+    counters.lock(session, f"export.{name}")
     row = queries.tool_row(session, name)
     row = row or ExportTool(name=name, thousands=TOOLS[name].thousands, key_order=[])
     session.add(row)

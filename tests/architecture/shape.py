@@ -27,7 +27,7 @@ MANY_LINES_OF_SCRIPT = 150
 _LEFT_BEHIND = re.compile(r"(#|//|/\*|<!--).*\b(TODO|FIXME|XXX|HACK)\b")
 _ADDRESS = re.compile(r"https?://\S+/(simple|packages)/|\"resolved\":|/home/\w+/")
 _INLINE = re.compile(r"\sstyle=|\son[a-z]+=\"|<style|<script(?![^>]*\ssrc=)|\|\s*safe\b")
-_ASKING = re.compile(r"(\w+\.execute|db\.rows|db\.ask)\(")
+_ASKING = re.compile(r"(\w+\.execute|db\.fetch_rows|db\.execute)\(")
 _READ_AS_TEXT = {".py", ".html", ".css", ".js", ".md", ".txt", ".in", ".toml", ".json", ".sh"}
 
 

@@ -15,7 +15,7 @@ import pytest
 from flask import Flask
 
 from app.kernel.errors import known_codes
-from app.kernel.machine import Machine, Transition
+from app.kernel.machine import StateMachine, Transition
 from tests.architecture import shape
 
 
@@ -35,7 +35,7 @@ def test_a_form_that_is_filled_from_what_is_stored_carries_a_version(app: Flask)
     assert unguarded == []
 
 
-def machines() -> list[Machine]:
+def machines() -> list[StateMachine]:
     """Return every state machine of the capabilities' domains."""
     found = {}
     for name in shape.capabilities():
@@ -43,12 +43,12 @@ def machines() -> list[Machine]:
             shape.ROOT / "app" / name / "domain"
         ).is_dir():
             for value in vars(import_module(f"app.{name}.domain")).values():
-                if isinstance(value, Machine):
+                if isinstance(value, StateMachine):
                     found[value.name] = value
     return list(found.values())
 
 
-def reason_codes(machine: Machine) -> set[str]:
+def reason_codes(machine: StateMachine) -> set[str]:
     """Return the codes that the guards of a machine can answer with."""
     guards = {guard for transition in machine for guard in transition.guards}
     return {
@@ -107,7 +107,7 @@ def is_warm(facts):
 
 
 def test_a_guard_with_a_reason_without_a_sentence_is_found(shared_app):
-    machine = Machine("kettle", "cold", [Transition("cold", "heat", "hot", (is_warm,))])
+    machine = StateMachine("kettle", "cold", [Transition("cold", "heat", "hot", (is_warm,))])
 
     assert reason_codes(machine) - known_codes() == {"meeting.never_heard_of"}
 

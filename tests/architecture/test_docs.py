@@ -30,7 +30,7 @@ def ids_named_in(folder: Path) -> frozenset[str]:
     """Return the known rule ids that stand in comments, docstrings or names of tests."""
     found: frozenset[str] = frozenset()
     for text in texts(folder):
-        found |= rules.named_in(text) | set(KNOWN.findall(text))
+        found |= rules.find_cited_ids(text) | set(KNOWN.findall(text))
         found |= {id_ for name in TEST.findall(text) for id_ in ids_in_name(name)}
     return found & rules.known_ids()
 
@@ -88,7 +88,7 @@ def proved() -> frozenset[str]:
 
 
 def test_no_file_names_a_rule_that_is_not_in_the_table():
-    named = frozenset().union(*(rules.named_in(text) for text in texts(shape.ROOT / "app")))
+    named = frozenset().union(*(rules.find_cited_ids(text) for text in texts(shape.ROOT / "app")))
 
     assert named - rules.known_ids() == frozenset()
 
@@ -106,7 +106,7 @@ def test_no_file_names_a_rule_that_is_not_in_the_table():
     ],
 )
 def test_rule_ids_are_read_from_text(text, ids):
-    assert rules.named_in(text) == ids
+    assert rules.find_cited_ids(text) == ids
 
 
 def test_rule_ids_are_read_from_names():

@@ -7,7 +7,7 @@ from sqlalchemy import inspect
 
 from app.casework.exchange import APPLICATION
 from app.kernel.db import Base
-from app.kernel.exchange import FilePart, Format, Inline, schema
+from app.kernel.exchange import FilePart, Format, InlineReference, build_schema
 from app.minutes.exchange import MEETING
 from app.registry import exchange
 
@@ -56,9 +56,9 @@ def forgotten(part: FilePart, said: set[str]) -> set[str]:
 
 @forms
 def test_every_column_is_in_the_file_or_left_out_for_a_reason(app, form: Format):
-    inline = [link.part for link in form.links.values() if isinstance(link, Inline)]
-    for part in [*form.every(), *inline]:
-        described = schema(form)["$defs"][part.model.__table__.name]["properties"]
+    inline = [link.part for link in form.links.values() if isinstance(link, InlineReference)]
+    for part in [*form.iter_parts(), *inline]:
+        described = build_schema(form)["$defs"][part.model.__table__.name]["properties"]
         said = {field.name for field in form.fields(part) if field.key in described}
         assert forgotten(part, said) == set(), part.model
 
@@ -90,7 +90,7 @@ def test_what_files_have_alike_names_no_row_by_its_identity():
 
 @forms
 def test_every_table_that_points_at_the_file_is_in_it_or_has_a_reason(app, form: Format):
-    inside = {part.model.__table__ for part in form.every()}
+    inside = {part.model.__table__ for part in form.iter_parts()}
     outside = {
         table.name
         for table in Base.metadata.tables.values()

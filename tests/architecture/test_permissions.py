@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.devtools.permission_matrix import ANONYMOUS, actors, routes
 from app.kernel import db
-from app.kernel.actor import Actor, Role, office
+from app.kernel.actor import Actor, Role, is_office
 from app.kernel.actor import permission as made_of
 from app.kernel.authz import requires
 from tests.conftest import browser_of
@@ -89,17 +89,17 @@ def test_the_door_lets_in_exactly_those_of_the_matrix(client, db_session, who, a
     assert wrong_doors(app, client, actor) == []
 
 
-@requires(made_of("test.office", office))
+@requires(made_of("test.office", is_office))
 def unguarded():
     return PAGE
 
 
-@requires(made_of("test.office", office))
+@requires(made_of("test.office", is_office))
 def refuses_with_a_fault():
     abort(500)
 
 
-@requires(made_of("test.office", office))
+@requires(made_of("test.office", is_office))
 def makes_up(number):
     return PAGE.replace("Sida", f"Sida {number}")
 

@@ -45,7 +45,7 @@ def play(session: Session, *, opened: bool) -> None:
     meeting = seed_summons.plan(session, actor=cast.director, body_id=cast.board.id)
     player.summon(meeting)
     if opened:
-        with kernel_clock.stopped_at(kernel_clock.now()):
+        with kernel_clock.frozen_at(kernel_clock.now()):
             player.open(meeting)
         fifth = queries.minutes_whole(session, meeting.id).at(5).id
         access.go_to(session, actor=cast.director, meeting=meeting, paragraph_id=fifth)

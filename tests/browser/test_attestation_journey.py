@@ -15,7 +15,7 @@ from app.kernel import clock as kernel_clock
 from app.kernel import db
 from app.publication import services as publication
 from app.publication.models import BoardWatch
-from app.sealing.services.making import make_next
+from app.sealing.services.making import run_next_export
 from tests.browser import acts
 
 DAY = "2016-11-18"
@@ -125,7 +125,7 @@ def sign(visitor):
 
 def the_sealed_pdf(app, helena):
     with app.app_context():
-        while make_next():
+        while run_next_export():
             pass
     helena.goto(f"/sammantraden/{DAY}/justering", ATTESTATION)
     helena.link("PDF med förbundets sigill", "Protokoll 2016-11-18, justerat som PDF")
@@ -185,7 +185,7 @@ def in_the_worker(app, watched_from=None):
 
 def the_year_is_archived(app, helena, folder):
     with app.app_context():
-        while make_next():
+        while run_next_export():
             pass
     run = app.test_cli_runner()
     exported = run.invoke(args=["archive", "export", "2016", "--out", str(folder / "arkiv")])

@@ -44,7 +44,7 @@ def play(session, state):
     player = Player(cast)
     meeting = seed_summons.plan(session, actor=cast.director, body_id=cast.board.id)
     player.summon(meeting)
-    with kernel_clock.stopped_at(kernel_clock.now()):
+    with kernel_clock.frozen_at(kernel_clock.now()):
         player.open(meeting)
     if state is MeetingState.FROZEN:
         player.close(meeting)

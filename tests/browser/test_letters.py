@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel import clock as kernel_clock
 from app.kernel.actor import Role
-from app.kernel.mail_states import KEPT, STANDS_STILL, UNCERTAIN
+from app.kernel.mail_states import OUTAGE_PREFIX, SAVED_AS_FILE_NOTE, UNCERTAIN_NOTE
 from app.kernel.outbox import OutboxMessage
 from tests.browser.acts import House
 from tests.factories import meetings as make
@@ -32,10 +32,10 @@ def summoned(session: Session) -> None:
     now = kernel_clock.now()
     for letter in letters[:6]:
         letter.sent_at = now
-    letters[5].last_error = KEPT
-    letters[6].last_error = STANDS_STILL + HELD_BACK
+    letters[5].last_error = SAVED_AS_FILE_NOTE
+    letters[6].last_error = OUTAGE_PREFIX + HELD_BACK
     letters[7].failed_at, letters[7].last_error = now, REFUSED
-    letters[8].failed_at, letters[8].last_error = now, UNCERTAIN
+    letters[8].failed_at, letters[8].last_error = now, UNCERTAIN_NOTE
 
 
 def test_the_office_corrects_an_address_and_sends_the_letter_again(

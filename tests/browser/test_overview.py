@@ -13,21 +13,21 @@ from app.commissions import services
 from app.commissions.models import Commission
 from app.kernel import signs
 from app.kernel.actor import Role
-from app.kernel.health import Condition, HealthState
+from app.kernel.health import CheckResult, HealthState
 from app.minutes.services import freezing
 from tests.browser.looks import Looks
 from tests.factories import cycle
 from tests.factories.people import create_world
 
 FOUND = [
-    Condition("Databas", HealthState.RIGHT, "PostgreSQL 16.4 svarar och har rätt schema (002)."),
-    Condition(
+    CheckResult("Databas", HealthState.RIGHT, "PostgreSQL 16.4 svarar och har rätt schema (002)."),
+    CheckResult(
         "LibreOffice",
         HealthState.STOPPED,
         "LibreOffice saknas: inga PDF:er kan göras.",
         "Installera libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui.",
     ),
-    Condition("Disk", HealthState.WARNING, "900 MB är ledigt i /srv/klubba.", "Ge mer plats."),
+    CheckResult("Disk", HealthState.WARNING, "900 MB är ledigt i /srv/klubba.", "Ge mer plats."),
 ]
 
 
@@ -52,7 +52,7 @@ def test_the_office_takes_in_what_is_late_and_what_stands_still(
 ) -> None:
     address = live_server(late_commissions)
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        signs.keep(session, FOUND)
+        signs.save_report(session, FOUND)
         session.commit()
     page = open_page(address)
     enter(page, Role.DIRECTOR)

@@ -35,7 +35,7 @@ def exports(session):
     association_only(session)
     for state in STATES:
         source = _stored(session, "Protokoll 2017-02-24.docx", DOCX)
-        export = services.ask(session, source=source, sealed=True)
+        export = services.request_pdf(session, source=source, sealed=True)
         if state is JobState.DONE:
             stored = _stored(session, "Protokoll 2017-02-24.pdf", PDF)
             export.file_version_id = stored.id
@@ -65,7 +65,7 @@ def test_every_state_of_a_pdf_and_the_check_of_a_seal_are_accessible(
     address = live_server(exports)
     page = open_page(address, width=1280)
     with app.app_context():
-        key = keys.seal_key("Samordningsförbundet Älvbygden")
+        key = keys.get_seal_key("Samordningsförbundet Älvbygden")
     sealed = tmp_path / "Protokoll.pdf"
     sealed.write_bytes(pades.seal(tagged, key=key, moment=kernel_clock.now()))
 

@@ -30,7 +30,7 @@ def of_person(session: Session, version: MinutesVersion, user: User) -> SigningR
 
 def of_all(session: Session, version: MinutesVersion) -> SigningRequest:
     """Return what the service that is sent the document was asked, for all who had not signed."""
-    sealing.ask(session, source=version.file_version, sealed=False)
+    sealing.request_pdf(session, source=version.file_version, sealed=False)
     people = [one.person_id for one in version.waiting]
     made = _asked(
         session,

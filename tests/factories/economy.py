@@ -47,7 +47,7 @@ def financed(session: Session, world: World) -> tuple[Initiative, User]:
     application = board.ready(session, world, applicant=person, answers=answers)
     board.decided(session, world, application=application)
     own = {"actor": cycle.office(world), "application_id": application.id}
-    with clock.stopped_at(clock.now().replace(month=3, day=10)):
+    with clock.frozen_at(clock.now().replace(month=3, day=10)):
         row = services.begin_agreement(session, **own)
         terms = replace(
             services.terms_of(row),

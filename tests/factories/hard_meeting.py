@@ -371,7 +371,7 @@ def motivate(play: Play) -> None:
     play.do(
         deliberating.save_dissent,
         paragraph_id=here,
-        version=editing.mark(dissent),
+        version=editing.content_version(dissent),
         dissent=DissentFacts(
             dissent.id,
             dissent.attendee_id,

@@ -79,7 +79,7 @@ def _fill(installation: Installation, folder: Path) -> None:
     demonstration.put_into(app, file, installation.files)
     command.stamp(alembic_config(url), "head")
     target = make_engine(installation.environment["DATABASE_URL"])
-    backup.copy_all(app.extensions["engine"], target)
+    backup.copy_database(app.extensions["engine"], target)
     for engine in (app.extensions["engine"], target):
         engine.dispose()
     installation.command("sealing", "init").check_returncode()

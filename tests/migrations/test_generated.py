@@ -113,7 +113,7 @@ def stored(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def upgraded(stored: Path) -> Path:
     """Its SQLite file, migrated to today."""
     file = stored / "upgraded.sqlite3"
-    backup_database.fill(file, stored / "backup-sqlite" / backup_database.SQLITE)
+    backup_database.copy_sqlite(file, stored / "backup-sqlite" / backup_database.SQLITE_FILENAME)
     command.upgrade(alembic_config(f"sqlite:///{file}"), "head")
     return file
 
@@ -127,7 +127,9 @@ def filled(request: pytest.FixtureRequest, stored: Path, tmp_path: Path) -> Iter
     else:
         address = create_postgresql("filled")
         engine = make_engine(address)
-        backup_database.restore(engine, stored / "backup-postgresql" / backup_database.DUMP)
+        backup_database.restore(
+            engine, stored / "backup-postgresql" / backup_database.DUMP_FILENAME
+        )
         command.upgrade(alembic_config(address), "head")
     yield engine
     engine.dispose()

@@ -53,7 +53,7 @@ def schema_of(engine: Engine) -> list[str]:
 
 def rows_of(engine: Engine) -> dict[str, int]:
     with engine.connect() as connection:
-        return backup_database.rows(connection)
+        return backup_database.count_rows(connection)
 
 
 def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_way_down(
@@ -78,7 +78,7 @@ def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_
 
 
 def test_the_comparison_sees_a_changed_check_and_a_missing_trigger(empty: str, engine: Engine):
-    schema.metadata(CAPABILITIES).create_all(engine)
+    schema.load_metadata(CAPABILITIES).create_all(engine)
     whole = schema_of(engine)
     on_table = " ON audit_entry" if engine.dialect.name == "postgresql" else ""
 

@@ -15,7 +15,7 @@ from app.association.models import Body, MemberOrganisation
 from app.casework import exchange as applications
 from app.casework.exchange import APPLICATION as APPLICATION_FILE
 from app.kernel.db import Base
-from app.kernel.exchange import Format, Json, schema
+from app.kernel.exchange import Format, Json, build_schema
 from app.minutes import exchange as minutes
 from app.minutes.exchange import MEETING as MEETING_FILE
 from app.minutes.models import Attestation, MinutesVersion, Paragraph
@@ -133,7 +133,7 @@ def newest(then: Json) -> int:
 
 def advice(form: Format, then: Json, following: int) -> Iterator[str]:
     """Say what to do where files of a release and of today would not go both ways."""
-    now, before = dict(keys(schema(form), schema(form))), dict(keys(then, then))
+    now, before = dict(keys(build_schema(form), build_schema(form))), dict(keys(then, then))
     later = {
         key
         for name, since in form.later.items()

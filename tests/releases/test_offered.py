@@ -21,7 +21,7 @@ from werkzeug.routing import RequestRedirect
 from app import create_app
 from app.config import ROOT, Settings
 from app.devtools import offered
-from app.documents.engine import check
+from app.documents.engine import validate_template
 from app.documents.kinds import KINDS
 from app.documents.services import TEMPLATES
 from app.kernel.authz import PUBLIC, requires
@@ -217,7 +217,7 @@ def test_a_template_that_an_office_restyled_in_a_release_still_serves(archive):
         for kind in KINDS.values():
             if str(kind.template) not in kept.namelist():
                 continue
-            faults = check(
+            faults = validate_template(
                 kept.read(str(kind.template)),
                 kind.vocabulary,
                 required=kind.required,

@@ -26,7 +26,7 @@ from app.association.models import Body, MemberOrganisation
 from app.casework import exchange as of_applications
 from app.economy.queries import payments, payments_missing
 from app.kernel import backup, backup_database, clock, db, schema
-from app.kernel.actor import Actor, applicant, office
+from app.kernel.actor import Actor, is_applicant, is_office
 from app.minutes import exchange as of_minutes
 from app.reports.queries import every_schedule
 from tests.browser import samples
@@ -63,8 +63,8 @@ def restored(
         done = run(app, "restore", copy, "--verify")
         assert done.exit_code == 0, done.output
         assert done.output.strip().endswith("Allt är som det lämnades.")  # also the newest seal
-        manifest = backup.read(copy)
-        with clock.stopped_at(datetime.fromisoformat(manifest.taken_at)):
+        manifest = backup.read_manifest(copy)
+        with clock.frozen_at(datetime.fromisoformat(manifest.taken_at)):
             yield app, manifest
 
 
@@ -123,8 +123,8 @@ def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> No
 def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest], unpacked: Path):
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
-        found = backup_database.rows(connection)
-        assert schema.number(connection) == schema.wanted()
+        found = backup_database.count_rows(connection)
+        assert schema.current_revision(connection) == schema.head_revision()
     assert manifest.seal
     assert len(manifest.files) > 100
     assert {table: found.get(table) for table in manifest.rows} == manifest.rows
@@ -154,14 +154,14 @@ def opened(app: Flask) -> dict[str, TestResponse]:
         missing = False
         for actor, client in signed_in:
             # What is not there for the office can only be an applicant's own.
-            if actor and (not door.allows(actor) or (missing and not applicant(actor, None))):
+            if actor and (not door.allows(actor) or (missing and not is_applicant(actor, None))):
                 continue
             with client.get(address.path) as answer:
                 answer.get_data()  # and let the file go that it may come from
             answers[address.path] = answer
             if not 400 <= answer.status_code < 500 and "/logga-in" not in (answer.location or ""):
                 break
-            missing |= answer.status_code in {404, 410} and office(actor, None)
+            missing |= answer.status_code in {404, 410} and is_office(actor, None)
     return answers
 
 

@@ -85,7 +85,7 @@ def test_only_the_restyled_template_is_imported(shared_app, home: Path, checkout
 
     assert (first.exit_code, second.exit_code) == (0, 0)
     assert read_folder(home) == {"protokoll.docx": restyled}
-    assert services.template_in_use({}, PROTOKOLL) == restyled
+    assert services.read_active_template({}, PROTOKOLL) == restyled
     assert parse_warnings(first.stdout) == {"protokoll": ["franvarande"]}
 
 
@@ -98,7 +98,7 @@ def test_unchanged_templates_are_not_imported(shared_app, home: Path, tmp_path: 
 
 
 def test_an_import_overwrites_nothing_and_takes_the_rest(shared_app, home: Path, checkout: Path):
-    path = services.restyle(KALLELSE)
+    path = services.copy_template_to_folder(KALLELSE)
     newer = add_footer(home, KALLELSE.template, "Nyare utseende")
     add_footer(checkout, KALLELSE.template)
     minutes = add_footer(checkout, PROTOKOLL.template)

@@ -52,7 +52,7 @@ def database(release_1: Path, tmp_path: Path) -> Path:
 @pytest.fixture
 def installation(database: Path) -> Iterator[Flask]:
     app = create_app(settings_for(f"sqlite:///{database}", database.parent))
-    with clock.stopped_at(NOW):
+    with clock.frozen_at(NOW):
         yield app
     app.extensions["engine"].dispose()
 
@@ -87,20 +87,20 @@ def test_an_upgrade_copies_first_and_only_when_it_migrates(installation: Flask, 
     rename_and_crash(database, "Bara i loggfilen")
 
     first = run(installation, "db", "upgrade")
-    with clock.stopped_at(NOW.replace(hour=9)):
+    with clock.frozen_at(NOW.replace(hour=9)):
         second = run(installation, "db", "upgrade")
 
     copy = database.with_name(COPY_NAME)
     assert (first.exit_code, second.exit_code) == (0, 0)
     assert first.stdout.splitlines() == [
         f"En kopia av databasen före uppgraderingen finns i {copy}",
-        f"Databasen har uppgraderats från schema 001 till {schema.wanted()}.",
+        f"Databasen har uppgraderats från schema 001 till {schema.head_revision()}.",
     ]
     assert second.stdout == (
-        f"Databasen har redan schema {schema.wanted()}. Ingen uppgradering behövs.\n"
+        f"Databasen har redan schema {schema.head_revision()}. Ingen uppgradering behövs.\n"
     )
     assert list_copies(database) == [COPY_NAME]
-    assert (revision_of(copy), revision_of(database)) == ("001", schema.wanted())
+    assert (revision_of(copy), revision_of(database)) == ("001", schema.head_revision())
     assert scalar(copy, "SELECT name FROM association") == "Bara i loggfilen"
     assert copy.stat().st_mode & 0o777 == 0o600
 
@@ -112,7 +112,7 @@ def test_the_rollback_of_the_guide_gives_back_the_original(
     shutil.copytree(release_1 / "backup-sqlite" / "files", files, dirs_exist_ok=True)
     original = dump(database)
     assert run(installation, "db", "upgrade").exit_code == 0
-    with installation.app_context(), db.own_transaction() as session:
+    with installation.app_context(), db.new_transaction() as session:
         store(session, 1)
     installation.extensions["engine"].dispose()
     rename_and_crash(database, "Efter uppgraderingen")
@@ -128,8 +128,8 @@ def test_the_rollback_of_the_guide_gives_back_the_original(
     assert roll_back(COPY_NAME) == 0
 
     assert dump(database) == original
-    names = backup.read(release_1 / "backup-sqlite").files
-    assert [name for name in names if not storage.is_whole(storage.place(files, name))] == []
+    names = backup.read_manifest(release_1 / "backup-sqlite").files
+    assert [name for name in names if not storage.is_intact(storage.path_for(files, name))] == []
     (set_aside,) = database.parent.glob("*.rolled-back-*/klubba.sqlite3")
     assert scalar(set_aside, "SELECT name FROM association") == "Efter uppgraderingen"
 
@@ -173,7 +173,7 @@ def test_retrying_a_failing_migration_keeps_one_copy(installation: Flask, databa
     original = dump(database)
 
     for hour in (9, 10):
-        with clock.stopped_at(NOW.replace(hour=hour)):
+        with clock.frozen_at(NOW.replace(hour=hour)):
             assert run(installation, "db", "upgrade").exit_code == 1
 
     assert list_copies(database) == ["klubba.sqlite3.schema-001-20270104-103000"]
@@ -196,7 +196,7 @@ def test_no_copy_is_taken_of_a_new_database(installation: Flask, database: Path)
 
     created = run(installation, "db", "upgrade")
 
-    assert created.stdout == f"Databasen har skapats med schema {schema.wanted()}.\n"
+    assert created.stdout == f"Databasen har skapats med schema {schema.head_revision()}.\n"
     assert list_copies(database) == []
 
 
@@ -208,7 +208,7 @@ def test_the_preparation_for_run_takes_the_copy_too(database: Path):
     assert prepared.returncode == 0, prepared.stderr
     (copy,) = map(database.with_name, list_copies(database))
     assert str(copy) in prepared.stdout
-    assert (revision_of(copy), revision_of(database)) == ("001", schema.wanted())
+    assert (revision_of(copy), revision_of(database)) == ("001", schema.head_revision())
 
 
 @pytest.mark.postgres
@@ -221,7 +221,7 @@ def test_postgresql_is_not_copied_and_the_upgrade_says_so(release_1: Path, tmp_p
 
         advice, outcome = run(app, "db", "upgrade").stdout.splitlines()
 
-        assert schema.look(engine) is None
+        assert schema.find_problem(engine) is None
     assert advice.startswith("PostgreSQL-databaser kopieras inte automatiskt.")
     assert "klubba backup" in advice
-    assert outcome == f"Databasen har uppgraderats från schema 001 till {schema.wanted()}."
+    assert outcome == f"Databasen har uppgraderats från schema 001 till {schema.head_revision()}."

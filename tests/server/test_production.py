@@ -118,8 +118,8 @@ def test_the_page_installs_what_check_looks_for():
     page = (ROOT / "docs" / "production.md").read_text("utf-8")
     installed = re.search(r"apt install ((?:.+\\\n)*.+)", page)[1].split()
 
-    assert {package for package, _ in office._SAME_WIDTHS.values()} <= set(installed)
-    assert {f"libreoffice-{name}-nogui" for name in office._MODULES} <= set(installed)
+    assert {package for package, _ in office._METRIC_COMPATIBLE.values()} <= set(installed)
+    assert {f"libreoffice-{name}-nogui" for name in office._COMPONENT_LABELS} <= set(installed)
 
 
 @pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="no systemd on this machine")

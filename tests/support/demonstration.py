@@ -37,7 +37,7 @@ def put_into(app: Flask, file: Path, files: Path) -> None:
 
 def _load(app: Flask, file: Path) -> None:
     with (
-        clock.stopped_at(TODAY),
+        clock.frozen_at(TODAY),
         app.app_context(),
         db.new_session() as session,
         db.committing(session),

@@ -15,4 +15,4 @@ def ask_only(monkeypatch: pytest.MonkeyPatch, *parts: Callable[..., object]) -> 
     hook = Hook("health.conditions")
     for one in parts:
         hook.subscribe(one)
-    monkeypatch.setattr(health, "conditions", hook)
+    monkeypatch.setattr(health, "health_checks", hook)

@@ -9,5 +9,5 @@ import app.factory  # noqa: F401
 from app.kernel import lemmas
 
 configure_mappers()
-lemmas.prepare()
+lemmas.load_dictionary()
 gc.freeze()

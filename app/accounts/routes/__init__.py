@@ -24,9 +24,9 @@ from app.accounts.forms import InvitationForm, LoginForm, SecondStepForm
 from app.accounts.services import sessions
 from app.kernel import clock, db
 from app.kernel.actor import Actor
-from app.kernel.authz import PUBLIC, SignedIn, current_actor, requires
-from app.kernel.errors import DomainError, sentence
-from app.kernel.web import Answer, see_other
+from app.kernel.authz import PUBLIC, SessionUser, current_actor, requires
+from app.kernel.errors import DomainError, format_error
+from app.kernel.web import ViewResponse, redirect_to
 
 _COOKIE = "klubba-webblasare"
 _YEAR = 365 * 24 * 3600
@@ -93,7 +93,7 @@ _OPEN = {"static", "health"} | {
 }
 
 
-def load_signed_in(token: str) -> SignedIn | None:
+def load_signed_in(token: str) -> SessionUser | None:
     """Return who is behind the cookie's token with the seats of today, in two statements."""
     now = clock.now()
     with _reading() as session:
@@ -105,14 +105,14 @@ def load_signed_in(token: str) -> SignedIn | None:
         _mark_seen(found.id)
     seats = frozenset().union(*held)
     flask.g.limited_login = found.limited
-    return SignedIn(token, Actor(found.user_id, found.person_id, found.name, seats))
+    return SessionUser(token, Actor(found.user_id, found.person_id, found.name, seats))
 
 
-def ask_for_second_factor() -> Answer | None:
+def ask_for_second_factor() -> ViewResponse | None:
     """Lead a login that has to add a second factor to where that is done, whatever it asks for."""
     if request.endpoint is None or request.endpoint in _OPEN or current_actor() is None:
         return None
-    return see_other("accounts.second_factors") if flask.g.get("limited_login") else None
+    return redirect_to("accounts.second_factors") if flask.g.get("limited_login") else None
 
 
 @contextmanager
@@ -127,7 +127,7 @@ def _reading() -> Iterator[Session]:
 
 def _mark_seen(session_id: int) -> None:
     try:
-        with db.own_transaction() as own:
+        with db.new_transaction() as own:
             sessions.mark_seen(own, session_id=session_id)
     except OperationalError:
         # A full disk or a busy database is no reason to keep anybody from reading.
@@ -154,7 +154,7 @@ def start_session(signed: sessions.SignedInAs | sessions.SecondStep) -> None:
 
 @pages.get("/logga-in")
 @requires(PUBLIC)
-def login() -> Answer:
+def login() -> ViewResponse:
     """Show the login form, or go on when somebody is signed in."""
     if current_actor() is not None:
         return go(request.args.get("next"))
@@ -163,7 +163,7 @@ def login() -> Answer:
 
 @pages.post("/logga-in")
 @requires(PUBLIC)
-def login_post() -> Answer:
+def login_post() -> ViewResponse:
     """Sign in and go where the person was going."""
     form = LoginForm()
     code = _try_login(form)
@@ -172,27 +172,27 @@ def login_post() -> Answer:
     return _onward(request.args.get("next"))
 
 
-def _onward(target: str | None) -> Answer:
+def _onward(target: str | None) -> ViewResponse:
     """Go to the second step when the login waits for it, else where the person was going."""
     if _PENDING in flask.session:
-        return see_other("accounts.second_step", next=local_target(target, HOME))
+        return redirect_to("accounts.second_step", next=local_target(target, HOME))
     return go(target)
 
 
 @pages.get("/logga-in/andra-steget")
 @requires(PUBLIC)
-def second_step() -> Answer:
+def second_step() -> ViewResponse:
     """Ask for a code or a passkey; back to the start when the password was too long ago."""
     try:
         sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
     except DomainError as error:
         flask.session.pop(_PENDING, None)
-        flash(sentence(error), "warning")
-        return see_other("accounts.login")
+        flash(format_error(error), "warning")
+        return redirect_to("accounts.login")
     return _second_page(SecondStepForm())
 
 
-def _second_page(form: SecondStepForm, status: int = 200, **values: object) -> Answer:
+def _second_page(form: SecondStepForm, status: int = 200, **values: object) -> ViewResponse:
     waiting = sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
     has = queries.second_factors(db.session(), waiting.user_id)
     return render_template("accounts/second_step.html", form=form, has=has, **values), status
@@ -200,12 +200,12 @@ def _second_page(form: SecondStepForm, status: int = 200, **values: object) -> A
 
 @pages.post("/logga-in/andra-steget")
 @requires(PUBLIC)
-def second_step_post() -> Answer:
+def second_step_post() -> ViewResponse:
     """Sign in with the second factor and go where the person was going."""
     form = SecondStepForm()
     code = _try_second_step(form)
     if code == _LAPSED:
-        return see_other("accounts.login")
+        return redirect_to("accounts.login")
     return _second_page(form, code) if code else go(request.args.get("next"))
 
 
@@ -222,10 +222,10 @@ def _try_second_step(form: SecondStepForm) -> int:
                 user_agent=request.user_agent.string,
             )
     except DomainError as error:
-        form.refuse(error)
+        form.add_domain_error(error)
         if error.code == "accounts.pending_lapsed":
             flask.session.pop(_PENDING, None)
-            flash(sentence(error), "warning")
+            flash(format_error(error), "warning")
             return _LAPSED
         return _TOO_MANY if error.code == "accounts.too_many_failures" else _REFUSED
     start_session(signed)
@@ -234,7 +234,7 @@ def _try_second_step(form: SecondStepForm) -> int:
 
 @pages.post("/logga-in/andra-steget/fraga")
 @requires(PUBLIC)
-def ask_second_step() -> Answer:
+def ask_second_step() -> ViewResponse:
     """Tell the browser what to ask a passkey of the login that waits."""
     with db.transaction() as session:
         options = sessions.begin_second_step(session, token=flask.session.get(_PENDING, ""))
@@ -257,10 +257,10 @@ def _try_login(form: LoginForm) -> int:
                 address=request.remote_addr or "",
                 user_agent=request.user_agent.string,
                 browser=known_browser(),
-                **form.given,
+                **form.service_kwargs,
             )
     except DomainError as error:
-        form.refuse(error)
+        form.add_domain_error(error)
         return _TOO_MANY if error.code == "accounts.too_many_failures" else _REFUSED
     start_session(signed)
     return 0
@@ -273,7 +273,7 @@ def go(target: str | None) -> Response:
 
 @pages.post("/logga-ut")
 @requires(PUBLIC)
-def logout() -> Answer:
+def logout() -> ViewResponse:
     """Close this browser's session."""
     actor, token = current_actor(), flask.session.get("_user_id", "")
     if actor is not None:
@@ -282,7 +282,7 @@ def logout() -> Answer:
     logout_user()
     flask.session.clear()
     flash("Du är utloggad.", "success")
-    answer = see_other("accounts.login")
+    answer = redirect_to("accounts.login")
     # Papers and texts that the browser has kept for reading and writing without network.
     answer.headers["Clear-Site-Data"] = '"storage"'
     return answer
@@ -290,7 +290,7 @@ def logout() -> Answer:
 
 @pages.post("/logga-in-igen")
 @requires(PUBLIC)
-def login_again() -> Answer:
+def login_again() -> ViewResponse:
     """Sign in again in the middle of writing, and give back everything that was written."""
     kept = [
         (name.removeprefix(_KEPT), value)
@@ -308,7 +308,7 @@ def login_again() -> Answer:
     return render_template("accounts/resend.html", kept=kept, target=target, other=other)
 
 
-def _again_page(kept: list[tuple[str, str]], target: str) -> Answer | None:
+def _again_page(kept: list[tuple[str, str]], target: str) -> ViewResponse | None:
     """Try to sign in again, in one step or two; returns the page to show until that is done."""
     values = {"kept": kept, "target": target, "prefix": _KEPT}
     second, form = SecondStepForm(prefix="second"), LoginForm(prefix="again")
@@ -325,18 +325,18 @@ def _again_page(kept: list[tuple[str, str]], target: str) -> Answer | None:
 
 @pages.get("/inbjudan/<token>")
 @requires(PUBLIC)
-def use_invitation(token: str) -> Answer:
+def use_invitation(token: str) -> ViewResponse:
     """Show where to choose a password; the link is not consumed, since mail scanners open it."""
     return _invitation_page(token, InvitationForm())
 
 
 @pages.post("/inbjudan/<token>")
 @requires(PUBLIC)
-def use_invitation_post(token: str) -> Answer:
+def use_invitation_post(token: str) -> ViewResponse:
     """Consume the link: keep the password and sign in."""
     form = InvitationForm()
     if form.validate_on_submit() and (
-        signed := form.makes(
+        signed := form.run_for_result(
             services.use_invitation,
             token=token,
             password=form.password.data or "",
@@ -350,9 +350,9 @@ def use_invitation_post(token: str) -> Answer:
     return _invitation_page(token, form)
 
 
-def _invitation_page(token: str, form: InvitationForm) -> Answer:
+def _invitation_page(token: str, form: InvitationForm) -> ViewResponse:
     try:
         invitation = services.usable_invitation(db.session(), token)
     except DomainError as error:
-        return render_template("accounts/invitation_lapsed.html", reason=sentence(error)), 410
-    return form.rendered("accounts/invitation.html", invited=invitation.user)
+        return render_template("accounts/invitation_lapsed.html", reason=format_error(error)), 410
+    return form.render("accounts/invitation.html", invited=invitation.user)

@@ -11,51 +11,51 @@ from app.accounts.forms import AppCodeForm, AppPasswordForm, PasskeyForm, Passwo
 from app.accounts.routes import as_json, go, pages
 from app.accounts.services import factors, passkeys, sessions
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.forms import Form, StrongForm
-from app.kernel.web import BOTH, Answer, see_done, see_other
+from app.kernel.forms import Form, ReauthForm
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 
 
 @pages.get("/mitt-konto")
 @requires(domain.OWN_ACCOUNT)
-def account() -> Answer:
+def account() -> ViewResponse:
     """Show one's own facts, the form for a new password and the open sessions."""
     return _page(PasswordForm())
 
 
 @pages.post("/mitt-konto")
 @requires(domain.OWN_ACCOUNT)
-def change_password() -> Answer:
+def change_password() -> ViewResponse:
     """Change one's own password; other sessions are closed."""
     form = PasswordForm()
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         sessions.change_password,
-        actor=acting(),
+        actor=require_actor(),
         present=form.present.data or "",
         password=form.password.data or "",
         token=_token(),
     ):
         told = "Lösenordet är bytt. Andra inloggningar är avslutade."
-        return see_done(told, "accounts.account")
+        return flash_and_redirect(told, "accounts.account")
     return _page(form)
 
 
 @pages.post("/mitt-konto/inloggningar/<int:session_id>/avsluta")
 @requires(domain.OWN_ACCOUNT)
-def revoke_session(session_id: int) -> Answer:
+def revoke_session(session_id: int) -> ViewResponse:
     """Close one of one's own sessions."""
     with db.transaction() as session:
-        sessions.revoke_session(session, actor=acting(), session_id=session_id)
-    return see_done("Inloggningen är avslutad.", "accounts.account")
+        sessions.revoke_session(session, actor=require_actor(), session_id=session_id)
+    return flash_and_redirect("Inloggningen är avslutad.", "accounts.account")
 
 
 def _token() -> str:
     return str(flask.session.get("_user_id", ""))
 
 
-def _page(form: PasswordForm) -> Answer:
-    session, actor = db.session(), acting()
+def _page(form: PasswordForm) -> ViewResponse:
+    session, actor = db.session(), require_actor()
     present = domain.hash_token(_token())
     opened = [
         {
@@ -68,7 +68,7 @@ def _page(form: PasswordForm) -> Answer:
         for row in queries.open_sessions(session, actor.user_id, now=clock.now())
     ]
     user = queries.user(session, actor.user_id)
-    return form.rendered(
+    return form.render(
         "accounts/account.html",
         user=user,
         opened=opened,
@@ -84,51 +84,53 @@ _ASKED: dict[str, str] = {Purpose.SIGN: "[0-9a-f]{64}", Purpose.MANAGE: ""}
 
 @pages.get(_BASE)
 @requires(domain.OWN_ACCOUNT)
-def second_factors() -> Answer:
+def second_factors() -> ViewResponse:
     """Show what there is beside the password, and what can be added."""
     session = db.session()
     return render_template(
         "accounts/second_factors.html",
-        has=queries.second_factors(session, acting().user_id),
+        has=queries.second_factors(session, require_actor().user_id),
         asked_at_login=queries.login_rule(session),
         limited=g.get("limited_login", False),
     )
 
 
-@pages.route(f"{_BASE}/kodapp/ny", methods=BOTH)
+@pages.route(f"{_BASE}/kodapp/ny", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
-def begin_totp() -> Answer:
+def begin_totp() -> ViewResponse:
     """Ask for the password, and make the secret of an authenticator app."""
     form = AppPasswordForm()
-    if form.submits(factors.begin_totp):
-        return see_other("accounts.confirm_totp", next=request.args.get("next"))
-    return form.rendered("accounts/totp_begin.html")
+    if form.run_on_submit(factors.begin_totp):
+        return redirect_to("accounts.confirm_totp", next=request.args.get("next"))
+    return form.render("accounts/totp_begin.html")
 
 
-@pages.route(f"{_BASE}/kodapp", methods=BOTH)
+@pages.route(f"{_BASE}/kodapp", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
-def confirm_totp() -> Answer:
+def confirm_totp() -> ViewResponse:
     """Show the secret as a picture and as text until a first code shows that the app has it."""
     form = AppCodeForm()
     try:
         if form.validate_on_submit() and (
-            codes := form.makes(factors.confirm_totp, actor=acting(), code=form.code.data or "")
+            codes := form.run_for_result(
+                factors.confirm_totp, actor=require_actor(), code=form.code.data or ""
+            )
         ):
             return _added("Kodappen är tillagd.", codes)
         return _totp_page(form)
     except NotFound:
-        return see_other("accounts.second_factors", next=request.args.get("next"))
+        return redirect_to("accounts.second_factors", next=request.args.get("next"))
 
 
-def _totp_page(form: AppCodeForm) -> Answer:
+def _totp_page(form: AppCodeForm) -> ViewResponse:
     import segno  # noqa: PLC0415 -- only here, and it takes memory
 
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     secret = factors.waiting_secret(session, actor=actor)
     email = queries.user(session, actor.user_id).email
     address = domain.key_address(secret, issuer=queries.sender_name(session), email=email)
     picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
-    return form.rendered(
+    return form.render(
         "accounts/totp_confirm.html",
         picture=picture,
         address=address,
@@ -136,7 +138,7 @@ def _totp_page(form: AppCodeForm) -> Answer:
     )
 
 
-def _added(told: str, codes: list[str]) -> Answer:
+def _added(told: str, codes: list[str]) -> ViewResponse:
     """Show new recovery codes, this once, or go on to where the person was."""
     onward = domain.local_target(request.args.get("next"), url_for("accounts.second_factors"))
     if codes:
@@ -147,85 +149,91 @@ def _added(told: str, codes: list[str]) -> Answer:
     return go(onward)
 
 
-@pages.route(f"{_BASE}/kodapp/ta-bort", methods=BOTH)
+@pages.route(f"{_BASE}/kodapp/ta-bort", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
-def remove_totp() -> Answer:
+def remove_totp() -> ViewResponse:
     """Ask for password and a factor, and remove the authenticator app."""
-    form = StrongForm()
-    if form.submits(factors.remove_totp):
-        return see_done("Kodappen är borttagen.", "accounts.second_factors")
+    form = ReauthForm()
+    if form.run_on_submit(factors.remove_totp):
+        return flash_and_redirect("Kodappen är borttagen.", "accounts.second_factors")
     return _factor_page(form, "totp")
 
 
-@pages.route(f"{_BASE}/passnyckel/<int:passkey_id>/ta-bort", methods=BOTH)
+@pages.route(f"{_BASE}/passnyckel/<int:passkey_id>/ta-bort", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
-def remove_passkey(passkey_id: int) -> Answer:
+def remove_passkey(passkey_id: int) -> ViewResponse:
     """Ask for password and a factor, and remove one of one's passkeys."""
-    found = factors.own_passkey(db.session(), acting(), passkey_id)
-    name, form = found.name, StrongForm()
-    if form.submits(factors.remove_passkey, passkey_id=passkey_id):
-        return see_done(f"Passnyckeln {name} är borttagen.", "accounts.second_factors")
+    found = factors.own_passkey(db.session(), require_actor(), passkey_id)
+    name, form = found.name, ReauthForm()
+    if form.run_on_submit(factors.remove_passkey, passkey_id=passkey_id):
+        return flash_and_redirect(f"Passnyckeln {name} är borttagen.", "accounts.second_factors")
     return _factor_page(form, "passkey", name)
 
 
-@pages.route(f"{_BASE}/reservkoder", methods=BOTH)
+@pages.route(f"{_BASE}/reservkoder", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
-def renew_recovery_codes() -> Answer:
+def renew_recovery_codes() -> ViewResponse:
     """Ask for password and a factor, and show new recovery codes, this once."""
-    form = StrongForm()
+    form = ReauthForm()
     if form.validate_on_submit() and (
-        codes := form.makes(factors.renew_recovery_codes, actor=acting(), **form.strong)
+        codes := form.run_for_result(
+            factors.renew_recovery_codes, actor=require_actor(), **form.credentials
+        )
     ):
         return _added("Du har nya reservkoder. De gamla gäller inte längre.", codes)
     return _factor_page(form, "codes")
 
 
-def _factor_page(form: StrongForm, what: str, name: str = "") -> Answer:
-    has = queries.second_factors(db.session(), acting().user_id)
+def _factor_page(form: ReauthForm, what: str, name: str = "") -> ViewResponse:
+    has = queries.second_factors(db.session(), require_actor().user_id)
     if not has.enrolled:
-        return see_other("accounts.second_factors")
-    return form.rendered("accounts/factor_confirm.html", has=has, what=what, name=name)
+        return redirect_to("accounts.second_factors")
+    return form.render("accounts/factor_confirm.html", has=has, what=what, name=name)
 
 
-@pages.route(f"{_BASE}/passnyckel/ny", methods=BOTH)
+@pages.route(f"{_BASE}/passnyckel/ny", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
-def add_passkey() -> Answer:
+def add_passkey() -> ViewResponse:
     """Keep the passkey that the browser makes on the page; needs JavaScript."""
     form = PasskeyForm()
     if form.validate_on_submit() and (
-        codes := form.makes(factors.add_passkey, actor=acting(), **form.given)
+        codes := form.run_for_result(
+            factors.add_passkey, actor=require_actor(), **form.service_kwargs
+        )
     ):
         return _added("Passnyckeln är tillagd.", codes)
-    return form.rendered("accounts/passkey_add.html")
+    return form.render("accounts/passkey_add.html")
 
 
 @pages.post(f"{_BASE}/passnyckel/fraga")
 @requires(domain.OWN_ACCOUNT)
-def ask_new_passkey() -> Answer:
+def ask_new_passkey() -> ViewResponse:
     """Tell the browser what passkey to make."""
     with db.transaction() as session:
-        return as_json(passkeys.begin_registration(session, actor=acting()))
+        return as_json(passkeys.begin_registration(session, actor=require_actor()))
 
 
 @pages.post(f"{_BASE}/fraga")
 @requires(domain.OWN_ACCOUNT)
-def ask_passkey() -> Answer:
+def ask_passkey() -> ViewResponse:
     """Tell the browser what to ask a passkey: to sign these bytes, or to change the factors."""
     purpose, bound_to = request.form.get("purpose", ""), request.form.get("bound_to", "")
     if not re.fullmatch(_ASKED.get(purpose, "-"), bound_to):
         abort(400)
     with db.transaction() as session:
-        options = passkeys.begin_assertion(session, acting().user_id, Purpose(purpose), bound_to)
+        options = passkeys.begin_assertion(
+            session, require_actor().user_id, Purpose(purpose), bound_to
+        )
     return as_json(options)
 
 
-@pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=BOTH)
+@pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
-def reset_second_factor(person_id: int) -> Answer:
+def reset_second_factor(person_id: int) -> ViewResponse:
     """Ask, and then take away a person's second factors."""
     found = queries.person(db.session(), person_id)
     form = Form()
-    if form.submits(factors.reset_second_factor, person_id=person_id):
+    if form.run_on_submit(factors.reset_second_factor, person_id=person_id):
         told = f"Tvåstegsinloggningen för {found.name} är återställd."
-        return see_done(told, "accounts.person", person_id=person_id)
-    return form.rendered("accounts/reset_factor.html", person=found)
+        return flash_and_redirect(told, "accounts.person", person_id=person_id)
+    return form.render("accounts/reset_factor.html", person=found)

@@ -11,10 +11,10 @@ from app.accounts.queries import LoginState
 from app.accounts.routes import go, pages
 from app.accounts.services import PersonFacts
 from app.kernel import clock, db, history
-from app.kernel.authz import PUBLIC, acting, requires
+from app.kernel.authz import PUBLIC, require_actor, requires
 from app.kernel.forms import Form
 from app.kernel.settings import settings
-from app.kernel.web import BOTH, Answer, see_done
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect
 
 _PEOPLE = "/forbundet/personer"
 _SOON = timedelta(days=90)  # in which a new board may take over
@@ -23,18 +23,18 @@ _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 @pages.get(_PEOPLE)
 @requires(domain.SEE_PEOPLE)
-def people() -> Answer:
+def people() -> ViewResponse:
     """List everybody, by Swedish alphabet."""
     session = db.session()
     words = queries.assignment_words(session, clock.today())
     rows = [(row, words.get(row.id, [])) for row in queries.people(session)]
-    may_manage = acting().may(domain.MANAGE_PEOPLE)
+    may_manage = require_actor().may(domain.MANAGE_PEOPLE)
     return render_template("accounts/people.html", rows=rows, may_manage=may_manage)
 
 
 @pages.get(_PERSON)
 @requires(domain.SEE_PEOPLE)
-def person(person_id: int) -> Answer:
+def person(person_id: int) -> ViewResponse:
     """Show one person: facts, assignments, login, what has happened."""
     session = db.session()
     found = queries.person(session, person_id)
@@ -43,64 +43,73 @@ def person(person_id: int) -> Answer:
         "accounts/person.html",
         person=found,
         assignments=queries.assignment_words(session, clock.today()).get(person_id, []),
-        entries=history.events(session, entity),
-        may_manage=acting().may(domain.MANAGE_PEOPLE),
+        entries=history.list_entries(session, entity),
+        may_manage=require_actor().may(domain.MANAGE_PEOPLE),
         has_factor=bool(found.user_id and queries.has_second_factor(session, found.user_id)),
     )
 
 
-@pages.route(f"{_PEOPLE}/ny", methods=BOTH)
+@pages.route(f"{_PEOPLE}/ny", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
-def new_person() -> Answer:
+def new_person() -> ViewResponse:
     """Add a person to the register."""
     form = PersonForm()
-    form.makes_new = True
+    form.prevent_double_submit = True
     if form.validate_on_submit() and (
-        made := form.makes(services.create_person, actor=acting(), facts=form.to(PersonFacts))
+        made := form.run_for_result(
+            services.create_person, actor=require_actor(), facts=form.to_dataclass(PersonFacts)
+        )
     ):
         told = f"{made.name} finns nu i personregistret."
         if back := domain.local_target(request.args.get("next"), ""):
             flash(told, "success")
             return go(f"{back}?person={made.id}")
-        return see_done(told, "accounts.person", person_id=made.id)
-    return form.rendered("accounts/person_form.html", person=None)
+        return flash_and_redirect(told, "accounts.person", person_id=made.id)
+    return form.render("accounts/person_form.html", person=None)
 
 
-@pages.route(f"{_PERSON}/andra", methods=BOTH)
+@pages.route(f"{_PERSON}/andra", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
-def edit_person(person_id: int) -> Answer:
+def edit_person(person_id: int) -> ViewResponse:
     """Change what the register says about a person."""
     found = queries.person(db.session(), person_id)
     form = PersonForm(obj=found)
     if form.validate_on_submit():
-        changed: dict[str, Any] = {"version": form.seen, "facts": form.to(PersonFacts)}
-        followed = form.makes(services.edit_person, actor=acting(), person_id=person_id, **changed)
+        changed: dict[str, Any] = {
+            "version": form.expected_version,
+            "facts": form.to_dataclass(PersonFacts),
+        }
+        followed = form.run_for_result(
+            services.edit_person, actor=require_actor(), person_id=person_id, **changed
+        )
         if followed is not None:
             letters = " Brev som inte kom fram kan skickas igen från Översikt." if followed else ""
             told = f"Uppgifterna är sparade.{letters}"
-            return see_done(told, "accounts.person", person_id=person_id)
-    return form.rendered("accounts/person_form.html", person=found)
+            return flash_and_redirect(told, "accounts.person", person_id=person_id)
+    return form.render("accounts/person_form.html", person=found)
 
 
-@pages.route(f"{_PERSON}/bjud-in", methods=BOTH)
+@pages.route(f"{_PERSON}/bjud-in", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
-def invite(person_id: int) -> Answer:
+def invite(person_id: int) -> ViewResponse:
     """Give a person a login; without a mail server the link is shown, this once."""
     found = queries.person(db.session(), person_id)
     form = InviteForm(data={"email": found.login_email or found.email})
     if form.validate_on_submit() and (
-        link := form.makes(services.invite, actor=acting(), person_id=person_id, **form.given)
+        link := form.run_for_result(
+            services.invite, actor=require_actor(), person_id=person_id, **form.service_kwargs
+        )
     ):
         if not settings().smtp_host:
             return render_template("accounts/invited.html", person=found, link=link)
         told = f"Inbjudan till {found.name} skickas nu."
-        return see_done(told, "accounts.person", person_id=person_id)
-    return form.rendered("accounts/invite.html", person=found)
+        return flash_and_redirect(told, "accounts.person", person_id=person_id)
+    return form.render("accounts/invite.html", person=found)
 
 
-@pages.route(f"{_PEOPLE}/bjud-in", methods=BOTH)
+@pages.route(f"{_PEOPLE}/bjud-in", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
-def invite_all() -> Answer:
+def invite_all() -> ViewResponse:
     """Invite everybody who has an assignment, or soon will, and cannot log in."""
     session, day = db.session(), clock.today()
     words = queries.assignment_words(session, day + _SOON) | queries.assignment_words(session, day)
@@ -112,12 +121,12 @@ def invite_all() -> Answer:
     back, links = domain.local_target(request.args.get("next"), url_for("accounts.people")), None
     if form.validate_on_submit():
         chosen = sorted({int(one) for one in form.people.data or ()})
-        links = form.makes(services.invite_all, actor=acting(), person_ids=chosen)
+        links = form.run_for_result(services.invite_all, actor=require_actor(), person_ids=chosen)
     if links and settings().smtp_host:
         to = f"{len(links)} personer" if links[1:] else links[0][0]
         flash(f"Inbjudan till {to} skickas nu.", "success")
         return go(back)
-    return form.rendered(
+    return form.render(
         "accounts/invite_all.html",
         links=links,
         back=back,
@@ -126,33 +135,33 @@ def invite_all() -> Answer:
     )
 
 
-@pages.route("/logga-in/glomt-losenord", methods=BOTH)
+@pages.route("/logga-in/glomt-losenord", methods=GET_POST)
 @requires(PUBLIC)
-def forgotten() -> Answer:
+def forgotten() -> ViewResponse:
     """Ask for the address, and send a link to a new password if somebody logs in with it."""
     form = ForgottenForm()
-    sent = form.validate_on_submit() and form.does(services.forgotten, **form.given)
-    return form.rendered("accounts/forgotten.html", sent=form.email.data if sent else "")
+    sent = form.validate_on_submit() and form.run_service(services.forgotten, **form.service_kwargs)
+    return form.render("accounts/forgotten.html", sent=form.email.data if sent else "")
 
 
-@pages.route(f"{_PERSON}/stang-inloggningen", methods=BOTH)
+@pages.route(f"{_PERSON}/stang-inloggningen", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
-def close_user(person_id: int) -> Answer:
+def close_user(person_id: int) -> ViewResponse:
     """Ask, and then close a person's login."""
     found = queries.person(db.session(), person_id)
     form = Form()
-    if form.submits(services.close_user, person_id=person_id):
+    if form.run_on_submit(services.close_user, person_id=person_id):
         told = f"Inloggningen för {found.name} är stängd."
-        return see_done(told, "accounts.person", person_id=person_id)
-    return form.rendered("accounts/close_login.html", person=found)
+        return flash_and_redirect(told, "accounts.person", person_id=person_id)
+    return form.render("accounts/close_login.html", person=found)
 
 
-@pages.route(f"{_PERSON}/ta-bort", methods=BOTH)
+@pages.route(f"{_PERSON}/ta-bort", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
-def remove_person(person_id: int) -> Answer:
+def remove_person(person_id: int) -> ViewResponse:
     """Ask, and then remove somebody who was added by mistake."""
     found = queries.person(db.session(), person_id)
     form = Form()
-    if form.submits(services.remove_person, person_id=person_id):
-        return see_done(f"{found.name} är borttagen.", "accounts.people")
-    return form.rendered("accounts/remove_person.html", person=found)
+    if form.run_on_submit(services.remove_person, person_id=person_id):
+        return flash_and_redirect(f"{found.name} är borttagen.", "accounts.people")
+    return form.render("accounts/remove_person.html", person=found)

@@ -77,7 +77,7 @@ def edit_person(
     moved = left.lower() != facts.email.lower() and "" not in {left, facts.email}
     alone = moved and not queries.others_at(session, left, person_id)
     # Before the former address is written to: that letter must stay there.
-    letters = outbox.readdress(session, old=left, new=facts.email) if alone else ()
+    letters = outbox.change_recipient(session, old=left, new=facts.email) if alone else ()
     if person.user is not None:
         links = queries.waiting_invitations(session, person.user.id)
         lives = {one.id: one.expires_at - clock.now() for one in links}
@@ -111,7 +111,7 @@ def _give_address(session: Session, actor: Actor | None, user: User, email: str)
     _void_links(session, user)  # they lie in the mailbox that is left
     if user.password_hash is None:
         return
-    by = actor.name if actor else history.SYSTEM
+    by = actor.name if actor else history.SYSTEM_NAME
     notifications.send_moved(session, user, to=before, by=by)
     sentence = f"bytte adressen som {user.person.name} loggar in med"
     note(session, actor, user.person, "change_address", sentence, before=before)

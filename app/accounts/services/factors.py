@@ -30,7 +30,7 @@ def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
 
 def _waiting_app(session: Session, actor: Actor) -> Totp:
     found = queries.second_factors(session, actor.user_id)
-    return db.required(None if found.app_ready else found.totp)
+    return db.or_404(None if found.app_ready else found.totp)
 
 
 def waiting_secret(session: Session, *, actor: Actor) -> str:

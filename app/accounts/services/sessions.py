@@ -11,13 +11,13 @@ from app.accounts import domain, queries
 from app.accounts.models import LoginAttempt, LoginSession, PasskeyChallenge, PendingLogin, User
 from app.accounts.services import passkeys, strong
 from app.kernel import clock, history
-from app.kernel.actor import OFFICE, Actor
+from app.kernel.actor import OFFICE_ROLES, Actor
 from app.kernel.errors import DomainError
 
 _KEPT = timedelta(days=90)  # lapsed sessions and counted failures are of no use after that
 _AGENT = 300  # characters
 
-note = history.Noting("accounts")
+note = history.Recorder("accounts")
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +71,7 @@ def admit(session: Session, user: User, *, user_agent: str) -> SignedInAs | Seco
     if domain.second_factor_needed(rule, enrolled=enrolled):
         return _pend(session, user)
     held = frozenset().union(*queries.seats_of(session, user.person_id, clock.today()))
-    office = any(role in OFFICE for role, _ in held)
+    office = any(role in OFFICE_ROLES for role, _ in held)
     limited = domain.must_enrol(rule, enrolled=enrolled, office=office)
     return open_for(session, user, user_agent=user_agent, limited=limited)
 

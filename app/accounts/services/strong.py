@@ -3,7 +3,7 @@
 How a signature is confirmed, for any capability that asks for one:
 
 1. The page shows ``strong_fields`` of ``templates/components/strong.html`` in its form, which is a
-   ``kernel.forms.StrongForm``; ``bound_to`` is the SHA-256 in hex of the bytes that are signed.
+   ``kernel.forms.ReauthForm``; ``bound_to`` is the SHA-256 in hex of the bytes that are signed.
 2. Its view calls :func:`confirm_strongly` in the same transaction as what is signed, with
    ``form.strong`` and the same ``bound_to``; what it returns is the assurance that is kept.
 """
@@ -27,7 +27,7 @@ from app.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
 from app.accounts.services import passkeys
 from app.kernel import clock, db, health, hiding
 from app.kernel.actor import Actor
-from app.kernel.conditions import reading
+from app.kernel.conditions import read_only_session
 from app.kernel.errors import DomainError
 from app.kernel.settings import settings
 
@@ -106,7 +106,7 @@ def count_failure(session: Session, allowed: Mapping[str, int]) -> None:
         own.add_all(LoginAttempt(key=key, at=at) for key in allowed)
 
     def again() -> None:
-        with db.own_transaction() as own:
+        with db.new_transaction() as own:
             add(own)
 
     add(session)
@@ -117,7 +117,7 @@ _ABOUT = b"klubba: second factor, 1"
 
 
 def _box() -> Fernet:
-    return hiding.box(settings().secret_key, _ABOUT)
+    return hiding.get_fernet(settings().secret_key, _ABOUT)
 
 
 def hidden(text: str) -> str:
@@ -271,7 +271,7 @@ def with_help_noted(session: Session, actor: Actor, sentence: str) -> str:
 
 def _help(session: Session, user: User, actions: tuple[str, ...]) -> list[tuple[str, date, str]]:
     helped = queries.help_given(session, user, actions, since=clock.now() - domain.HELP_TOLD)
-    return [(one.action, clock.day_of(one.at), one.actor_name) for one in helped]
+    return [(one.action, clock.local_date(one.at), one.actor_name) for one in helped]
 
 
 def second_factor(
@@ -319,14 +319,14 @@ _ADVICE = (
 )
 
 
-@health.part(PART)
-def authenticator_apps() -> Iterator[health.Condition]:
+@health.component(PART)
+def authenticator_apps() -> Iterator[health.CheckResult]:
     """Say when SECRET_KEY is another than when apps were added: their owners cannot sign."""
-    with reading() as session:
+    with read_only_session() as session:
         secrets = session.scalars(select(Totp.secret).where(Totp.confirmed_at.is_not(None))).all()
     lost = sum(not _readable(secret) for secret in secrets)
     if not lost:
-        yield health.Condition(PART, health.HealthState.RIGHT, "Koderna kan kontrolleras.")
+        yield health.CheckResult(PART, health.HealthState.RIGHT, "Koderna kan kontrolleras.")
         return
     # Somebody who has added the app anew has seen that the old key is gone.
     state = health.HealthState.STOPPED if lost == len(secrets) else health.HealthState.WARNING
@@ -334,7 +334,7 @@ def authenticator_apps() -> Iterator[health.Condition]:
         f"{lost} av {len(secrets)} kodappar kan inte kontrolleras, eftersom SECRET_KEY har bytts. "
         "De som har dem kan inte skriva under."
     )
-    yield health.Condition(PART, state, said, _ADVICE)
+    yield health.CheckResult(PART, state, said, _ADVICE)
 
 
 def _readable(stored: str) -> bool:

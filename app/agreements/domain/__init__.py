@@ -12,8 +12,8 @@ from app.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.applications.domain.changes import Grant, by_year, difference
 from app.applications.domain.tailoring import Rhythm
 from app.kernel.errors import DomainError
-from app.kernel.machine import Machine, Transition
-from app.kernel.money import kronor, summed
+from app.kernel.machine import StateMachine, Transition
+from app.kernel.money import format_kronor, sum_by_key
 from app.kernel.words import capfirst
 from app.rulings.domain import inside
 
@@ -36,7 +36,7 @@ class AgreementEvent(StrEnum):
     GIVE_UP = "give_up"
 
 
-AGREEMENT_MACHINE: Machine[AgreementState, AgreementEvent, None] = Machine(
+AGREEMENT_MACHINE: StateMachine[AgreementState, AgreementEvent, None] = StateMachine(
     "agreement",
     AgreementState.DRAFT,
     [
@@ -244,7 +244,7 @@ def _budget_faults(budget: ApplicationBudget, granted: Mapping[int, int]) -> lis
         if made and not given:
             found.append(DomainError("agreement.budget_year_unknown", field="costs", year=year))
         elif made != given:
-            both = {"sum": kronor(made), "granted": kronor(given)}
+            both = {"sum": format_kronor(made), "granted": format_kronor(given)}
             found.append(DomainError("agreement.budget_year", field="costs", year=year, **both))
     return found
 
@@ -269,7 +269,7 @@ def _payment_faults(payments: Sequence[PlannedPayment], granted: int) -> list[Do
     planned = sum(payment.ore for payment in payments)
     if planned == granted:
         return []
-    details = {"sum": kronor(planned), "granted": kronor(granted)}
+    details = {"sum": format_kronor(planned), "granted": format_kronor(granted)}
     return [DomainError("agreement.payments", field="payments", **details)]
 
 
@@ -358,7 +358,7 @@ def changed_payments(
 
     What a year gives up is taken from its own last payments first; what it gets is a new payment.
     """
-    plan = summed((one.due_on, one.ore) for one in payments)
+    plan = sum_by_key((one.due_on, one.ore) for one in payments)
     moved = by_year(difference(before, after))
     for year, ore in moved.items():
         left = max(0, -ore)
@@ -371,7 +371,7 @@ def changed_payments(
         plan[min(one.due_on, max(today, after.ends_on))] += one.ore
     first = after.starts_on if after.starts_on > before.starts_on else date.min
     last = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
-    inside_time = summed((min(max(day, first), last), ore) for day, ore in plan.items())
+    inside_time = sum_by_key((min(max(day, first), last), ore) for day, ore in plan.items())
     return tuple(PlannedPayment(day, ore) for day, ore in sorted(inside_time.items()) if ore)
 
 

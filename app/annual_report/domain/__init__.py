@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from datetime import date
 from enum import Enum, StrEnum, auto
 
-from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission
-from app.kernel.machine import Machine, Transition
-from app.kernel.words import day_words
+from app.kernel.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
+from app.kernel.machine import StateMachine, Transition
+from app.kernel.words import format_day
 from app.statements.domain import PaperKind
 
 KIND_WORDS = {
@@ -96,7 +96,7 @@ class DocumentEvent(StrEnum):
     UNCLOSE = "unclose"
 
 
-DOCUMENT_MACHINE: Machine[DocumentState, DocumentEvent, None] = Machine(
+DOCUMENT_MACHINE: StateMachine[DocumentState, DocumentEvent, None] = StateMachine(
     "year_document",
     DocumentState.DRAFTING,
     [
@@ -172,7 +172,7 @@ def meaning(kind: PaperKind, year: int, clauses: Iterable[str]) -> Meaning:
 
 def decided_in(paragraph_label: str, day: date) -> str:
     """Return "§ 12 den 24 mars 2025"."""
-    return f"{paragraph_label} den {day_words(day)}"
+    return f"{paragraph_label} den {format_day(day)}"
 
 
 REGULARS = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
@@ -215,11 +215,13 @@ def is_frozen(_actor: Actor | None, obj: object | None) -> bool:
     return getattr(obj, "state", None) is not DocumentState.DRAFTING
 
 
-READ_DOCUMENT = permission("year_document.read", office, (board, is_frozen), (auditor, is_frozen))
-WRITE_DOCUMENT = permission("year_document.write", office)
+READ_DOCUMENT = permission(
+    "year_document.read", is_office, (is_board, is_frozen), (is_auditor, is_frozen)
+)
+WRITE_DOCUMENT = permission("year_document.write", is_office)
 # Whose signature is awaited, the service knows (rule F22).
 SIGN_DOCUMENT = permission("year_document.sign", has_role(*REGULARS))
-HAND_IN_AUDIT = permission("year_document.hand_in_audit", office, auditor)
+HAND_IN_AUDIT = permission("year_document.hand_in_audit", is_office, is_auditor)
 
 
 SENTENCES = {

@@ -5,7 +5,7 @@ from datetime import date
 from enum import Enum
 
 from app.annual_report.domain import DocumentState, PaperKind
-from app.kernel.words import counted, day_words, listed
+from app.kernel.words import format_day, join_words, pluralize
 
 
 class Stage(Enum):
@@ -76,14 +76,16 @@ def _before_decision(now: DocumentProgress) -> Next:
         return Next(Stage.AGENDA, text, "Sätt upp på dagordningen", "dagordning")
     return Next(
         Stage.DECIDE,
-        f"Ärendet står på dagordningen den {day_words(now.meeting_on)}. "
+        f"Ärendet står på dagordningen den {format_day(now.meeting_on)}. "
         "Dokumentet är fastställt när paragrafen är justerad.",
     )
 
 
 def _after_decision(now: DocumentProgress) -> Next:
     if now.state is DocumentState.ADOPTED:
-        return Next(Stage.SIGN, f"Väntar på underskrift av {listed(now.unsigned) or 'styrelsen'}.")
+        return Next(
+            Stage.SIGN, f"Väntar på underskrift av {join_words(now.unsigned) or 'styrelsen'}."
+        )
     if now.state is DocumentState.SIGNED and not now.sent:
         text = "Årsredovisningen är underskriven."
         return Next(Stage.SEND, text, "Skicka till revisorer och medlemmar", "skicka")
@@ -92,11 +94,13 @@ def _after_decision(now: DocumentProgress) -> Next:
             "Revisorerna granskar. De kan lämna sin berättelse här, eller skicka den till kansliet."
         )
         return Next(Stage.AUDIT, text, "Lämna revisionsberättelsen", "revisionsberattelse")
-    denied = f" {listed(now.denied)} har inte beviljat den." if now.denied else ""
+    denied = f" {join_words(now.denied)} har inte beviljat den." if now.denied else ""
     if now.state is DocumentState.CLOSED:
         return Next(None, f"Alla medlemmar har prövat ansvarsfriheten.{denied}")
     if now.without_audit:
-        text = f"{counted(now.without_audit, 'En medlem', 'medlemmar')} har inte fått berättelsen."
+        text = (
+            f"{pluralize(now.without_audit, 'En medlem', 'medlemmar')} har inte fått berättelsen."
+        )
         return Next(Stage.DISCHARGE, text, "Skicka revisionsberättelsen till medlemmarna", "skicka")
-    text = f"Väntar på beslut från {listed(now.unanswered)}."
+    text = f"Väntar på beslut från {join_words(now.unanswered)}."
     return Next(Stage.DISCHARGE, text, "För in medlemmarnas beslut", "ansvarsfrihet")

@@ -9,7 +9,7 @@ from typing import TypeVar
 from app.figures.domain import prose
 from app.figures.domain.exhibits import Chapter, Table, tables_in
 from app.kernel import finding
-from app.kernel.words import listed
+from app.kernel.words import join_words
 from app.statements.domain import HEADINGS, Exhibit, FailedCheck, PaperKind, Statements
 
 T = TypeVar("T")
@@ -288,7 +288,7 @@ class Draft:
         text = f"{section.heading}\n{section.text}"
         return prose.remarks(text, self.computed.fields) + [
             prose.Remark(f"{number} ser ut som ett personnummer.", stops=False)
-            for number in finding.numbers_shown(text)
+            for number in finding.truncated_personal_numbers(text)
         ]
 
     def remarks(self, section: Written) -> list[prose.Remark]:
@@ -309,7 +309,9 @@ class Draft:
             for one in self.sections
             for remark in self.remarks(one)
         )
-        names = listed(ANNEX_WORDS[key] for key, chapters in self.annexes.items() if not chapters)
+        names = join_words(
+            ANNEX_WORDS[key] for key, chapters in self.annexes.items() if not chapters
+        )
         empty = [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
         return sorted([*self._in_figures(), *in_sections, *empty], key=lambda one: not one.stops)
 
@@ -332,14 +334,14 @@ class Draft:
                 if remark.stops:
                     yield Flaw(f"{EXPLAINED}: {remark.text}", stops=True, check=True)
 
-    def finds(self, place: str) -> list[finding.Find]:
+    def finds(self, place: str) -> list[finding.SensitiveFinding]:
         """Return the personnummer in what would be printed (rule GDPR)."""
         return [
             find
             for one in (*self.chapters, *self.annexed)
             for text in (one.heading, *one.parts)
             if isinstance(text, str)
-            for find in finding.in_text(text, place=place, where=f"avsnittet {one.heading}")
+            for find in finding.scan_text(text, place=place, where=f"avsnittet {one.heading}")
         ]
 
 

@@ -18,11 +18,11 @@ from app.documents.domain import DOCX
 from app.figures.domain.exhibits import tables_in
 from app.figures.services import as_word, as_workbook
 from app.kernel import clock, db, history, outbox, ui, web
-from app.kernel.actor import Actor, Permission, auditor
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.actor import Actor, Permission, is_auditor
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other
-from app.kernel.words import listed
+from app.kernel.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
+from app.kernel.words import join_words
 from app.meetings.queries.by_link import can_log_in
 from app.registry.domain import CasePanel, DecisionCited
 from app.registry.services import places_of
@@ -42,7 +42,7 @@ KINDS = {name: kind for kind, name in domain.KIND_PATHS.items()}
 
 def load(year: int, name: str, needed: Permission) -> YearDocument:
     """Return the document of an address, for somebody who may do this with it."""
-    found = db.required(queries.find(db.session(), KINDS[name], year))
+    found = db.or_404(queries.find(db.session(), KINDS[name], year))
     authorize(needed, found)
     return found
 
@@ -50,7 +50,7 @@ def load(year: int, name: str, needed: Permission) -> YearDocument:
 def only_in(found: YearDocument, *states: DocumentState) -> YearDocument:
     """Return a document that is in one of the states; the page of any other tells where it is."""
     if found.state not in states:
-        abort(see_other("annual_report.document", **_at(found)))
+        abort(redirect_to("annual_report.document", **_at(found)))
     return found
 
 
@@ -67,12 +67,12 @@ def address(found: YearDocument, page: str = "document", **more: Any) -> str:
 def act(service: Callable[..., object], found: YearDocument, **more: Any) -> None:
     """Do what a button asks for; what refuses it gets a page of its own."""
     with db.transaction() as session:
-        service(session, actor=acting(), document_id=found.id, **more)
+        service(session, actor=require_actor(), document_id=found.id, **more)
 
 
-def done(sentence: str, found: YearDocument, page: str = "document", **more: Any) -> Answer:
+def done(sentence: str, found: YearDocument, page: str = "document", **more: Any) -> ViewResponse:
     """Go on to one of a document's pages, where the sentence stands above it."""
-    return see_done(sentence, f"annual_report.{page}", **_at(found), **more)
+    return flash_and_redirect(sentence, f"annual_report.{page}", **_at(found), **more)
 
 
 def state_tag(found: YearDocument) -> dict[str, str]:
@@ -82,11 +82,11 @@ def state_tag(found: YearDocument) -> dict[str, str]:
 
 @pages.get("/aret/dokument")
 @requires(READ_DOCUMENT)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List the documents year by year, with those that it is time to begin."""
     session, now = db.session(), clock.today().year
     rows = {(one.year, one.kind): state_tag(one) for one in queries.documents(session)}
-    if acting().may(domain.WRITE_DOCUMENT):
+    if require_actor().may(domain.WRITE_DOCUMENT):
         due = [
             (now - 1, PaperKind.ANNUAL),
             (now, PaperKind.PLAN),
@@ -102,16 +102,16 @@ def index() -> Answer:
     return render_template("annual_report/index.html", years=years)
 
 
-@pages.route(ONE, methods=BOTH)
+@pages.route(ONE, methods=GET_POST)
 @requires(READ_DOCUMENT)
-def document(year: int, name: str) -> Answer:
+def document(year: int, name: str) -> ViewResponse:
     """Show how far a document has come and what is next; one that is not there is begun."""
-    session, actor, kind = db.session(), acting(), KINDS[name]
+    session, actor, kind = db.session(), require_actor(), KINDS[name]
     if request.method == "POST":
         authorize(domain.WRITE_DOCUMENT, kind)
         with db.transaction():
             begin(session, actor=actor, kind=kind, year=year)
-        return web.see_other("annual_report.document", year=year, name=name)
+        return web.redirect_to("annual_report.document", year=year, name=name)
     found = queries.find(session, kind, year)
     if found is None or not actor.may(READ_DOCUMENT, found):
         return render_template(
@@ -131,7 +131,7 @@ def document(year: int, name: str) -> Answer:
         step=step,
         withdrawn=queries.withdrawn(session, found),
         steps=_steps(found, step.stage),
-        entries=history.events(session, found),
+        entries=history.list_entries(session, found),
         **(_drafted if drafting else _frozen)(session, found),
     )
 
@@ -200,17 +200,17 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
 
 
 def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
-    actor, awaited = acting(), queries.awaited(session, found)
+    actor, awaited = require_actor(), queries.awaited(session, found)
     able = can_log_in(session) if awaited else ()
     cited = [DecisionCited(found.record_id, found.paragraph_label)] if found.record_id else []
     return {
         "may_write": actor.may(domain.WRITE_DOCUMENT),
         "may_audit": actor.may(domain.HAND_IN_AUDIT),
         "awaited": awaited,
-        "no_login": listed(one.name for one in awaited if one.person_id not in able),
+        "no_login": join_words(one.name for one in awaited if one.person_id not in able),
         "may_sign": any(one.person_id == actor.person_id for one in awaited),
         "how": documents.how,
-        "letter_of": outbox.letter_of,
+        "letter_of": outbox.get_status,
         "changed": services.changed_since(session, found),
         "export": queries.sealed(session, found),
         "decision_href": next(iter(places_of(session, actor, cited).values()), ""),
@@ -221,7 +221,7 @@ def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
 
 @pages.get(f"{ONE}/text")
 @requires(READ_DOCUMENT)
-def read(year: int, name: str) -> Answer:
+def read(year: int, name: str) -> ViewResponse:
     """Show the whole document as it is printed."""
     found = load(year, name, READ_DOCUMENT)
     paper = services.paper_of(db.session(), found)
@@ -233,18 +233,18 @@ def read(year: int, name: str) -> Answer:
 
 @pages.get(f"{ONE}/dokument.docx")
 @requires(READ_DOCUMENT)
-def word(year: int, name: str) -> Answer:
+def word(year: int, name: str) -> ViewResponse:
     """Give the Word file: the kept bytes, or a draft as it stands now."""
     session, found = db.session(), load(year, name, READ_DOCUMENT)
     if found.state is not DocumentState.DRAFTING:
-        return web.download_stored(db.required(found.final or found.frozen))
+        return web.download_stored(db.or_404(found.final or found.frozen))
     content = as_word(session, services.paper_of(session, found))
     return web.download(content, filename=f"{found.title}, utkast.docx", media_type=DOCX)
 
 
 @pages.get(f"{ONE}/tabeller.xlsx")
 @requires(READ_DOCUMENT)
-def workbook(year: int, name: str) -> Answer:
+def workbook(year: int, name: str) -> ViewResponse:
     """Give the document's tables as Excel."""
     found = load(year, name, READ_DOCUMENT)
     paper = services.paper_of(db.session(), found)
@@ -254,7 +254,7 @@ def workbook(year: int, name: str) -> Answer:
 
 @pages.get(f"{ONE}/filer/<int:file_id>")
 @requires(READ_DOCUMENT)
-def file(year: int, name: str, file_id: int) -> Answer:
+def file(year: int, name: str, file_id: int) -> ViewResponse:
     """Give the frozen file, or one that has come in about the document."""
     found = load(year, name, READ_DOCUMENT)
     return web.download_stored(queries.file_of(db.session(), found, file_id))
@@ -272,7 +272,7 @@ def _task(session: Session, actor: Actor, found: YearDocument) -> Task | None:
         if any(one.person_id == actor.person_id for one in queries.awaited(session, found)):
             text, due = f"Skriv under {found.title.lower()}", date(found.year + 1, 3, 31)
             return Task(text, address(found, "sign"), due, mine=True, act="Läs och skriv under")
-    elif found.state is DocumentState.SIGNED and auditor(actor, None):
+    elif found.state is DocumentState.SIGNED and is_auditor(actor, None):
         text = f"Lämna revisionsberättelsen för {found.year}"
         return Task(text, address(found, "audit"), mine=True)
     if not actor.may(domain.WRITE_DOCUMENT):

@@ -8,9 +8,9 @@ from app.annual_report.models import YearDocument
 from app.annual_report.routes import ONE, done, load, only_in, pages, section_state
 from app.annual_report.services import writing
 from app.kernel import db, history, web
-from app.kernel.authz import acting, requires
-from app.kernel.forms import chosen_id
-from app.kernel.web import BOTH, Answer
+from app.kernel.authz import require_actor, requires
+from app.kernel.forms import coerce_id
+from app.kernel.web import GET_POST, ViewResponse
 
 _SECTION = f"{ONE}/avsnitt/<int:section_id>"
 
@@ -35,26 +35,28 @@ def _remarks(draft: outline.Draft, written: outline.Written) -> dict[str, str]:
     }
 
 
-@pages.route(_SECTION, methods=BOTH)
+@pages.route(_SECTION, methods=GET_POST)
 @requires(WRITE_DOCUMENT)
-def section(year: int, name: str, section_id: int) -> Answer:
+def section(year: int, name: str, section_id: int) -> ViewResponse:
     """Write one section, with the fields to choose from and how it will read."""
     found = _draft(year, name)
     row = queries.section(found, section_id)
     form = forms.SectionForm(obj=row)
     go_on = request.form.get("do") == "next"
-    if form.submits(writing.write, document_id=found.id, section_id=section_id, read_through=go_on):
+    if form.run_on_submit(
+        writing.write, document_id=found.id, section_id=section_id, read_through=go_on
+    ):
         if web.wants_json():
-            return web.saved(
+            return web.autosave_ok(
                 form, version=row.version_id, told=_remarks(*_written(found, section_id))
             )
         return _saved(found, section_id, go_on=go_on)
     if form.summary_errors and web.wants_json():
-        return web.unsaved(form)
+        return web.autosave_failed(form)
     draft, written = _written(found, section_id)
     usual = outline.usual(found.kind, written.key)
     form.text.flags.optional = not usual.required
-    return form.rendered(
+    return form.render(
         "annual_report/section.html",
         found=found,
         written=written,
@@ -63,11 +65,11 @@ def section(year: int, name: str, section_id: int) -> Answer:
         told=_remarks(draft, written),
         fields=list(draft.computed.fields.values()),
         others=[(one, *section_state(draft, one)) for one in draft.sections],
-        entries=history.events(db.session(), row),
+        entries=history.list_entries(db.session(), row),
     )
 
 
-def _saved(found: YearDocument, section_id: int, *, go_on: bool) -> Answer:
+def _saved(found: YearDocument, section_id: int, *, go_on: bool) -> ViewResponse:
     order = [one.id for one in found.sections]
     sentence = f"Avsnittet ”{queries.section(found, section_id).heading}” är sparat."
     if not go_on:
@@ -77,23 +79,25 @@ def _saved(found: YearDocument, section_id: int, *, go_on: bool) -> Answer:
     return done(sentence, found)
 
 
-@pages.route(f"{ONE}/avsnitt/nytt", methods=BOTH)
+@pages.route(f"{ONE}/avsnitt/nytt", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
-def new_section(year: int, name: str) -> Answer:
+def new_section(year: int, name: str) -> ViewResponse:
     """Add a section of one's own."""
     found = _draft(year, name)
     form = forms.NewSectionForm(data={"after_id": found.sections[-1].id})
     form.after_id.choices = {str(one.id): one.heading for one in found.sections}
     if form.validate_on_submit() and (
-        made := form.makes(writing.add_section, actor=acting(), document_id=found.id, **form.given)
+        made := form.run_for_result(
+            writing.add_section, actor=require_actor(), document_id=found.id, **form.service_kwargs
+        )
     ):
         return done("Avsnittet är tillagt.", found, "section", section_id=made.id)
-    return form.rendered("annual_report/new_section.html", found=found)
+    return form.render("annual_report/new_section.html", found=found)
 
 
-@pages.route(f"{_SECTION}/ta-bort", methods=BOTH)
+@pages.route(f"{_SECTION}/ta-bort", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
-def remove_section(year: int, name: str, section_id: int) -> Answer:
+def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
     """Ask, then remove a section of one's own."""
     found = _draft(year, name)
     heading = queries.section(found, section_id).heading
@@ -104,71 +108,73 @@ def remove_section(year: int, name: str, section_id: int) -> Answer:
     return done(f"Avsnittet ”{heading}” är borttaget.", found)
 
 
-@pages.route(f"{ONE}/ta-bort", methods=BOTH)
+@pages.route(f"{ONE}/ta-bort", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
-def discard(year: int, name: str) -> Answer:
+def discard(year: int, name: str) -> ViewResponse:
     """Ask, then remove a draft that was begun by mistake."""
     found = _draft(year, name)
     if request.method != "POST":
         told = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
         return _asking(found, "Ta bort utkastet?", told, "Ta bort utkastet")
     routes.act(writing.discard, found)
-    return web.see_done("Utkastet är borttaget.", "annual_report.index")
+    return web.flash_and_redirect("Utkastet är borttaget.", "annual_report.index")
 
 
-def _asking(found: YearDocument, question: str, consequence: str, label: str) -> Answer:
+def _asking(found: YearDocument, question: str, consequence: str, label: str) -> ViewResponse:
     words = {"question": question, "consequence": consequence, "label": label}
     return render_template("annual_report/confirm.html", found=found, **words)
 
 
 @pages.post(f"{ONE}/ordning")
 @requires(WRITE_DOCUMENT)
-def order(year: int, name: str) -> Answer:
+def order(year: int, name: str) -> ViewResponse:
     """Move one section ("up:5", "down:5"), or put all in the order that was dragged."""
     found = _draft(year, name)
-    wanted = [chosen_id(part) for part in request.form.get("order", "").split(",") if part]
+    wanted = [coerce_id(part) for part in request.form.get("order", "").split(",") if part]
     act, _, number = request.form.get("do", "").partition(":")
     if not wanted:
-        one = queries.section(found, chosen_id(number)).id
+        one = queries.section(found, coerce_id(number)).id
         wanted = outline.moved([row.id for row in found.sections], one, -1 if act == "up" else 1)
     routes.act(writing.order_sections, found, order=wanted)
     if web.wants_json():
         numbers = services.draft_of(db.session(), found, annexes=False).numbers
         return jsonify(rows={one: {"number": numbers.get(one, "")} for one in wanted})
     anchor = f"avsnitt-{number}" if number else None
-    return web.see_other("annual_report.document", year=year, name=name, _anchor=anchor)
+    return web.redirect_to("annual_report.document", year=year, name=name, _anchor=anchor)
 
 
-@pages.route(f"{ONE}/bilagor", methods=BOTH)
+@pages.route(f"{ONE}/bilagor", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
-def annexes(year: int, name: str) -> Answer:
+def annexes(year: int, name: str) -> ViewResponse:
     """Choose the annexes."""
     found = _draft(year, name)
     form = forms.AnnexForm(data={"annexes": found.annexes})
     form.annexes.choices = {
         one.value: outline.ANNEX_WORDS[one] for one in outline.ANNEXES[found.kind]
     }
-    if form.submits(writing.choose_annexes, document_id=found.id, annexes=form.annexes.data or ()):
+    if form.run_on_submit(
+        writing.choose_annexes, document_id=found.id, annexes=form.annexes.data or ()
+    ):
         return done("Bilagorna är valda.", found)
-    return form.rendered("annual_report/annexes.html", found=found)
+    return form.render("annual_report/annexes.html", found=found)
 
 
 @pages.post(f"{ONE}/period")
 @requires(WRITE_DOCUMENT)
-def period(year: int, name: str) -> Answer:
+def period(year: int, name: str) -> ViewResponse:
     """Choose which part of the year a delårsrapport is about."""
     found, until = _draft(year, name), request.form.get("until", "")
     routes.act(writing.choose_period, found, until=until)
     return done("Perioden är ändrad. Läs att texten stämmer med de nya siffrorna.", found)
 
 
-@pages.route(f"{ONE}/avvikelser", methods=BOTH)
+@pages.route(f"{ONE}/avvikelser", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
-def checks(year: int, name: str) -> Answer:
+def checks(year: int, name: str) -> ViewResponse:
     """Show the failed checks, each with where it is mended and a note to explain it in."""
     found = _draft(year, name)
     form = forms.ExplainForm(data={"text": found.explanations.get(request.form.get("key", ""), "")})
-    if form.submits(writing.explain, document_id=found.id):
+    if form.run_on_submit(writing.explain, document_id=found.id):
         told = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
         return done(told, found, "checks")
     rows = []
@@ -178,4 +184,4 @@ def checks(year: int, name: str) -> Answer:
         own.key.id, own.text.id = f"key-{number}", f"text-{number}"
         own.text.label.field_id = own.text.id
         rows.append((one, own, bool(stored["text"])))
-    return form.rendered("annual_report/checks.html", found=found, rows=rows)
+    return form.render("annual_report/checks.html", found=found, rows=rows)

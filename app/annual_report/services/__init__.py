@@ -21,7 +21,7 @@ from app.indicators.services import report_chapters
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.registry import services as registry
 from app.registry.domain import RecordDirection
 from app.social_accounts import domain as social_domain
@@ -32,8 +32,8 @@ from app.statements.queries import statements
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
-note = history.Noting("year_document")
-advance = history.Stepping(DOCUMENT_MACHINE)
+note = history.Recorder("year_document")
+advance = history.Transitioner(DOCUMENT_MACHINE)
 
 
 def locked_in(session: Session, document_id: int, state: DocumentState) -> YearDocument:
@@ -57,7 +57,7 @@ def check_day(day: date, first: date) -> None:
         DomainError: ``year_document.day_outside`` on ``day``.
     """
     if not first <= day <= clock.today():
-        raise DomainError("year_document.day_outside", field="day", first=day_words(first))
+        raise DomainError("year_document.day_outside", field="day", first=format_day(first))
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +94,7 @@ def take_in(
     registry.register_record(
         session,
         actor=actor,
-        case_id=db.required(found.case_id),
+        case_id=db.or_404(found.case_id),
         content=what,
         direction=RecordDirection.IN,
         counterpart=sender,
@@ -117,7 +117,7 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
         computed = replace(computed, lacks=(*computed.lacks, open_goals))
     chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
     return Draft(
-        [db.part(Written, one) for one in found.sections],
+        [db.from_row(Written, one) for one in found.sections],
         computed,
         goals,
         {one: _annex(session, one, computed) for one in chosen},

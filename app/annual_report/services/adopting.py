@@ -19,7 +19,7 @@ from app.figures.services import keep_as_word
 from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.meetings import queries as meetings
 from app.meetings.services.annexes import add_stored, edit_annex
 from app.registry import services as registry
@@ -44,7 +44,9 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
     if stopping := [one.text for one in draft.flaws if one.stops]:
         raise DomainError("year_document.flawed", flaws=" ".join(stopping))
     finds = draft.finds(found.path)
-    if release.still_inside(session, actor=actor, finds=finds, reason=release_reason):
+    if release.approve_or_list_findings(
+        session, actor=actor, findings=finds, reason=release_reason
+    ):
         raise DomainError("year_document.holds_number", field="release_reason")
     if found.kind is PaperKind.PLAN:
         found.budget_id = budget.freeze(session, actor=actor, year=found.year)
@@ -64,7 +66,7 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
 def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
     """Change the file of an item that is there already, and leave what is written in it."""
     for ahead in board_meetings(session):
-        at = {"meeting_id": ahead.meeting_id, "case_id": db.required(found.case_id)}
+        at = {"meeting_id": ahead.meeting_id, "case_id": db.or_404(found.case_id)}
         if item := meetings.item_about(session, **at):
             _exchange(session, actor, found, item, summoned=ahead.summoned)
             _stands_on(found, ahead.held_on)
@@ -74,10 +76,10 @@ def _exchange(
     session: Session, actor: Actor, found: YearDocument, item: AgendaItem, *, summoned: bool
 ) -> None:
     """Exchange the annex; after the kallelse its title says so, and the board is told."""
-    frozen = db.required(found.frozen)
+    frozen = db.or_404(found.frozen)
     annex = meetings.annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
     if annex and summoned and annex.file_version_id != frozen.id:
-        title = f"{found.title} (version {frozen.number}, utbytt den {day_words(clock.today())})"
+        title = f"{found.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
         edit_annex(
             session,
             actor=actor,
@@ -128,7 +130,7 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
         registry.matter_taken_off(session, actor, matter.case_id)
         registry.matter_placed(session, actor, meeting_id, matter)
     _stands_on(found, meeting.held_on)
-    sentence = f"satte upp ärendet på dagordningen den {day_words(meeting.held_on)}"
+    sentence = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
     note(session, actor, found, "placed", sentence)
 
 
@@ -145,14 +147,14 @@ def _matter(session: Session, found: YearDocument) -> AgendaMatter:
     background = domain.background(found.kind, found.year)
     replacing = f"låta den rättade versionen ersätta den som fastställdes i {found.replaces}"
     return AgendaMatter(
-        db.required(found.case_id),
+        db.or_404(found.case_id),
         found.title,
         background=f"{queries.withdrawn(session, found)} {background}".strip(),
         clauses=(
             *domain.proposal(found.kind, found.year),
             *([replacing] if found.replaces else []),
         ),
-        papers=(MatterPaper(found.title, db.required(found.frozen_id)),),
+        papers=(MatterPaper(found.title, db.or_404(found.frozen_id)),),
     )
 
 

@@ -15,9 +15,9 @@ from app.annual_report.domain import DocumentEvent, DocumentState
 from app.annual_report.models import Discharge, YearDocument, YearSending
 from app.annual_report.services import Upload, advance, check_day, note, take_in
 from app.kernel import clock, db, editing, outbox
-from app.kernel.actor import Actor, office
+from app.kernel.actor import Actor, is_office
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words, listed
+from app.kernel.words import format_day, join_words
 from app.registry import services as registry
 from app.registry.domain import RecordDirection
 from app.reminders.services.arriving import arrived
@@ -72,13 +72,13 @@ def send(
     registry.register_record(
         session,
         actor=actor,
-        case_id=db.required(found.case_id),
+        case_id=db.or_404(found.case_id),
         content=f"{what}, skickad med e-post",
         direction=RecordDirection.OUT,
         counterpart="; ".join(one.name for one in new),
         file_version_ids=[file.id for file in files],
     )
-    sentence = f"skickade {what.lower()} till {listed(one.name for one in new)}"
+    sentence = f"skickade {what.lower()} till {join_words(one.name for one in new)}"
     note(session, actor, found, "sent", sentence)
     return len(new)
 
@@ -89,7 +89,7 @@ def _mail(
     heading, body = notifications.covering(
         session,
         found,
-        db.required(found.adopted_on),
+        db.or_404(found.adopted_on),
         member_id=to.member_id,
         message=message,
     )
@@ -149,9 +149,9 @@ def take_audit(
         raise DomainError("year_document.audit_stays")
     if not same and version != (found.audit_id or 0):
         raise DomainError("year_document.audit_came")
-    check_day(day, db.required(found.adopted_on))
+    check_day(day, db.or_404(found.adopted_on))
     what = f"Revisionsberättelse för {found.year}"
-    sender = "Revisorerna" if office(actor, None) else actor.name
+    sender = "Revisorerna" if is_office(actor, None) else actor.name
     if not same:
         found.audit = take_in(session, actor, found, file, what=what, sender=sender)
     found.audited_on = day
@@ -177,7 +177,7 @@ def _member(session: Session, document_id: int, member_id: int) -> tuple[YearDoc
     if found.audit_id is None:
         raise DomainError("year_document.not_audited")
     names = {one.member_id: one.name for one in queries.discharges(session, found.year)}
-    return found, db.required(names.get(member_id))
+    return found, db.or_404(names.get(member_id))
 
 
 def _answer_of(found: YearDocument, member_id: int) -> Discharge | None:
@@ -189,7 +189,7 @@ def version_of(row: Discharge | queries.DischargeRow | Answer | None) -> int:
     if row is None or row.granted is None:
         return 0
     day = row.day if isinstance(row, Answer) else row.decided_on
-    return editing.mark([day, row.granted, (row.remark or "").strip()])
+    return editing.content_version([day, row.granted, (row.remark or "").strip()])
 
 
 def note_discharge(
@@ -209,13 +209,13 @@ def note_discharge(
         NotFound: when it was no member that year.
     """
     found, name = _member(session, document_id, member_id)
-    check_day(answer.day, db.required(found.adopted_on))
+    check_day(answer.day, db.or_404(found.adopted_on))
     if not answer.granted and not answer.remark.strip():
         raise DomainError("year_document.no_remark", field="remark")
     row = _answer_of(found, member_id)
     if row and version_of(row) not in {version, version_of(answer)}:
         said = "beviljad" if row.granted else "inte beviljad"
-        raise DomainError("year_document.answer_came", said=said, day=day_words(row.decided_on))
+        raise DomainError("year_document.answer_came", said=said, day=format_day(row.decided_on))
     replaced = [("Anmärkning", row.remark)] if row and row.remark else []
     extract = row.extract if row else None
     file = answer.extract
@@ -228,7 +228,7 @@ def note_discharge(
     row.decided_on, row.granted = answer.day, answer.granted
     row.remark, row.extract = answer.remark.strip(), extract
     did = "beviljade" if answer.granted else "inte beviljade"
-    sentence = f"förde in att {name} {did} ansvarsfrihet den {day_words(answer.day)}"
+    sentence = f"förde in att {name} {did} ansvarsfrihet den {format_day(answer.day)}"
     note(session, actor, found, "discharge_noted", sentence, replaced=replaced)
     _close(session, found)
 

@@ -10,13 +10,13 @@ from app.annual_report import documents, domain, queries
 from app.annual_report.domain import DocumentEvent, DocumentState, Signatory, SignatureAnswer
 from app.annual_report.models import YearDocument, YearSignature
 from app.annual_report.services import Upload, advance, check_day, note, take_in
-from app.documents.services import check_upload, fault
+from app.documents.services import check_upload, describe_file_damage
 from app.figures.services import keep_as_word
 from app.kernel import clock, db
 from app.kernel.actor import Actor
-from app.kernel.audit import Finding, Verified
+from app.kernel.audit import Finding, Verification
 from app.kernel.errors import DomainError
-from app.kernel.words import listed
+from app.kernel.words import join_words
 from app.planning.domain import DutyKind
 from app.planning.services import mark_duty
 from app.registry import services as registry
@@ -52,7 +52,7 @@ def _add(
             member=who.member,
             way=way,
             how=how,
-            sha256=db.required(found.frozen).sha256,
+            sha256=db.or_404(found.frozen).sha256,
             signed_on=day,
             noted_at=clock.now(),
             paper_id=paper_id,
@@ -69,7 +69,7 @@ def sign(
         DomainError: ``year_document.not_awaited``, ``.other_bytes``; what strong login refuses.
     """
     found, (who,) = _awaited(session, document_id, [actor.person_id])
-    if sha256 != db.required(found.frozen).sha256:
+    if sha256 != db.or_404(found.frozen).sha256:
         raise DomainError("year_document.other_bytes")
     assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
     _add(found, who, SignatureAnswer.LOGIN, assurance, clock.today())
@@ -92,10 +92,10 @@ def sign_on_paper(
         DomainError: ``year_document.not_awaited``; on ``day``; on ``file``.
     """
     found, chosen = _awaited(session, document_id, person_ids)
-    check_day(day, db.required(found.adopted_on))
+    check_day(day, db.or_404(found.adopted_on))
     if check_upload(file.filename, file.content) not in _SCANS:
         raise DomainError("year_document.not_scan", field="file")
-    names = listed(one.name for one in chosen)
+    names = join_words(one.name for one in chosen)
     what = f"Underskrifter på papper, {found.title.lower()}"
     stored = take_in(session, actor, found, file, what=what, sender=names)
     for who in chosen:
@@ -130,7 +130,7 @@ def take_back(session: Session, *, actor: Actor, document_id: int, signature_id:
         DomainError: ``year_document.signature_stays``.
     """
     found = queries.document(session, document_id, locked=True)
-    noted = db.required(next((one for one in found.signatures if one.id == signature_id), None))
+    noted = db.or_404(next((one for one in found.signatures if one.id == signature_id), None))
     if noted.way is SignatureAnswer.LOGIN or found.state is not DocumentState.ADOPTED:
         raise DomainError("year_document.signature_stays")
     session.delete(noted)
@@ -155,7 +155,7 @@ def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:
         year=found.year + 1,
         kind=DutyKind.ANNUAL_REPORT,
         done_on=found.signed_on,
-        reference=domain.decided_in(found.paragraph_label, db.required(found.adopted_on)),
+        reference=domain.decided_in(found.paragraph_label, db.or_404(found.adopted_on)),
     )
     arrived(session, actor=actor, text=f"{found.title} är underskriven.", place=found.path)
 
@@ -171,21 +171,21 @@ def finish_after_ended_terms(session: Session) -> None:
 
 def make_final(session: Session, actor: Actor | None, found: YearDocument) -> None:
     """Write the frozen data with decision and signatures, register it, and have it sealed."""
-    frozen = db.required(found.frozen)
-    adopted_on = db.required(found.adopted_on)
+    frozen = db.or_404(found.frozen)
+    adopted_on = db.or_404(found.adopted_on)
     paper = documents.final(found, queries.frozen_paper(found), adopted_on, frozen.sha256)
     found.final = keep_as_word(session, paper, actor=actor, filename=frozen.filename, after=frozen)
     registry.register_record(
         session,
         actor=actor,
-        case_id=db.required(found.case_id),
+        case_id=db.or_404(found.case_id),
         content=f"{found.title}, {'underskriven' if found.signatures else 'fastställd'}",
         file_version_ids=[found.final.id],
     )
-    sealing.ask(session, source=found.final, sealed=True)
+    sealing.request_pdf(session, source=found.final, sealed=True)
 
 
-def verify(session: Session) -> list[Verified]:
+def verify(session: Session) -> list[Verification]:
     """Look whether the signatures are those that were printed, and of the adopted file."""
     every = queries.adopted(session)
     findings = tuple(
@@ -193,17 +193,19 @@ def verify(session: Session) -> list[Verified]:
         for one in every
         for what in _faults(one)
     )
-    return [Verified(f"{len(every)} årsredovisningar och andra fastställda dokument", findings)]
+    return [Verification(f"{len(every)} årsredovisningar och andra fastställda dokument", findings)]
 
 
 def _faults(found: YearDocument) -> Iterator[str]:
-    frozen = db.required(found.frozen)
-    if fault(frozen.sha256) or any(one.sha256 != frozen.sha256 for one in found.signatures):
+    frozen = db.or_404(found.frozen)
+    if describe_file_damage(frozen.sha256) or any(
+        one.sha256 != frozen.sha256 for one in found.signatures
+    ):
         yield "har inte den fil som fastställdes"
     if found.final is not None:
         paper = queries.frozen_paper(found)
-        now = documents.final(found, paper, db.required(found.adopted_on), frozen.sha256).signers
-        printed = db.required(found.final.data)["underskrifter"]
+        now = documents.final(found, paper, db.or_404(found.adopted_on), frozen.sha256).signers
+        printed = db.or_404(found.final.data)["underskrifter"]
         if [(one.name, one.signed) for one in now] != [
             (one["namn"], one["undertecknat"]) for one in printed
         ]:

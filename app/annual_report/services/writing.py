@@ -14,7 +14,7 @@ from app.annual_report.services import draft_of, locked_in, note
 from app.kernel import clock, db, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words, listed
+from app.kernel.words import format_day, join_words
 from app.planning.domain import DutyKind
 from app.planning.services import unmark_duty
 from app.reminders.services import queue_letter
@@ -69,8 +69,8 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
     """
     found = locked_in(session, document_id, DocumentState.DRAFTING)
     days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
-    found.until = day = db.required({str(one): one for one in days}.get(until))
-    note(session, actor, found, "period_chosen", f"valde perioden till den {day_words(day)}")
+    found.until = day = db.or_404({str(one): one for one in days}.get(until))
+    note(session, actor, found, "period_chosen", f"valde perioden till den {format_day(day)}")
 
 
 def _sections(rows: Iterable[outline.Usual | YearSection]) -> list[YearSection]:
@@ -147,7 +147,7 @@ def _goes_on(session: Session, actor: Actor, section: YearSection) -> bool:
         one.user_id == actor.user_id
         and one.action == "year_document.written"
         and clock.now() - one.at < _SAME_SITTING
-        for one in history.events(session, section, limit=1)
+        for one in history.list_entries(session, section, limit=1)
     )
 
 
@@ -233,7 +233,7 @@ def choose_annexes(
     found = locked_in(session, document_id, DocumentState.DRAFTING)
     chosen = [one for one in outline.ANNEXES[found.kind] if one in annexes]
     found.annexes = list(chosen)
-    names = listed(outline.ANNEX_WORDS[one] for one in chosen) or "inga"
+    names = join_words(outline.ANNEX_WORDS[one] for one in chosen) or "inga"
     note(session, actor, found, "annexes_chosen", f"valde bilagor: {names}")
 
 

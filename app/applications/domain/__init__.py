@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 
-from app.kernel.machine import Machine, Transition
+from app.kernel.machine import StateMachine, Transition
 
 
 class ApplicationState(StrEnum):
@@ -118,38 +118,42 @@ def _attested(facts: ApplicationFacts) -> str | None:
 
 _S, _E = ApplicationState, ApplicationEvent
 
-APPLICATION_MACHINE: Machine[ApplicationState, ApplicationEvent, ApplicationFacts] = Machine(
-    "application",
-    ApplicationState.DRAFT,
-    [
-        Transition(_S.DRAFT, _E.SUBMIT, _S.SUBMITTED, (_complete, _in_time)),
-        Transition(_S.DRAFT, _E.WITHDRAW, _S.WITHDRAWN),
-        Transition(_S.SUBMITTED, _E.REGISTER, _S.REGISTERED, (_nothing_asked,)),
-        Transition(_S.SUBMITTED, _E.WITHDRAW, _S.WITHDRAWN),
-        Transition(_S.SUBMITTED, _E.DISMISS, _S.DISMISSED),
-        Transition(_S.REGISTERED, _E.PREPARE, _S.IN_PREPARATION, (_nothing_asked,)),
-        Transition(_S.REGISTERED, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked,)),
-        Transition(_S.REGISTERED, _E.WITHDRAW, _S.WITHDRAWN),
-        Transition(_S.REGISTERED, _E.DISMISS, _S.DISMISSED),
-        Transition(
-            _S.IN_PREPARATION, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked, _opinions_in)
-        ),
-        Transition(_S.IN_PREPARATION, _E.WITHDRAW, _S.WITHDRAWN),
-        Transition(_S.IN_PREPARATION, _E.DISMISS, _S.DISMISSED),
-        Transition(_S.READY_FOR_BOARD, _E.TAKE_BACK, _S.IN_PREPARATION),
-        Transition(_S.READY_FOR_BOARD, _E.PUT_ON_AGENDA, _S.ON_AGENDA, (_nothing_asked, _proposed)),
-        Transition(_S.READY_FOR_BOARD, _E.WITHDRAW, _S.WITHDRAWN),
-        Transition(_S.READY_FOR_BOARD, _E.DISMISS, _S.DISMISSED),
-        Transition(_S.ON_AGENDA, _E.TAKE_OFF_AGENDA, _S.READY_FOR_BOARD),
-        Transition(_S.ON_AGENDA, _E.DECIDE, _S.DECIDED, (_attested,)),
-        Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_attested,)),
-        Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_attested,)),
-        Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
-        Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
-    ],
+APPLICATION_MACHINE: StateMachine[ApplicationState, ApplicationEvent, ApplicationFacts] = (
+    StateMachine(
+        "application",
+        ApplicationState.DRAFT,
+        [
+            Transition(_S.DRAFT, _E.SUBMIT, _S.SUBMITTED, (_complete, _in_time)),
+            Transition(_S.DRAFT, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.SUBMITTED, _E.REGISTER, _S.REGISTERED, (_nothing_asked,)),
+            Transition(_S.SUBMITTED, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.SUBMITTED, _E.DISMISS, _S.DISMISSED),
+            Transition(_S.REGISTERED, _E.PREPARE, _S.IN_PREPARATION, (_nothing_asked,)),
+            Transition(_S.REGISTERED, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked,)),
+            Transition(_S.REGISTERED, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.REGISTERED, _E.DISMISS, _S.DISMISSED),
+            Transition(
+                _S.IN_PREPARATION, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked, _opinions_in)
+            ),
+            Transition(_S.IN_PREPARATION, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.IN_PREPARATION, _E.DISMISS, _S.DISMISSED),
+            Transition(_S.READY_FOR_BOARD, _E.TAKE_BACK, _S.IN_PREPARATION),
+            Transition(
+                _S.READY_FOR_BOARD, _E.PUT_ON_AGENDA, _S.ON_AGENDA, (_nothing_asked, _proposed)
+            ),
+            Transition(_S.READY_FOR_BOARD, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.READY_FOR_BOARD, _E.DISMISS, _S.DISMISSED),
+            Transition(_S.ON_AGENDA, _E.TAKE_OFF_AGENDA, _S.READY_FOR_BOARD),
+            Transition(_S.ON_AGENDA, _E.DECIDE, _S.DECIDED, (_attested,)),
+            Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_attested,)),
+            Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_attested,)),
+            Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
+        ],
+    )
 )
 
-COMPLETION_MACHINE: Machine[CompletionState, CompletionEvent, None] = Machine(
+COMPLETION_MACHINE: StateMachine[CompletionState, CompletionEvent, None] = StateMachine(
     "completion",
     CompletionState.OPEN,
     [

@@ -34,8 +34,8 @@ def check_organisation_number(text: str) -> str:
             ``application.personal_organisation_number``.
     """
     try:
-        number = reading.organisation_number(text)
-    except reading.UnreadableError:
+        number = reading.parse_organisation_number(text)
+    except reading.ParseError:
         raise DomainError("application.bad_organisation_number") from None
     if number[2] in "01":
         raise DomainError("application.personal_organisation_number")
@@ -45,7 +45,7 @@ def check_organisation_number(text: str) -> str:
 def check_bankgiro(text: str) -> str:
     """Return the number as "670-6600" or "5051-4900"; raises DomainError."""
     digits = _digits(text)
-    if not re.fullmatch(r"\d{7,8}", digits, re.ASCII) or not finding.luhn(digits):
+    if not re.fullmatch(r"\d{7,8}", digits, re.ASCII) or not finding.is_luhn_valid(digits):
         raise DomainError("application.bad_bankgiro")
     return f"{digits[:-4]}-{digits[-4:]}"
 
@@ -53,7 +53,7 @@ def check_bankgiro(text: str) -> str:
 def check_plusgiro(text: str) -> str:
     """Return the number as "4 15 63-8"; raises DomainError."""
     digits = _digits(text)
-    if not re.fullmatch(r"\d{2,8}", digits, re.ASCII) or not finding.luhn(digits):
+    if not re.fullmatch(r"\d{2,8}", digits, re.ASCII) or not finding.is_luhn_valid(digits):
         raise DomainError("application.bad_plusgiro")
     head, last = digits[:-1], digits[-1]
     odd = len(head) % 2
@@ -64,14 +64,14 @@ def check_plusgiro(text: str) -> str:
 def check_cfar(text: str) -> str:
     """Return the eight digits of a workplace; raises DomainError."""
     digits = _digits(text)
-    if not re.fullmatch(r"\d{8}", digits, re.ASCII) or not finding.luhn(digits):
+    if not re.fullmatch(r"\d{8}", digits, re.ASCII) or not finding.is_luhn_valid(digits):
         raise DomainError("application.bad_cfar")
     return digits
 
 
 def _digits(text: str) -> str:
     """Take away what may stand between the digits, and "BG" or "Plusgiro" before them."""
-    return re.sub(r"^[a-z\s.:]+|[\s-]|[.,;]+$", "", texts.folded(text).lower())
+    return re.sub(r"^[a-z\s.:]+|[\s-]|[.,;]+$", "", texts.fold_for_search(text).lower())
 
 
 LARGEST_WHOLE = 999_999_999
@@ -110,12 +110,12 @@ def read_text(field: Field, value: Any, path: Path, found: Faults) -> str | None
     if not isinstance(value, str):
         found.add(path, "application.not_text")
         return None
-    text = texts.clean(value)
+    text = texts.clean_text(value)
     if len(text) > field.limit:
         found.add(path, "application.too_long", length=len(text), limit=field.limit)
     # Rule F4, rule F6. A telephone number may look like a date with a check digit by chance.
     elif field.name != TELEPHONE:
-        for number in finding.personal_numbers(text):
+        for number in finding.find_personal_numbers(text):
             if number not in found.fine:
                 found.add(path, "application.personal_number", number=number)
                 break
@@ -139,8 +139,8 @@ def read_ore(value: Any, path: Path, found: Faults) -> int:
 def _email(field: Field, value: Any, path: Path, found: Faults) -> str | None:
     text = read_text(field, value, path, found)
     try:
-        return text and reading.email(text)
-    except reading.UnreadableError as error:
+        return text and reading.parse_email(text)
+    except reading.ParseError as error:
         found.add(path, "application.not_email", why=error)
         return text
 
@@ -419,7 +419,7 @@ def numbers_in(answers: Any) -> list[str]:
 
 def _numbers(value: Any) -> Iterator[str]:
     if isinstance(value, str):
-        yield from finding.personal_numbers(texts.clean(value))
+        yield from finding.find_personal_numbers(texts.clean_text(value))
     elif isinstance(value, Mapping):
         for name, inner in value.items():
             yield from () if name == TELEPHONE else _numbers(inner)

@@ -11,8 +11,8 @@ from typing import Any
 from app.applications.domain import INHERITING
 from app.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Column, Shown, ShownTable
 from app.applications.domain.refusals import Lack, error, warning
-from app.kernel.money import kronor, summed
-from app.kernel.texts import folded
+from app.kernel.money import format_kronor, sum_by_key
+from app.kernel.texts import fold_for_search
 
 TOGETHER = ""
 """The financier of a cost that everybody pays for together."""
@@ -96,7 +96,7 @@ class ApplicationBudget:
 
     def by_category(self) -> dict[str, int]:
         """Return the costs of each category that has any, in öre, in the form's order."""
-        sums = summed((cost.category, cost.total) for cost in self.costs)
+        sums = sum_by_key((cost.category, cost.total) for cost in self.costs)
         return {name: sums[name] for name in [*COST_CATEGORIES, *sums] if sums[name]}
 
 
@@ -157,7 +157,10 @@ def lacks(answers: Answers | None, initiative: Answers) -> Iterator[Lack]:
 
 def _new_money(budget: ApplicationBudget) -> Lack:
     if budget.total_applied:
-        text = f"Ni söker {kronor(budget.total_applied)} till, utöver det som redan är beviljat."
+        text = (
+            f"Ni söker {format_kronor(budget.total_applied)} till, "
+            "utöver det som redan är beviljat."
+        )
     else:
         text = "Ni söker inga nya pengar. Fyll i budgeten om ni behöver mer än det beviljade."
     return warning(BUDGET, "applied", "budget.new_money", text)
@@ -168,11 +171,11 @@ def disagreement(budget: ApplicationBudget) -> str:
     difference = budget.total_cost - budget.total_financing
     if not difference:
         return ""
-    costs, financing = kronor(budget.total_cost), kronor(budget.total_financing)
+    costs, financing = format_kronor(budget.total_cost), format_kronor(budget.total_financing)
     way = "mindre" if difference > 0 else "mer"
     return (
         f"Kostnaderna är {costs} och finansieringen {financing}. Finansieringen är "
-        f"{kronor(abs(difference))} {way} än kostnaderna."
+        f"{format_kronor(abs(difference))} {way} än kostnaderna."
     )
 
 
@@ -220,7 +223,7 @@ _TOGETHER = {"gemensamt", "alla", "tillsammans", "alla tillsammans"}
 
 def payer_of(typed: str) -> str:
     """Return who is meant by what somebody typed: the association, everybody, or a name."""
-    plain = folded(typed).casefold().rstrip(".")
+    plain = fold_for_search(typed).casefold().rstrip(".")
     if _OURS.fullmatch(plain):
         return ASSOCIATION
     return TOGETHER if plain in _TOGETHER else typed
@@ -249,7 +252,13 @@ def _costs(budget: ApplicationBudget) -> ShownTable | None:
             Column("Summa", num=True),
         ),
         tuple(_cost(budget, cost) for cost in budget.costs),
-        ("Summa", "", "", *(kronor(sums[p]) for p in budget.periods), kronor(budget.total_cost)),
+        (
+            "Summa",
+            "",
+            "",
+            *(format_kronor(sums[p]) for p in budget.periods),
+            format_kronor(budget.total_cost),
+        ),
     )
 
 
@@ -259,8 +268,8 @@ def _cost(budget: ApplicationBudget, cost: Cost) -> tuple[str, ...]:
         category,
         "" if cost.text == category else cost.text,
         financier_words(cost.financier),
-        *(kronor(cost.amounts.get(period, 0)) for period in budget.periods),
-        kronor(cost.total),
+        *(format_kronor(cost.amounts.get(period, 0)) for period in budget.periods),
+        format_kronor(cost.total),
     )
 
 
@@ -268,10 +277,13 @@ def _financing(budget: ApplicationBudget) -> ShownTable:
     return ShownTable(
         (Column("Finansiär"), Column("Form"), Column("Belopp", num=True)),
         (
-            *((one.financier, form_words(one.form), kronor(one.ore)) for one in budget.financing),
-            ("Förbundet", "Söks i denna ansökan", kronor(budget.total_applied)),
+            *(
+                (one.financier, form_words(one.form), format_kronor(one.ore))
+                for one in budget.financing
+            ),
+            ("Förbundet", "Söks i denna ansökan", format_kronor(budget.total_applied)),
         ),
-        ("Summa", "", kronor(budget.total_financing)),
+        ("Summa", "", format_kronor(budget.total_financing)),
     )
 
 
@@ -280,6 +292,6 @@ def _applied(budget: ApplicationBudget) -> ShownTable | None:
         return None
     return ShownTable(
         (Column("År"), Column("Belopp", num=True)),
-        tuple((str(year), kronor(ore)) for year, ore in sorted(budget.applied.items())),
-        ("Summa", kronor(budget.total_applied)),
+        tuple((str(year), format_kronor(ore)) for year, ore in sorted(budget.applied.items())),
+        ("Summa", format_kronor(budget.total_applied)),
     )

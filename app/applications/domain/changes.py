@@ -14,7 +14,7 @@ from typing import Any, Self
 from app.applications.domain import ApplicationKind
 from app.applications.domain.form import Answers, Column, Content, Field, Section, ShownTable, Sort
 from app.applications.domain.refusals import Lack, error, warning
-from app.kernel.money import kronor, summed
+from app.kernel.money import format_kronor, sum_by_key
 
 CHANGE, AMOUNTS = "change", "amounts"
 TITLES = {CHANGE: "Ändringen", AMOUNTS: "Pengarna"}
@@ -112,7 +112,7 @@ def title_of(name: str, topic: str | None) -> str:
 
 def applied_words(ore: int) -> str:
     """Return what is applied for in money; a change may ask for none, or give some back."""
-    return kronor(ore) if ore > 0 else "inga nya pengar"
+    return format_kronor(ore) if ore > 0 else "inga nya pengar"
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,13 +152,13 @@ class Grant:
 
     def plus(self, difference: Mapping[Line, int]) -> Self:
         """Return it with amounts added; those below zero are taken away."""
-        sums = summed([*self.lines, *difference.items()])
+        sums = sum_by_key([*self.lines, *difference.items()])
         return replace(self, lines=tuple((line, ore) for line, ore in sums.items() if ore))
 
 
 def by_year(amounts: Mapping[Line, int]) -> dict[int, int]:
     """Return öre by calendar year; years that come to nothing are left out."""
-    sums = summed((year, ore) for (_, year), ore in amounts.items())
+    sums = sum_by_key((year, ore) for (_, year), ore in amounts.items())
     return {year: ore for year, ore in sorted(sums.items()) if ore}
 
 
@@ -314,7 +314,7 @@ def asked_for(change: Change, content: Content) -> Grant:
         lines=(),
     )
     written = _written(change, content.get(AMOUNTS) or {})
-    return after.plus(summed((line, ore) for _, line, ore in written if ore))
+    return after.plus(sum_by_key((line, ore) for _, line, ore in written if ore))
 
 
 def applied_by_year(change: Change, content: Content) -> dict[int, int]:
@@ -344,7 +344,10 @@ def remarks(change: Change, content: Content, used: Mapping[Line, int]) -> Itera
     after = asked_for(change, content)
     for (cost, year), ore in difference(change.before, after).items():
         if ore < 0 and after.amounts.get((cost, year), 0) < (spent := used.get((cost, year), 0)):
-            text = f"{cost} {year} sänks under de {kronor(spent)} som är rapporterade som använda."
+            text = (
+                f"{cost} {year} sänks under de {format_kronor(spent)} "
+                "som är rapporterade som använda."
+            )
             yield warning(AMOUNTS if change.has_amounts else CHANGE, "", "change.used", text)
     if change.topic is Topic.OWNER:
         text = (
@@ -394,7 +397,7 @@ def below_paid(
     for (text, year), ore in before.items():
         least = min(ore, paid.get((text, year), 0))
         if after.get((text, year), 0) < least:
-            yield {"text": text, "year": year, "paid": kronor(least)}
+            yield {"text": text, "year": year, "paid": format_kronor(least)}
 
 
 def _wrong_days(change: Change, after: Grant) -> str:
@@ -421,7 +424,8 @@ def _amount_lacks(
     for year, ore in by_year(loose).items():
         if year not in after.years:
             text = (
-                f"{kronor(ore)} ligger på {year}, men insatsen ska pågå {after.starts_on} till "
+                f"{format_kronor(ore)} ligger på {year}, "
+                f"men insatsen ska pågå {after.starts_on} till "
                 f"{after.ends_on}. Ändra beloppen för {year}."
             )
             yield error(AMOUNTS, AMOUNTS, "change.year_outside", text)
@@ -435,12 +439,17 @@ def _amount_lacks(
 
 def _wrong_sum(change: Change, after: Grant) -> str:
     more = after.total - change.before.total
-    sums = f"Summan är {kronor(after.total)} och {kronor(change.before.total)} är beviljat."
+    sums = (
+        f"Summan är {format_kronor(after.total)} och "
+        f"{format_kronor(change.before.total)} är beviljat."
+    )
     if change.topic is Topic.MONEY:
         return f"{sums} Höj de belopp som inte räcker." if more <= 0 else ""
     if more > 0:
-        return f"{sums} Sänk med {kronor(more)}, eller ansök i stället om ytterligare medel."
-    return f"{sums} Fördela {kronor(-more)} till." if more and change.topic in _SAME_SUM else ""
+        return f"{sums} Sänk med {format_kronor(more)}, eller ansök i stället om ytterligare medel."
+    return (
+        f"{sums} Fördela {format_kronor(-more)} till." if more and change.topic in _SAME_SUM else ""
+    )
 
 
 def _wrong_move(change: Change, after: Grant) -> str:
@@ -466,23 +475,30 @@ def side_by_side(change: Change, after: Grant) -> ShownTable:
         ("Huvudman", before.owner_words, after.owner_words),
         ("Tid", _time(before), time),
         *(
-            (f"{line[0] or 'Ny kostnad'}, {line[1]}", *(kronor(x.get(line, 0)) for x in (old, new)))
+            (
+                f"{line[0] or 'Ny kostnad'}, {line[1]}",
+                *(format_kronor(x.get(line, 0)) for x in (old, new)),
+            )
             for line in difference(before, after)
         ),
     ]
     if len({*before.texts, *after.texts}) > 1:
         sums = by_year(old), by_year(new)
         rows += [
-            (f"Summa {year}", *(kronor(one.get(year, 0)) for one in sums))
+            (f"Summa {year}", *(format_kronor(one.get(year, 0)) for one in sums))
             for year in by_year(difference(before, after))
         ]
     more = after.total - before.total
-    note = f"{kronor(abs(more))} {'mer' if more > 0 else 'mindre'}" if more else "oförändrat"
+    note = f"{format_kronor(abs(more))} {'mer' if more > 0 else 'mindre'}" if more else "oförändrat"
     return ShownTable(
         _COLUMNS,
         (
             *((label, was, "Oförändrad" if now == was else now) for label, was, now in rows),
-            ("Beviljat sammanlagt", kronor(before.total), f"{kronor(after.total)} ({note})"),
+            (
+                "Beviljat sammanlagt",
+                format_kronor(before.total),
+                f"{format_kronor(after.total)} ({note})",
+            ),
         ),
     )
 
@@ -495,7 +511,11 @@ def declined(granted: Mapping[int, int]) -> ShownTable:
     """Return what a decision gave each year, beside what it gives once it has been declined."""
     sums = {f"för {year}": ore for year, ore in granted.items()}
     rows = (
-        (f"{'Återfört' if ore < 0 else 'Beviljat'} {what}", kronor(abs(ore)), kronor(0))
+        (
+            f"{'Återfört' if ore < 0 else 'Beviljat'} {what}",
+            format_kronor(abs(ore)),
+            format_kronor(0),
+        )
         for what, ore in (sums | {"i det här beslutet": sum(sums.values())}).items()
         if ore
     )

@@ -20,8 +20,8 @@ from app.applications.domain.form import (
     Sort,
 )
 from app.applications.domain.tailoring import TailoredForm, as_answered, sections
-from app.kernel.money import kronor
-from app.kernel.words import day_words
+from app.kernel.money import format_kronor
+from app.kernel.words import format_day
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,9 +131,9 @@ def _choices(field: Field, value: Sequence[str]) -> str:
 
 
 _WORDS: Mapping[Sort, Callable[[Field, Any], str]] = {
-    Sort.DAY: lambda _field, value: day_words(date.fromisoformat(value)),
+    Sort.DAY: lambda _field, value: format_day(date.fromisoformat(value)),
     Sort.YES_NO: lambda _field, value: answers.YES_NO_WORDS.get(value, value),
-    Sort.MONEY: lambda _field, value: kronor(value),
+    Sort.MONEY: lambda _field, value: format_kronor(value),
     Sort.CHOICE: _choice,
     Sort.CHOICES: _choices,
     Sort.MUNICIPALITIES: lambda _field, value: ", ".join(value),

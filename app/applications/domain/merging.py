@@ -9,7 +9,7 @@ from typing import Any
 from app.applications.domain import budget
 from app.applications.domain.differences import words
 from app.applications.domain.form import BUDGET, Answers, Field, Section, Sort
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 
 Both = tuple[str, str, str, str]
 """Form field name, Swedish label, mine, theirs: as EditConflict wants them."""
@@ -248,4 +248,4 @@ def _applied_cells(answers: Answers) -> dict[str, tuple[str, str]]:
 
 
 def _kronor(ore: int | None) -> str:
-    return kronor(ore, unit=False) if ore else ""
+    return format_kronor(ore, unit=False) if ore else ""

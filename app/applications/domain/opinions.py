@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from app.applications.domain import OpinionState, Stance
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 
 
 class Unity(StrEnum):
@@ -100,7 +100,7 @@ def position_sentence(group: str, stance: Stance | None, ore: int | None = None)
     return {
         Stance.GRANT: f"{group} tillstyrker ansökan.",
         Stance.GRANT_IN_PART: (
-            f"{group} tillstyrker ansökan till en del, med högst {kronor(ore or 0)}."
+            f"{group} tillstyrker ansökan till en del, med högst {format_kronor(ore or 0)}."
         ),
         Stance.REJECT: f"{group} avstyrker ansökan.",
         Stance.REFER_BACK: f"{group} föreslår att ansökan återremitteras.",

@@ -9,9 +9,9 @@ from app.applications.domain import WriterPart
 from app.applications.models import Application
 from app.applications.notifications import letter_place
 from app.applications.services import Colleague, explain
-from app.kernel.authz import acting
+from app.kernel.authz import require_actor
 from app.kernel.errors import DomainError
-from app.kernel.forms import EmailAddress, Form, Text
+from app.kernel.forms import EmailField, Form, TextField
 
 P = ParamSpec("P")
 
@@ -22,9 +22,9 @@ T = TypeVar("T")
 class NamedForm(Form):
     """Somebody by name and e-mail address."""
 
-    given_name = Text("Förnamn", "Fyll i förnamnet.", limit=100)
-    family_name = Text("Efternamn", "Fyll i efternamnet.", limit=100)
-    email = EmailAddress("E-postadress", "Fyll i e-postadressen.", limit=200)
+    given_name = TextField("Förnamn", "Fyll i förnamnet.", limit=100)
+    family_name = TextField("Efternamn", "Fyll i efternamnet.", limit=100)
+    email = EmailField("E-postadress", "Fyll i e-postadressen.", limit=200)
 
     @property
     def who(self) -> tuple[str, str, str]:
@@ -32,7 +32,7 @@ class NamedForm(Form):
         return self.given_name.data or "", self.family_name.data or "", self.email.data or ""
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return the person as a ``colleague``."""
         part = WriterPart(self["part"].data) if "part" in self else WriterPart.SUBMIT
         return {"colleague": Colleague(*self.who, part)}
@@ -55,7 +55,7 @@ class NumbersForm(Form):
     where = "texten"
     """What the form writes, as the log names it."""
 
-    what_number = Text(
+    what_number = TextField(
         "Är numret något annat än ett personnummer? Skriv vad det är",
         limit=200,
         description="Till exempel: vårt diarienummer. Det står i loggen. Lämna annars tomt och ta "
@@ -72,10 +72,10 @@ class NumbersForm(Form):
         """Say whether the page has to ask."""
         return self._refused or bool(self.what_number.data)
 
-    def refuse(self, error: DomainError) -> None:
+    def add_domain_error(self, error: DomainError) -> None:
         """Put the error's sentences on the form, and remember what to ask."""
         self._refused = self._refused or error.code.endswith(".personal_number")
-        super().refuse(error)
+        super().add_domain_error(error)
 
     def explaining(
         self, place: str, act: Callable[Concatenate[Session, P], T]
@@ -86,7 +86,7 @@ class NumbersForm(Form):
             reason = self.what_number.data or ""
             explain(
                 session,
-                actor=acting(),
+                actor=require_actor(),
                 place=place,
                 where=self.where,
                 texts=self.texts(),
@@ -101,14 +101,19 @@ class NumbersForm(Form):
         if not self.validate_on_submit():
             return None
         explained = self.explaining(letter_place(application), act)
-        return self.makes(
-            explained, actor=acting(), application_id=application.id, **self.given | more
+        return self.run_for_result(
+            explained,
+            actor=require_actor(),
+            application_id=application.id,
+            **self.service_kwargs | more,
         )
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what is filled in by name, without the answer about a number."""
-        return {name: value for name, value in super().given.items() if name != "what_number"}
+        return {
+            name: value for name, value in super().service_kwargs.items() if name != "what_number"
+        }
 
     def texts(self) -> dict[str, Any]:
         """Return what may hold a number."""

@@ -19,7 +19,17 @@ from app.applications.domain.answers import YES_NO_WORDS, numbers_in, read_answe
 from app.applications.domain.form import Answers, Field, Section, Sort
 from app.applications.domain.refusals import KIND_CODE
 from app.kernel import db, partly, reading
-from app.kernel.forms import LONG_TEXT, Day, Form, LongText, Money, Text, Ticks, Version, Whole
+from app.kernel.forms import (
+    MAX_TEXT_LENGTH,
+    DateField,
+    Form,
+    LongTextField,
+    MoneyField,
+    MultiCheckboxField,
+    TextField,
+    VersionField,
+    WholeNumberField,
+)
 
 
 def _by_words(field: Any, text: str) -> str:
@@ -28,23 +38,23 @@ def _by_words(field: Any, text: str) -> str:
     return str(values.get(text, text))
 
 
-class Euro(Whole):
+class Euro(WholeNumberField):
     """An amount in whole euro."""
 
-    def read(self, text: str) -> int:
+    def parse(self, text: str) -> int:
         """Read the amount, or say what to write."""
-        return reading.euro(text)
+        return reading.parse_euro(text)
 
 
-class WholeAmount(Money):
+class WholeAmount(MoneyField):
     """An amount that takes the place of another: "+200 000" would be misread."""
 
-    def read(self, text: str) -> int:
+    def parse(self, text: str) -> int:
         """Read the amount, or say what to write."""
         if text.lstrip().startswith("+"):
             sentence = "Skriv hela det nya beloppet, inte ökningen."
-            raise reading.UnreadableError(sentence)
-        return super().read(text)
+            raise reading.ParseError(sentence)
+        return super().parse(text)
 
 
 class ListChoice(SelectField):
@@ -70,7 +80,7 @@ class Radios(RadioField):
         self.data = (_by_words(self, str(valuelist[0]).strip()) if valuelist else "") or None
 
 
-class SomeOf(Ticks):
+class SomeOf(MultiCheckboxField):
     """Several choices, as checkboxes."""
 
     def __init__(self, label: str, choices: Mapping[str, str], **kwargs: Any) -> None:
@@ -118,12 +128,12 @@ class RowForm(PlainForm):
 class SectionForm(Form):
     """The answers of one page; ``seen`` holds the fingerprints of what the writer began from."""
 
-    autosaved = compared = True
+    autosaved = service_lists_conflicts = True
     page: Section
-    version = Version()
+    version = VersionField()
     seen = StringField(widget=HiddenInput())
     no_personal_numbers = SomeOf("Det här är inget personnummer", {})
-    what_number = Text("Vad det är i stället", limit=200, description="Står i loggen.")
+    what_number = TextField("Vad det är i stället", limit=200, description="Står i loggen.")
     vouched: tuple[str, ...] = ()  # what stands in the stored answers has been vouched for
 
     def content(self) -> dict[str, Any]:
@@ -159,14 +169,16 @@ class SectionForm(Form):
         self.what_number.flags.optional = True
         return readable and not faults
 
-    def goes_on_without(self) -> bool:
+    def skip_invalid_fields(self) -> bool:
         """Leave what is wrong as it was stored, with its row where that makes no sense alone."""
-        if not super().goes_on_without():
+        if not super().skip_invalid_fields():
             return False
         self.show(read_answers(self.page, self.content())[1])
-        known = {one["name"] for one in self.left}
-        self.left += [one for one in partly.wrong_in(self) if one["name"] not in known]
-        partly.put_back(self, whole_rows=True)
+        known = {one["name"] for one in self.skipped_fields}
+        self.skipped_fields += [
+            one for one in partly.list_invalid_fields(self) if one["name"] not in known
+        ]
+        partly.reset_invalid_fields(self, whole_rows=True)
         return not read_answers(self.page, self.content())[1]
 
     def point_out(self, lacks: Sequence[refusals.Lack]) -> None:
@@ -180,7 +192,7 @@ class SectionForm(Form):
         for fault in faults:
             field = self.field_at(fault.path)
             if field is None:
-                self.refusal_sentences.append(fault.text)
+                self.general_errors.append(fault.text)
             elif not partly.own_errors(field):  # what cannot be read has said so already
                 field.errors = [*field.errors, fault.text]
 
@@ -194,8 +206,8 @@ class SectionForm(Form):
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
         """Return (href of the very field or None, sentence); in rows with where they stand."""
-        rows: list[tuple[str | None, str]] = [(None, text) for text in self.refusal_sentences]
-        for place, field in partly.every(self):
+        rows: list[tuple[str | None, str]] = [(None, text) for text in self.general_errors]
+        for place, field in partly.walk_fields(self):
             rows += [(f"#{field.id}", f"{place}{text}") for text in partly.own_errors(field)]
         return rows
 
@@ -224,7 +236,7 @@ def _class_of(
     asked: tailoring.TailoredForm, key: str, places: tuple[str, ...]
 ) -> type[SectionForm]:
     """Build the form once for each page and set of kommuner: a table of questions never changes."""
-    return form_class(db.required(tailoring.section(asked, key)), places)
+    return form_class(db.or_404(tailoring.section(asked, key)), places)
 
 
 def form_of(
@@ -257,7 +269,7 @@ def _field(field: Field, places: tuple[str, ...]) -> Any:
 
 
 def _line(field: Field) -> Any:
-    return Text(field.label, limit=LONG_TEXT, description=field.help)
+    return TextField(field.label, limit=MAX_TEXT_LENGTH, description=field.help)
 
 
 def _choice(field: Field) -> Any:
@@ -273,9 +285,9 @@ def _places(field: Field, places: tuple[str, ...]) -> Any:
 
 
 _MAKERS: Mapping[Sort, Callable[[Field], Any]] = {
-    Sort.TEXT: lambda f: LongText(f.label, limit=LONG_TEXT, description=f.help),
-    Sort.DAY: lambda f: Day(f.label, description=f.help),
-    Sort.WHOLE: lambda f: Whole(f.label, description=f.help),
+    Sort.TEXT: lambda f: LongTextField(f.label, limit=MAX_TEXT_LENGTH, description=f.help),
+    Sort.DAY: lambda f: DateField(f.label, description=f.help),
+    Sort.WHOLE: lambda f: WholeNumberField(f.label, description=f.help),
     Sort.EURO: lambda f: Euro(f.label, description=f.help),
     Sort.YES_NO: lambda f: Radios(f.label, YES_NO_WORDS, description=f.help),
     Sort.MONEY: lambda f: WholeAmount(f.label, description=f.help),

@@ -18,7 +18,7 @@ from app.applications.domain import (
 from app.applications.domain.differences import FieldChange, asked_otherwise
 from app.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.kernel import db
-from app.kernel.actor import Actor, applicant, auditor, board, office
+from app.kernel.actor import Actor, is_applicant, is_auditor, is_board, is_office
 from app.kernel.history import AuditEntry
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
@@ -28,13 +28,13 @@ TOPIC = Application.own_form[("change", "topic")].as_string()
 def application(session: Session, application_id: int) -> Application:
     """Return the application with its case; raises NotFound."""
     with_case = [joinedload(Application.case)]
-    return db.required(session.get(Application, application_id, options=with_case))
+    return db.or_404(session.get(Application, application_id, options=with_case))
 
 
 def application_of_case(session: Session, case_id: int) -> Application | None:
     """Return the application that the case is about, or None."""
     asked = select(Application).filter_by(case_id=case_id, moved_in=False)
-    return db.remembered(session, f"application of case {case_id}", lambda: session.scalar(asked))
+    return db.memoize(session, f"application of case {case_id}", lambda: session.scalar(asked))
 
 
 def access(session: Session, application: Application) -> Access:
@@ -144,7 +144,7 @@ def open_request(session: Session, application_id: int) -> models.CompletionRequ
 def application_for_update(session: Session, application_id: int) -> Application:
     """Return the application, locked until the transaction ends; raises NotFound."""
     asked = select(Application).filter_by(id=application_id).with_for_update()
-    return db.required(session.scalar(asked.execution_options(populate_existing=True)))
+    return db.or_404(session.scalar(asked.execution_options(populate_existing=True)))
 
 
 def every_file(session: Session, application_id: int) -> Sequence[ApplicationFile]:
@@ -181,11 +181,11 @@ def visible(actor: Actor) -> ColumnElement[bool]:
         Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None)
     )
     ways: list[ColumnElement[bool]] = [false()]
-    if office(actor, None):
+    if is_office(actor, None):
         ways += [registered, Application.on_paper.is_(True)]
-    if auditor(actor, None):
+    if is_auditor(actor, None):
         ways.append(registered)
-    if board(actor, None):
+    if is_board(actor, None):
         ways.append(Application.state.in_(domain.BOARD_SEES))
     if bodies := [body_id for _, body_id in actor.seats if body_id is not None]:
         assigned = select(models.Preparation.application_id).where(
@@ -194,7 +194,7 @@ def visible(actor: Actor) -> ColumnElement[bool]:
         ways.append(
             and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned))
         )
-    if applicant(actor, None):
+    if is_applicant(actor, None):
         own = models.Collaborator.person_id == actor.person_id
         ways.append(Application.id.in_(select(models.Collaborator.application_id).where(own)))
     return and_(~Application.moved_in, or_(*ways))
@@ -208,7 +208,7 @@ def readable(session: Session, actor: Actor, application_ids: Collection[int]) -
 
 def case_id_of(application: Application) -> int:
     """Return the id of the application's case; raises NotFound before it has one."""
-    return db.required(application.case_id)
+    return db.or_404(application.case_id)
 
 
 def chain(session: Session, application: Application) -> list[Application]:

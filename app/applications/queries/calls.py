@@ -41,7 +41,7 @@ def calls(session: Session, today: date) -> list[CallRow]:
 
 def call(session: Session, call_id: int) -> Call:
     """Return one call, whatever its state; raises NotFound."""
-    return db.required(session.get(Call, call_id))
+    return db.or_404(session.get(Call, call_id))
 
 
 def open_calls(session: Session, today: date) -> Sequence[Call]:

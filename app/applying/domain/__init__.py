@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from datetime import date
 
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 _OWN_S = re.compile(r"(ås|äs|fors|ums)$")
 """Endings that keep their s: Borås, Bollnäs, Degerfors, Grums."""
@@ -49,9 +49,9 @@ def way_ahead(promise: Promise) -> str:
     prepared = f"{verb} av {promise.prepared_by}" if promise.prepared_by else ""
     ahead = promise.prepared_on and promise.prepared_on >= promise.said_on
     if prepared and promise.prepared_on and (ahead or promise.is_prepared):
-        prepared += f" den {day_words(promise.prepared_on)}"
+        prepared += f" den {format_day(promise.prepared_on)}"
     board = (
-        f"väntas tas upp av styrelsen den {day_words(promise.board_on)}"
+        f"väntas tas upp av styrelsen den {format_day(promise.board_on)}"
         if promise.board_on and promise.board_on >= promise.said_on
         else ""
     )

@@ -17,7 +17,7 @@ from app.applications.domain.answers import CUT
 from app.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, Section, Sort
 from app.applications.domain.refusals import KIND_CODE, Lack, error, warning
 from app.applications.domain.tailoring import Ask, TailoredForm, section
-from app.kernel.money import HARD_SPACE
+from app.kernel.money import NBSP
 
 
 def missing(
@@ -230,10 +230,10 @@ def _check_state_aid(content: Content, today: date) -> Iterator[Lack]:
     since = _years_before(today, _AID_YEARS).isoformat()
     euro = sum(row.get("euro") or 0 for row in aids if (row.get("granted_on") or since) >= since)
     if euro > AID_CEILING:
-        amount = f"{euro:,}".replace(",", HARD_SPACE)
+        amount = f"{euro:,}".replace(",", NBSP)
         text = (
             f"Stöden de senaste tre åren är {amount} euro. Taket för stöd av mindre betydelse är "
-            f"300{HARD_SPACE}000 euro."
+            f"300{NBSP}000 euro."
         )
         yield warning("state_aid", "aids", "aid.above_ceiling", text)
 

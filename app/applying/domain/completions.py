@@ -7,8 +7,8 @@ from datetime import date, timedelta
 from app.applications.domain import PENDING, ApplicationState, changes
 from app.applications.domain.tailoring import FILES, TailoredForm, every_section, sections
 from app.kernel.errors import DomainError
-from app.kernel.occasion import working_day_from
-from app.kernel.words import day_words
+from app.kernel.occasion import working_day_on_or_after
+from app.kernel.words import format_day
 
 _FILES_TITLE = "Bilagor"
 USUAL_TIME = timedelta(days=14)
@@ -76,7 +76,7 @@ def every_title(version: int) -> dict[str, str]:
 
 def suggested_due(today: date) -> date:
     """Return two weeks ahead, moved past days when nobody is at work."""
-    return working_day_from(today + USUAL_TIME)
+    return working_day_on_or_after(today + USUAL_TIME)
 
 
 def check_request(
@@ -134,7 +134,7 @@ def request_text(letter: Letter) -> str:
     """Return the mail that asks, one point for each page of the form."""
     said = f"\n\n{letter.message}" if letter.message else ""
     return (
-        f"{lead_in(day_words(letter.due_on))}\n\n{_points(letter)}{said}\n\n"
+        f"{lead_in(format_day(letter.due_on))}\n\n{_points(letter)}{said}\n\n"
         f"Ändra i de delarna och skicka kompletteringen här: {letter.link}\n\n"
         "Där kan ni också svara med egna ord. Resten av ansökan är låst så länge."
     )
@@ -142,13 +142,13 @@ def request_text(letter: Letter) -> str:
 
 def invitation_text(letter: Letter) -> str:
     """Return the mail that asks for the whole application after an idea: nothing was wrong."""
-    asked = f"Fyll i resten av ansökan senast den {day_words(letter.due_on)} här: {letter.link}"
+    asked = f"Fyll i resten av ansökan senast den {format_day(letter.due_on)} här: {letter.link}"
     return f"{letter.message}\n\n{asked}".strip()
 
 
 def reminder_text(letter: Letter, *, late: bool) -> str:
     """Return the mail that reminds, before the day or when it has passed."""
-    day = day_words(letter.due_on)
+    day = format_day(letter.due_on)
     opening = (
         f"Kompletteringen av er ansökan skulle ha kommit senast den {day}. Utan den kan ansökan "
         "inte beredas."

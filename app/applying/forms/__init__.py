@@ -14,9 +14,17 @@ from app.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, WriterPa
 from app.applications.domain.changes import TOPIC_WORDS, Topic
 from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call, Collaborator
-from app.documents.domain import ACCEPT, ALLOWED_WORDS
+from app.documents.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel import editing, forms
-from app.kernel.forms import Day, Form, LongText, Text, ValidationError, VersionForm, chosen_id
+from app.kernel.forms import (
+    DateField,
+    Form,
+    LongTextField,
+    TextField,
+    ValidationError,
+    VersionForm,
+    coerce_id,
+)
 
 _NO_CALL = "0"
 
@@ -25,7 +33,7 @@ class StartForm(Form):
     """What is applied for, and in which call."""
 
     kind = RadioField("Ansökan gäller", [InputRequired("Välj vad ansökan gäller.")])
-    call_id = SelectField("Utlysning", coerce=chosen_id)
+    call_id = SelectField("Utlysning", coerce=coerce_id)
     as_file = BooleanField("Filen som kom är ansökan")
 
     @classmethod
@@ -73,7 +81,7 @@ class SubmitForm(VersionForm):
     @classmethod
     def asking(cls, read: object, *, about_nothing: bool) -> Self:
         """Return the form for what is ``read``; it asks first when that would change nothing."""
-        form = cls(version=editing.mark(read))
+        form = cls(version=editing.content_version(read))
         if not about_nothing:
             del form.unchanged
         return form
@@ -95,11 +103,11 @@ class SubmitForm(VersionForm):
 class PaperForm(SubmitForm):
     """The same for an application that came on paper or by e-mail."""
 
-    received_on = Day("Kom in", "Fyll i vilken dag ansökan kom in.")
+    received_on = DateField("Kom in", "Fyll i vilken dag ansökan kom in.")
     scan = FileField(
-        "Ansökan så som den kom in", description=f"Den inskannade filen: {ALLOWED_WORDS}."
+        "Ansökan så som den kom in", description=f"Den inskannade filen: {ALLOWED_TYPES_TEXT}."
     )
-    late_reason = LongText(
+    late_reason = LongTextField(
         "Skäl att ta emot den efter sista dagen",
         limit=2000,
         description="Fyll bara i om ansökan kom in för sent.",
@@ -110,7 +118,7 @@ class PaperForm(SubmitForm):
 class WithdrawForm(Form):
     """Why an application is taken back."""
 
-    reason = LongText("Skäl", limit=2000)
+    reason = LongTextField("Skäl", limit=2000)
 
 
 class RemarkForm(NumbersForm):
@@ -118,7 +126,7 @@ class RemarkForm(NumbersForm):
 
     where = "kommentaren"
 
-    text = LongText(
+    text = LongTextField(
         "Ny kommentar",
         "Skriv en kommentar innan du sparar.",
         id="remark",
@@ -135,11 +143,11 @@ class AttachmentForm(NumbersForm):
     file = MultipleFileField(
         "Filer",
         [InputRequired("Välj minst en fil.")],
-        description=f"{ALLOWED_WORDS}. Högst 25 MB åt gången.",
+        description=f"{ALLOWED_TYPES_TEXT}. Högst 25 MB åt gången.",
         render_kw={"accept": ACCEPT, "multiple": True},
     )
     wanted = SelectField("Vad filen är")
-    title = Text(
+    title = TextField(
         "Titel",
         limit=200,
         description="Vad filen är. Lämnas den tom används filens namn, och väljer du flera står "
@@ -198,7 +206,7 @@ class DeclineForm(NumbersForm):
 
     where = "avståendet"
 
-    reason = forms.LongText("Skäl", "Skriv skälet till avståendet.", limit=_TEXT)
+    reason = forms.LongTextField("Skäl", "Skriv skälet till avståendet.", limit=_TEXT)
 
 
 class ContactForm(NamedForm):

@@ -17,37 +17,37 @@ from app.applications.domain.budget import (
 from app.applications.domain.form import COST_CATEGORIES, Answers, Section, cost_kinds
 from app.applications.domain.refusals import Path
 from app.applications.forms.section import ListChoice, RowForm, SectionForm
-from app.kernel.forms import LONG_TEXT, Money, Text
+from app.kernel.forms import MAX_TEXT_LENGTH, MoneyField, TextField
 
 
 class CostRow(RowForm):
     """One row of costs: an amount for each period."""
 
     category = ListChoice("Slag", COST_CATEGORIES)
-    text = Text("Vad kostnaden är", limit=LONG_TEXT)
-    financier = Text("Betalas av", limit=LONG_TEXT)
-    amounts = FieldList(Money("Belopp"), "Belopp")
+    text = TextField("Vad kostnaden är", limit=MAX_TEXT_LENGTH)
+    financier = TextField("Betalas av", limit=MAX_TEXT_LENGTH)
+    amounts = FieldList(MoneyField("Belopp"), "Belopp")
 
 
 class PayerRow(RowForm):
     """Somebody else who pays."""
 
-    financier = Text("Finansiär", limit=LONG_TEXT)
+    financier = TextField("Finansiär", limit=MAX_TEXT_LENGTH)
     form = ListChoice("Form", FINANCING_FORMS)
-    ore = Money("Belopp")
+    ore = MoneyField("Belopp")
 
 
 class YearRow(RowForm):
     """What is applied for in one calendar year."""
 
-    year = Text("År", limit=LONG_TEXT)
-    ore = Money("Belopp")
+    year = TextField("År", limit=MAX_TEXT_LENGTH)
+    ore = MoneyField("Belopp")
 
 
 class BudgetForm(SectionForm):
     """The whole budget."""
 
-    periods = FieldList(Text("Period", limit=LONG_TEXT), "Perioder")
+    periods = FieldList(TextField("Period", limit=MAX_TEXT_LENGTH), "Perioder")
     costs = FieldList(FormField(CostRow), "Kostnader")
     financing = FieldList(FormField(PayerRow), "Finansiering")
     applied = FieldList(FormField(YearRow), "Söks av förbundet")

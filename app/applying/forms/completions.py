@@ -10,7 +10,7 @@ from wtforms.validators import InputRequired
 from app.applications.domain.tailoring import START_WORDS, Start
 from app.applications.forms import NumbersForm
 from app.applications.models import Call
-from app.kernel.forms import Day, LongText
+from app.kernel.forms import DateField, LongTextField
 
 _MOST = 2_000
 
@@ -26,12 +26,12 @@ class CompletionForm(NumbersForm):
 
     where = "begäran om komplettering"
 
-    due_on = Day(
+    due_on = DateField(
         "Svar senast",
         "Fyll i senast vilken dag svaret ska ha kommit.",
         description="Den sökande påminns tre dagar före och två dagar efter.",
     )
-    message = LongText(
+    message = LongTextField(
         "Något mer att säga", limit=_MOST, description="Står efter punkterna i begäran."
     )
 
@@ -41,7 +41,7 @@ class CompletionForm(NumbersForm):
     ) -> Self:
         """Return the form with a field for each part; ``suggested`` are texts to begin with."""
         parts = {
-            f"{_PREFIX}{key}": LongText(
+            f"{_PREFIX}{key}": LongTextField(
                 f"Vad som saknas under {title}, och varför det behövs", limit=_MOST
             )
             for key, title in titles.items()
@@ -64,7 +64,7 @@ class CompletionForm(NumbersForm):
         }
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was written, as the service wants it; empty parts are left out."""
         return {
             "points": [(key, field.data) for key, field in self.parts().items() if field.data],
@@ -79,8 +79,8 @@ class WholeForm(NumbersForm):
     where = "begäran om en ansökan"
 
     asks = RadioField("Frågor", [InputRequired("Välj vilka frågor ansökan ska svara på.")])
-    due_on = Day("Svar senast", "Fyll i senast vilken dag ansökan ska ha kommit.")
-    message = LongText(
+    due_on = DateField("Svar senast", "Fyll i senast vilken dag ansökan ska ha kommit.")
+    message = LongTextField(
         "Något mer att säga",
         limit=_MOST,
         default="Vi vill att ni går vidare med idén. Det ni redan har skrivit följer med.",
@@ -104,7 +104,7 @@ class WordsForm(NumbersForm):
 
     where = "svaret"
 
-    text = LongText(
+    text = LongTextField(
         "Svar med egna ord",
         limit=_LETTER,
         description="Skriv här om något inte kan ändras i ansökan, och varför.",
@@ -116,8 +116,10 @@ class QuestionForm(NumbersForm):
 
     where = "frågan"
 
-    text = LongText("Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_LETTER)
-    wanted_until = Day("Vi behöver tid till och med")
+    text = LongTextField(
+        "Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_LETTER
+    )
+    wanted_until = DateField("Vi behöver tid till och med")
 
 
 class AnswerForm(NumbersForm):
@@ -125,5 +127,5 @@ class AnswerForm(NumbersForm):
 
     where = "svaret"
 
-    text = LongText("Svar", "Skriv ett svar.", limit=_LETTER)
-    given_until = Day("Ny sista dag", description="Lämna tomt om den gamla ska gälla.")
+    text = LongTextField("Svar", "Skriv ett svar.", limit=_LETTER)
+    given_until = DateField("Ny sista dag", description="Lämna tomt om den gamla ska gälla.")

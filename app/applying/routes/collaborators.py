@@ -15,21 +15,21 @@ from app.applying.forms import ColleagueForm, ContactForm, PartForm, RemarkForm
 from app.applying.services import collaborators as services
 from app.applying.services.collaborators import remarks_place, replace_contact
 from app.kernel import db
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.forms import Form
-from app.kernel.web import BOTH, Answer, see_other
+from app.kernel.web import GET_POST, ViewResponse, redirect_to
 
 _PEOPLE = f"{application_routes.ONE}/medarbetare"
 _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 
-@application_routes.view(_PEOPLE, policies.READ_APPLICATION, BOTH)
-def collaborators(application: Application, access: Access) -> Answer:
+@application_routes.view(_PEOPLE, policies.READ_APPLICATION, GET_POST)
+def collaborators(application: Application, access: Access) -> ViewResponse:
     """Show those who write the application; those who lead it invite and change."""
     form = ColleagueForm()
     if form.is_submitted():
         application_routes.opened(application.id, policies.SUBMIT_APPLICATION)
-    if form.submits(services.add_collaborator, **_inviting(application.id)):
+    if form.run_on_submit(services.add_collaborator, **_inviting(application.id)):
         return application_routes.see_page(
             "applications.collaborators", application.id, form.mailed
         )
@@ -46,16 +46,16 @@ def _inviting(application_id: int) -> dict[str, Any]:
     }
 
 
-def _people_page(application: Application, access: Access, form: ColleagueForm) -> Answer:
+def _people_page(application: Application, access: Access, form: ColleagueForm) -> ViewResponse:
     found = application_queries.collaborators(db.session(), application.id)
     forms = {
         one.person_id: PartForm(formdata=None, prefix=f"p{one.person_id}-", part=str(one.part))
         for one in found
     }
-    return form.rendered(
+    return form.render(
         "applying/collaborators.html",
         application=application,
-        leads=acting().may(policies.SUBMIT_APPLICATION, access),
+        leads=require_actor().may(policies.SUBMIT_APPLICATION, access),
         people=found,
         words=PART_WORDS,
         forms=forms,
@@ -63,12 +63,12 @@ def _people_page(application: Application, access: Access, form: ColleagueForm) 
 
 
 @application_routes.view(f"{_PERSON}/uppgift", policies.SUBMIT_APPLICATION, application_routes.POST)
-def collaborator_part(application: Application, access: Access, person_id: int) -> Answer:
+def collaborator_part(application: Application, access: Access, person_id: int) -> ViewResponse:
     """Change what one colleague may do."""
     form, refused = PartForm(prefix=f"p{person_id}-"), ColleagueForm(formdata=None)
-    if form.validate_on_submit() and refused.does(
+    if form.validate_on_submit() and refused.run_service(
         services.change_part,
-        actor=acting(),
+        actor=require_actor(),
         application_id=application.id,
         person_id=person_id,
         part=WriterPart(form.part.data),
@@ -76,36 +76,38 @@ def collaborator_part(application: Application, access: Access, person_id: int) 
         return application_routes.see_page(
             "applications.collaborators", application.id, "Uppgiften är ändrad."
         )
-    refused.refusal_sentences += [text for _, text in form.summary_errors]
+    refused.general_errors += [text for _, text in form.summary_errors]
     return _people_page(application, access, refused)
 
 
-@application_routes.view(f"{_PERSON}/ta-bort", policies.SUBMIT_APPLICATION, BOTH)
-def collaborator_remove(application: Application, _: Access, person_id: int) -> Answer:
+@application_routes.view(f"{_PERSON}/ta-bort", policies.SUBMIT_APPLICATION, GET_POST)
+def collaborator_remove(application: Application, _: Access, person_id: int) -> ViewResponse:
     """Ask, and then let a colleague go."""
     person = services.colleague(db.session(), application.id, person_id).person
     form = Form()
-    if form.submits(
+    if form.run_on_submit(
         services.remove_collaborator, application_id=application.id, person_id=person_id
     ):
         flash(f"{person.name} arbetar inte längre med ansökan.", "success")
-        if person_id == acting().person_id:
-            return see_other("applications.index")
+        if person_id == require_actor().person_id:
+            return redirect_to("applications.index")
         return application_routes.see_page("applications.collaborators", application.id)
     page = "applying/collaborator_remove.html"
-    return form.rendered(page, application=application, person=person)
+    return form.render(page, application=application, person=person)
 
 
-@application_routes.pages.route(f"{application_routes.ONE}/byt-kontakt", methods=BOTH)
+@application_routes.pages.route(f"{application_routes.ONE}/byt-kontakt", methods=GET_POST)
 @requires(policies.REPLACE_CONTACT)
-def change_contact(application_id: int) -> Answer:
+def change_contact(application_id: int) -> ViewResponse:
     """Ask who comes and who leaves; of a draft the office sees its name and its writers only."""
     session = db.session()
     found = application_queries.application(session, application_id)
     form = ContactForm.choosing(application_queries.collaborators(session, application_id))
-    if form.submits(replace_contact, leaving_id=form.leaving.data or None, **_inviting(found.id)):
+    if form.run_on_submit(
+        replace_contact, leaving_id=form.leaving.data or None, **_inviting(found.id)
+    ):
         return application_routes.back_from("applications.change_contact", found, form.mailed)
-    return form.rendered("applying/contact.html", application=found)
+    return form.render("applying/contact.html", application=found)
 
 
 def remarks_on(application_id: int, key: str) -> dict[str, object]:
@@ -119,14 +121,14 @@ def remarks_on(application_id: int, key: str) -> dict[str, object]:
     policies.COMMENT_APPLICATION,
     application_routes.POST,
 )
-def comment(found: Application, _: Access, key: str) -> Answer:
+def comment(found: Application, _: Access, key: str) -> ViewResponse:
     """Write a remark on one part."""
-    title = db.required(completions.titles(found.form).get(key))
+    title = db.or_404(completions.titles(found.form).get(key))
     form = RemarkForm()
     add = form.explaining(remarks_place(found.id), services.add_comment)
-    if form.submits(add, application_id=found.id, key=key):
+    if form.run_on_submit(add, application_id=found.id, key=key):
         return routes.see_part(found.id, key, "Kommentaren är sparad.")
-    return form.rendered(
+    return form.render(
         "applying/comment.html",
         application=found,
         title=title,
@@ -140,10 +142,10 @@ def comment(found: Application, _: Access, key: str) -> Answer:
     policies.COMMENT_APPLICATION,
     application_routes.POST,
 )
-def settle_comment(found: Application, _: Access, comment_id: int) -> Answer:
+def settle_comment(found: Application, _: Access, comment_id: int) -> ViewResponse:
     """Mark a remark as settled."""
     with db.transaction() as session:
         settled = services.settle_comment(
-            session, actor=acting(), application_id=found.id, comment_id=comment_id
+            session, actor=require_actor(), application_id=found.id, comment_id=comment_id
         )
     return routes.see_part(found.id, settled.key, "Kommentaren är markerad som klar.")

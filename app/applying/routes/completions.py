@@ -16,16 +16,16 @@ from app.applying.domain.completions import every_title, lead_in, suggested_due,
 from app.applying.forms.completions import CompletionForm, WholeForm, WordsForm
 from app.applying.services import completions, submissions
 from app.kernel import clock, db
-from app.kernel.authz import acting
-from app.kernel.web import BOTH, Answer
+from app.kernel.authz import require_actor
+from app.kernel.web import GET_POST, ViewResponse
 from app.kernel.word_diff import diff_words
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 _ONE = f"{routes.ONE}/komplettering/<int:number>"
 
 
-@routes.view(f"{routes.ONE}/komplettering/ny", policies.HANDLE_APPLICATION, BOTH)
-def completion_new(found: Application, _: Access) -> Answer:
+@routes.view(f"{routes.ONE}/komplettering/ny", policies.HANDLE_APPLICATION, GET_POST)
+def completion_new(found: Application, _: Access) -> ViewResponse:
     """Write what is missing, part by part, and send it."""
     session = db.session()
     if waiting := application_queries.open_request(session, found.id):
@@ -38,7 +38,7 @@ def completion_new(found: Application, _: Access) -> Answer:
     if made := form.saves(completions.request, found):
         told = routes.if_sent(found, "Begäran är skickad och registrerad i ärendet.")
         return routes.see_page("applications.completion", found.id, told, number=made.number)
-    return form.rendered(
+    return form.render(
         "applying/completion_new.html",
         application=found,
         titles=known,
@@ -46,17 +46,17 @@ def completion_new(found: Application, _: Access) -> Answer:
     )
 
 
-@routes.view(f"{routes.ONE}/hela-ansokan", policies.HANDLE_APPLICATION, BOTH)
-def ask_for_whole(found: Application, _: Access) -> Answer:
+@routes.view(f"{routes.ONE}/hela-ansokan", policies.HANDLE_APPLICATION, GET_POST)
+def ask_for_whole(found: Application, _: Access) -> ViewResponse:
     """Let an idea become an application."""
     session = db.session()
     calls = {str(row.call.id): row.call for row in call_queries.calls(session, clock.today())}
     form = WholeForm.choosing(calls.values(), suggested_due(clock.today()))
     if form.validate_on_submit():
         asks = form.asks.data
-        if made := form.makes(
+        if made := form.run_for_result(
             form.explaining(notifications.letter_place(found), completions.ask_for_whole),
-            actor=acting(),
+            actor=require_actor(),
             application_id=found.id,
             form=calls[asks].form if asks in calls else tailoring.ready(tailoring.Start(asks)),
             due_on=form.due_on.data or clock.today(),
@@ -64,7 +64,7 @@ def ask_for_whole(found: Application, _: Access) -> Answer:
         ):
             told = routes.if_sent(found, "Begäran är skickad. Idéns svar följer med till ansökan.")
             return routes.see_page("applications.completion", found.id, told, number=made.number)
-    return form.rendered(
+    return form.render(
         "applying/ask_for_whole.html",
         application=found,
         recipients=notifications.recipients(session, found),
@@ -81,7 +81,7 @@ def _suggested(session: Session, application: Application) -> dict[str, str]:
 
 
 @routes.view(_ONE, policies.READ_APPLICATION)
-def completion(found: Application, access: Access, number: int) -> Answer:
+def completion(found: Application, access: Access, number: int) -> ViewResponse:
     """Show what is asked for: the applicant changes it, the office waits for it."""
     asked = queries.completion_request(db.session(), found.id, number)
     return _completion_page(found, access, asked, WordsForm())
@@ -89,11 +89,11 @@ def completion(found: Application, access: Access, number: int) -> Answer:
 
 def _completion_page(
     found: Application, access: Access, asked: CompletionRequest, form: WordsForm
-) -> Answer:
-    session, actor = db.session(), acting()
+) -> ViewResponse:
+    session, actor = db.session(), require_actor()
     waits = asked.state is CompletionState.OPEN and access.can_be_written
     writes = waits and actor.may(policies.WRITE_APPLICATION, access)
-    return form.rendered(
+    return form.render(
         "applying/completion.html",
         application=found,
         asked=asked,
@@ -102,7 +102,7 @@ def _completion_page(
         sends=waits and actor.may(policies.SUBMIT_APPLICATION, access),
         office=actor.may(policies.HANDLE_APPLICATION, access),
         today=clock.today(),
-        lead_in=lead_in(day_words(asked.due_on)),
+        lead_in=lead_in(format_day(asked.due_on)),
         titles=every_title(found.form_version),
         changed=completions.changed_keys(session, found, asked) if writes else (),
         lacks=[
@@ -118,13 +118,13 @@ def _completion_page(
 
 
 @routes.view(f"{_ONE}/begaran.docx", policies.READ_APPLICATION)
-def completion_document(found: Application, _: Access, number: int) -> Answer:
+def completion_document(found: Application, _: Access, number: int) -> ViewResponse:
     """Answer with the request as it was sent, in Word."""
     return routes.stored(queries.completion_request(db.session(), found.id, number).file_version)
 
 
-@routes.view(f"{_ONE}/ta-tillbaka", policies.HANDLE_APPLICATION, BOTH)
-def completion_withdraw(found: Application, _: Access, number: int) -> Answer:
+@routes.view(f"{_ONE}/ta-tillbaka", policies.HANDLE_APPLICATION, GET_POST)
+def completion_withdraw(found: Application, _: Access, number: int) -> ViewResponse:
     """Ask, then take the request back."""
     asked = queries.completion_request(db.session(), found.id, number)
     if asked.state is not CompletionState.OPEN:
@@ -135,14 +135,14 @@ def completion_withdraw(found: Application, _: Access, number: int) -> Answer:
         return render_template(page, application=found, asked=asked)
     with db.transaction() as session:
         completions.withdraw_request(
-            session, actor=acting(), application_id=found.id, number=number
+            session, actor=require_actor(), application_id=found.id, number=number
         )
     told = "Begäran är tillbakatagen. Den sökande har fått ett brev om det."
     return routes.see_page("applications.workspace", found.id, told)
 
 
 @routes.view(f"{_ONE}/svara", policies.SUBMIT_APPLICATION, routes.POST)
-def completion_answer(found: Application, access: Access, number: int) -> Answer:
+def completion_answer(found: Application, access: Access, number: int) -> ViewResponse:
     """Send the completed application; ask first when a part that was asked about is as before."""
     session = db.session()
     asked = queries.completion_request(session, found.id, number)
@@ -164,10 +164,12 @@ def completion_answer(found: Application, access: Access, number: int) -> Answer
 
 
 @routes.view(f"{_ONE}/granskad", policies.HANDLE_APPLICATION, routes.POST)
-def completion_read(found: Application, _: Access, number: int) -> Answer:
+def completion_read(found: Application, _: Access, number: int) -> ViewResponse:
     """Note that the office has looked at the answer."""
     with db.transaction() as session:
-        completions.mark_read(session, actor=acting(), application_id=found.id, number=number)
+        completions.mark_read(
+            session, actor=require_actor(), application_id=found.id, number=number
+        )
     return routes.see_page("applications.workspace", found.id, "Kompletteringen är granskad.")
 
 
@@ -187,7 +189,7 @@ def difference(found: Application, access: Access, number: int) -> str:
         after=after,
         asked=asked,
         titles=every_title(found.form_version),
-        reads=unread and acting().may(policies.HANDLE_APPLICATION, access),
+        reads=unread and require_actor().may(policies.HANDLE_APPLICATION, access),
         sections=_sections(before, after),
         files=_files(before, after),
     )

@@ -30,9 +30,9 @@ from app.applying.services import drafts
 from app.applying.services.submissions import check
 from app.documents import services as documents
 from app.kernel import clock, db
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import BOTH, Answer, saved, unsaved, wants_json
+from app.kernel.web import GET_POST, ViewResponse, autosave_failed, autosave_ok, wants_json
 
 Rows = Mapping[str, ApplicationSection]
 
@@ -132,12 +132,12 @@ _PAGE = f"{application_routes.ONE}/del/<key>"
 
 
 @application_routes.view(_PAGE, COMMENT_APPLICATION)
-def section(found: Application, access: Access, key: str) -> Answer:
+def section(found: Application, access: Access, key: str) -> ViewResponse:
     """Show one part: for writing to those who may, for reading to the others."""
     rows = application_queries.section_rows(db.session(), found.id)
-    page = db.required(tailoring.section(_asked(found, rows), key))
+    page = db.or_404(tailoring.section(_asked(found, rows), key))
     parts = _parts(found, access, rows)
-    if access.opens(key) and acting().may(WRITE_APPLICATION, access):
+    if access.opens(key) and require_actor().may(WRITE_APPLICATION, access):
         return _shown(page, parts, _form(found, page, rows))
     return render_template(
         "applying/section_read.html",
@@ -149,20 +149,20 @@ def section(found: Application, access: Access, key: str) -> Answer:
 
 @application_routes.pages.post(_PAGE)
 @requires(WRITE_APPLICATION)
-def save_section(application_id: int, key: str) -> Answer:
+def save_section(application_id: int, key: str) -> ViewResponse:
     """Save one part, for a person or for autosave; rows are added and moved here without script."""
     found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     rows = application_queries.section_rows(db.session(), found.id)
-    page = db.required(tailoring.section(_asked(found, rows), key))
+    page = db.or_404(tailoring.section(_asked(found, rows), key))
     form = _form(found, page, rows)
     act = request.form.get("do", "")
     if moved := moved_form(form, MultiDict(request.form), act):
         return _shown(page, _parts(found, access, rows), moved)
     if form.validate_on_submit() and (
-        row := form.makes(
+        row := form.run_for_result(
             drafts.save_section,
-            actor=acting(),
+            actor=require_actor(),
             application_id=application_id,
             key=key,
             version=form.version.data or 0,
@@ -177,7 +177,7 @@ def save_section(application_id: int, key: str) -> Answer:
         flash(f"Delen {page.title} är sparad.", "success")
         return _onwards(found, access, key) if act == "next" else routes.see_part(found.id, key)
     if wants_json():
-        return unsaved(form)
+        return autosave_failed(form)
     return _shown(page, _parts(found, access, rows), form)
 
 
@@ -202,17 +202,17 @@ def _form(application: Application, page: Section, rows: Rows) -> SectionForm:
     return form_of(asked, page.key, places=places, answers=answers, version=version)
 
 
-def _kept(page: Section, form: SectionForm, row: ApplicationSection) -> Answer:
+def _kept(page: Section, form: SectionForm, row: ApplicationSection) -> ViewResponse:
     """Answer autosave; what somebody else wrote is not on this screen.
 
     The next save still builds on the old version then.
     """
     mine, _ = answers.read_answers(page, form.content())
     version = row.version_id if row.content == mine else form.version.data or 0
-    return saved(form, version=version, hidden={"seen": packed(mine)})
+    return autosave_ok(form, version=version, hidden={"seen": packed(mine)})
 
 
-def _onwards(application: Application, access: Access, key: str) -> Answer:
+def _onwards(application: Application, access: Access, key: str) -> ViewResponse:
     """Lead to the next part that may be written, and from the last asked for to the request."""
     session, keys = db.session(), list(titles(application.form))
 
@@ -221,11 +221,11 @@ def _onwards(application: Application, access: Access, key: str) -> Answer:
             return application_routes.see_page("applications.check", application.id)
         if access.opens(following):
             return routes.see_part(application.id, following)
-    number = db.required(application_queries.open_request(session, application.id)).number
+    number = db.or_404(application_queries.open_request(session, application.id)).number
     return application_routes.see_page("applications.completion", application.id, number=number)
 
 
-def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
+def _shown(page: Section, parts: Parts, form: SectionForm) -> ViewResponse:
     if not form.summary_errors:
         form.point_out(parts.of(page.key))
     around = parts.around(page.key)
@@ -238,9 +238,9 @@ def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
             "years": _years(change, parts.application, form),
         }
     if not isinstance(form, BudgetForm):
-        return form.rendered("applying/section.html", page=page, **around)
+        return form.render("applying/section.html", page=page, **around)
     budget = form.counted()
-    return form.rendered(
+    return form.render(
         "applying/budget.html",
         page=page,
         budget=budget,
@@ -270,14 +270,14 @@ _FILE = f"{_FILES}/<int:file_id>"
 
 
 @application_routes.view(_FILES, COMMENT_APPLICATION)
-def files(found: Application, access: Access) -> Answer:
+def files(found: Application, access: Access) -> ViewResponse:
     """Show the attachments and take new ones."""
     return _files_page(found, access, AttachmentForm.wanting(attachments(found.form)))
 
 
 @application_routes.pages.post(_FILES)
 @requires(WRITE_APPLICATION)
-def add_files(application_id: int) -> Answer:
+def add_files(application_id: int) -> ViewResponse:
     """Keep several files at once, all of them or none."""
     found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
@@ -285,7 +285,9 @@ def add_files(application_id: int) -> Answer:
     if (
         form.validate_on_submit()
         and _can_be_kept(form)
-        and form.does(form.explaining(drafts.names_place(found.id), _add_files), form, found.id)
+        and form.run_service(
+            form.explaining(drafts.names_place(found.id), _add_files), form, found.id
+        )
     ):
         told = "Bilagan är tillagd." if len(form.file.data) == 1 else "Bilagorna är tillagda."
         return application_routes.see_page("applications.files", found.id, told)
@@ -296,7 +298,7 @@ def _add_files(session: Session, form: AttachmentForm, application_id: int) -> N
     for one in form.file.data:
         drafts.add_file(
             session,
-            actor=acting(),
+            actor=require_actor(),
             application_id=application_id,
             filename=one.filename or "",
             content=one.read(),
@@ -307,24 +309,24 @@ def _add_files(session: Session, form: AttachmentForm, application_id: int) -> N
 def _can_be_kept(form: AttachmentForm) -> bool:
     """Look at every file before one is kept, so that all that are refused are named at once."""
     for one in form.file.data:
-        with form.refusals():
+        with form.catch_domain_errors():
             documents.check_upload(one.filename or "", one.read())
         one.seek(0)
     return not form.summary_errors
 
 
 @application_routes.view(_FILE, READ_APPLICATION)
-def file(found: Application, access: Access, file_id: int) -> Answer:
+def file(found: Application, access: Access, file_id: int) -> ViewResponse:
     """Give one attachment; one that has not been sent is its writers' own."""
     shown = application_queries.counting_files(db.session(), access)
-    if acting().may(COMMENT_APPLICATION, access):
+    if require_actor().may(COMMENT_APPLICATION, access):
         shown += application_queries.attached_files(db.session(), found.id)
     return application_routes.stored({one.id: one.file_version for one in shown}.get(file_id))
 
 
-@application_routes.pages.route(f"{_FILE}/ta-bort", methods=BOTH)
+@application_routes.pages.route(f"{_FILE}/ta-bort", methods=GET_POST)
 @requires(WRITE_APPLICATION)
-def remove_file(application_id: int, file_id: int) -> Answer:
+def remove_file(application_id: int, file_id: int) -> ViewResponse:
     """Ask, then take an attachment off."""
     found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
@@ -334,20 +336,20 @@ def remove_file(application_id: int, file_id: int) -> Answer:
     if request.method == "POST":
         with db.transaction() as session:
             drafts.remove_file(
-                session, actor=acting(), application_id=application_id, file_id=file_id
+                session, actor=require_actor(), application_id=application_id, file_id=file_id
             )
         told = f"Bilagan ”{attached.title}” är borttagen."
         return application_routes.see_page("applications.files", application_id, told)
     return render_template("applying/remove_file.html", application=found, attached=attached)
 
 
-def _files_page(application: Application, access: Access, form: AttachmentForm) -> Answer:
+def _files_page(application: Application, access: Access, form: AttachmentForm) -> ViewResponse:
     session = db.session()
     parts = _parts(application, access, application_queries.section_rows(session, application.id))
-    return form.rendered(
+    return form.render(
         "applying/files.html",
         files=application_queries.attached_files(session, application.id),
         wanted=attachments(application.form),
-        may_write=access.opens(FILES) and acting().may(WRITE_APPLICATION, access),
+        may_write=access.opens(FILES) and require_actor().may(WRITE_APPLICATION, access),
         **parts.around(FILES),
     )

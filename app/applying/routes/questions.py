@@ -8,15 +8,15 @@ from app.applying import queries
 from app.applying.forms.completions import AnswerForm, QuestionForm
 from app.applying.services import questions as services
 from app.kernel import db
-from app.kernel.authz import acting
-from app.kernel.web import BOTH, Answer
-from app.kernel.words import day_words
+from app.kernel.authz import require_actor
+from app.kernel.web import GET_POST, ViewResponse
+from app.kernel.words import format_day
 
 _ALL = f"{ONE}/fragor"
 
 
-@view(_ALL, policies.READ_QUESTIONS, BOTH)
-def questions(found: models.Application, access: domain.Access) -> Answer:
+@view(_ALL, policies.READ_QUESTIONS, GET_POST)
+def questions(found: models.Application, access: domain.Access) -> ViewResponse:
     """Show what has been asked and answered; those on the applicant's side ask here."""
     form = QuestionForm()
     if form.is_submitted():
@@ -25,11 +25,11 @@ def questions(found: models.Application, access: domain.Access) -> Answer:
     if day is None:
         del form.wanted_until
     else:
-        form.wanted_until.description = f"Fyll bara i om ni inte hinner till den {day_words(day)}."
+        form.wanted_until.description = f"Fyll bara i om ni inte hinner till den {format_day(day)}."
     if form.saves(services.ask, found):
         told = "Frågan är skickad. Ni får svaret med e-post, och det står här."
         return see_page("applications.questions", found.id, told)
-    return form.rendered(
+    return form.render(
         "applying/questions.html",
         found=queries.questions(db.session(), found.id),
         **_around(found, access),
@@ -38,7 +38,7 @@ def questions(found: models.Application, access: domain.Access) -> Answer:
 
 def _around(application: models.Application, access: domain.Access) -> dict[str, object]:
     """Return what both pages need: of a draft the office sees the name only."""
-    actor = acting()
+    actor = require_actor()
     return {
         "application": application,
         "reads": actor.may(policies.READ_APPLICATION, access),
@@ -47,8 +47,8 @@ def _around(application: models.Application, access: domain.Access) -> dict[str,
     }
 
 
-@view(f"{_ALL}/<int:question_id>", policies.ANSWER_QUESTION, BOTH)
-def question(found: models.Application, access: domain.Access, question_id: int) -> Answer:
+@view(f"{_ALL}/<int:question_id>", policies.ANSWER_QUESTION, GET_POST)
+def question(found: models.Application, access: domain.Access, question_id: int) -> ViewResponse:
     """Answer one question, maybe with more time."""
     asked = queries.question(db.session(), found.id, question_id)
     if asked.answered_at is not None:
@@ -60,6 +60,6 @@ def question(found: models.Application, access: domain.Access, question_id: int)
         del form.given_until
     if form.saves(services.answer, found, question_id=question_id):
         return see_page("applications.questions", found.id, "Svaret är skickat.")
-    return form.rendered(
+    return form.render(
         "applying/question.html", asked=asked, last_day=day, **_around(found, access)
     )

@@ -12,19 +12,19 @@ from app.applying.forms import StartForm
 from app.applying.routes.changes import to_change
 from app.applying.services import drafts
 from app.kernel import clock, db
-from app.kernel.actor import office
-from app.kernel.authz import acting, requires
+from app.kernel.actor import is_office
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import BOTH, Answer
+from app.kernel.web import GET_POST, ViewResponse
 
 _LARGEST_ID = 2_147_483_647  # no row has a larger one
 
 
-@routes.pages.route("/ny", methods=BOTH)
+@routes.pages.route("/ny", methods=GET_POST)
 @requires(policies.APPLY)
-def start() -> Answer:
+def start() -> ViewResponse:
     """Begin an application; the office writes for one that came on paper or by e-mail."""
-    session, on_paper = db.session(), office(acting(), None)
+    session, on_paper = db.session(), is_office(require_actor(), None)
     earlier = _earlier()
     if earlier and in_force.obstacle(session, earlier, in_force.in_force(session, earlier)):
         return routes.see_page("applications.change", earlier.id)  # which says why not
@@ -42,9 +42,9 @@ def start() -> Answer:
         chosen=request.args.get("utlysning", 0, type=int),
     )
     if form.validate_on_submit() and (
-        made := form.makes(
+        made := form.run_for_result(
             drafts.create_draft,
-            actor=acting(),
+            actor=require_actor(),
             call_id=form.call_id.data or None,
             kind=ApplicationKind(form.kind.data),
             extends_id=earlier.id if earlier else None,
@@ -57,13 +57,13 @@ def start() -> Answer:
         if made.organisation and earlier is None:
             told += " Organisation och kontakter kommer från er förra ansökan. Se att de stämmer."
         return routes.see_page("applications.workspace", made.id, told)
-    return form.rendered(
+    return form.render(
         "applying/start.html",
         calls=calls,
         earlier=earlier,
         on_paper=on_paper,
         may_begin=calls or on_paper or earlier,
-        extendable=() if earlier or on_paper else queries.changeable(session, acting()),
+        extendable=() if earlier or on_paper else queries.changeable(session, require_actor()),
     )
 
 

@@ -17,9 +17,9 @@ from app.applying.domain import checks, completions
 from app.applying.forms import PaperForm, SubmitForm, WithdrawForm
 from app.applying.services import submissions as services
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
-from app.kernel.errors import NotFound, sentence
-from app.kernel.web import BOTH, Answer
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import NotFound, format_error
+from app.kernel.web import GET_POST, ViewResponse
 from app.rulings import queries as ruling_queries
 
 
@@ -33,12 +33,12 @@ def _writable(application_id: int) -> tuple[Application, Access]:
 
 @routes.pages.get(f"{routes.ONE}/kontroll")
 @requires(READ_APPLICATION)
-def check(application_id: int) -> Answer:
+def check(application_id: int) -> ViewResponse:
     """List what is missing and what is pointed out, page by page."""
     session = db.session()
     application, access = _writable(application_id)
     found = services.check(session, application)
-    may_write = acting().may(WRITE_APPLICATION, access)
+    may_write = require_actor().may(WRITE_APPLICATION, access)
     known = completions.titles(application.form)
     return render_template(
         "applying/check.html",
@@ -49,7 +49,7 @@ def check(application_id: int) -> Answer:
         ],
         hinders=len(found.hinders),
         warnings=any(one.level == "warning" for one in found.lacks),
-        may_submit=acting().may(SUBMIT_APPLICATION, access),
+        may_submit=require_actor().may(SUBMIT_APPLICATION, access),
         comparison=ruling_queries.comparison(
             session, application, content=application_queries.answers(session, application.id)
         ),
@@ -76,27 +76,27 @@ def _lack(application_id: int, one: refusals.Lack, *, linked: bool = True) -> di
 
 @routes.pages.get(f"{routes.ONE}/forhandsgranska")
 @requires(READ_APPLICATION)
-def preview(application_id: int) -> Answer:
+def preview(application_id: int) -> ViewResponse:
     """Show the application as it would be sent."""
     application, access = _writable(application_id)
     return render_template(
         "applying/preview.html",
         application=application,
         d=services.draft_context(db.session(), application),
-        may_submit=acting().may(SUBMIT_APPLICATION, access),
+        may_submit=require_actor().may(SUBMIT_APPLICATION, access),
     )
 
 
 @routes.pages.get(f"{routes.ONE}/forhandsgranska.docx")
 @requires(READ_APPLICATION)
-def preview_document(application_id: int) -> Answer:
+def preview_document(application_id: int) -> ViewResponse:
     """Give the Word document as it would be sent; nothing is kept."""
     application, _ = _writable(application_id)
     return routes.word(services.draft(db.session(), application))
 
 
-@routes.view(f"{routes.ONE}/skicka-in", SUBMIT_APPLICATION, BOTH)
-def submit(application: Application, _: Access) -> Answer:
+@routes.view(f"{routes.ONE}/skicka-in", SUBMIT_APPLICATION, GET_POST)
+def submit(application: Application, _: Access) -> ViewResponse:
     """Ask, and then send the application in."""
     session = db.session()
     if application.state is not ApplicationState.DRAFT:
@@ -105,18 +105,18 @@ def submit(application: Application, _: Access) -> Answer:
     files = [one.id for one in application_queries.attached_files(session, application.id)]
     read = sorted(application_queries.answers(session, application.id).items()), files
     form = kind.asking(read, about_nothing=queries.changes_nothing(session, application))
-    if form.overtaken():
+    if form.is_stale():
         return routes.see_page("applications.submit", application.id)
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         services.submit,
-        actor=acting(),
+        actor=require_actor(),
         application_id=application.id,
         link=routes.application_page(application.id),
         **_on_paper(form),
     ):
         return routes.see_page("applications.receipt", application.id)
     found = services.check(session, application)
-    return form.rendered(
+    return form.render(
         "applying/submit.html",
         application=application,
         hinders=[_lack(application.id, one) for one in found.hinders],
@@ -139,7 +139,7 @@ def _on_paper(form: SubmitForm) -> dict[str, Any]:
 
 
 @routes.view(f"{routes.ONE}/kvitto", READ_APPLICATION)
-def receipt(application: Application, access: Access) -> Answer:
+def receipt(application: Application, access: Access) -> ViewResponse:
     """Show that the application has come in: numbers, fingerprint, the days that are known."""
     session = db.session()
     sent = application_queries.submissions(session, application.id)
@@ -153,12 +153,12 @@ def receipt(application: Application, access: Access) -> Answer:
         application=application,
         submission=sent[0],
         text=" ".join(said),
-        mine=acting().person_id in {*access.parts, *access.former},
+        mine=require_actor().person_id in {*access.parts, *access.former},
     )
 
 
 @routes.view(f"{routes.ONE}/inskickad/<int:number>", READ_APPLICATION)
-def submission(application: Application, _: Access, number: int) -> Answer:
+def submission(application: Application, _: Access, number: int) -> ViewResponse:
     """Show one sending as it was frozen."""
     session = db.session()
     found = queries.submission(session, application.id, number)
@@ -172,17 +172,17 @@ def submission(application: Application, _: Access, number: int) -> Answer:
 
 
 @routes.view(f"{routes.ONE}/inskickad/<int:number>.docx", READ_APPLICATION)
-def submission_document(found: Application, _: Access, number: int) -> Answer:
+def submission_document(found: Application, _: Access, number: int) -> ViewResponse:
     """Give the Word document of one sending, byte by byte as it was frozen."""
     return routes.stored(queries.submission(db.session(), found.id, number).file_version)
 
 
-@routes.view(f"{routes.ONE}/aterta", SUBMIT_APPLICATION, BOTH)
-def withdraw(application: Application, _: Access) -> Answer:
+@routes.view(f"{routes.ONE}/aterta", SUBMIT_APPLICATION, GET_POST)
+def withdraw(application: Application, _: Access) -> ViewResponse:
     """Ask, and then take the application back."""
     form = WithdrawForm()
-    if form.submits(services.withdraw, application_id=application.id):
+    if form.run_on_submit(services.withdraw, application_id=application.id):
         return routes.see_page("applications.workspace", application.id, "Ansökan är återtagen.")
     late = services.too_late_to_withdraw(db.session(), application)
     page = "applying/withdraw.html"
-    return form.rendered(page, application=application, too_late=late and sentence(late))
+    return form.render(page, application=application, too_late=late and format_error(late))

@@ -80,7 +80,7 @@ def mail_invited(
 def colleague(session: Session, application_id: int, person_id: int) -> Collaborator:
     """Return one of those who write an application; raises NotFound."""
     everybody = application_queries.collaborators(session, application_id)
-    return db.required(next((one for one in everybody if one.person_id == person_id), None))
+    return db.or_404(next((one for one in everybody if one.person_id == person_id), None))
 
 
 def change_part(
@@ -194,7 +194,7 @@ def add_comment(
         NotFound: when the application has no such part.
     """
     application = application_queries.application(session, application_id)
-    title = db.required(completions.titles(application.form).get(key))
+    title = db.or_404(completions.titles(application.form).get(key))
     if not text.strip():
         raise DomainError("application.comment_missing", field="text")
     refuse_personal_numbers(session, remarks_place(application.id), IN_ANSWERS, text=text)

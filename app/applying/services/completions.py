@@ -23,10 +23,10 @@ from app.documents.kinds import KOMPLETTERING
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import counted
+from app.kernel.words import pluralize
 from app.registry.domain import RecordDirection
 
-_note = history.Noting("completion")
+_note = history.Recorder("completion")
 
 
 def restore(session: Session, *, actor: Actor, found: CompletionRequest) -> None:
@@ -118,7 +118,7 @@ def request(
     session.add(made)
     session.flush()
     _send(session, actor, made, after_idea=after_idea)
-    parts = counted(len(points), "en del", "delar")
+    parts = pluralize(len(points), "en del", "delar")
     sentence = f"begärde komplettering av {parts} senast {due_on.isoformat()}"
     asked = {point.key: point.text for point in made.points}
     _note(session, actor, made, "request", sentence, number=made.number, points=asked)
@@ -161,7 +161,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
     """Write the request in Word, register it and mail it."""
     application, due_on = made.application, made.due_on.isoformat()
     context = completion_context(session, application, made)
-    file = made.file_version = documents.make(
+    file = made.file_version = documents.render_and_store(
         session,
         KOMPLETTERING,
         context,

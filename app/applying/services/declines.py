@@ -17,9 +17,9 @@ from app.applying import queries
 from app.documents import domain, kinds
 from app.documents import services as documents
 from app.kernel import clock
-from app.kernel.actor import Actor, office
+from app.kernel.actor import Actor, is_office
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.registry import services as registry
 from app.registry.domain import AgendaMatter, RecordDirection
 from app.rulings import queries as ruling_queries
@@ -29,7 +29,7 @@ from app.rulings.services import proposals
 def may_decline(session: Session, actor: Actor, application: Application) -> bool:
     """Say whether somebody may undo a decision: room that it freed may be another's by now."""
     years = ruling_queries.granted_by_year(session, [application.id])
-    return office(actor, None) or all(ore > 0 for ore in years.values())
+    return is_office(actor, None) or all(ore > 0 for ore in years.values())
 
 
 def decline(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
@@ -56,13 +56,13 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
     application.declined_on = clock.today()
     context = papers.declining_context(session, application, by=actor.name, reason=reason)
     title = f"{context['dokumenttyp']}, {application.name}"
-    file = documents.make(
+    file = documents.render_and_store(
         session,
         kinds.ANSOKAN,
         context,
         replace(kinds.ANSOKAN.properties(context, clock.now()), title=title),
         actor=actor,
-        filename=f"{context['dokumenttyp']} {domain.in_a_name(application.name)}.docx",
+        filename=f"{context['dokumenttyp']} {domain.clean_filename_part(application.name)}.docx",
         title=title,
     )
     services.put_in_case(session, actor, application, RecordDirection.IN, title, [file.id])
@@ -99,7 +99,7 @@ def _for_the_board(session: Session, application: Application, day: date) -> Age
         case_id=application_queries.case_id_of(application),
         heading=f"Meddelande om avstående, {application.title}",
         background=(
-            f"{application.applicant} anmälde den {day_words(day)} att de avstår från det som "
+            f"{application.applicant} anmälde den {format_day(day)} att de avstår från det som "
             f"beviljades i {application.decision_words}. Ramen för insatser är ändrad efter det."
             f"\n\n{table}"
         ),

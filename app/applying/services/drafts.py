@@ -32,11 +32,11 @@ from app.applications.queries import calls
 from app.applications.services import join, note, refuse_number_in_reason, refuse_personal_numbers
 from app.applying import queries
 from app.documents import services as documents
-from app.documents.domain import annex_name
+from app.documents.domain import choose_annex_title
 from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict
-from app.kernel.words import counted
+from app.kernel.words import pluralize
 
 _SAME_SITTING = timedelta(minutes=15)
 
@@ -189,7 +189,7 @@ def save_section(
         NotFound: when the form has no such page.
     """
     application = application_queries.application_for_update(session, application_id)
-    page = db.required(section(application.form, key))
+    page = db.or_404(section(application.form, key))
     refuse_unwritable(session, application, key)
     row = application_queries.section_row(session, application.id, key)
     vouched = numbers_in(row.content) if row else []
@@ -248,7 +248,7 @@ def _conflict(row: ApplicationSection, actor: Actor, texts: Iterable[Both]) -> E
 
 def _vouched(page: Section, numbers: Collection[str], reason: str) -> str:
     refuse_number_in_reason(reason)
-    what = counted(len(numbers), "ett nummer", "nummer")
+    what = pluralize(len(numbers), "ett nummer", "nummer")
     told = f": {reason}" if reason else ""
     return f"angav att {what} i delen {page.title} inte är personnummer{told}"
 
@@ -332,7 +332,7 @@ def add_file(
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
     code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
     refuse_personal_numbers(session, names_place(application_id), code, file=names)
-    named = annex_name(title, filename)
+    named = choose_annex_title(title, filename)
     file = documents.store(
         session,
         actor=actor,

@@ -14,7 +14,7 @@ from app.applying.models import Question
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.registry.domain import RecordDirection
 
 _ASKED, _ANSWERED = "Fråga från den sökande", "Svar på den sökandes fråga"
@@ -77,7 +77,7 @@ def _register_question(session: Session, actor: Actor | None, found: Question) -
     until = f"\n\nDen sökande ber om tid till och med {found.wanted_until}."
     text = f"{found.asked_by}:\n\n{found.text}{until if found.wanted_until else ''}"
     file = keep_text(session, actor, _ASKED, text)
-    dated = clock.day_of(found.asked_at)
+    dated = clock.local_date(found.asked_at)
     put_in_case(
         session, None, found.application, RecordDirection.IN, _ASKED, [file.id], dated=dated
     )
@@ -87,7 +87,7 @@ def _register_answer(session: Session, actor: Actor | None, found: Question) -> 
     until = f"\n\nNy sista dag: {found.given_until}."
     text = f"{found.answered_by}:\n\n{found.answer}{until if found.given_until else ''}"
     file = keep_text(session, actor, _ANSWERED, text)
-    dated = clock.day_of(found.answered_at or clock.now())
+    dated = clock.local_date(found.answered_at or clock.now())
     put_in_case(
         session, actor, found.application, RecordDirection.OUT, _ANSWERED, [file.id], dated=dated
     )
@@ -145,7 +145,7 @@ def _give_time(session: Session, actor: Actor, application: Application, until: 
 
 
 def _mail(session: Session, application: Application, found: Question) -> None:
-    time = f"Ny sista dag är den {day_words(found.given_until)}.\n\n" if found.given_until else ""
+    time = f"Ny sista dag är den {format_day(found.given_until)}.\n\n" if found.given_until else ""
 
     notifications.mail(
         session,

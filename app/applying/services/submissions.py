@@ -27,7 +27,7 @@ from app.documents import services as documents
 from app.kernel import clock, errors, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words, moment_words
+from app.kernel.words import format_datetime, format_day
 from app.preparation import queries as preparation_queries
 from app.preparation.services import opinions
 from app.preparation.services.rounds import call_off
@@ -49,7 +49,7 @@ def freeze(session: Session, *, actor: Actor | None, application: Application) -
     sections = application_queries.answers(session, application.id)
     content = {"sections": sections, "files": [asdict(one) for one in files]}
     number = queries.last_submission_number(session, application.id) + 1
-    by = actor.name if actor else history.SYSTEM
+    by = actor.name if actor else history.SYSTEM_NAME
     sending = papers.Sending(number, clock.now(), by, checks.fingerprint(content))
     context = papers.application_context(session, application, sections, files, sending=sending)
     made = Submission(
@@ -61,7 +61,7 @@ def freeze(session: Session, *, actor: Actor | None, application: Application) -
         sha256=sending.sha256,
         submitted_at=sending.at,
         submitted_by=by,
-        file_version=documents.make(
+        file_version=documents.render_and_store(
             session,
             kinds.ANSOKAN,
             context,
@@ -88,7 +88,7 @@ def draft(session: Session, application: Application) -> documents.RenderedFile:
     context = draft_context(session, application)
     # Dated to the day, so that the same answers give the same bytes all day.
     made_at = datetime.combine(clock.today(), time(), clock.STOCKHOLM)
-    rendered = documents.fill(
+    rendered = documents.render_document(
         session, kinds.ANSOKAN, context, kinds.ANSOKAN.properties(context, made_at)
     )
     return documents.RenderedFile(papers.application_filename(application, 0), rendered)
@@ -151,7 +151,7 @@ def _lacks_of_change(
 ) -> Iterable[Lack]:
     now = in_force(session, application)
     if obstacle := obstacle_to_sending(session, application, now):
-        yield error(first_page, "", obstacle.code, errors.sentence(obstacle))
+        yield error(first_page, "", obstacle.code, errors.format_error(obstacle))
     if change := application.form.change:
         least = now.least(change, changes.asked_for(change, content)) if now else {}
         yield from changes.lacks(change, content, least)
@@ -192,7 +192,7 @@ def _board(session: Session, application: Application, prepared_on: date | None)
         return ruling_queries.board_day(session, application.id)
     today = clock.today()
     came = application.submitted_at
-    first = checks.ready_from(clock.day_of(came) if came else today)
+    first = checks.ready_from(clock.local_date(came) if came else today)
     waited_for = application_queries.open_request(session, application.id)
     earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
     answers = registry.meetings_ahead(session, earliest)
@@ -237,7 +237,7 @@ def submit(
     facts = application_domain.ApplicationFacts(
         missing=len(check(session, application).hinders), after_last_day=late
     )
-    application_domain.APPLICATION_MACHINE.next(
+    application_domain.APPLICATION_MACHINE.next_state(
         application.state, application_domain.ApplicationEvent.SUBMIT, facts
     )
     heading = f"{application.about}, {application.name}"
@@ -332,9 +332,9 @@ def _mail_receipt(
     session: Session, application: Application, made: Submission, number: str, link: str
 ) -> None:
     said = " ".join(domain.receipt_sentences(number, promised(session, application)))
-    sent = moment_words(made.submitted_at)
+    sent = format_datetime(made.submitted_at)
     came = application.submitted_at if application.on_paper else None
-    arrival = f"Kom in: {clock.day_of(came).isoformat()}\n" if came else ""
+    arrival = f"Kom in: {clock.local_date(came).isoformat()}\n" if came else ""
     facts = (
         f"Gäller: {application.title}\n{arrival}"
         f"Ärendenummer: {number}\n"
@@ -377,7 +377,7 @@ def reopen(
         application,
         "Ni kan skicka in ansökan igen",
         "Kansliet har öppnat ansökan. Ni kan skicka in den till och med den "
-        f"{day_words(until)}.{where}",
+        f"{format_day(until)}.{where}",
     )
     return application
 

@@ -33,7 +33,7 @@ def prepare(year: int) -> int:
     The worker makes them as well; two never make the same one. What cannot be made is left, and
     the export tells of it. Opens its own transactions.
     """
-    with db.own_transaction() as session:
+    with db.new_transaction() as session:
         for version in queries.attested_versions(session, year):
             if attested_document(session, version.id) is None:
                 told = minutes.attested_version(session, version)
@@ -42,16 +42,16 @@ def prepare(year: int) -> int:
         wanted = [paper for paper in wanted if paper.kind is not RecordKind.EARLIER]
         waiting = [paper for paper in wanted if archival_pdf(session, paper) is None]
         for paper in waiting:
-            sealing.ask(session, source=paper.source, sealed=paper.sealed)
+            sealing.request_pdf(session, source=paper.source, sealed=paper.sealed)
     return _make(waiting)
 
 
 def _make(waiting: list[Paper]) -> int:
     # Only the worker and this make PDFs; the libraries take memory that pages do without.
-    from app.sealing.services.making import make_next  # noqa: PLC0415
+    from app.sealing.services.making import run_next_export  # noqa: PLC0415
 
     made = 0
-    while any(_unmade(paper) for paper in waiting) and make_next():
+    while any(_unmade(paper) for paper in waiting) and run_next_export():
         made += 1
     return made
 
@@ -189,7 +189,7 @@ def export(session: Session, *, year: int, out: Path, incomplete: bool = False) 
 def note_export(session: Session, *, actor: Actor | None, exported: Exported) -> None:
     """Write in the log that a package was made, with the SHA-256 of its METS file."""
     package = exported.package
-    history.note(
+    history.record(
         session,
         actor=actor,
         action="archive.exported",

@@ -169,13 +169,13 @@ def bundles(session: Session, year: int) -> list[Bundle]:
 
 def _year_document(session: Session, one: YearDocument) -> Bundle:
     """Return an årsredovisning or its like with what has come in about it, as it came."""
-    final, frozen = db.required(one.final), db.required(one.frozen)
+    final, frozen = db.or_404(one.final), db.or_404(one.frozen)
     others = [
         Other(frozen, "original", "De byte som fastställdes (Word)"),
         Other(final, "faststalld", "Med beslut och underskrifter (Word)"),
     ]
     scans = dict.fromkeys(row.paper_id for row in one.signatures if row.paper_id)
-    others += _scanned(documents.file_version(session, file_id) for file_id in scans)
+    others += _scanned(documents.get_file_version(session, file_id) for file_id in scans)
     if one.audit:
         others.append(Other(one.audit, "revisionsberattelse", "Revisionsberättelse"))
     for number, file in enumerate(filter(None, (row.extract for row in one.discharges)), start=1):
@@ -186,7 +186,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
         key=f"year_document {one.id}",
         kind=domain.RecordKind.YEAR_DOCUMENT,
         title=one.title,
-        decided_on=db.required(one.adopted_on),
+        decided_on=db.or_404(one.adopted_on),
         source=final,
         sealed=True,
         others=tuple(others),
@@ -213,7 +213,9 @@ def _earlier(session: Session, year: int) -> Iterator[Bundle]:
             for row in records
             if row.provision
         ]
-        files = [documents.file_version(session, file.id) for row in records for file in row.files]
+        files = [
+            documents.get_file_version(session, file.id) for row in records for file in row.files
+        ]
         yield Bundle(
             key=f"earlier case {one.case_id}",
             title=f"{one.body.name}, sammanträde {one.held_on}",
@@ -248,7 +250,7 @@ def _meeting(session: Session, versions: list[MinutesVersion]) -> Bundle:
     return Bundle(
         key=f"meeting {held.id}",
         title=f"{held.body.name}, sammanträde {held.day.text}",
-        folder_name=held.body.name + occasion.number_in_day(held.day),
+        folder_name=held.body.name + occasion.format_meeting_number(held.day),
         body_name=held.body.name,
         held_on=held.held_on,
         case_number=held.case.number,
@@ -311,19 +313,19 @@ def _scanned(pages: Iterable[FileVersion]) -> Iterator[Other]:
 def _evidence(session: Session, signed: Sequence[Attestation]) -> Iterator[Other]:
     """Give the scanned pages and the outside signatures, each file once."""
     first = dict.fromkeys(one.scan_id for one in signed if one.scan_id)
-    scans = [documents.file_version(session, file_id).document_id for file_id in first]
+    scans = [documents.get_file_version(session, file_id).document_id for file_id in first]
     # A wrong scan that has been replaced is kept too.
-    yield from _scanned(page for one in scans for page in documents.versions(session, one))
+    yield from _scanned(page for one in scans for page in documents.list_versions(session, one))
     proofs = dict.fromkeys(one.evidence_id for one in signed if one.evidence_id)
     for number, file_id in enumerate(proofs, start=1):
-        proof = documents.file_version(session, file_id)
+        proof = documents.get_file_version(session, file_id)
         yield Other(proof, f"underskrift-{number}", f"Underskrift {number}, från en tjänst")
 
 
 def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
     for one in correction.of_meeting(session, meeting_id):
-        file = documents.file_version(session, one.file_version_id)
-        day = clock.day_of(one.made_at)
+        file = documents.get_file_version(session, one.file_version_id)
+        day = clock.local_date(one.made_at)
         yield Paper(
             key=f"correction {one.id}",
             kind=domain.RecordKind.CORRECTION,
@@ -398,7 +400,7 @@ def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> domain.Pac
 
 def archival_pdf(session: Session, paper: Paper) -> FileVersion | None:
     """Return the PDF/A of a paper, sealed when there is such a one; None while it is not made."""
-    exports = [sealing.export_of(session, paper.source.id, sealed=one) for one in (True, False)]
+    exports = [sealing.find_export(session, paper.source.id, sealed=one) for one in (True, False)]
     return next((one.file_version for one in exports if one and one.file_version), None)
 
 
@@ -431,4 +433,4 @@ def _files(session: Session, paper: Paper, folder: str) -> Iterator[domain.FileF
 
 def _file(file: FileVersion, path: str, words: str) -> domain.FileFacts:
     path += PurePath(file.filename).suffix.lower()
-    return db.part(domain.FileFacts, file, path=path, words=words, created=file.created_at)
+    return db.from_row(domain.FileFacts, file, path=path, words=words, created=file.created_at)

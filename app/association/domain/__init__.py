@@ -10,7 +10,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any, Protocol, Self
 
-from app.kernel.actor import Role, auditor, office, permission
+from app.kernel.actor import Role, is_auditor, is_office, permission
 from app.kernel.errors import DomainError
 
 
@@ -435,5 +435,5 @@ SENTENCES = {
     ),
 }
 
-SEE_ASSOCIATION = permission("association.see", office, auditor)
-MANAGE_ASSOCIATION = permission("association.manage", office)
+SEE_ASSOCIATION = permission("association.see", is_office, is_auditor)
+MANAGE_ASSOCIATION = permission("association.manage", is_office)

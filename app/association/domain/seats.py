@@ -202,8 +202,8 @@ def _follows(one: SeatFacts, seat: SeatFacts, last: date) -> bool:
 def organisation_number(text: str) -> str:
     """Return the number as "222000-0000"; raises DomainError when its check digit is wrong."""
     try:
-        return reading.organisation_number(text)
-    except reading.UnreadableError:
+        return reading.parse_organisation_number(text)
+    except reading.ParseError:
         raise DomainError(
             "association.bad_organisation_number", field="organisation_number"
         ) from None

@@ -18,20 +18,20 @@ from app.association.domain.settings import BY_HEADING
 from app.config import COMMAND
 from app.kernel import clock, db, history, starting
 from app.kernel.actor import Actor
-from app.kernel.authz import PUBLIC, acting, current_actor, requires
+from app.kernel.authz import PUBLIC, current_actor, require_actor, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.settings import settings as kernel_settings
-from app.kernel.web import BOTH, Answer, see_done, see_other
-from app.kernel.words import counted
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.words import pluralize
 
 pages = Blueprint("association", __name__)
 
 
 @pages.get("/forbundet")
 @requires(domain.SEE_ASSOCIATION)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show the association: facts, members, bodies, office, notice boards, what is missing."""
     session, day = db.session(), clock.today()
     members = queries.members(session)
@@ -49,8 +49,8 @@ def index() -> Answer:
         outside=[seat for seat in seats if seat.body_id is None],
         boards=boards,
         missing=_missing(session, seats, has_boards=bool(boards)),
-        entries=history.events(session, association),
-        may_manage=acting().may(domain.MANAGE_ASSOCIATION),
+        entries=history.list_entries(session, association),
+        may_manage=require_actor().may(domain.MANAGE_ASSOCIATION),
     )
 
 
@@ -86,36 +86,38 @@ def _shortcomings(
     return shortcomings(members, seats, queries.charter(session), day)
 
 
-@pages.route("/forbundet/andra", methods=BOTH)
+@pages.route("/forbundet/andra", methods=GET_POST)
 @requires(domain.MANAGE_ASSOCIATION)
-def edit() -> Answer:
+def edit() -> ViewResponse:
     """Change the association's facts."""
     stored = queries.get_association(db.session())
     form = forms.AssociationForm(obj=stored)
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         services.edit_association,
-        actor=acting(),
-        version=form.seen,
-        facts=form.to(services.AssociationFacts),
+        actor=require_actor(),
+        version=form.expected_version,
+        facts=form.to_dataclass(services.AssociationFacts),
     ):
-        return see_done("Förbundets uppgifter är sparade.", "association.index")
-    return form.rendered("association/edit.html")
+        return flash_and_redirect("Förbundets uppgifter är sparade.", "association.index")
+    return form.render("association/edit.html")
 
 
-@pages.route("/forbundet/installningar", methods=BOTH)
+@pages.route("/forbundet/installningar", methods=GET_POST)
 @requires(domain.SEE_ASSOCIATION)
-def settings() -> Answer:
+def settings() -> ViewResponse:
     """Show what the charter and the rules of procedure decide; the office changes it."""
     charter = queries.charter(db.session())
     form = forms.SettingsForm(obj=domain.as_written(charter))
-    may_manage = acting().may(domain.MANAGE_ASSOCIATION)
+    may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
     if (
         may_manage
         and form.validate_on_submit()
-        and form.does(services.change_settings, actor=acting(), charter=form.to_charter())
+        and form.run_service(
+            services.change_settings, actor=require_actor(), charter=form.to_charter()
+        )
     ):
-        return see_done("Inställningarna är sparade.", "association.settings")
-    return form.rendered(
+        return flash_and_redirect("Inställningarna är sparade.", "association.settings")
+    return form.render(
         "association/settings.html",
         charter=domain.as_written(charter),
         default=domain.as_written(domain.Charter()),
@@ -196,47 +198,47 @@ def _steps(current: str) -> list[dict[str, Any]]:
     ]
 
 
-def _next() -> Answer:
+def _next() -> ViewResponse:
     """Go to the first step that has not been answered, or to the check."""
     left = next((step.name for step in _STEPS if step.name not in _kept()), None)
     if left is None:
-        return see_other("association.set_up_check")
-    return see_other("association.set_up_step", name=left)
+        return redirect_to("association.set_up_check")
+    return redirect_to("association.set_up_step", name=left)
 
 
-@pages.route("/kom-igang", methods=BOTH)
+@pages.route("/kom-igang", methods=GET_POST)
 @requires(PUBLIC)
-def set_up() -> Answer:
+def set_up() -> ViewResponse:
     """Tell what the set-up asks for; in production, ask for the code that the server prints."""
     _only_when_empty()
     if _may_set_up():
         return render_template("association/set_up.html", started=bool(_kept()))
     form = forms.SetUpCodeForm()
     if form.validate_on_submit():
-        with form.refusals():
+        with form.catch_domain_errors():
             starting.check_set_up_code(kernel_settings().secret_key, form.code.data or "")
         if not form.summary_errors:
             flask.session[_KNOWN] = True
             return _next()
-    return form.rendered("association/set_up_code.html", command=COMMAND)
+    return form.render("association/set_up_code.html", command=COMMAND)
 
 
-@pages.route("/kom-igang/<name>", methods=BOTH)
+@pages.route("/kom-igang/<name>", methods=GET_POST)
 @requires(PUBLIC)
-def set_up_step(name: str) -> Answer:
+def set_up_step(name: str) -> ViewResponse:
     """Ask one thing, keep the answer and go on."""
     _only_when_empty()
     if not _may_set_up():
-        return see_other("association.set_up")
-    step = db.required(_BY_NAME.get(name))
+        return redirect_to("association.set_up")
+    step = db.or_404(_BY_NAME.get(name))
     form = step.form(data=_kept().get(name, step.start))
     if form.validate_on_submit():
-        with form.refusals():
+        with form.catch_domain_errors():
             step.check(form)
         if not form.summary_errors:
-            flask.session[_KEPT] = _kept() | {name: form.given}
+            flask.session[_KEPT] = _kept() | {name: form.service_kwargs}
             return _next()
-    return form.rendered(f"association/set_up_{name}.html", steps=_steps(name), back=_back(step))
+    return form.render(f"association/set_up_{name}.html", steps=_steps(name), back=_back(step))
 
 
 def _back(step: _Step) -> str:
@@ -251,27 +253,27 @@ def _answered(form: type[F], name: str) -> F:
     return form(formdata=None, data=_kept()[name])
 
 
-@pages.route("/kom-igang/kontrollera", methods=BOTH)
+@pages.route("/kom-igang/kontrollera", methods=GET_POST)
 @requires(PUBLIC)
-def set_up_check() -> Answer:
+def set_up_check() -> ViewResponse:
     """Show every answer, ask for a password, and make everything in one go."""
     _only_when_empty()
     if not _may_set_up():
-        return see_other("association.set_up")
+        return redirect_to("association.set_up")
     if any(step.name not in _kept() for step in _STEPS):
         return _next()
     form = forms.SetUpPasswordForm()
-    if form.validate_on_submit() and form.does(_make, form):
+    if form.validate_on_submit() and form.run_service(_make, form):
         flask.session.pop(_KEPT)
         flask.session.pop(_KNOWN, None)
         told = "Förbundet är upplagt. Logga in med din e-postadress och lösenordet."
-        return see_done(told, "accounts.login")
+        return flash_and_redirect(told, "accounts.login")
     given = _whole_answer()
     present = {party for _, party in given["members"]}
     given["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in given["members"]]
     missing = [domain.MISSING_WORDS[party] for party in domain.PartyType if party not in present]
     steps = _steps("kontrollera")
-    return form.rendered(
+    return form.render(
         "association/set_up_check.html", steps=steps, missing=missing, numbered=Numbered, **given
     )
 
@@ -279,11 +281,15 @@ def set_up_check() -> Answer:
 def _whole_answer() -> dict[str, Any]:
     """Return what every step has been answered with, as the services want it."""
     return {
-        "facts": _answered(forms.SetUpAssociationForm, "forbundet").to(services.AssociationFacts),
+        "facts": _answered(forms.SetUpAssociationForm, "forbundet").to_dataclass(
+            services.AssociationFacts
+        ),
         "members": _answered(forms.SetUpMembersForm, "medlemmar").to_members(),
         "board_name": _answered(forms.SetUpBoardForm, "styrelsen").board_name.data,
         "next_numbers": _answered(forms.SetUpBoardForm, "styrelsen").to_numbers(),
-        "director": _answered(forms.SetUpDirectorForm, "du").to(PersonFacts, title="förbundschef"),
+        "director": _answered(forms.SetUpDirectorForm, "du").to_dataclass(
+            PersonFacts, title="förbundschef"
+        ),
     }
 
 
@@ -310,14 +316,14 @@ def association_of_page() -> queries.PageHead | None:
         return None
 
 
-def set_up_first() -> Answer | None:
+def set_up_first() -> ViewResponse | None:
     """Send whoever opens an empty installation to the set-up; nobody has a login before it."""
     endpoint = request.endpoint or "static"
     if request.method != "GET" or endpoint in {"static", "health"}:
         return None
     if endpoint.startswith("association.set_up") or current_actor() is not None:
         return None
-    return None if _found() else see_other("association.set_up")
+    return None if _found() else redirect_to("association.set_up")
 
 
 def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -337,7 +343,7 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     ]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     if lacking := _shortcomings(session, sitting, today):
-        words = counted(len(lacking), "En sak saknas", "saker saknas")
+        words = pluralize(len(lacking), "En sak saknas", "saker saknas")
         text = f"{words} bland medlemmar och platser i styrelsen"
         ending.append(Task(text=text, href=url_for("association.index")))
     return ending

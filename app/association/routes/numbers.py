@@ -8,31 +8,31 @@ from app.association import queries, routes, services
 from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.forms import NextNumbersForm
 from app.kernel import clock, counters, db, history
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, see_done, year_tabs
+from app.kernel.web import ViewResponse, flash_and_redirect, year_tabs
 
 _PAGE = "/forbundet/nummer"
 
 
 @routes.pages.get(_PAGE)
 @requires(SEE_ASSOCIATION)
-def next_numbers() -> Answer:
+def next_numbers() -> ViewResponse:
     """Show the next number of every series in a year."""
     return _page(_form())
 
 
 @routes.pages.post(_PAGE)
 @requires(MANAGE_ASSOCIATION)
-def set_next_numbers() -> Answer:
+def set_next_numbers() -> ViewResponse:
     """Keep the numbers that were changed."""
     form = _form()
-    if form.validate_on_submit() and form.does(
-        services.set_next_numbers, actor=acting(), wanted=form.changed()
+    if form.validate_on_submit() and form.run_service(
+        services.set_next_numbers, actor=require_actor(), wanted=form.changed()
     ):
         now = [series.written(number) for series, number in form.changed()]
         told = f"Nästa nummer blir {', '.join(now)}." if now else "Inget nummer är ändrat."
-        return see_done(told, "association.next_numbers", ar=_year())
+        return flash_and_redirect(told, "association.next_numbers", ar=_year())
     return _page(form)
 
 
@@ -52,21 +52,21 @@ def _form() -> NextNumbersForm:
     session = db.session()
     found = services.series_of_year(session, _year())
     return NextNumbersForm.of(
-        [(series, counters.last(session, series.counter) + 1) for series in found], _year()
+        [(series, counters.get_last(session, series.counter) + 1) for series in found], _year()
     )
 
 
-def _page(form: NextNumbersForm) -> Answer:
+def _page(form: NextNumbersForm) -> ViewResponse:
     session, year = db.session(), _year()
-    logged = history.events(session, queries.get_association(session))
-    return form.rendered(
+    logged = history.list_entries(session, queries.get_association(session))
+    return form.render(
         "association/next_numbers.html",
         year=year,
         years=year_tabs(_years(), year, ".next_numbers", "ar"),
         groups=[
-            (heading, [(series, counters.read(session, series.counter)) for series in found])
+            (heading, [(series, counters.get(session, series.counter)) for series in found])
             for heading, found in groupby(form.series, key=lambda series: series.numbered)
         ],
         entries=[one for one in logged if one.action == "association.next_number"],
-        may_manage=acting().may(MANAGE_ASSOCIATION),
+        may_manage=require_actor().may(MANAGE_ASSOCIATION),
     )

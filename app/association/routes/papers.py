@@ -14,9 +14,9 @@ from app.documents.domain import DOCX, LETTERHEAD, LOGOTYPE
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL, DocumentKind
 from app.documents.pdf import drawing, office
 from app.kernel import db
-from app.kernel.authz import acting, requires
-from app.kernel.errors import sentence
-from app.kernel.web import BOTH, Answer, download, see_done
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import format_error
+from app.kernel.web import GET_POST, ViewResponse, download, flash_and_redirect
 
 _PAGE = "/forbundet/brevpapper"
 _ONE = f"{_PAGE}/<document>"
@@ -24,35 +24,43 @@ _WORDS = {LOGOTYPE: "Logotypen", LETTERHEAD: "Brevmallen"}
 _FROM_NOW = "Dokument som redan är gjorda ändras inte."
 
 
-@pages.route(_PAGE, methods=BOTH)
+@pages.route(_PAGE, methods=GET_POST)
 @requires(domain.MANAGE_ASSOCIATION)
-def papers() -> Answer:
+def papers() -> ViewResponse:
     """Show how the documents look; take a logotype or a letterhead, or take one away."""
     session, form = db.session(), PapersForm()
     if form.validate_on_submit():
         gone = request.form.get("remove", "")
-        if gone in _WORDS and form.does(documents.take_away, actor=acting(), what=gone):
-            return see_done(f"{_WORDS[gone]} är borttagen. {_FROM_NOW}", "association.papers")
+        if gone in _WORDS and form.run_service(
+            documents.remove_branding, actor=require_actor(), what=gone
+        ):
+            return flash_and_redirect(
+                f"{_WORDS[gone]} är borttagen. {_FROM_NOW}", "association.papers"
+            )
         chosen = form.chosen(LOGOTYPE, LETTERHEAD)
-        if chosen and form.does(documents.take_stationery, actor=acting(), files=chosen):
+        if chosen and form.run_service(
+            documents.upload_branding, actor=require_actor(), files=chosen
+        ):
             told = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
-            return see_done(told, "association.papers")
-    kept = files.stationery(session)
+            return flash_and_redirect(told, "association.papers")
+    kept = files.get_current_stationery(session)
     worn = {
         what: file for what, row in kept.items() if what in _WORDS and (file := row.file_version)
     }
     facts = (one.data or {}) if (one := worn.get(LETTERHEAD)) else {}
-    return form.rendered(
+    return form.render(
         "association/papers.html",
         worn=worn,
         facts=facts,
         lacks_font=bool(facts.get("font")) and not office.has_font(facts["font"]),
-        shown=[(kind, _version(kind)) for kind in (KALLELSE, PROTOKOLL) if office.found_program()],
+        shown=[
+            (kind, _version(kind)) for kind in (KALLELSE, PROTOKOLL) if office.find_executable()
+        ],
         kinds=[
             {
                 "text": kind.title,
                 "href": url_for("association.paper", document=kind.name),
-                "state": "Egen mall" if documents.own_template(kept, kind) else "",
+                "state": "Egen mall" if documents.read_custom_template(kept, kind) else "",
                 "kind": "done",
             }
             for kind in sorted(KINDS.values(), key=lambda kind: kind.title)
@@ -60,25 +68,25 @@ def papers() -> Answer:
     )
 
 
-@pages.route(_ONE, methods=BOTH)
+@pages.route(_ONE, methods=GET_POST)
 @requires(domain.MANAGE_ASSOCIATION)
-def paper(document: str) -> Answer:
+def paper(document: str) -> ViewResponse:
     """Show one kind of document; take the office's own template of it, or go back to Klubba's."""
     kind, form = _kind(document), PapersForm()
     if form.validate_on_submit():
         if "remove" in request.form:
-            if form.does(documents.restore_template, actor=acting(), kind=kind):
+            if form.run_service(documents.reset_template, actor=require_actor(), kind=kind):
                 told = f"Klubbas mall används igen. {_FROM_NOW}"
-                return see_done(told, "association.paper", document=document)
-        elif (chosen := form.chosen("template")) and form.does(
-            documents.take_template, actor=acting(), kind=kind, file=chosen["template"]
+                return flash_and_redirect(told, "association.paper", document=document)
+        elif (chosen := form.chosen("template")) and form.run_service(
+            documents.upload_template, actor=require_actor(), kind=kind, file=chosen["template"]
         ):
             told = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
-            return see_done(told, "association.paper", document=document)
-    return form.rendered(
+            return flash_and_redirect(told, "association.paper", document=document)
+    return form.render(
         "association/paper.html",
         kind=kind,
-        own=documents.own_template(files.stationery(db.session()), kind),
+        own=documents.read_custom_template(files.get_current_stationery(db.session()), kind),
         version=_version(kind),
         **_pictures(kind),
     )
@@ -86,38 +94,40 @@ def paper(document: str) -> Answer:
 
 @pages.get(f"{_ONE}/mall.docx")
 @requires(domain.MANAGE_ASSOCIATION)
-def paper_template(document: str) -> Answer:
+def paper_template(document: str) -> ViewResponse:
     """Give the template that is in use, to be restyled in Word."""
     kind = _kind(document)
-    content = documents.template_in_use(files.stationery(db.session()), kind)
+    content = documents.read_active_template(files.get_current_stationery(db.session()), kind)
     return download(content, filename=f"mall-{kind.name}.docx", media_type=DOCX)
 
 
 @pages.get(f"{_ONE}/exempel.docx")
 @requires(domain.MANAGE_ASSOCIATION)
-def paper_example(document: str) -> Answer:
+def paper_example(document: str) -> ViewResponse:
     """Give an example of the document as Word."""
     return download(_example(_kind(document)), filename=f"exempel-{document}.docx", media_type=DOCX)
 
 
 @pages.get(f"{_ONE}/sida/<int:sheet>.webp")
 @requires(domain.MANAGE_ASSOCIATION)
-def paper_picture(document: str, sheet: int) -> Answer:
+def paper_picture(document: str, sheet: int) -> ViewResponse:
     """Give one page of the example as a picture."""
     try:
-        picture = drawing.picture(office.to_look_at(_example(_kind(document))), sheet)
-    except office.PdfUnavailable:
+        picture = drawing.render_page(office.to_preview_pdf(_example(_kind(document))), sheet)
+    except office.ConversionError:
         picture = None
-    return Response(db.required(picture), mimetype="image/webp")
+    return Response(db.or_404(picture), mimetype="image/webp")
 
 
 def _kind(name: str) -> DocumentKind:
-    return db.required(KINDS.get(name))
+    return db.or_404(KINDS.get(name))
 
 
 def _example(kind: DocumentKind) -> bytes:
     session = db.session()
-    return documents.example(session, kind, domain.letterhead(queries.get_association(session)))
+    return documents.render_example(
+        session, kind, domain.letterhead(queries.get_association(session))
+    )
 
 
 def _version(kind: DocumentKind) -> str:
@@ -127,6 +137,9 @@ def _version(kind: DocumentKind) -> str:
 
 def _pictures(kind: DocumentKind) -> dict[str, Any]:
     try:
-        return {"sizes": drawing.sizes(office.to_look_at(_example(kind))), "why_not": ""}
-    except office.PdfUnavailable as error:
-        return {"sizes": (), "why_not": sentence(error)}
+        return {
+            "sizes": drawing.get_page_sizes(office.to_preview_pdf(_example(kind))),
+            "why_not": "",
+        }
+    except office.ConversionError as error:
+        return {"sizes": (), "why_not": format_error(error)}

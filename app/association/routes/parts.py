@@ -15,43 +15,43 @@ from app.association.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.routes import pages
 from app.kernel import clock, db
 from app.kernel.actor import Role
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.forms import Form
-from app.kernel.web import BOTH, Answer, see_done, see_other, wants_json
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, wants_json
 
 
-@pages.route("/forbundet/medlemmar/ny", methods=BOTH)
+@pages.route("/forbundet/medlemmar/ny", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def new_member() -> Answer:
+def new_member() -> ViewResponse:
     """Add a member organisation."""
     form = forms.MemberForm()
-    if form.submits(services.add_member):
+    if form.run_on_submit(services.add_member):
         told = f"{form.name.data} är nu medlem."
-        return see_done(told, "association.index", _anchor="medlemmar")
-    return form.rendered("association/member.html", stored=None)
+        return flash_and_redirect(told, "association.index", _anchor="medlemmar")
+    return form.render("association/member.html", stored=None)
 
 
-@pages.route("/forbundet/medlemmar/<int:member_id>", methods=BOTH)
+@pages.route("/forbundet/medlemmar/<int:member_id>", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def edit_member(member_id: int) -> Answer:
+def edit_member(member_id: int) -> ViewResponse:
     """Change a member organisation, or note that it has left."""
     stored = queries.one(db.session(), MemberOrganisation, member_id)
     form = forms.MemberEditForm(obj=stored)
-    if form.submits(services.edit_member, member_id=member_id):
-        return see_done("Medlemmen är sparad.", "association.index", _anchor="medlemmar")
-    return form.rendered("association/member.html", stored=stored)
+    if form.run_on_submit(services.edit_member, member_id=member_id):
+        return flash_and_redirect("Medlemmen är sparad.", "association.index", _anchor="medlemmar")
+    return form.render("association/member.html", stored=stored)
 
 
 @pages.post("/forbundet/medlemmar")
 @requires(MANAGE_ASSOCIATION)
-def order_members() -> Answer:
+def order_members() -> ViewResponse:
     """Put the member organisations in another order, by a button or by dragging."""
     present = [member.id for member in queries.members(db.session())]
     with db.transaction() as session:
-        services.order_members(session, actor=acting(), order=_wanted_order(present))
+        services.order_members(session, actor=require_actor(), order=_wanted_order(present))
     if wants_json():
         return "", 204
-    return see_other("association.index", _anchor="medlemmar")
+    return redirect_to("association.index", _anchor="medlemmar")
 
 
 def _wanted_order(ids: list[int]) -> list[int]:
@@ -67,53 +67,57 @@ def _wanted_order(ids: list[int]) -> list[int]:
     return ids
 
 
-@pages.route("/forbundet/organ/ny", methods=BOTH)
+@pages.route("/forbundet/organ/ny", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def new_body() -> Answer:
+def new_body() -> ViewResponse:
     """Add a body."""
     form = forms.NewBodyForm(kind=BodyKind.PREPARATORY)
     if form.validate_on_submit() and (
-        made := form.makes(services.add_body, actor=acting(), **form.given)
+        made := form.run_for_result(services.add_body, actor=require_actor(), **form.service_kwargs)
     ):
         told = f"{made.name} finns nu. Lägg till dem som sitter där."
-        return see_done(told, "association.body", body_id=made.id)
-    return form.rendered("association/body_form.html", stored=None)
+        return flash_and_redirect(told, "association.body", body_id=made.id)
+    return form.render("association/body_form.html", stored=None)
 
 
-@pages.route("/forbundet/organ/<int:body_id>/andra", methods=BOTH)
+@pages.route("/forbundet/organ/<int:body_id>/andra", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def edit_body(body_id: int) -> Answer:
+def edit_body(body_id: int) -> ViewResponse:
     """Change a body, or note that it has ended; the board only gets another name."""
     stored = queries.body(db.session(), body_id)
     of_board = stored.kind is BodyKind.BOARD
     form = forms.BoardForm(obj=stored) if of_board else forms.BodyForm(obj=stored)
     if form.validate_on_submit():
-        values = {"kind": stored.kind, "ended_on": None} | form.given
-        if form.does(services.edit_body, actor=acting(), body_id=body_id, **values):
+        values = {"kind": stored.kind, "ended_on": None} | form.service_kwargs
+        if form.run_service(services.edit_body, actor=require_actor(), body_id=body_id, **values):
             told = "Styrelsen är sparad." if of_board else "Organet är sparat."
-            return see_done(told, "association.body", body_id=body_id)
-    return form.rendered("association/body_form.html", stored=stored)
+            return flash_and_redirect(told, "association.body", body_id=body_id)
+    return form.render("association/body_form.html", stored=stored)
 
 
-@pages.route("/forbundet/anslagstavlor/ny", methods=BOTH)
+@pages.route("/forbundet/anslagstavlor/ny", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def new_notice_board() -> Answer:
+def new_notice_board() -> ViewResponse:
     """Add a board on which the association announces (rule F7)."""
     form = forms.NewNoticeBoardForm()
-    if form.submits(services.add_notice_board):
-        return see_done("Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor")
-    return form.rendered("association/notice_board.html", stored=None)
+    if form.run_on_submit(services.add_notice_board):
+        return flash_and_redirect(
+            "Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor"
+        )
+    return form.render("association/notice_board.html", stored=None)
 
 
-@pages.route("/forbundet/anslagstavlor/<int:board_id>", methods=BOTH)
+@pages.route("/forbundet/anslagstavlor/<int:board_id>", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def edit_notice_board(board_id: int) -> Answer:
+def edit_notice_board(board_id: int) -> ViewResponse:
     """Change a notice board, or note that it is used no longer."""
     stored = queries.one(db.session(), NoticeBoard, board_id)
     form = forms.NoticeBoardForm(obj=stored)
-    if form.submits(services.edit_notice_board, board_id=board_id):
-        return see_done("Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor")
-    return form.rendered("association/notice_board.html", stored=stored)
+    if form.run_on_submit(services.edit_notice_board, board_id=board_id):
+        return flash_and_redirect(
+            "Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor"
+        )
+    return form.render("association/notice_board.html", stored=stored)
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,13 +153,13 @@ class _Place:
     def done(self, sentence: str) -> Response:
         """Go back to it after a POST."""
         if self.body:
-            return see_done(sentence, "association.body", body_id=self.body.id)
-        return see_done(sentence, "association.office")
+            return flash_and_redirect(sentence, "association.body", body_id=self.body.id)
+        return flash_and_redirect(sentence, "association.office")
 
 
 @pages.get("/forbundet/organ/<int:body_id>")
 @requires(SEE_ASSOCIATION)
-def body(body_id: int) -> Answer:
+def body(body_id: int) -> ViewResponse:
     """Show who sits, sat and will sit in a body."""
     found = queries.body(db.session(), body_id)
     rows = queries.seats_in(db.session(), body_id=body_id)
@@ -164,7 +168,7 @@ def body(body_id: int) -> Answer:
 
 @pages.get("/forbundet/kansli")
 @requires(SEE_ASSOCIATION)
-def office() -> Answer:
+def office() -> ViewResponse:
     """Show the office, the auditors and the applicants."""
     return _seats_page(_Place(None), queries.seats_outside_bodies(db.session()))
 
@@ -178,20 +182,20 @@ def _seats_page(place: _Place, rows: list[queries.SeatRow]) -> str:
         now=[r for r in rows if r.valid_from <= day and (not r.valid_to or r.valid_to >= day)],
         coming=[r for r in rows if r.valid_from > day],
         past=[r for r in rows if r.valid_to and r.valid_to < day],
-        may_manage=acting().may(MANAGE_ASSOCIATION),
+        may_manage=require_actor().may(MANAGE_ASSOCIATION),
     )
 
 
-@pages.route("/forbundet/organ/<int:body_id>/platser/ny", methods=BOTH)
+@pages.route("/forbundet/organ/<int:body_id>/platser/ny", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def new_seat(body_id: int) -> Answer:
+def new_seat(body_id: int) -> ViewResponse:
     """Give a person a seat in a body."""
     return _seat_page(_Place(queries.body(db.session(), body_id)))
 
 
-@pages.route("/forbundet/organ/<int:body_id>/personer/ny", methods=BOTH)
+@pages.route("/forbundet/organ/<int:body_id>/personer/ny", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def newcomer(body_id: int) -> Answer:
+def newcomer(body_id: int) -> ViewResponse:
     """Add a person with a seat, and go on to the next; the seat that comes next is suggested."""
     session, day = db.session(), clock.today()
     place, members = _Place(queries.body(session, body_id)), queries.members(session, day)
@@ -206,10 +210,10 @@ def newcomer(body_id: int) -> Answer:
     form = (forms.BoardNewcomerForm if place.of_board else forms.NewcomerForm)(**usual)
     form.offer((), members, place.roles)
     if form.validate_on_submit() and (
-        seat := form.makes(
+        seat := form.run_for_result(
             services.add_newcomer,
-            actor=acting(),
-            facts=form.to(PersonFacts),
+            actor=require_actor(),
+            facts=form.to_dataclass(PersonFacts),
             values=form.to_values(body_id),
         )
     ):
@@ -217,26 +221,26 @@ def newcomer(body_id: int) -> Answer:
         told = f"{seat.person.name} är nu {domain.ROLE_WORDS[seat.role]}{member}."
         if request.form.get("do") == "done":
             return place.done(told)
-        return see_done(told, "association.newcomer", body_id=body_id, efter=seat.id)
-    return form.rendered("association/newcomer.html", place=place)
+        return flash_and_redirect(told, "association.newcomer", body_id=body_id, efter=seat.id)
+    return form.render("association/newcomer.html", place=place)
 
 
-@pages.route("/forbundet/kansli/ny", methods=BOTH)
+@pages.route("/forbundet/kansli/ny", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def new_assignment() -> Answer:
+def new_assignment() -> ViewResponse:
     """Give a person a role outside bodies."""
     return _seat_page(_Place(None))
 
 
-@pages.route("/forbundet/platser/<int:seat_id>", methods=BOTH)
+@pages.route("/forbundet/platser/<int:seat_id>", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def edit_seat(seat_id: int) -> Answer:
+def edit_seat(seat_id: int) -> ViewResponse:
     """Change a seat, or end it by its last day."""
     stored = queries.one(db.session(), Seat, seat_id)
     return _seat_page(_Place(stored.body), stored)
 
 
-def _seat_page(place: _Place, stored: Seat | None = None) -> Answer:
+def _seat_page(place: _Place, stored: Seat | None = None) -> ViewResponse:
     session = db.session()
     usual: dict[str, Any] = {}
     if stored is None:
@@ -247,11 +251,13 @@ def _seat_page(place: _Place, stored: Seat | None = None) -> Answer:
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)
         if stored is None:
-            if form.does(services.add_seat, actor=acting(), values=values):
+            if form.run_service(services.add_seat, actor=require_actor(), values=values):
                 return place.done("Platsen är tillagd.")
-        elif form.does(services.edit_seat, actor=acting(), seat_id=stored.id, values=values):
+        elif form.run_service(
+            services.edit_seat, actor=require_actor(), seat_id=stored.id, values=values
+        ):
             return place.done("Platsen är sparad.")
-    return form.rendered("association/seat.html", place=place, stored=stored)
+    return form.render("association/seat.html", place=place, stored=stored)
 
 
 def _last_day(place: _Place) -> date | None:
@@ -264,15 +270,15 @@ def _last_day(place: _Place) -> date | None:
     return max(days) if days else domain.term_end(day, queries.charter(db.session()))
 
 
-@pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=BOTH)
+@pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
-def remove_seat(seat_id: int) -> Answer:
+def remove_seat(seat_id: int) -> ViewResponse:
     """Ask, and then remove a seat that was entered by mistake."""
     stored = queries.one(db.session(), Seat, seat_id)
     name, place, form = stored.person.name, _Place(stored.body), Form()
-    if form.submits(services.remove_seat, seat_id=seat_id):
+    if form.run_on_submit(services.remove_seat, seat_id=seat_id):
         return place.done(f"Platsen för {name} är borttagen.")
-    return form.rendered("association/seat_remove.html", place=place, seat_id=seat_id, name=name)
+    return form.render("association/seat_remove.html", place=place, seat_id=seat_id, name=name)
 
 
 _PAGE = "/forbundet/installningar/paragrafnummer"
@@ -281,38 +287,40 @@ _EXAMPLE = "63"
 
 @pages.get(_PAGE)
 @requires(SEE_ASSOCIATION)
-def paragraph_patterns() -> Answer:
+def paragraph_patterns() -> ViewResponse:
     """Show how each body's § numbers are written."""
     return _numbering_page(_form())
 
 
 @pages.post(_PAGE)
 @requires(MANAGE_ASSOCIATION)
-def add_paragraph_pattern() -> Answer:
+def add_paragraph_pattern() -> ViewResponse:
     """Add a pattern, or only show how it would read."""
     form = _form()
     if form.validate_on_submit():
         pattern = domain.pattern_as_kept(form.pattern.data or "")
         if request.form.get("do") == "show":
             return _numbering_page(form, shown=_shown(form, pattern))
-        if form.does(
+        if form.run_service(
             services.add_paragraph_pattern,
-            actor=acting(),
+            actor=require_actor(),
             body_id=form.body.data,
             from_year=form.from_year.data or 0,
             pattern=pattern,
         ):
-            return see_done("Mönstret är tillagt.", "association.paragraph_patterns")
+            return flash_and_redirect("Mönstret är tillagt.", "association.paragraph_patterns")
     return _numbering_page(form)
 
 
 @pages.post(f"{_PAGE}/<int:pattern_id>/ta-bort")
 @requires(MANAGE_ASSOCIATION)
-def remove_paragraph_pattern(pattern_id: int) -> Answer:
+def remove_paragraph_pattern(pattern_id: int) -> ViewResponse:
     """Remove a pattern that no number has been given by."""
     form = _form()
-    if form.does(services.remove_paragraph_pattern, actor=acting(), pattern_id=pattern_id):
-        return see_done("Mönstret är borttaget.", "association.paragraph_patterns")
+    if form.run_service(
+        services.remove_paragraph_pattern, actor=require_actor(), pattern_id=pattern_id
+    ):
+        return flash_and_redirect("Mönstret är borttaget.", "association.paragraph_patterns")
     return _numbering_page(form)
 
 
@@ -325,22 +333,22 @@ def _form() -> forms.ParagraphPatternForm:
 
 def _shown(form: forms.ParagraphPatternForm, pattern: str) -> str:
     """Return how a § would read, or nothing when the form says what is wrong with the pattern."""
-    with form.refusals():
+    with form.catch_domain_errors():
         domain.check_pattern("pattern", pattern)
     if form.summary_errors:
         return ""
     return domain.filled(pattern, _EXAMPLE, form.from_year.data or clock.today().year)
 
 
-def _numbering_page(form: forms.ParagraphPatternForm, shown: str = "") -> Answer:
+def _numbering_page(form: forms.ParagraphPatternForm, shown: str = "") -> ViewResponse:
     session = db.session()
     charter = queries.charter(session)
     names = {body.id: body.name for body in queries.bodies(session)}
     year = clock.today().year
-    return form.rendered(
+    return form.render(
         "association/paragraph_patterns.html",
         shown=shown,
-        may_manage=acting().may(MANAGE_ASSOCIATION),
+        may_manage=require_actor().may(MANAGE_ASSOCIATION),
         own=_row(charter.paragraph_pattern, year),
         rows=[
             {

@@ -2,12 +2,12 @@
 
 from enum import StrEnum
 
-from app.kernel.actor import auditor, board, office, permission
-from app.kernel.machine import Machine, Transition
+from app.kernel.actor import is_auditor, is_board, is_office, permission
+from app.kernel.machine import StateMachine, Transition
 
-SEE_BOOKS = permission("books.see", office, board, auditor)
-FETCH_FILE = permission("books.fetch", office, auditor)  # its vouchers may name people
-KEEP_BOOKS = permission("books.keep", office)
+SEE_BOOKS = permission("books.see", is_office, is_board, is_auditor)
+FETCH_FILE = permission("books.fetch", is_office, is_auditor)  # its vouchers may name people
+KEEP_BOOKS = permission("books.keep", is_office)
 
 
 class BookState(StrEnum):
@@ -35,7 +35,7 @@ def _all_placed(unplaced: int) -> str | None:
 
 
 _S, _E = BookState, BookEvent
-BOOK: Machine[BookState, BookEvent, int] = Machine(
+BOOK: StateMachine[BookState, BookEvent, int] = StateMachine(
     "book",
     _S.READ,
     [

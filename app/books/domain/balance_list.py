@@ -14,8 +14,8 @@ from app.books.domain.ledger import Balances, Ledger, is_balance, object_key
 from app.books.domain.outcome import is_year_end
 from app.kernel import reading, texts
 from app.kernel.errors import DomainError
-from app.kernel.money import summed
-from app.kernel.words import listed
+from app.kernel.money import sum_by_key
+from app.kernel.words import join_words
 
 Rows = Sequence[Sequence[str]]
 
@@ -105,7 +105,7 @@ def _columns(headings: Sequence[str]) -> _Columns | None:
     if len(years) == len(closing) > 1:
         closing, last = [years[max(years)]], [years[one] for one in years if one == max(years) - 1]
     if closing[1:] and sorted(signed(closing).values()) != [-1, 1]:
-        raise DomainError("books.two_columns", columns=listed(headings[one] for one in closing))
+        raise DomainError("books.two_columns", columns=join_words(headings[one] for one in closing))
     moved = kinds.get("sides") or (kinds.get("change", []) if opening else [])
     if not (closing or moved):
         return None
@@ -138,7 +138,7 @@ def _at(row: Sequence[str], place: int | None) -> str:
 
 def _ore(cell: str) -> int:
     """Read "1 052 648,10-", "−1 052 648,10" and "(1 052 648,10)" alike."""
-    text = " ".join(texts.folded(cell).lower().split()).removesuffix(" d")
+    text = " ".join(texts.fold_for_search(cell).lower().split()).removesuffix(" d")
     if text in ("", "-"):
         return 0
     credit = _CREDIT.fullmatch(text)
@@ -146,7 +146,7 @@ def _ore(cell: str) -> int:
     plain = _GROUPS.sub(lambda found: re.sub(r"\D", "", found[0]), text.removesuffix(" kr"), 1)
     if _COMPUTED.fullmatch(plain):
         text = f"{Decimal(plain.replace(',', '.')):.4f}".removesuffix("00")
-    ore = reading.ore(f"{text} kr" if text[-1].isdigit() else text)
+    ore = reading.parse_ore(f"{text} kr" if text[-1].isdigit() else text)
     return -abs(ore) if credit else ore
 
 
@@ -163,7 +163,7 @@ class _Entry:
 
 
 def _entry(number: int, row: Sequence[str], columns: _Columns) -> _Entry | None:
-    found = _ACCOUNT.fullmatch(texts.folded(_at(row, columns.account)))
+    found = _ACCOUNT.fullmatch(texts.fold_for_search(_at(row, columns.account)))
     if found is None:
         return None
     account, beside = re.sub("[ .,]", "", found[1]), _at(row, columns.account + 1)
@@ -179,7 +179,7 @@ def _entry(number: int, row: Sequence[str], columns: _Columns) -> _Entry | None:
         for place, sign in places.items():
             try:
                 ore = _ore(text := _at(row, place))
-            except reading.UnreadableError as error:
+            except reading.ParseError as error:
                 raise DomainError(
                     "books.cell", row=number, account=account, text=text[:40], cause=error
                 ) from None
@@ -245,7 +245,7 @@ def read(sheets: Sequence[tuple[str, Rows]]) -> Ledger:
 def _read_title(ledger: Ledger, above: list[str]) -> None:
     cells = [cell for row in above for cell in row.split(" | ")]
     ledger.company = next((cell for cell in cells if "förbund" in cell.lower()), "")
-    text = " | ".join(map(texts.folded, cells))
+    text = " | ".join(map(texts.fold_for_search, cells))
     ledger.organisation_number = next(iter(_NUMBER.findall(text)), "")
     ledger.made_on = next(_days(" ".join(_PRINTED.findall(text))), None)
     text = _PRINTED.sub("", _NUMBER.sub("", text))
@@ -276,14 +276,16 @@ def _as_days(months: re.Match[str]) -> str:
 
 def _days(text: str) -> Iterator[date]:
     for written in _DAY.findall(text):
-        with suppress(reading.UnreadableError):
-            yield reading.day(written)
+        with suppress(reading.ParseError):
+            yield reading.parse_date(written)
 
 
 def _fill(ledger: Ledger, entries: list[_Entry]) -> None:
     own, last = ledger.years.setdefault(0, Balances()), Balances()
     seen: dict[tuple[str, str], int] = {}
-    parted = summed((one.account, one.closing if one.apart.strip("|") else 0) for one in entries)
+    parted = sum_by_key(
+        (one.account, one.closing if one.apart.strip("|") else 0) for one in entries
+    )
     for one in entries:
         if (first := seen.setdefault((one.account, one.apart), one.row)) != one.row:
             raise DomainError("books.twice", account=one.account, first=first, row=one.row)

@@ -11,7 +11,7 @@ from app.books.domain.ledger import Balances, Ledger, is_balance
 from app.books.domain.lines import ASSETS, DEBTS, SECTION_WORDS
 from app.books.domain.outcome import BookOutcome, KeyFigures, is_year_end
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 
 FIRST_YEAR = 2004  # of the law that the associations are founded on
 _FINANCIAL = 10  # interest and the like are never more than a tenth of the income
@@ -50,7 +50,7 @@ def standing(year: Balances) -> YearBalance:
 
 def _fault(year: Balances) -> DomainError | None:
     opening, closing, results = year.sums
-    difference = kronor(abs(closing + results - opening))
+    difference = format_kronor(abs(closing + results - opening))
     if not year.amounts:
         return DomainError("books.no_balances")
     if not any(year.closing.values()) and results != opening:
@@ -59,7 +59,11 @@ def _fault(year: Balances) -> DomainError | None:
         return None
     if all(map(is_balance, year.amounts)):
         return DomainError("books.half", missing="resultatkonton", difference=difference)
-    sums = {"opening": kronor(opening), "closing": kronor(closing), "results": kronor(results)}
+    sums = {
+        "opening": format_kronor(opening),
+        "closing": format_kronor(closing),
+        "results": format_kronor(results),
+    }
     return DomainError("books.unbalanced", field=None, difference=difference, **sums)
 
 
@@ -88,7 +92,8 @@ def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
         yield "Filen har varken intäkter eller kostnader. Kontrollera att den är hel."
     if standing(own) is YearBalance.UNMOVED:
         yield (
-            f"Ett tidigare års resultat, {kronor(own.sums[0])}, är inte fört till eget kapital i "
+            f"Ett tidigare års resultat, {format_kronor(own.sums[0])}, "
+            "är inte fört till eget kapital i "
             "bokföringen. Klubba räknar in det i balanserat resultat."
         )
     if before and before.amounts and not is_comparable(before):
@@ -140,16 +145,21 @@ def check_end(year: Balances, day: date, today: date) -> None:
 def check_typed(typed: KeyFigures) -> None:
     """Refuse key figures that cannot all be right; printed reports often have a sign wrong."""
     if typed.equity is not None and typed.assets is not None and typed.equity > typed.assets:
-        over = kronor(typed.equity - typed.assets)
+        over = format_kronor(typed.equity - typed.assets)
         raise DomainError("books.equity_over_assets", field="equity", difference=over)
     largest = max(one or 0 for one in (typed.income, typed.cost, typed.assets))
     if 0 < largest < _IN_THOUSANDS:
         field = "income" if typed.income else "cost" if typed.cost else "assets"
-        raise DomainError("books.typed_thousands", field=field, typed=kronor(largest, unit=False))
+        raise DomainError(
+            "books.typed_thousands", field=field, typed=format_kronor(largest, unit=False)
+        )
     if typed.income and typed.cost and typed.result:
         left = typed.income - typed.cost
         if abs(typed.result - left) > typed.income // _FINANCIAL:
-            told = {"left": kronor(left), "difference": kronor(abs(typed.result - left))}
+            told = {
+                "left": format_kronor(left),
+                "difference": format_kronor(abs(typed.result - left)),
+            }
             raise DomainError("books.result_apart", field="result", **told)
 
 
@@ -166,9 +176,10 @@ class OpeningGap:
     def words(self) -> str:
         """Return both amounts and the difference in a sentence."""
         return (
-            f"{f'{self.account} {self.name}'.strip()} slutade förra året på {kronor(self.closed)} "
-            f"men börjar året på {kronor(self.opened)}. Det skiljer "
-            f"{kronor(abs(self.opened - self.closed))}."
+            f"{f'{self.account} {self.name}'.strip()} slutade förra "
+            f"året på {format_kronor(self.closed)} "
+            f"men börjar året på {format_kronor(self.opened)}. Det skiljer "
+            f"{format_kronor(abs(self.opened - self.closed))}."
         )
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.kernel.texts import folded
+from app.kernel.texts import fold_for_search
 
 
 class StatementSection(StrEnum):
@@ -150,4 +150,4 @@ def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
 
 def as_read(name: str) -> str:
     """Return a name without what no reader tells apart: case, and kinds of spaces and hyphens."""
-    return " ".join(folded(name).casefold().split())
+    return " ".join(fold_for_search(name).casefold().split())

@@ -20,8 +20,8 @@ from app.books.domain.lines import (
     BookLine,
     StatementSection,
 )
-from app.kernel.money import kronor, summed
-from app.kernel.words import day_words
+from app.kernel.money import format_kronor, sum_by_key
+from app.kernel.words import format_day
 
 
 def whole_kronor(ore: int) -> int:
@@ -31,7 +31,7 @@ def whole_kronor(ore: int) -> int:
 
 def rounded(ore: int) -> str:
     """Write öre as the whole kronor of a sentence."""
-    return kronor(whole_kronor(ore) * 100)
+    return format_kronor(whole_kronor(ore) * 100)
 
 
 def is_year_end(day: date) -> bool:
@@ -41,7 +41,7 @@ def is_year_end(day: date) -> bool:
 
 def period_words(ends_on: date) -> str:
     """Return "2024", or "2026 till och med 31 augusti"."""
-    part = "" if is_year_end(ends_on) else f" till och med {day_words(ends_on, 'd MMMM')}"
+    part = "" if is_year_end(ends_on) else f" till och med {format_day(ends_on, 'd MMMM')}"
     return f"{ends_on.year}{part}"
 
 
@@ -98,7 +98,7 @@ class BookOutcome:
     def lines(self) -> dict[str, int]:
         """Return öre by the key of the line; those of equity are without the year's result."""
         booked = ((one.line.key, one.ore) for one in self.posts)
-        return dict(summed([*booked, (EQUITY_BROUGHT, self.unmoved)]))
+        return dict(sum_by_key([*booked, (EQUITY_BROUGHT, self.unmoved)]))
 
     @property
     def unmoved(self) -> int:
@@ -114,7 +114,7 @@ class BookOutcome:
 
     @cached_property
     def _booked(self) -> Counter[StatementSection]:
-        return summed((one.line.section, one.ore) for one in self.posts)
+        return sum_by_key((one.line.section, one.ore) for one in self.posts)
 
     @property
     def result(self) -> int:
@@ -139,13 +139,13 @@ class BookOutcome:
     @cached_property
     def initiatives(self) -> dict[int, int]:
         """Return the costs that are booked on each initiative, by its id (rule PAID)."""
-        return summed((one.initiative_id, one.ore) for one in self.costs if one.initiative_id)
+        return sum_by_key((one.initiative_id, one.ore) for one in self.costs if one.initiative_id)
 
     @property
     def other_objects(self) -> dict[str, int]:
         """Return the costs of objects that are no initiative in Klubba, by their names."""
         apart = [one for one in self.costs if one.object_name and not one.initiative_id]
-        return summed((one.object_name, one.ore) for one in apart)
+        return sum_by_key((one.object_name, one.ore) for one in apart)
 
 
 @dataclass(frozen=True, slots=True)

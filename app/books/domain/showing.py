@@ -15,8 +15,8 @@ from app.books.domain.lines import (
 from app.books.domain.outcome import AccountPost, BookOutcome, period_words, whole_kronor
 from app.figures.domain.exhibits import Cell, Row, RowWeight, Table, Unit
 from app.figures.domain.showing import number
-from app.kernel.money import kronor, summed
-from app.kernel.words import day_words
+from app.kernel.money import format_kronor, sum_by_key
+from app.kernel.words import format_day
 
 # The path of the accounts behind a line, a section or an initiative in one of the outcomes.
 Way = Callable[[BookOutcome, str], str]
@@ -32,7 +32,7 @@ def printed(ore: int | None, href: str = "") -> Cell:
 
 def exact(ore: int) -> str:
     """Write öre with both decimals, so that a column can be added up."""
-    return kronor(ore, unit=False) + ("" if ore % 100 else ",00")
+    return format_kronor(ore, unit=False) + ("" if ore % 100 else ",00")
 
 
 def to_the_ore(ore: int | None, href: str = "") -> Cell:
@@ -100,7 +100,7 @@ def by_initiative(
             apart = booked.get(key, 0) - paid.get(key, 0)
             verdict = Cell("Stämmer", mark="done")
             if abs(apart) >= 100:  # noqa: PLR2004 -- less than a krona is rounding
-                told = f"{kronor(abs(apart))} {'mer' if apart > 0 else 'mindre'} bokfört"
+                told = f"{format_kronor(abs(apart))} {'mer' if apart > 0 else 'mindre'} bokfört"
                 verdict = Cell(told, mark="warning")
             amounts = printed(booked.get(key, 0), way(year, str(key))), printed(paid.get(key, 0))
             rows.append(Row(str(key), name, (*amounts, verdict)))
@@ -167,7 +167,9 @@ _Key = tuple[str, str]  # an account, and the key of a line that it stands on
 def _booked(outcome: BookOutcome | None) -> Counter[_Key]:
     """Return öre as they are booked: credit has a minus."""
     posts = outcome.posts if outcome else ()
-    return summed(((one.account, one.line.key), one.line.section.sign * one.ore) for one in posts)
+    return sum_by_key(
+        ((one.account, one.line.key), one.line.section.sign * one.ore) for one in posts
+    )
 
 
 def balances(outcome: BookOutcome) -> Table:
@@ -190,5 +192,5 @@ def balances(outcome: BookOutcome) -> Table:
     sums = (to_the_ore(opening.total() if outcome.opening else None), to_the_ore(closing.total()))
     rows.append(Row("total", "Summa", (Cell(""), *sums), RowWeight.SUM))
     columns = ("Konto", "Står på raden", "Ingående balans", "Saldo")
-    remark = f"Kronor den {day_words(outcome.ends_on)}. Kredit har minustecken."
+    remark = f"Kronor den {format_day(outcome.ends_on)}. Kredit har minustecken."
     return Table("balances", f"Saldon {outcome.year}", columns, tuple(rows), remark)

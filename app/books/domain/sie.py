@@ -38,11 +38,11 @@ def is_sie(content: bytes) -> bool:
 def decoded(content: bytes) -> tuple[str, str]:
     """Return the text and its encoding. Every file says PC8, so the letters have to tell."""
     if b"\0" in content[:4]:
-        return tables.decoded(content[: len(content) // 2 * 2]), "utf-16"
+        return tables.decode_text(content[: len(content) // 2 * 2]), "utf-16"
     if not content.isascii():
         with suppress(UnicodeDecodeError):
             content.decode()
-            return tables.decoded(content), "utf-8"
+            return tables.decode_text(content), "utf-8"
     tried = [(content.decode(name, "replace"), name) for name in ("cp437", "cp1252", "mac_roman")]
     return max(tried, key=lambda one: sum(map(one[0].count, _SWEDISH)))
 

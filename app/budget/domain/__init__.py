@@ -1,9 +1,9 @@
 """What the parts of the budget have in common, who may do what, and the refusals. Pure."""
 
-from app.kernel.actor import auditor, board, office, permission
+from app.kernel.actor import is_auditor, is_board, is_office, permission
 
-SEE_BUDGET = permission("budget.see", office, board, auditor)
-HANDLE_BUDGET = permission("budget.handle", office)
+SEE_BUDGET = permission("budget.see", is_office, is_board, is_auditor)
+HANDLE_BUDGET = permission("budget.handle", is_office)
 
 
 FIRST_YEAR = 2004  # the law on coordination is from 2003

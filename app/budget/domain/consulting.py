@@ -7,8 +7,8 @@ from enum import StrEnum
 
 from app.budget.domain.plan import BudgetPlan
 from app.figures.domain.exhibits import Cell, Chapter, Row, Table
-from app.kernel.money import kronor
-from app.kernel.words import day_words, listed
+from app.kernel.money import format_kronor
+from app.kernel.words import format_day, join_words
 
 
 class Stance(StrEnum):
@@ -62,11 +62,11 @@ def changes(sent: BudgetPlan, now: BudgetPlan) -> str:
     if then == since:
         return ""
     results = [
-        f"{year} från {kronor(sent.result(year))} till {kronor(now.result(year))}"
+        f"{year} från {format_kronor(sent.result(year))} till {format_kronor(now.result(year))}"
         for year in now.years
         if sent.result(year) != now.result(year)
     ]
-    what = f"har ändrats: {listed(results)}" if results else "är detsamma"
+    what = f"har ändrats: {join_words(results)}" if results else "är detsamma"
     return (
         "Budgeten har ändrats sedan förslaget gick ut, och svaren gäller förslaget som det var då. "
         f"Resultatet {what}."
@@ -88,7 +88,7 @@ def chapters(
         for at, (member, one) in enumerate(views)
     )
     lead = (
-        f"Förslaget till budget för {year} gick ut till medlemmarna den {day_words(sent_on)}. "
+        f"Förslaget till budget för {year} gick ut till medlemmarna den {format_day(sent_on)}. "
         f"{summary([one for _, one in views])} {changed}"
     ).strip()
     table = Table("views", "Medlemmarnas svar", ("Medlem", "Svar", "Datum", "Lämnat av"), rows)

@@ -16,8 +16,8 @@ from app.budget.domain import plan
 from app.budget.domain.plan import BudgetItem, Group
 from app.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.figures.domain.showing import percent
-from app.kernel.money import HARD_SPACE
-from app.kernel.words import day_words
+from app.kernel.money import NBSP
+from app.kernel.words import format_day
 
 
 class OutlookColumn(StrEnum):
@@ -348,10 +348,10 @@ def hindsight(
     if not (expected and outcome):
         return ""
     off = abs(expected - outcome)
-    way = f"{percent(off, abs(outcome))}{HARD_SPACE}% för {'hög' if expected > outcome else 'låg'}"
+    way = f"{percent(off, abs(outcome))}{NBSP}% för {'hög' if expected > outcome else 'låg'}"
     verdict = f"Prognosen var {rounded(off)} eller {way}." if off else "Prognosen stämde."
     return (
-        f"Räknat på det som var känt den {day_words(day)} blir prognosen för {what} det året "
+        f"Räknat på det som var känt den {format_day(day)} blir prognosen för {what} det året "
         f"{rounded(expected)}. {came} blev {rounded(outcome)}. {verdict}"
     )
 

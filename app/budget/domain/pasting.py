@@ -20,7 +20,7 @@ from app.budget.domain.plan import (
 )
 from app.kernel import reading
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 
 _YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-–’']?(\d\d)")
 _PAST = re.compile("(?i)utfall|prognos|bokslut")  # a heading over what is no budget
@@ -61,8 +61,8 @@ def _ore(label: str, text: str, unit: str) -> int:
         return 0
     text = _MINUS_AFTER.sub(r"-\1", text)
     try:
-        ore = reading.ore(f"{text} {unit}" if unit and not _LETTER.search(text) else text)
-    except reading.UnreadableError as error:
+        ore = reading.parse_ore(f"{text} {unit}" if unit and not _LETTER.search(text) else text)
+    except reading.ParseError as error:
         raise DomainError("budget.paste_amount", field="pasted", row=label, why=error) from None
     return outcome.whole_kronor(ore) * 100
 
@@ -242,8 +242,8 @@ def apart(stated: str, budget: BudgetPlan) -> str:
     if not re.fullmatch(r"-?\d{1,15}", stated) or abs(int(stated)) == abs(budget.result()):
         return ""
     return (
-        f"Tabellen från Excel hade resultatet {kronor(int(stated))} för {budget.year}, men "
-        f"budgeten ger {kronor(budget.result())}. Se efter att varje rad hör till rätt sida."
+        f"Tabellen från Excel hade resultatet {format_kronor(int(stated))} för {budget.year}, men "
+        f"budgeten ger {format_kronor(budget.result())}. Se efter att varje rad hör till rätt sida."
     )
 
 

@@ -22,7 +22,7 @@ from app.books.domain.lines import (
 from app.books.domain.showing import printed
 from app.figures.domain.exhibits import Row, RowWeight, Table
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor, summed
+from app.kernel.money import format_kronor, sum_by_key
 
 K = TypeVar("K")
 YEARS = range(3)  # the year of the budget, and its two plan years
@@ -223,7 +223,9 @@ class BudgetPlan:
         return ((item, years[at]) for item, years in self.amounts.items() if at in YEARS)
 
     def _summed(self, year: int | None, key: Callable[[BudgetItem], K | None]) -> dict[K, int]:
-        return summed((name, ore) for item, ore in self._of(year) if ore and (name := key(item)))
+        return sum_by_key(
+            (name, ore) for item, ore in self._of(year) if ore and (name := key(item))
+        )
 
     def by_line(self, year: int | None = None) -> dict[str, int]:
         """Return öre by the key of the line, in its own year or in a plan year."""
@@ -276,9 +278,9 @@ class BudgetPlan:
         which = f" (version {self.number})" if self.number > 1 else ""
         return (
             f"fastställa budgeten för {self.year}{which} med intäkter på "
-            f"{kronor(self.total(StatementSection.INCOME))} och kostnader på "
-            f"{kronor(self.total(StatementSection.COST))}, "
-            f"varav {kronor(self.for_initiatives())} till "
+            f"{format_kronor(self.total(StatementSection.INCOME))} och kostnader på "
+            f"{format_kronor(self.total(StatementSection.COST))}, "
+            f"varav {format_kronor(self.for_initiatives())} till "
             f"insatser, och planen för {self.year + 1}–{self.year + 2}"
         )
 

@@ -14,7 +14,7 @@ from app.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.figures.domain.showing import number
 from app.kernel import reading
 from app.kernel.errors import DomainError
-from app.kernel.money import HARD_SPACE, kronor
+from app.kernel.money import NBSP, format_kronor
 
 WHOLE = 1_000_000  # 100 %, so that a key may have four decimals
 _PER_CENT = re.compile(r"(\d{1,3}(?:[.,]\d{1,4})?) ?(?:%|procent)?")
@@ -117,10 +117,10 @@ def _weights(group: Sequence[Member], basis: Basis, keys: Mapping[int, int]) -> 
 def read_key(text: str, basis: Basis) -> int:
     """Read "74 402" as inhabitants, or "16,75 %" as millionths; raises UnreadableError."""
     if basis is Basis.INHABITANTS:
-        return reading.whole(text.casefold().removesuffix("invånare"))
+        return reading.parse_integer(text.casefold().removesuffix("invånare"))
     found = _PER_CENT.fullmatch(" ".join(text.casefold().split()))
     if found is None:
-        raise reading.UnreadableError(
+        raise reading.ParseError(
             "Skriv andelen i procent med högst fyra decimaler, eller välj Antal invånare."
         )
     return int(Decimal(found[1].replace(",", ".")) * WHOLE / 100)
@@ -131,7 +131,7 @@ def key_words(key: int, basis: Basis, *, unit: bool = True) -> str:
     if basis is Basis.INHABITANTS:
         return number(key) + (" invånare" if unit else "")
     text = f"{(Decimal(key) * 100 / WHOLE).normalize():f}".replace(".", ",")
-    return text + (f"{HARD_SPACE}%" if unit else "")
+    return text + (f"{NBSP}%" if unit else "")
 
 
 def share_words(member: Member, key: int, basis: Basis) -> str:
@@ -212,7 +212,7 @@ def check_entry(kind: EntryKind, ore: int, standing: MemberShare, field: str) ->
         raise DomainError("contribution.not_positive", field=field)
     if ore > left:
         code = "contribution.over_request" if requested else "contribution.over_receipt"
-        raise DomainError(code, field=field, member=standing.name, left=kronor(left))
+        raise DomainError(code, field=field, member=standing.name, left=format_kronor(left))
 
 
 def table(year: int, standings: Sequence[MemberShare], *, money: bool = True) -> Table:
@@ -227,7 +227,7 @@ def table(year: int, standings: Sequence[MemberShare], *, money: bool = True) ->
     sums = [printed(sum(own[at] for own in values)) for at in range(shown)]
     rows.append(Row("total", "Summa", (Cell(""), *sums), RowWeight.SUM))
     remark = " ".join(
-        f"{one.name} har beslutat om ett annat belopp än nyckelns {kronor(one.by_key)}."
+        f"{one.name} har beslutat om ett annat belopp än nyckelns {format_kronor(one.by_key)}."
         for one in standings
         if one.decided != one.by_key
     )

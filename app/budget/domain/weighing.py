@@ -10,27 +10,30 @@ from app.books.domain.showing import printed
 from app.budget.domain.outlook import Outlook, OutlookColumn
 from app.budget.domain.plan import NOTHING, Amounts, BudgetPlan, in_order
 from app.figures.domain.exhibits import Row, RowWeight, Table
-from app.kernel.money import kronor
-from app.kernel.words import listed
+from app.kernel.money import format_kronor
+from app.kernel.words import join_words
 
 
 def shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
     """Yield the years in which a version and the grants do not meet, each with a sentence."""
     for at, year in enumerate(plan.years):
         if (taken := sum(one[at] for one in granted.values())) > plan.frame(year):
-            frame = f"men budgetens ram är {kronor(plan.frame(year))}"
-            yield year, f"{kronor(taken)} är redan beviljat för {year}, {frame}."
+            frame = f"men budgetens ram är {format_kronor(plan.frame(year))}"
+            yield year, f"{format_kronor(taken)} är redan beviljat för {year}, {frame}."
     if plan.adopted:
         return
     awaited = (one for one in plan.amounts if one.is_planned and one.name not in plan.reserved)
-    if names := listed(one.name for one in awaited if not any(map(one.is_same, granted))):
+    if names := join_words(one.name for one in awaited if not any(map(one.is_same, granted))):
         how = "Det som ingen ska söka för kryssas i under Ändra beloppen."
         yield plan.year, f"Pengarna till {names} räknas som fria att söka. {how}"
     for item, (ore, *_) in granted.items():
         has = sum(years[0] for one, years in plan.amounts.items() if one.is_same(item))
         if has < ore:
-            own = f"{kronor(has)} i budgeten" if has else "ingen egen rad i budgeten"
-            yield plan.year, f"{item.name} har beviljats {kronor(ore)} för året, men har {own}."
+            own = f"{format_kronor(has)} i budgeten" if has else "ingen egen rad i budgeten"
+            yield (
+                plan.year,
+                f"{item.name} har beviljats {format_kronor(ore)} för året, men har {own}.",
+            )
 
 
 def overspent(found: Outlook) -> Iterator[str]:
@@ -41,8 +44,8 @@ def overspent(found: Outlook) -> Iterator[str]:
             whole_kronor(one.sum(OutlookColumn.BOOKED) or 0) * 100,
         )
         if one.line.section is StatementSection.COST and 0 < has < booked:
-            spent = f"{kronor(booked)} är redan bokfört"
-            yield f"{one.label} har {kronor(has)} i budgeten, men {spent}."
+            spent = f"{format_kronor(booked)} är redan bokfört"
+            yield f"{one.label} har {format_kronor(has)} i budgeten, men {spent}."
 
 
 def changes(before: BudgetPlan, now: BudgetPlan) -> Table:
@@ -77,7 +80,9 @@ class Equity:
     def words(self) -> str:
         """Return it in two sentences."""
         verb = "beräknas enligt prognosen vara" if self.expected else "är"
-        after = listed(f"{kronor(ore)} efter {year}" for year, ore in self._closing.items())
+        after = join_words(
+            f"{format_kronor(ore)} efter {year}" for year, ore in self._closing.items()
+        )
         return (
             f"Det egna kapitalet {verb} {rounded(self.opening)} när "
             f"{self.plan.year} börjar. Med budgeten och planen blir det {after}."

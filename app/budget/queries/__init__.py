@@ -22,7 +22,7 @@ from app.budget.models import Budget, BudgetYear, Consultation, Contribution, Co
 from app.figures.domain.exhibits import Chapter, Table
 from app.kernel import clock, db
 from app.kernel.errors import NotFound
-from app.kernel.money import summed
+from app.kernel.money import sum_by_key
 from app.registry.domain import MeetingAhead
 from app.registry.services import meetings_ahead
 from app.rulings.models import ApplicationDecision, GrantLine
@@ -41,7 +41,7 @@ def known_year(year: int) -> int:
 def years(session: Session, *also: int) -> list[int]:
     """Return the years that have something to show, and those around this one; latest first."""
     this = clock.today().year
-    found = {*db.rows(session, _years()).scalars(), this - 1, this, this + 1, *also}
+    found = {*db.fetch_rows(session, _years()).scalars(), this - 1, this, this + 1, *also}
     return sorted((one for one in found if FIRST_YEAR <= one <= this + YEARS_AHEAD), reverse=True)
 
 
@@ -62,9 +62,9 @@ def _of_year(kind: Any, *, year: int) -> db.Statement:
 
 def _rows(session: Session, kind: type[R], year: int) -> Sequence[R]:
     def ask() -> Sequence[R]:
-        return db.ask(session, _of_year(kind, year=year)).scalars().unique().all()
+        return db.execute(session, _of_year(kind, year=year)).scalars().unique().all()
 
-    return db.remembered(session, f"{kind.__name__} {year}", ask)
+    return db.memoize(session, f"{kind.__name__} {year}", ask)
 
 
 def budget_year(session: Session, year: int) -> BudgetYear | None:
@@ -84,7 +84,7 @@ def versions(session: Session, year: int) -> Sequence[Budget]:
 
 def version(session: Session, year: int, number: int) -> Budget:
     """Return one version; raises NotFound."""
-    return db.required(next((one for one in versions(session, year) if one.number == number), None))
+    return db.or_404(next((one for one in versions(session, year) if one.number == number), None))
 
 
 def open_version(session: Session, year: int) -> Budget | None:
@@ -170,7 +170,7 @@ class Waiting:
 
 def waiting(session: Session, today: date) -> list[Waiting]:
     """Return both kinds in one statement, since the overview asks every capability."""
-    return db.read(session, Waiting, _waiting(today=today))
+    return db.fetch_all(session, Waiting, _waiting(today=today))
 
 
 @db.prepared
@@ -211,7 +211,7 @@ def nearest_contributions(session: Session, year: int) -> ContributionYear | Non
 
 def contribution(found: ContributionYear, member_id: int) -> Contribution:
     """Return one member's; raises NotFound."""
-    return db.required(next((c for c in found.contributions if c.member_id == member_id), None))
+    return db.or_404(next((c for c in found.contributions if c.member_id == member_id), None))
 
 
 def standing(found: ContributionYear, row: Contribution) -> MemberShare:
@@ -245,7 +245,7 @@ def contributions(session: Session, year: int) -> list[MemberShare]:
 
 def decided_by_line(session: Session, year: int) -> dict[str, int]:
     """Return what the members have decided to give, by the key of the line."""
-    return summed((one.line, one.decided) for one in contributions(session, year))
+    return sum_by_key((one.line, one.decided) for one in contributions(session, year))
 
 
 def contributions_table(session: Session, year: int) -> Table | None:
@@ -279,7 +279,7 @@ def consulted_plan(session: Session, found: Consultation) -> BudgetPlan:
 
 def view(found: Consultation, member_id: int) -> models.MemberView:
     """Return one member's place in a samråd; raises NotFound."""
-    return db.required(next((one for one in found.views if one.member_id == member_id), None))
+    return db.or_404(next((one for one in found.views if one.member_id == member_id), None))
 
 
 def view_by_link(session: Session, token: str) -> models.MemberView:

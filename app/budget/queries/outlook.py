@@ -60,12 +60,12 @@ def _signed() -> db.Statement:
 
 def _initiatives(session: Session) -> _Initiatives:
     def ask() -> _Initiatives:
-        rows = db.rows(session, _signed()).all()
+        rows = db.fetch_rows(session, _signed()).all()
         by_id = {row.id: BudgetItem(books.line_of(row.direction), row.name, row.id) for row in rows}
         unknown = sorted({by_id[row.id] for row in rows if row.payments_missing})
         return _Initiatives(by_id, {row.application_id: by_id[row.id] for row in rows}, unknown)
 
-    return db.remembered(session, "rows of initiatives", ask)
+    return db.memoize(session, "rows of initiatives", ask)
 
 
 def _sum(ore: InstrumentedAttribute[int]) -> Label[int]:
@@ -94,13 +94,13 @@ def _given_back(*, years: Sequence[int]) -> db.Statement:
 
 def _granted(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
     """Yield what the frame counts as decided: the §§, less what has gone back (rule FRAME)."""
-    for row in db.rows(session, _grants(years=years)):
+    for row in db.fetch_rows(session, _grants(years=years)):
         text, href = f"Beslut {row.paragraph_label}", f"/ansokningar/{row.id}"
         yield (
             row.year,
             OutlookPost(known.of(row), OutlookColumn.GRANTED, text, row.ore, row.decided_on, href),
         )
-    for back in db.ask(session, _given_back(years=years)).scalars():
+    for back in db.execute(session, _given_back(years=years)).scalars():
         item, href = known.by_id[back.initiative_id], _money_page(back.initiative_id)
         yield (
             back.year,
@@ -130,7 +130,7 @@ def _payments(*, years: Sequence[int]) -> db.Statement:
 
 def _paid(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
     """Yield the payments of the years' grants, whenever they were made."""
-    for row in db.rows(session, _payments(years=years)):
+    for row in db.fetch_rows(session, _payments(years=years)):
         text = f"Rekvisition {row.number}" if row.number else KIND_WORDS[row.kind]
         item, href = known.by_id[row.initiative_id], _money_page(row.initiative_id)
         yield row.year, OutlookPost(item, OutlookColumn.PAID, text, row.ore, row.paid_on, href)
@@ -159,8 +159,8 @@ def _reported(*, last_days: Sequence[date]) -> db.Statement:
 
 def _expected(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
     """Yield what each sent report expects of a whole year, or says was used; the latest last."""
-    for row in db.rows(session, _reported(last_days=[date(year, 12, 31) for year in years])):
-        item, day = known.by_id[row.initiative_id], clock.day_of(row.given_at)
+    for row in db.fetch_rows(session, _reported(last_days=[date(year, 12, 31) for year in years])):
+        item, day = known.by_id[row.initiative_id], clock.local_date(row.given_at)
         text = f"{row.source.lower()}, inskickad {day}"
         yield row.ends_on.year, OutlookPost(item, OutlookColumn.SAID, text, row.ore, day)
 
@@ -172,7 +172,7 @@ def _own_forecasts(*, years: Sequence[int]) -> db.Statement:
 
 def own_forecasts(session: Session, *years: int) -> Sequence[OwnForecast]:
     """Return what the office has expected of some years, the latest last."""
-    return db.ask(session, _own_forecasts(years=years)).scalars().all()
+    return db.execute(session, _own_forecasts(years=years)).scalars().all()
 
 
 def _judged(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:

@@ -13,17 +13,17 @@ from app.budget.forms import ForecastForm, Sent, TieForm
 from app.budget.queries import outlook
 from app.figures.services import as_workbook
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import VersionForm
-from app.kernel.web import Answer, download_xlsx, see_done, year_tabs
+from app.kernel.web import ViewResponse, download_xlsx, flash_and_redirect, year_tabs
 
 
 def of_year(endpoint: str, year: int) -> dict[str, Any]:
     """Return what every page of a year has: the other years, and whether the reader may act."""
     years = queries.years(db.session(), queries.known_year(year))
     tabs = year_tabs(years, year, endpoint)
-    return {"year": year, "years": tabs, "handles": acting().may(HANDLE_BUDGET)}
+    return {"year": year, "years": tabs, "handles": require_actor().may(HANDLE_BUDGET)}
 
 
 def press(
@@ -31,10 +31,10 @@ def press(
 ) -> None:
     """Do what a button asks for, and have the next page say how it went."""
     form = VersionForm()
-    version = {"version": form.seen} if versioned else {}
-    if form.does(service, actor=acting(), **version, **given):
+    version = {"version": form.expected_version} if versioned else {}
+    if form.run_service(service, actor=require_actor(), **version, **given):
         flash(done, "success")
-    form.flash_refusals()
+    form.flash_errors()
 
 
 pages = Blueprint("outlook", __name__, url_prefix="/ekonomi")
@@ -43,14 +43,14 @@ _ROW = "/<int:year>/rader/<key>"
 
 @pages.get("")
 @requires(SEE_BUDGET)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show this year."""
     return year(clock.today().year)
 
 
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """Show a year's money in one table."""
     session, around = db.session(), of_year("outlook.year", year)
     money = outlook.KnownMoney.of(session, year - 1, year)
@@ -68,31 +68,31 @@ def year(year: int) -> Answer:
 
 @pages.get(_ROW)
 @requires(SEE_BUDGET)
-def row(year: int, key: str) -> Answer:
+def row(year: int, key: str) -> ViewResponse:
     """Show what each cell of a row is made of."""
     return _Row(year, key).page()
 
 
 @pages.post(_ROW)
 @requires(HANDLE_BUDGET)
-def tie(year: int, key: str) -> Answer:
+def tie(year: int, key: str) -> ViewResponse:
     """Join a row of the budget with the initiative that it is, or part them again."""
     shown = _Row(year, key)
-    form, name = shown.tie_form(request.form), db.required(shown.row.planned).name
-    if form.submits(services.tie, year=year, name=name):
+    form, name = shown.tie_form(request.form), db.or_404(shown.row.planned).name
+    if form.run_on_submit(services.tie, year=year, name=name):
         how = f"ihop med {form.same_as.data}" if form.same_as.data else "för sig"
-        return see_done(f"{name} räknas {how}.", ".year", year=year)
+        return flash_and_redirect(f"{name} räknas {how}.", ".year", year=year)
     return shown.page(tie=form)
 
 
 @pages.post(f"{_ROW}/prognos")
 @requires(HANDLE_BUDGET)
-def expect(year: int, key: str) -> Answer:
+def expect(year: int, key: str) -> ViewResponse:
     """Give a row the office's own forecast, or take it away."""
     shown = _Row(year, key)
-    entry, form = db.required(shown.row.entry), shown.forecast_form(request.form)
-    if form.submits(services.expect, year=year, entry=entry):
-        return see_done(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
+    entry, form = db.or_404(shown.row.entry), shown.forecast_form(request.form)
+    if form.run_on_submit(services.expect, year=year, entry=entry):
+        return flash_and_redirect(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
     return shown.page(forecast=form)
 
 
@@ -120,11 +120,13 @@ class _Row:
         ore, why = (judged[-1].ore, judged[-1].text) if judged else (None, "")
         return ForecastForm(sent, data={"ore": ore, "why": why})
 
-    def page(self, tie: TieForm | None = None, forecast: ForecastForm | None = None) -> Answer:
-        entry, handles = self.row.entry, acting().may(HANDLE_BUDGET)
+    def page(
+        self, tie: TieForm | None = None, forecast: ForecastForm | None = None
+    ) -> ViewResponse:
+        entry, handles = self.row.entry, require_actor().may(HANDLE_BUDGET)
         ties, expects = tie or self.tie_form(), forecast or self.forecast_form()
         expects.why.flags.optional = False  # but for when the forecast is taken away
-        return (tie or expects).rendered(
+        return (tie or expects).render(
             "budget/row.html",
             year=self.whole.year,
             row=self.row,
@@ -139,7 +141,7 @@ class _Row:
 
 @pages.get("/<int:year>/budgetuppfoljning.xlsx")
 @requires(SEE_BUDGET)
-def workbook(year: int) -> Answer:
+def workbook(year: int) -> ViewResponse:
     """Give the table, and on a second sheet all that it is made of."""
     money = outlook.KnownMoney.of(db.session(), year - 1, queries.known_year(year))
     found = money.outlook(year)

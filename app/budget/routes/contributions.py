@@ -12,10 +12,17 @@ from app.economy import queries as economy
 from app.economy.domain import GIROS
 from app.figures.services import as_workbook
 from app.kernel import clock, db, history
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.forms import VersionForm
-from app.kernel.web import BOTH, Answer, download_stored, download_xlsx, see_done, see_other
-from app.kernel.words import counted
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    download_stored,
+    download_xlsx,
+    flash_and_redirect,
+    redirect_to,
+)
+from app.kernel.words import pluralize
 
 pages = Blueprint("contributions", __name__, url_prefix="/bidrag")
 _MEMBER = "/<int:year>/medlemmar/<int:member_id>"
@@ -24,19 +31,19 @@ _PARTS = {1: "Allt som återstår", 2: "Ett halvår", 3: "Ett tertial", 4: "Ett 
 
 
 def _found(year: int) -> ContributionYear:
-    return db.required(queries.contribution_year(db.session(), queries.known_year(year)))
+    return db.or_404(queries.contribution_year(db.session(), queries.known_year(year)))
 
 
 @pages.get("")
 @requires(SEE_BUDGET)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show this year."""
     return year(clock.today().year)
 
 
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """Show how far each member's contribution has come."""
     session, around = db.session(), routes.of_year("contributions.year", year)
     found = queries.contribution_year(session, year)
@@ -45,22 +52,22 @@ def year(year: int) -> Answer:
         found=found,
         standings=queries.standings(found),
         day=clock.today(),
-        events=history.events(session, found) if found else (),
+        events=history.list_entries(session, found) if found else (),
         **around,
     )
 
 
 @pages.get("/<int:year>/bidrag.xlsx")
 @requires(SEE_BUDGET)
-def workbook(year: int) -> Answer:
+def workbook(year: int) -> ViewResponse:
     """Give the same for Excel."""
     title, table = f"Medlemsbidrag {year}", sharing.table(year, queries.standings(_found(year)))
     return download_xlsx(as_workbook(title, [table]), title)
 
 
-@pages.route("/<int:year>/nyckel", methods=BOTH)
+@pages.route("/<int:year>/nyckel", methods=GET_POST)
 @requires(HANDLE_BUDGET)
-def share_out(year: int) -> Answer:
+def share_out(year: int) -> ViewResponse:
     """Share a total out by the key, which begins as the nearest year's."""
     session = db.session()
     members = sharing.keyed(queries.members(session, queries.known_year(year)))
@@ -75,34 +82,34 @@ def share_out(year: int) -> Answer:
     form = forms.key_form(members, keys, **known)
     if form.validate_on_submit():
         typed = form.keys()
-        if not form.summary_errors and form.does(
+        if not form.summary_errors and form.run_service(
             contributing.share_out,
-            actor=acting(),
+            actor=require_actor(),
             year=year,
-            version=form.seen,
+            version=form.expected_version,
             ore=form.total.data or 0,
             basis=sharing.Basis(form.basis.data),
             keys=typed,
         ):
-            return see_done("Bidragen är fördelade.", ".year", year=year)
+            return flash_and_redirect("Bidragen är fördelade.", ".year", year=year)
     return _again(form, year, "budget/key.html", before=before)
 
 
-def _again(form: VersionForm, year: int, template: str, **values: object) -> Answer:
+def _again(form: VersionForm, year: int, template: str, **values: object) -> ViewResponse:
     """Show a form; one that was outdated has been told so, and can be sent again as it stands."""
     found = queries.contribution_year(db.session(), year)
     form.version.data = found.version_id if found else 0
-    return form.rendered(template, year=year, **values)
+    return form.render(template, year=year, **values)
 
 
-@pages.route("/<int:year>/begar", methods=BOTH)
+@pages.route("/<int:year>/begar", methods=GET_POST)
 @requires(HANDLE_BUDGET)
-def ask(year: int) -> Answer:
+def ask(year: int) -> ViewResponse:
     """Ask the members for their contributions, or for a part of them."""
     found, parts = _found(year), request.args.get("delar", 1, type=int)
     standings = [one for one in queries.standings(found) if one.to_request]
     if not standings:
-        return see_other(".year", year=year)
+        return redirect_to(".year", year=year)
     kind, _, giro = (found.giro or economy.own_giro(db.session())).partition(" ")
     form = forms.request_form(
         standings,
@@ -114,15 +121,23 @@ def ask(year: int) -> Answer:
     )
     if form.validate_on_submit():
         asking = form.asking(standings)
-        if form.does(
-            contributing.request, actor=acting(), year=year, version=form.seen, asking=asking
+        if form.run_service(
+            contributing.request,
+            actor=require_actor(),
+            year=year,
+            version=form.expected_version,
+            asking=asking,
         ):
             by_hand = sum(not email for _, email in asking.asked.values())
-            done = f"Begäran är diarieförd för {counted(len(asking.asked), 'medlem', 'medlemmar')}"
+            done = (
+                f"Begäran är diarieförd för {pluralize(len(asking.asked), 'medlem', 'medlemmar')}"
+            )
             rest = (
                 f". {by_hand} saknar e-post: hämta brevet på medlemmens sida och skicka det själv."
             )
-            return see_done(done + (rest if by_hand else " och mejlas nu."), ".year", year=year)
+            return flash_and_redirect(
+                done + (rest if by_hand else " och mejlas nu."), ".year", year=year
+            )
     return _again(
         form, year, "budget/request.html", standings=standings, parts=_PARTS, chosen=parts
     )
@@ -130,12 +145,12 @@ def ask(year: int) -> Answer:
 
 @pages.get(_MEMBER)
 @requires(SEE_BUDGET)
-def member(year: int, member_id: int) -> Answer:
+def member(year: int, member_id: int) -> ViewResponse:
     """Show one member's requests and payments."""
     return _member_page(year, member_id)
 
 
-def _member_page(year: int, member_id: int, form: forms.ReceiveForm | None = None) -> Answer:
+def _member_page(year: int, member_id: int, form: forms.ReceiveForm | None = None) -> ViewResponse:
     found = _found(year)
     row = queries.contribution(found, member_id)
     standing = queries.standing(found, row)
@@ -147,61 +162,65 @@ def _member_page(year: int, member_id: int, form: forms.ReceiveForm | None = Non
         row=row,
         standing=standing,
         day=clock.today(),
-        handles=acting().may(HANDLE_BUDGET),
+        handles=require_actor().may(HANDLE_BUDGET),
     )
 
 
 @pages.post(_MEMBER)
 @requires(HANDLE_BUDGET)
-def receive(year: int, member_id: int) -> Answer:
+def receive(year: int, member_id: int) -> ViewResponse:
     """Enter money that has come."""
     form = forms.ReceiveForm()
-    if form.submits(contributing.receive, year=year, member_id=member_id):
-        return see_done("Inbetalningen är antecknad.", ".year", year=year)
+    if form.run_on_submit(contributing.receive, year=year, member_id=member_id):
+        return flash_and_redirect("Inbetalningen är antecknad.", ".year", year=year)
     return _member_page(year, member_id, form)
 
 
-@pages.route(f"{_MEMBER}/beslut", methods=BOTH)
+@pages.route(f"{_MEMBER}/beslut", methods=GET_POST)
 @requires(HANDLE_BUDGET)
-def decide(year: int, member_id: int) -> Answer:
+def decide(year: int, member_id: int) -> ViewResponse:
     """Note a member's own decision, and its amount."""
     found = _found(year)
     row = queries.contribution(found, member_id)
     form = forms.DecidedForm(decided=row.ore, reference=row.reference, version=found.version_id)
-    if form.submits(contributing.decide, year=year, member_id=member_id, version=form.seen):
-        return see_done("Beslutet är antecknat.", ".member", year=year, member_id=member_id)
+    if form.run_on_submit(
+        contributing.decide, year=year, member_id=member_id, version=form.expected_version
+    ):
+        return flash_and_redirect(
+            "Beslutet är antecknat.", ".member", year=year, member_id=member_id
+        )
     return _again(form, year, "budget/decide.html", row=row)
 
 
-@pages.route(f"{_MEMBER}/paminn", methods=BOTH)
+@pages.route(f"{_MEMBER}/paminn", methods=GET_POST)
 @requires(HANDLE_BUDGET)
-def remind(year: int, member_id: int) -> Answer:
+def remind(year: int, member_id: int) -> ViewResponse:
     """Remind a member of what is overdue."""
     found = _found(year)
     standing = queries.standing(found, queries.contribution(found, member_id))
     form = forms.AddressForm(email=queries.addresses(db.session(), money=True).get(member_id))
     given = {"year": year, "member_id": member_id}
-    if form.submits(contributing.remind, **given):
-        return see_done(f"Påminnelsen mejlas till {standing.name}.", ".year", year=year)
+    if form.run_on_submit(contributing.remind, **given):
+        return flash_and_redirect(f"Påminnelsen mejlas till {standing.name}.", ".year", year=year)
     if not (ore := standing.overdue(clock.today())):
-        return see_other(".member", **given)
+        return redirect_to(".member", **given)
     return _again(form, year, "budget/remind.html", standing=standing, ore=ore)
 
 
 @pages.post(f"{_MEMBER}/poster/<int:entry_id>")
 @requires(HANDLE_BUDGET)
-def strike(year: int, member_id: int, entry_id: int) -> Answer:
+def strike(year: int, member_id: int, entry_id: int) -> ViewResponse:
     """Strike a request or a payment."""
     routes.press(
         "Posten är struken.", contributing.strike, year=year, member_id=member_id, entry_id=entry_id
     )
-    return see_other(".member", year=year, member_id=member_id)
+    return redirect_to(".member", year=year, member_id=member_id)
 
 
 @pages.get(f"{_MEMBER}/poster/<int:entry_id>/begaran.docx")
 @requires(SEE_BUDGET)
-def letter(year: int, member_id: int, entry_id: int) -> Answer:
+def letter(year: int, member_id: int, entry_id: int) -> ViewResponse:
     """Give a request as it was sent."""
     entries = queries.contribution(_found(year), member_id).entries
     files = (one.file_version for one in entries if one.id == entry_id)
-    return download_stored(db.required(next(files, None)))
+    return download_stored(db.or_404(next(files, None)))

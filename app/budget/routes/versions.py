@@ -20,11 +20,18 @@ from app.documents.domain import DOCX
 from app.figures.services import as_word, as_workbook
 from app.kernel import clock, db, history, tables
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.money import kronor
-from app.kernel.web import BOTH, Answer, download, download_xlsx, see_done, see_other
-from app.kernel.words import counted, day_words
+from app.kernel.money import format_kronor
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    download,
+    download_xlsx,
+    flash_and_redirect,
+    redirect_to,
+)
+from app.kernel.words import format_day, pluralize
 from app.registry import services as registry
 from app.registry.domain import CasePanel
 
@@ -40,7 +47,7 @@ _TO_AND_FROM_THE_BOARD = {"budget.proposed", "budget.put_off"}
 
 @pages.get("")
 @requires(SEE_BUDGET)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show the budget that is in hand at this time of year."""
     today = clock.today()
     return _page(today.year + (today.month >= _PLANNING_FROM))
@@ -48,14 +55,14 @@ def index() -> Answer:
 
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """Show a year's latest version."""
     return _page(year)
 
 
 @pages.get(_ONE)
 @requires(SEE_BUDGET)
-def show(year: int, number: int) -> Answer:
+def show(year: int, number: int) -> ViewResponse:
     """Show one version."""
     return _page(year, _version(year, number))
 
@@ -65,10 +72,10 @@ def _version(year: int, number: int) -> Budget:
 
 
 def _seen(year: int) -> int:
-    return db.required(queries.budget_year(db.session(), year)).version_id
+    return db.or_404(queries.budget_year(db.session(), year)).version_id
 
 
-def _page(year: int, row: Budget | None = None) -> Answer:
+def _page(year: int, row: Budget | None = None) -> ViewResponse:
     session, around = db.session(), routes.of_year("budget.year", year)
     every, found = queries.versions(session, year), queries.budget_year(session, year)
     if found is None or not every:
@@ -78,7 +85,7 @@ def _page(year: int, row: Budget | None = None) -> Answer:
     standing = registry.matter_meetings(session, found.case_id or 0) if row.clause else ()
     holding = next((one for one in every if one.state is rules.BudgetState.ADOPTED), None)
     since = holding.decided_on + timedelta(days=1) if holding and holding.decided_on else date.min
-    events = history.events(session, found)
+    events = history.list_entries(session, found)
     last = next((one for one in events if one.action in _TO_AND_FROM_THE_BOARD), None)
     put_off = last.details if last and last.action == "budget.put_off" else None
     if put_off:
@@ -94,7 +101,9 @@ def _page(year: int, row: Budget | None = None) -> Answer:
         meetings=[one for answer in standing for one in answer if one.held_on >= since],
         consulted=queries.consultation(session, year),
         revision=queries.revision(session, plan),
-        places=registry.places_of(session, acting(), {v.cited for v in every if v.adopted_by_id}),
+        places=registry.places_of(
+            session, require_actor(), {v.cited for v in every if v.adopted_by_id}
+        ),
         put_off=put_off,
         events=events,
         **around,
@@ -124,8 +133,8 @@ def _cautions(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, s
     decided = sum(queries.decided_by_line(session, plan.year).values())
     if decided != plan.contributions() and (decided or not plan.adopted):
         text = (
-            f"Medlemmarnas bidrag är {kronor(decided)}, men budgeten har "
-            f"{kronor(plan.contributions())}."
+            f"Medlemmarnas bidrag är {format_kronor(decided)}, men budgeten har "
+            f"{format_kronor(plan.contributions())}."
             if decided
             else f"Medlemmarnas bidrag för {plan.year} är inte fördelade."
         )
@@ -134,22 +143,22 @@ def _cautions(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, s
 
 @pages.post("/<int:year>")
 @requires(HANDLE_BUDGET)
-def begin(year: int) -> Answer:
+def begin(year: int) -> ViewResponse:
     """Begin a version, and go on to write it."""
     done = "Utkastet är påbörjat med det som redan är känt. Ändra beloppen och spara."
     routes.press(done, services.begin, versioned=False, year=year)
-    row = db.required(queries.open_version(db.session(), year))
-    return see_other(".write", year=year, number=row.number)
+    row = db.or_404(queries.open_version(db.session(), year))
+    return redirect_to(".write", year=year, number=row.number)
 
 
-@pages.route(f"{_ONE}/andra", methods=BOTH)
+@pages.route(f"{_ONE}/andra", methods=GET_POST)
 @requires(HANDLE_BUDGET)
-def write(year: int, number: int) -> Answer:
+def write(year: int, number: int) -> ViewResponse:
     """Type or paste the amounts of a draft."""
     session, row = db.session(), _version(year, number)
     posted, act = request.method == "POST", request.form.get("do", "save")
     if row.state is not rules.BudgetState.DRAFT and not posted:
-        return see_other(".show", year=year, number=number)
+        return redirect_to(".show", year=year, number=number)
     if act == "save" and request.form.get("pasted", "").strip():  # to be seen before it is saved
         act = "paste"
     plan, granted = queries.plan_of(session, row), outlook.granted(session, year)
@@ -164,19 +173,21 @@ def write(year: int, number: int) -> Answer:
     told, remarks = "", list[str]()
     if posted and act == "paste":
         form.pasted.errors = []
-        with form.refusals():
-            pasted = pasting.read(tables.pasted(request.form.get("pasted", "")), year)
+        with form.catch_domain_errors():
+            pasted = pasting.read(tables.parse_pasted(request.form.get("pasted", "")), year)
             form, remarks = filled(form.with_pasted(request.form, pasted), 0), pasted.remarks
-            told = f"{counted(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
+            told = (
+                f"{pluralize(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
+            )
     elif posted and act == "save" and form.validate_on_submit():
         typed = form.typed()
-        if not form.summary_errors and form.does(
-            services.write, actor=acting(), row=row, version=form.seen, **typed
+        if not form.summary_errors and form.run_service(
+            services.write, actor=require_actor(), row=row, version=form.expected_version, **typed
         ):
             if apart := pasting.apart(form.stated.data or "", queries.plan_of(session, row)):
                 flash(apart, "warning")
-            return see_done("Budgeten är sparad.", ".show", year=year, number=number)
-    return form.rendered(
+            return flash_and_redirect("Budgeten är sparad.", ".show", year=year, number=number)
+    return form.render(
         "budget/write.html",
         row=row,
         plan=plan,
@@ -190,40 +201,46 @@ def write(year: int, number: int) -> Answer:
     )
 
 
-@pages.route(f"{_ONE}/styrelsen", methods=BOTH)
+@pages.route(f"{_ONE}/styrelsen", methods=GET_POST)
 @requires(HANDLE_BUDGET)
-def propose(year: int, number: int) -> Answer:
+def propose(year: int, number: int) -> ViewResponse:
     """Put a version on the agenda of one of the board's meetings."""
     session, row = db.session(), _version(year, number)
     if row.state is rules.BudgetState.ADOPTED:
-        return see_other(".show", year=year, number=number)
+        return redirect_to(".show", year=year, number=number)
     form = forms.ProposeForm(version=_seen(year))
     form.meeting.choices = {
-        str(one.meeting_id): day_words(one.held_on)
+        str(one.meeting_id): format_day(one.held_on)
         + (" (kallelsen är skickad)" if one.summoned else "")
         for one in queries.board_meetings(session)
     }
-    if form.validate_on_submit() and form.does(
-        adopting.propose, actor=acting(), row=row, version=form.seen, meeting_id=form.meeting.data
+    if form.validate_on_submit() and form.run_service(
+        adopting.propose,
+        actor=require_actor(),
+        row=row,
+        version=form.expected_version,
+        meeting_id=form.meeting.data,
     ):
-        return see_done("Budgeten står på dagordningen.", ".show", year=year, number=number)
+        return flash_and_redirect(
+            "Budgeten står på dagordningen.", ".show", year=year, number=number
+        )
     plan = queries.plan_of(session, row)
     consulted = queries.consultation(session, year)
-    return form.rendered(
+    return form.render(
         "budget/propose.html", row=row, plan=plan, consulted=consulted, **_weighed(session, plan)
     )
 
 
-@pages.route(f"{_ONE}/beslut", methods=BOTH)
+@pages.route(f"{_ONE}/beslut", methods=GET_POST)
 @requires(HANDLE_BUDGET)
-def enter(year: int, number: int) -> Answer:
+def enter(year: int, number: int) -> ViewResponse:
     """Enter a decision that was taken outside Klubba."""
     row, form = _version(year, number), forms.DecisionForm(version=_seen(year))
-    if form.submits(adopting.enter_decision, row=row):
+    if form.run_on_submit(adopting.enter_decision, row=row):
         done = f"Budgeten är införd som fastställd, och ramen för {year} följer den."
-        return see_done(done, ".show", year=year, number=number)
+        return flash_and_redirect(done, ".show", year=year, number=number)
     plan = queries.plan_of(db.session(), row)
-    return form.rendered("budget/enter.html", row=row, plan=plan, **_weighed(db.session(), plan))
+    return form.render("budget/enter.html", row=row, plan=plan, **_weighed(db.session(), plan))
 
 
 _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
@@ -237,16 +254,16 @@ _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
 
 @pages.post(_ONE)
 @requires(HANDLE_BUDGET)
-def act(year: int, number: int) -> Answer:
+def act(year: int, number: int) -> ViewResponse:
     """Do what one of the buttons of a version says."""
-    done, service = db.required(_ACTS.get(request.form.get("do", "")))
+    done, service = db.or_404(_ACTS.get(request.form.get("do", "")))
     routes.press(done, service, row=_version(year, number))
-    return see_other(".year", year=year)
+    return redirect_to(".year", year=year)
 
 
 @pages.get(f"{_ONE}/budget.xlsx")
 @requires(SEE_BUDGET)
-def workbook(year: int, number: int) -> Answer:
+def workbook(year: int, number: int) -> ViewResponse:
     """Give a version for Excel; it can be pasted back."""
     plan = queries.plan_of(db.session(), _version(year, number))
     title = f"Budget {year}, version {number}"
@@ -255,7 +272,7 @@ def workbook(year: int, number: int) -> Answer:
 
 @pages.get(f"{_ONE}/budget.docx")
 @requires(SEE_BUDGET)
-def word(year: int, number: int) -> Answer:
+def word(year: int, number: int) -> ViewResponse:
     """Give a version as a Word document."""
     content = as_word(db.session(), documents.budget_paper(db.session(), _version(year, number)))
     return download(content, filename=f"Budget {year}, version {number}.docx", media_type=DOCX)

@@ -20,17 +20,17 @@ from app.economy.domain import refuse_personal_numbers
 from app.kernel import clock, counters, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
-from app.kernel.words import listed
+from app.kernel.money import format_kronor
+from app.kernel.words import join_words
 from app.registry import services as registry
 from app.rulings.queries import frame as frame_queries
 
-_note = history.Noting("budget")
+_note = history.Recorder("budget")
 
 
 def wait_for(session: Session, year: int) -> None:
     """Wait for whoever else is at a year's budget or contributions, and forget what was read."""
-    counters.locked(session, f"budget:{queries.known_year(year)}")
+    counters.lock(session, f"budget:{queries.known_year(year)}")
     session.expire_all()
 
 
@@ -145,7 +145,12 @@ def write(
     refuse_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.check(amounts, rules.budgeted(before.lines))
     changes = [
-        (item.field(at), f"{item.label(before.lines)} {row.year + at}", kronor(new), kronor(old))
+        (
+            item.field(at),
+            f"{item.label(before.lines)} {row.year + at}",
+            format_kronor(new),
+            format_kronor(old),
+        )
         for item in rules.in_order({*amounts, *before.amounts}, before.lines)
         for at in YEARS
         if (new := amounts.get(item, NOTHING)[at]) != (old := before.amounts.get(item, NOTHING)[at])
@@ -154,7 +159,7 @@ def write(
         changes.append(("comment", "Kommentar", comment, row.comment))
     outside = sorted({one.name for one in amounts if one.is_planned and one.name in reserved})
     if outside != row.reserved:
-        changes.append(("reserved", "Söks inte", listed(outside), listed(row.reserved)))
+        changes.append(("reserved", "Söks inte", join_words(outside), join_words(row.reserved)))
     if not editing.save(session, year, {}, version=version, texts=changes):
         return
     _put(row, amounts)
@@ -202,14 +207,14 @@ def expect(
             log(session, actor, found, "expected", f"tog bort sin prognos för {entry.label}")
         return
     if ore < (least := max(entry.sum(OutlookColumn.BOOKED) or 0, 0)):
-        raise DomainError("forecast.low", field="ore", least=kronor(least))
+        raise DomainError("forecast.low", field="ore", least=format_kronor(least))
     if not why:
         raise DomainError("forecast.why", field="why")
     refuse_personal_numbers(why=why)
     if not had or (had[-1].ore, had[-1].why) != (ore, why):
         row = {"line": item.line, "name": item.name, "initiative_id": item.initiative_id}
         session.add(OwnForecast(year=year, **row, ore=ore, why=why, made_on=clock.today()))
-        did = f"bedömde att {entry.label} blir {kronor(ore)} under {year}: {why}"
+        did = f"bedömde att {entry.label} blir {format_kronor(ore)} under {year}: {why}"
         log(session, actor, found, "expected", did)
 
 

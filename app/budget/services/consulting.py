@@ -20,7 +20,7 @@ from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
-from app.kernel.words import listed
+from app.kernel.words import join_words
 from app.planning import services as planning
 from app.planning.domain import DutyKind
 from app.registry import services as registry
@@ -29,7 +29,7 @@ from app.registry.domain import RecordDirection
 plan_papers: Hook[[Session, int], WholeDocument | None] = Hook("budget.plan_papers")
 """Answers with a year's whole verksamhetsplan och budget, when it is fit to leave the office."""
 
-_note = history.Noting("consultation")
+_note = history.Recorder("consultation")
 _SECRET = 32  # bytes, as the outbox knows a secret link
 
 
@@ -70,7 +70,7 @@ def send_out(
         case_id=case_id,
         content=f"{paper.title}, förslag för samråd",
         direction=RecordDirection.OUT,
-        counterpart=listed(one.name for one in members),
+        counterpart=join_words(one.name for one in members),
         file_version_ids=[file.id],
     )
     made = Consultation(
@@ -182,7 +182,7 @@ def close(session: Session, *, actor: Actor | None, found: Consultation) -> None
         year=found.year - 1,
         kind=DutyKind.CONSULTATION,
         done_on=found.closed_on,
-        reference=f"Ärende {db.required(year.case).number}",
+        reference=f"Ärende {db.or_404(year.case).number}",
     )
 
 

@@ -14,11 +14,11 @@ from app.economy.domain import account_number, refuse_personal_numbers
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 from app.registry import services as registry
 from app.registry.domain import RecordDirection
 
-_note = history.Noting("contribution")
+_note = history.Recorder("contribution")
 
 
 def _locked(session: Session, year: int, version: int) -> ContributionYear | None:
@@ -39,7 +39,9 @@ def _log(
 def _check_covered(found: ContributionYear, row: Contribution, field: str) -> None:
     one = queries.standing(found, row)
     if (taken := max(one.requested, one.received)) > one.decided:
-        raise DomainError("contribution.below", field=field, member=one.name, taken=kronor(taken))
+        raise DomainError(
+            "contribution.below", field=field, member=one.name, taken=format_kronor(taken)
+        )
 
 
 def share_out(
@@ -69,8 +71,8 @@ def share_out(
     session.flush()
     for row in found.contributions:
         _check_covered(found, row, "total")
-    each = ", ".join(f"{one.name} {kronor(one.by_key)}" for one in queries.standings(found))
-    _log(session, actor, found, "shared", f"fördelade {kronor(ore)} för {year}: {each}")
+    each = ", ".join(f"{one.name} {format_kronor(one.by_key)}" for one in queries.standings(found))
+    _log(session, actor, found, "shared", f"fördelade {format_kronor(ore)} för {year}: {each}")
     services.follow_contributions(session, actor, year)
     return found
 
@@ -86,7 +88,7 @@ def decide(
     reference: str,
 ) -> None:
     """Note what a member has decided itself; another amount than the key's needs its reference."""
-    found = db.required(_locked(session, year, version))
+    found = db.or_404(_locked(session, year, version))
     row = queries.contribution(found, member_id)
     if decided < 0 or decided % 100:
         raise DomainError("contribution.total", field="decided")
@@ -94,7 +96,7 @@ def decide(
         raise DomainError("contribution.why", field="reference")
     row.own_ore, row.reference = None if decided == row.by_key_ore else decided, reference
     _check_covered(found, row, "decided")
-    did = f"antecknade att {row.member.name} bidrar med {kronor(decided)}"
+    did = f"antecknade att {row.member.name} bidrar med {format_kronor(decided)}"
     _log(session, actor, found, "decided", f"{did}: {reference}" if reference else did)
     services.follow_contributions(session, actor, year)
 
@@ -107,7 +109,7 @@ def request(
     Raises:
         DomainError: on a member's amount, ``due_on``, ``giro`` or ``message``.
     """
-    found = db.required(_locked(session, year, version))
+    found = db.or_404(_locked(session, year, version))
     if not asking.asked:
         raise DomainError("contribution.nothing")
     if asking.due_on < clock.today():
@@ -140,8 +142,8 @@ def _ask(
         context,
         actor=actor,
         filename=f"{context['rubrik']}, {member.name}.docx",
-        case_id=db.required(found.case_id),
-        content=f"{context['rubrik']}: {kronor(ore)}",
+        case_id=db.or_404(found.case_id),
+        content=f"{context['rubrik']}: {format_kronor(ore)}",
         direction=RecordDirection.OUT,
         counterpart=member.name,
     )
@@ -154,7 +156,7 @@ def _ask(
         file_version_id=file.id,
     )
     row.entries.append(made)
-    _log(session, actor, found, "requested", f"begärde {kronor(ore)} av {member.name}")
+    _log(session, actor, found, "requested", f"begärde {format_kronor(ore)} av {member.name}")
     notifications.mail_request(session, found, made, file)
 
 
@@ -162,7 +164,7 @@ def remind(
     session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, email: str
 ) -> None:
     """Mail a member what is overdue, with the latest request that has fallen due."""
-    found = db.required(_locked(session, year, version))
+    found = db.or_404(_locked(session, year, version))
     row = queries.contribution(found, member_id)
     today = clock.today()
     ore = queries.standing(found, row).overdue(today)
@@ -172,8 +174,8 @@ def remind(
         one for one in row.standing(EntryKind.REQUESTED) if one.due_on and one.due_on < today
     )
     row.email = email
-    _log(session, actor, found, "reminded", f"påminde {row.member.name} om {kronor(ore)}")
-    notifications.mail_reminder(session, found, email, db.required(entry.file_version), ore)
+    _log(session, actor, found, "reminded", f"påminde {row.member.name} om {format_kronor(ore)}")
+    notifications.mail_reminder(session, found, email, db.or_404(entry.file_version), ore)
 
 
 def receive(
@@ -187,7 +189,7 @@ def receive(
     day: date,
 ) -> None:
     """Enter money that has come, asked for or not; raises DomainError on ``ore`` or ``day``."""
-    found = db.required(_locked(session, year, version))
+    found = db.or_404(_locked(session, year, version))
     row = queries.contribution(found, member_id)
     sharing.check_entry(EntryKind.RECEIVED, ore, queries.standing(found, row), "ore")
     if day > clock.today():
@@ -195,7 +197,7 @@ def receive(
     if day.year < year - 1:  # the autumn before, it may be paid in advance
         raise DomainError("contribution.too_early", field="day", year=year)
     row.entries.append(ContributionEntry(kind=EntryKind.RECEIVED, ore=ore, dated=day))
-    did = f"antecknade att {row.member.name} betalade {kronor(ore)} {day}"
+    did = f"antecknade att {row.member.name} betalade {format_kronor(ore)} {day}"
     _log(session, actor, found, "received", did)
 
 
@@ -203,12 +205,10 @@ def strike(
     session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, entry_id: int
 ) -> None:
     """Strike a request or a payment; it stays to be read, and a member who was mailed is told."""
-    found = db.required(_locked(session, year, version))
+    found = db.or_404(_locked(session, year, version))
     row = queries.contribution(found, member_id)
-    entry = db.required(
-        next((e for e in row.entries if e.id == entry_id and not e.struck_on), None)
-    )
+    entry = db.or_404(next((e for e in row.entries if e.id == entry_id and not e.struck_on), None))
     entry.struck_on = clock.today()
-    what = f"{entry.name.lower()} {entry.dated} på {kronor(entry.ore)}, {row.member.name}"
+    what = f"{entry.name.lower()} {entry.dated} på {format_kronor(entry.ore)}, {row.member.name}"
     _log(session, actor, found, "struck", f"strök {what}")
     notifications.mail_withdrawn(session, found, entry, row.member.name)

@@ -210,7 +210,7 @@ class _Part:
         is_words = question.sort in {Sort.TEXT, Sort.LINE} and question.name not in _KEYS
         if (
             is_words
-            and len(whole := texts.clean(_READERS.get(question.sort, _one_line)(text)))
+            and len(whole := texts.clean_text(_READERS.get(question.sort, _one_line)(text)))
             > question.limit
         ):
             text = _shortened(whole, question.limit)
@@ -218,7 +218,7 @@ class _Part:
             self.leave(where, f"{told} Början är med. Korta svaret, och ta bort {answers.CUT}.")
         try:
             value = _read(question, text) if _plain(text).strip("-–—") else None
-        except reading.UnreadableError as error:
+        except reading.ParseError as error:
             self.leave(where, str(error))
             return {}
         return {} if value is None else {question.name: value}
@@ -272,9 +272,9 @@ def _one_line(text: str) -> str:
 
 _READERS: Mapping[Sort, Callable[[str], Any]] = {
     Sort.TEXT: str,
-    Sort.DAY: lambda text: reading.day(text).isoformat(),
-    Sort.WHOLE: reading.whole,
-    Sort.EURO: reading.euro,
+    Sort.DAY: lambda text: reading.parse_date(text).isoformat(),
+    Sort.WHOLE: reading.parse_integer,
+    Sort.EURO: reading.parse_euro,
     Sort.MUNICIPALITIES: lambda text: re.split(r"[,;\n]| och ", text),
 }
 
@@ -282,7 +282,7 @@ _READERS: Mapping[Sort, Callable[[str], Any]] = {
 def _read(question: Field, text: str) -> Any:
     """Return an answer as it is kept; raises UnreadableError with the cause."""
     if question is _AMOUNT:
-        return reading.ore(text)
+        return reading.parse_ore(text)
     if question.choices:
         marked = _marked(text, question.choices)
         named = (key for line in marked for key in _listed(question.choices, line))
@@ -291,12 +291,12 @@ def _read(question: Field, text: str) -> Any:
             return chosen
         if len(chosen) != 1:
             sentence = "Välj ett av alternativen, och bara ett."
-            raise reading.UnreadableError(sentence)
+            raise reading.ParseError(sentence)
         return chosen[0]
     faults = refusals.Faults()
     value = answers.read_value(question, _READERS.get(question.sort, _one_line)(text), (), faults)
     if faults:
-        raise reading.UnreadableError(faults[0].text)
+        raise reading.ParseError(faults[0].text)
     return value
 
 
@@ -318,7 +318,7 @@ def _listed(choices: Mapping[str, str], line: str) -> list[str]:
     """Return the alternative on a line, or those that it lists: "Norsjö och Skellefteå"."""
     try:
         return [_choice(choices, line)]
-    except reading.UnreadableError:
+    except reading.ParseError:
         parts = [part for part in _LIST.split(line) if part.strip()]
         if len(parts) <= 1:
             raise
@@ -332,12 +332,12 @@ def _choice(choices: Mapping[str, str], line: str) -> str:
     found = same or [key for key, words in choices.items() if f" {typed}" in f" {_plain(words)}"]
     if len(found) != 1:
         sentence = f"{_quoted(line)} är inget av alternativen: {'; '.join(choices.values())}."
-        raise reading.UnreadableError(sentence)
+        raise reading.ParseError(sentence)
     return found[0]
 
 
 def _plain(text: str) -> str:
-    return " ".join(texts.folded(text).casefold().split())
+    return " ".join(texts.fold_for_search(text).casefold().split())
 
 
 def _first_line(text: str) -> str:

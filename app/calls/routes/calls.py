@@ -20,10 +20,10 @@ from app.calls.routes.questions import counted
 from app.calls.services import sign_ups
 from app.calls.services.sign_ups import Asker
 from app.kernel import clock, db, history
-from app.kernel.authz import acting, current_actor, requires
-from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.authz import current_actor, require_actor, requires
+from app.kernel.errors import DomainError, NotFound, format_error
 from app.kernel.forms import Form
-from app.kernel.web import BOTH, Answer, see_done, see_other
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 
 _ALL = "/utlysningar"
 _EARLIER_FORMS = 5  # of the latest calls, to begin from
@@ -38,7 +38,7 @@ MARKS = {
 
 @pages.get(_ALL)
 @requires(MANAGE_CALLS)
-def calls() -> Answer:
+def calls() -> ViewResponse:
     """List the calls."""
     rows = call_queries.calls(db.session(), clock.today())
     return render_template("calls/calls.html", rows=rows, words=CALL_WORDS, marks=MARKS)
@@ -46,7 +46,7 @@ def calls() -> Answer:
 
 @pages.get(_ONE)
 @requires(MANAGE_CALLS)
-def call(call_id: int) -> Answer:
+def call(call_id: int) -> ViewResponse:
     """Show one call: what it says, who has begun an application, what can be done."""
     session = db.session()
     found = call_queries.call(session, call_id)
@@ -55,13 +55,13 @@ def call(call_id: int) -> Answer:
         **_row(found),
         applications=queries.applications_in(session, call_id),
         asks=f"{START_WORDS[found.form.start]}, {counted(found.form)}.",
-        entries=history.events(session, found),
+        entries=history.list_entries(session, found),
     )
 
 
-@pages.route(f"{_ALL}/ny", methods=BOTH)
+@pages.route(f"{_ALL}/ny", methods=GET_POST)
 @requires(MANAGE_CALLS)
-def call_new() -> Answer:
+def call_new() -> ViewResponse:
     """Write a call."""
     form = NewCallForm(opens_on=clock.today())
     tailored = [
@@ -73,76 +73,78 @@ def call_new() -> Answer:
         **{key: f"Samma som i {one.title}" for key, one in earlier.items()},
     }
     if form.validate_on_submit() and (
-        made := form.makes(
+        made := form.run_for_result(
             services.create_call,
-            actor=acting(),
+            actor=require_actor(),
             facts=form.to_facts(),
             start=earlier.get(form.start.data) or tailoring.Start(form.start.data),
         )
     ):
         told = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."
-        return see_done(told, "applications.call", call_id=made.id)
-    return form.rendered("calls/call_form.html", start_help=questions.START_HELP)
+        return flash_and_redirect(told, "applications.call", call_id=made.id)
+    return form.render("calls/call_form.html", start_help=questions.START_HELP)
 
 
-@pages.route(f"{_ONE}/andra", methods=BOTH)
+@pages.route(f"{_ONE}/andra", methods=GET_POST)
 @requires(MANAGE_CALLS)
-def call_edit(call_id: int) -> Answer:
+def call_edit(call_id: int) -> ViewResponse:
     """Change a call."""
     found = call_queries.call(db.session(), call_id)
     form = CallForm(obj=found)
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         services.edit_call,
-        actor=acting(),
+        actor=require_actor(),
         call_id=call_id,
         version=form.version.data or 0,
         facts=form.to_facts(),
     ):
-        return see_done("Utlysningen är ändrad.", "applications.call", call_id=call_id)
-    return form.rendered("calls/call_form.html", call=found)
+        return flash_and_redirect("Utlysningen är ändrad.", "applications.call", call_id=call_id)
+    return form.render("calls/call_form.html", call=found)
 
 
 @pages.post(f"{_ONE}/publicera")
 @requires(MANAGE_CALLS)
-def call_publish(call_id: int) -> Answer:
+def call_publish(call_id: int) -> ViewResponse:
     """Let everybody who may apply see the call."""
     with db.transaction() as session:
-        services.publish_call(session, actor=acting(), call_id=call_id)
-    return see_done("Utlysningen är publicerad.", "applications.call", call_id=call_id)
+        services.publish_call(session, actor=require_actor(), call_id=call_id)
+    return flash_and_redirect("Utlysningen är publicerad.", "applications.call", call_id=call_id)
 
 
 @pages.post(f"{_ONE}/avpublicera")
 @requires(MANAGE_CALLS)
-def call_unpublish(call_id: int) -> Answer:
+def call_unpublish(call_id: int) -> ViewResponse:
     """Take the call off the public pages."""
     with db.transaction() as session:
-        services.unpublish_call(session, actor=acting(), call_id=call_id)
-    return see_done("Utlysningen visas inte längre.", "applications.call", call_id=call_id)
+        services.unpublish_call(session, actor=require_actor(), call_id=call_id)
+    return flash_and_redirect(
+        "Utlysningen visas inte längre.", "applications.call", call_id=call_id
+    )
 
 
-@pages.route(f"{_ONE}/bjud-in", methods=BOTH)
+@pages.route(f"{_ONE}/bjud-in", methods=GET_POST)
 @requires(MANAGE_CALLS)
-def call_invite(call_id: int) -> Answer:
+def call_invite(call_id: int) -> ViewResponse:
     """Begin an application for a named person, who gets a mail."""
     found = call_queries.call(db.session(), call_id)
     form = NamedForm()
-    if form.submits(
+    if form.run_on_submit(
         services.invite_to_call, call_id=call_id, link_of=login_link, page_of=application_page
     ):
-        return see_done(form.mailed, "applications.call", call_id=call_id)
-    return form.rendered("calls/call_invite.html", call=found)
+        return flash_and_redirect(form.mailed, "applications.call", call_id=call_id)
+    return form.render("calls/call_invite.html", call=found)
 
 
-@pages.route(f"{_ONE}/oppna/<int:application_id>", methods=BOTH)
+@pages.route(f"{_ONE}/oppna/<int:application_id>", methods=GET_POST)
 @requires(MANAGE_CALLS)
-def call_reopen(call_id: int, application_id: int) -> Answer:
+def call_reopen(call_id: int, application_id: int) -> ViewResponse:
     """Let a draft be sent after the last day."""
     found, draft = _draft(call_id, application_id)
     form = ReopenForm()
-    if form.submits(open_again, application_id=draft.id, link=application_page(draft.id)):
+    if form.run_on_submit(open_again, application_id=draft.id, link=application_page(draft.id)):
         told = "Ansökan är öppnad. De som skriver den får ett brev."
-        return see_done(told, "applications.call", call_id=call_id)
-    return form.rendered("calls/reopen.html", call=found, application=draft)
+        return flash_and_redirect(told, "applications.call", call_id=call_id)
+    return form.render("calls/reopen.html", call=found, application=draft)
 
 
 def _draft(call_id: int, application_id: int) -> tuple[Call, Application]:
@@ -161,7 +163,7 @@ funding = Blueprint("funding", __name__, url_prefix="/sok-medel")
 
 @funding.get("")
 @requires(READ_PUBLIC)
-def public_calls() -> Answer:
+def public_calls() -> ViewResponse:
     """Say what the association finances, how to apply, and which calls there are."""
     rows = [_row(one) for one in queries.public_calls(db.session(), clock.today())]
     return render_template("calls/public_calls.html", rows=rows)
@@ -174,7 +176,7 @@ def _row(call: Call) -> dict[str, object]:
 
 @funding.get("/<int:call_id>")
 @requires(READ_PUBLIC)
-def public_call(call_id: int) -> Answer:
+def public_call(call_id: int) -> ViewResponse:
     """Show one call: what for, what is weighed, the days, how to apply."""
     found = queries.public_call(db.session(), call_id)
     actor = current_actor()
@@ -182,9 +184,9 @@ def public_call(call_id: int) -> Answer:
     return render_template("calls/public_call.html", **_row(found), may_apply=may_apply)
 
 
-@funding.route("/<int:call_id>/ansok", methods=BOTH)
+@funding.route("/<int:call_id>/ansok", methods=GET_POST)
 @requires(READ_PUBLIC)
-def apply(call_id: int) -> Answer:
+def apply(call_id: int) -> ViewResponse:
     """Take a name and an e-mail address; the answer is the same whoever has a login."""
     found = queries.public_call(db.session(), call_id)
     form = NamedForm()
@@ -193,11 +195,11 @@ def apply(call_id: int) -> Answer:
         try:
             _ask(call_id, form)
         except DomainError as error:
-            form.refuse(error)
+            form.add_domain_error(error)
             if error.code == "application.too_many_sign_ups":
                 refused = 429
         else:
-            return see_other("funding.asked", call_id=call_id)
+            return redirect_to("funding.asked", call_id=call_id)
     page = render_template("calls/apply.html", form=form, **_row(found))
     return page, refused if form.summary_errors else 200
 
@@ -216,7 +218,7 @@ def _ask(call_id: int, form: NamedForm) -> None:
 
 @funding.get("/<int:call_id>/brevet")
 @requires(READ_PUBLIC)
-def asked(call_id: int) -> Answer:
+def asked(call_id: int) -> ViewResponse:
     """Say that a letter is on its way."""
     found = queries.public_call(db.session(), call_id)
     return render_template("calls/asked.html", call=found)
@@ -224,7 +226,7 @@ def asked(call_id: int) -> Answer:
 
 @funding.get("/borja/<token>")
 @requires(READ_PUBLIC)
-def begin(token: str) -> Answer:
+def begin(token: str) -> ViewResponse:
     """Ask before beginning; the link is not consumed, since mail scanners open it."""
     try:
         found = sign_ups.usable_sign_up(db.session(), token)
@@ -235,7 +237,7 @@ def begin(token: str) -> Answer:
 
 @funding.post("/borja/<token>")
 @requires(READ_PUBLIC)
-def begin_post(token: str) -> Answer:
+def begin_post(token: str) -> ViewResponse:
     """Consume the link: make the login and the draft, and go on to choose a password."""
     if not Form().validate_on_submit():
         return begin(token)
@@ -248,8 +250,8 @@ def begin_post(token: str) -> Answer:
         # The same page as in the letter, by the name that this browser knows us by.
         draft = url_for("applications.workspace", application_id=made.id)
         return redirect(f"{urlsplit(link).path}?next={draft}", 303)  # type: ignore[return-value]
-    return see_other("applications.workspace", application_id=made.id)
+    return redirect_to("applications.workspace", application_id=made.id)
 
 
-def _lapsed(error: DomainError) -> Answer:
-    return render_template("calls/begin_lapsed.html", reason=sentence(error)), 410
+def _lapsed(error: DomainError) -> ViewResponse:
+    return render_template("calls/begin_lapsed.html", reason=format_error(error)), 410

@@ -19,22 +19,24 @@ from app.calls.domain import questions
 from app.calls.forms import StartingForm
 from app.calls.services import questions as services
 from app.kernel import db
-from app.kernel.authz import acting, requires
-from app.kernel.web import BOTH, Answer, see_done
+from app.kernel.authz import require_actor, requires
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect
 
 _QUESTIONS = "/utlysningar/<int:call_id>/fragor"
 
 
-@pages.route(_QUESTIONS, methods=BOTH)
+@pages.route(_QUESTIONS, methods=GET_POST)
 @requires(MANAGE_CALLS)
-def call_questions(call_id: int) -> Answer:
+def call_questions(call_id: int) -> ViewResponse:
     """Show what a call asks, and say which parts it has and what the money comes with."""
     found = calls.call(db.session(), call_id)
     page, answers = questions.about_parts(found.form), questions.answers_about_parts(found.form)
     form = filled(form_class(page), answers, found.version_id)
     if _changed(form, found, None):
-        return see_done("Frågorna är ändrade.", "applications.call_questions", call_id=call_id)
-    return form.rendered(
+        return flash_and_redirect(
+            "Frågorna är ändrade.", "applications.call_questions", call_id=call_id
+        )
+    return form.render(
         "calls/call_questions.html",
         call=found,
         page=page,
@@ -50,9 +52,9 @@ def call_questions(call_id: int) -> Answer:
 def _changed(form: SectionForm, call: Call, part: Section | None) -> bool:
     return bool(
         form.validate_on_submit()
-        and form.does(
+        and form.run_service(
             services.change_form,
-            actor=acting(),
+            actor=require_actor(),
             call_id=call.id,
             part=part,
             version=form.version.data or 0,
@@ -88,12 +90,12 @@ def _row(call: Call, part: Section) -> dict[str, Any]:
     }
 
 
-@pages.route(f"{_QUESTIONS}/<key>", methods=BOTH)
+@pages.route(f"{_QUESTIONS}/<key>", methods=GET_POST)
 @requires(MANAGE_CALLS)
-def call_part(call_id: int, key: str) -> Answer:
+def call_part(call_id: int, key: str) -> ViewResponse:
     """Say which questions of a part are asked, and write the association's own."""
     found = calls.call(db.session(), call_id)
-    part = db.required({one.key: one for one in questions.parts(found.form)}.get(key))
+    part = db.or_404({one.key: one for one in questions.parts(found.form)}.get(key))
     page = questions.about_part(found.form, part)
     form = filled(
         form_class(page), questions.answers_about_part(found.form, part), found.version_id
@@ -102,8 +104,8 @@ def call_part(call_id: int, key: str) -> Answer:
         form = moved
     elif _changed(form, found, part):
         told = f"Delen {part.title} är ändrad."
-        return see_done(told, "applications.call_questions", call_id=call_id)
-    return form.rendered(
+        return flash_and_redirect(told, "applications.call_questions", call_id=call_id)
+    return form.render(
         "calls/call_part.html",
         call=found,
         page=page,
@@ -113,12 +115,15 @@ def call_part(call_id: int, key: str) -> Answer:
 
 @pages.post(f"{_QUESTIONS}/borja-om")
 @requires(MANAGE_CALLS)
-def call_start(call_id: int) -> Answer:
+def call_start(call_id: int) -> ViewResponse:
     """Put a ready form in the place of what the call asks."""
     form = StartingForm()
-    if not form.validate_on_submit() or not form.does(
-        services.begin_from, actor=acting(), call_id=call_id, start=tailoring.Start(form.start.data)
+    if not form.validate_on_submit() or not form.run_service(
+        services.begin_from,
+        actor=require_actor(),
+        call_id=call_id,
+        start=tailoring.Start(form.start.data),
     ):
         found = calls.call(db.session(), call_id)
         return render_template("calls/call_start.html", form=form, call=found), 422
-    return see_done("Formuläret är bytt.", "applications.call_questions", call_id=call_id)
+    return flash_and_redirect("Formuläret är bytt.", "applications.call_questions", call_id=call_id)

@@ -14,9 +14,9 @@ from app.calls.routes import questions
 from app.calls.routes.calls import funding
 from app.calls.services import word_form as services
 from app.kernel import db
-from app.kernel.authz import acting, current_actor, requires
+from app.kernel.authz import current_actor, require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import BOTH, Answer, see_other
+from app.kernel.web import GET_POST, ViewResponse, redirect_to
 
 
 def _readable(call_id: int) -> Call:
@@ -28,7 +28,7 @@ def _readable(call_id: int) -> Call:
 
 @funding.get("/<int:call_id>/fragor")
 @requires(READ_PUBLIC)
-def public_questions(call_id: int) -> Answer:
+def public_questions(call_id: int) -> ViewResponse:
     """Show every question of a call, its attachments and its terms."""
     session, found = db.session(), _readable(call_id)
     return render_template(
@@ -42,7 +42,7 @@ def public_questions(call_id: int) -> Answer:
 
 @funding.get("/<int:call_id>/blankett.docx")
 @requires(READ_PUBLIC)
-def public_blank(call_id: int) -> Answer:
+def public_blank(call_id: int) -> ViewResponse:
     """Give the empty Word form of a call."""
     found = _readable(call_id)
     return word(services.blank(db.session(), found.form, found))
@@ -50,12 +50,12 @@ def public_blank(call_id: int) -> Answer:
 
 @funding.get("/<int:call_id>/blankett.pdf")
 @requires(READ_PUBLIC)
-def public_blank_pdf(call_id: int) -> Answer:
+def public_blank_pdf(call_id: int) -> ViewResponse:
     """Give the empty form as PDF, never one with earlier questions."""
     if made := services.blank_pdf(db.session(), _readable(call_id)):
         return stored(made)
     flash("Blanketten finns inte som PDF just nu. Alla frågor står här.", "info")
-    return see_other("funding.public_questions", call_id=call_id)
+    return redirect_to("funding.public_questions", call_id=call_id)
 
 
 def _draft(application_id: int) -> Application:
@@ -68,21 +68,21 @@ def _draft(application_id: int) -> Application:
 
 @pages.get(f"{ONE}/blankett.docx")
 @requires(WRITE_APPLICATION)
-def blank(application_id: int) -> Answer:
+def blank(application_id: int) -> ViewResponse:
     """Give the empty Word form with the questions that this draft was begun with."""
     found = _draft(application_id)
     return word(services.blank(db.session(), found.form, found.call))
 
 
-@pages.route(f"{ONE}/blankett", methods=BOTH)
+@pages.route(f"{ONE}/blankett", methods=GET_POST)
 @requires(WRITE_APPLICATION)
-def bring_in(application_id: int) -> Answer:
+def bring_in(application_id: int) -> ViewResponse:
     """Take a filled-in Word form, and say what in it was not taken in."""
     found, form, left = _draft(application_id), FilledInForm(), []
     if form.validate_on_submit() and (
-        brought := form.makes(
+        brought := form.run_for_result(
             services.bring_in,
-            actor=acting(),
+            actor=require_actor(),
             application_id=application_id,
             filename=form.file.data.filename or "",
             content=form.file.data.read(),
@@ -96,4 +96,4 @@ def bring_in(application_id: int) -> Answer:
             {"href": part_address(application_id, one.key), "text": one.where, "note": one.why}
             for one in brought.left
         ]
-    return form.rendered("calls/bring_in.html", application=found, left=left)
+    return form.render("calls/bring_in.html", application=found, left=left)

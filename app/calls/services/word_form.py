@@ -17,13 +17,13 @@ from app.calls.documents import blank_context
 from app.calls.domain import word_form
 from app.documents import domain, kinds
 from app.documents import services as documents
-from app.documents.engine.blocks import blocks
+from app.documents.engine.blocks import read_blocks
 from app.documents.services import RenderedFile
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.sealing import services as sealing
-from app.sealing.queries import export_of_bytes
+from app.sealing.queries import find_export_by_sha256
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -34,13 +34,13 @@ def blank(session: Session, form: tailoring.TailoredForm, call: models.Call | No
     context = blank_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)
     properties = kinds.ANSOKNINGSBLANKETT.properties(context, dated)
-    rendered = documents.fill(session, kinds.ANSOKNINGSBLANKETT, context, properties)
-    return RenderedFile(f"Blankett {domain.in_a_name(context['rubrik'])}.docx", rendered)
+    rendered = documents.render_document(session, kinds.ANSOKNINGSBLANKETT, context, properties)
+    return RenderedFile(f"Blankett {domain.clean_filename_part(context['rubrik'])}.docx", rendered)
 
 
 def blank_pdf(session: Session, call: models.Call) -> FileVersion | None:
     """Return the PDF of what a call asks now, once the worker has made it."""
-    export = export_of_bytes(session, blank(session, call.form, call).rendered.sha256)
+    export = find_export_by_sha256(session, blank(session, call.form, call).rendered.sha256)
     return export.file_version if export else None
 
 
@@ -52,7 +52,7 @@ def queue_pdfs(session: Session) -> None:
     """
     for call in queries.public_calls(session, clock.today()):
         made = blank(session, call.form, call)
-        if export_of_bytes(session, made.rendered.sha256) is None:
+        if find_export_by_sha256(session, made.rendered.sha256) is None:
             source = documents.store(
                 session,
                 actor=None,
@@ -62,7 +62,7 @@ def queue_pdfs(session: Session) -> None:
                 media_type=domain.DOCX,
                 content=made.rendered.content,
             )
-            sealing.ask(session, source=source, sealed=False)
+            sealing.request_pdf(session, source=source, sealed=False)
 
 
 def bring_in(
@@ -77,14 +77,14 @@ def bring_in(
     """
     if documents.check_upload(filename, content) != domain.DOCX:
         raise DomainError("paper.not_word", field="file")
-    filled = blocks(content)
+    filled = read_blocks(content)
     application = application_queries.application_for_update(session, application_id)
     rows = application_queries.section_rows(session, application_id)
     begun = {"initiative": {"kind": str(application.kind)}}
     brought = word_form.bring_in(
         word_form.printed(application.form, applying_queries.places(session, clock.today())),
         filled,
-        blank=blocks(blank(session, application.form, application.call).rendered.content),
+        blank=read_blocks(blank(session, application.form, application.call).rendered.content),
         before=begun | {key: row.content for key, row in rows.items()},
     )
     for key, answers in brought.content.items():

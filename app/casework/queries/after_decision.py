@@ -35,7 +35,7 @@ def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[Waiting
         ).order_by(RecordedDecision.id, Application.id)
     )
     return [
-        WaitingAfterRow(row.id, row.name, row.paragraph_label, clock.day_of(row.recorded_at))
+        WaitingAfterRow(row.id, row.name, row.paragraph_label, clock.local_date(row.recorded_at))
         for row in found
     ]
 

@@ -74,7 +74,7 @@ def applications(
 ) -> list[Listed]:
     """Return one page, the latest first, and one row more when there are others; None: all."""
     asked = _listed(actor, replace(wanted, text=""), page).where(*_with_words(session, wanted.text))
-    return db.read(session, Listed, asked)
+    return db.fetch_all(session, Listed, asked)
 
 
 @prepared
@@ -89,8 +89,8 @@ def _listed(actor: Actor, wanted: Wanted, page: int | None) -> Statement:
 
 def _with_words(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
     columns = (Application.name, Application.organisation, Case.number)
-    for word in search_terms.words(registry.sought(session, text)) if text else ():
-        yield searching.contains_anyhow(session, word, *columns)
+    for word in search_terms.split_query(registry.sought(session, text)) if text else ():
+        yield searching.contains_any_spelling(session, word, *columns)
 
 
 def _narrowing(wanted: Wanted) -> Iterator[ColumnElement[bool]]:
@@ -112,7 +112,7 @@ def _narrowing(wanted: Wanted) -> Iterator[ColumnElement[bool]]:
 
 def pipeline(session: Session, actor: Actor) -> list[Listed]:
     """Return what has been handed in and not been decided, the oldest first."""
-    return db.read(session, Listed, _in_the_works(actor))
+    return db.fetch_all(session, Listed, _in_the_works(actor))
 
 
 @prepared
@@ -127,7 +127,7 @@ def _in_the_works(actor: Actor) -> Statement:
 
 def years(session: Session) -> tuple[int, ...]:
     """Return the years in which anything was submitted, the latest first."""
-    return db.years(session, Application.submitted_at)
+    return db.list_years(session, Application.submitted_at)
 
 
 def municipalities(session: Session) -> Sequence[str]:
@@ -147,7 +147,7 @@ class OpenCall(NamedTuple):
 
 def open_calls(session: Session, today: date) -> list[OpenCall]:
     """Return the published calls that can still be answered, the one that closes first on top."""
-    return db.read(session, OpenCall, _open_calls(today=today))
+    return db.fetch_all(session, OpenCall, _open_calls(today=today))
 
 
 @prepared
@@ -173,7 +173,7 @@ class View(NamedTuple):
 
 def views(session: Session, person_id: int) -> list[View]:
     """Return a person's saved views by name."""
-    return db.read(
+    return db.fetch_all(
         session,
         View,
         select(SavedView.id, SavedView.name, SavedView.query)
@@ -184,7 +184,7 @@ def views(session: Session, person_id: int) -> list[View]:
 
 def view(session: Session, *, person_id: int, view_id: int) -> SavedView:
     """Return one of a person's own views; raises NotFound."""
-    return db.required(session.scalar(select(SavedView).filter_by(id=view_id, person_id=person_id)))
+    return db.or_404(session.scalar(select(SavedView).filter_by(id=view_id, person_id=person_id)))
 
 
 _HANDED_IN = Application.case_id.is_not(None)
@@ -235,7 +235,7 @@ def by_kind(session: Session, first: int) -> list[KindSum]:
     """Return the sums of every kind and direction among what came in from that year on."""
     by = (Application.kind, Application.direction)
     statement = select(*by, _APPLIED, _GRANTED).where(_since(first)).group_by(*by).order_by(*by)
-    return db.read(session, KindSum, statement)
+    return db.fetch_all(session, KindSum, statement)
 
 
 def by_municipality(session: Session, first: int) -> list[tuple[str, int, int]]:
@@ -261,7 +261,7 @@ def named_in(
 
     It is the person when the address is one of theirs, or when every word of ``name`` is there.
     """
-    words = set(texts.folded(name).lower().split())
+    words = set(texts.fold_for_search(name).lower().split())
     sought = {email.lower() for email in emails}
     rows = [
         *session.execute(
@@ -290,7 +290,9 @@ def named_in(
     for number, called, content in rows:
         for one in content.get("people") or ():
             own = (one.get("email") or "").lower() in sought
-            named = words and words <= set(texts.folded(one.get("name") or "").lower().split())
+            named = words and words <= set(
+                texts.fold_for_search(one.get("name") or "").lower().split()
+            )
             if (own or named) and (number, one) not in told:
                 told.append((number, one))
                 yield called, one

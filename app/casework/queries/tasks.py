@@ -96,7 +96,7 @@ def _rows() -> Select[*tuple[Any, ...]]:
 
 def waiting(session: Session) -> list[WaitingRow]:
     """Return what waits for the office, or to be completed, the oldest first."""
-    return db.read(session, WaitingRow, _rows())
+    return db.fetch_all(session, WaitingRow, _rows())
 
 
 def waiting_of(session: Session, person_id: int) -> list[WaitingRow]:
@@ -105,4 +105,4 @@ def waiting_of(session: Session, person_id: int) -> list[WaitingRow]:
     asked = own.where(
         Collaborator.person_id == person_id, CompletionRequest.state == domain.CompletionState.OPEN
     )
-    return db.read(session, WaitingRow, asked)
+    return db.fetch_all(session, WaitingRow, asked)

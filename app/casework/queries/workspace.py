@@ -41,8 +41,8 @@ class Handled:
 def taken(session: Session, application: Application) -> dict[domain.ApplicationEvent, date]:
     """Return the day of each event, the latest when it came twice."""
     return {
-        domain.ApplicationEvent(one.event): clock.day_of(one.at)
-        for one in history.changes(session, application)
+        domain.ApplicationEvent(one.event): clock.local_date(one.at)
+        for one in history.list_state_changes(session, application)
     }
 
 
@@ -70,7 +70,7 @@ def handled(session: Session, application: Application) -> Handled:
     agreement, agreed_on = agreement_of(session, application.id)
     days = taken(session, application)
     if application.submitted_at is not None:
-        days[domain.ApplicationEvent.SUBMIT] = clock.day_of(application.submitted_at)
+        days[domain.ApplicationEvent.SUBMIT] = clock.local_date(application.submitted_at)
     if application.decided_on is not None:
         days[domain.ApplicationEvent.DECIDE] = application.decided_on
     return Handled(

@@ -29,7 +29,7 @@ from app.casework.queries.lists import open_calls
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer
+from app.kernel.web import ViewResponse
 from app.preparation import queries as preparation_queries
 from app.registry import services as registry
 from app.registry.services import decisions_published
@@ -178,7 +178,7 @@ def _seen(
     decided = ruling_queries.latest_in_effect(session, application.id)
     return Seen(
         state=application.state,
-        begun_on=clock.day_of(application.created_at),
+        begun_on=clock.local_date(application.created_at),
         taken=workspace.taken(session, application),
         promise=promised(session, application),
         completion_open=access.completion_open,
@@ -298,24 +298,24 @@ def _sections(application: Application, draft: Checked) -> list[dict[str, str]]:
 
 
 @view(f"{ONE}/besked", policies.READ_APPLICATION)
-def sent_letter(application: Application, _: domain.Access) -> Answer:
+def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
     """Show the letter about the decision as it was sent; before that it is not there (rule DEC)."""
-    sent = db.required(ruling_queries.sent_letter(db.session(), application.id))
-    data = db.required(sent.file_version.data)
+    sent = db.or_404(ruling_queries.sent_letter(db.session(), application.id))
+    data = db.or_404(sent.file_version.data)
     return render_template("casework/told.html", application=application, d=data, sent=sent)
 
 
 @view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)
-def offered_agreement(application: Application, _: domain.Access) -> Answer:
+def offered_agreement(application: Application, _: domain.Access) -> ViewResponse:
     """Show the agreement as it was offered; a draft is the office's own."""
     session = db.session()
-    row = db.required(agreement_queries.agreement(session, application.id))
+    row = db.or_404(agreement_queries.agreement(session, application.id))
     if row.state is AgreementState.DRAFT:
         raise NotFound
     return render_template(
         "casework/agreement_told.html",
         application=application,
-        d=db.required(db.required(row.file_version).data),
+        d=db.or_404(db.or_404(row.file_version).data),
         agreement=row,
         replaced_by=in_force.replaced_by(session, application),
         signed=row.state is AgreementState.SIGNED,
@@ -323,7 +323,7 @@ def offered_agreement(application: Application, _: domain.Access) -> Answer:
 
 
 @view(f"{ONE}/yttranden", policies.READ_APPLICATION)
-def given_opinions(application: Application, _: domain.Access) -> Answer:
+def given_opinions(application: Application, _: domain.Access) -> ViewResponse:
     """Show the opinions, public records since the § was attested; 404 before."""
     session = db.session()
     if application.outcome is None:

@@ -14,9 +14,9 @@ from app.applications.models import Application
 from app.casework.forms import DismissForm, PartiesForm
 from app.casework.services import intake
 from app.kernel import db
-from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, NotFound, sentences
-from app.kernel.web import BOTH, Answer
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import DomainError, NotFound, format_reasons
+from app.kernel.web import GET_POST, ViewResponse
 
 P = ParamSpec("P")
 
@@ -27,47 +27,49 @@ def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.
         with db.transaction() as session:
             act(session, *args, **given)
     except DomainError as error:
-        flash(" ".join(sentences(error)), "error")
+        flash(" ".join(format_reasons(error)), "error")
         return False
     return True
 
 
 @routes.view(f"{routes.ONE}/registrera", policies.HANDLE_APPLICATION, routes.POST)
-def register(found: Application, _: Access) -> Answer:
+def register(found: Application, _: Access) -> ViewResponse:
     """Take the application up for preparation."""
-    registered = done(intake.register, actor=acting(), application_id=found.id)
+    registered = done(intake.register, actor=require_actor(), application_id=found.id)
     told = "Ansökan är registrerad." if registered else ""
     return routes.see_page("applications.workspace", found.id, told)
 
 
-@routes.view(f"{routes.ONE}/avskriv", policies.HANDLE_APPLICATION, BOTH)
-def dismiss(found: Application, _: Access) -> Answer:
+@routes.view(f"{routes.ONE}/avskriv", policies.HANDLE_APPLICATION, GET_POST)
+def dismiss(found: Application, _: Access) -> ViewResponse:
     """Ask why, then write the application off."""
     form = DismissForm()
     if form.saves(intake.dismiss, found):
         return routes.see_page("applications.workspace", found.id, "Ansökan är avskriven.")
-    return form.rendered("casework/dismiss.html", application=found)
+    return form.render("casework/dismiss.html", application=found)
 
 
 @routes.view(f"{routes.ONE}/reservera", policies.HANDLE_APPLICATION, routes.POST)
-def reserve(found: Application, _: Access) -> Answer:
+def reserve(found: Application, _: Access) -> ViewResponse:
     """Count the amount as reserved in the frame, or no longer (rule FRAME)."""
     reserved = request.form.get("reserverad") == "ja"
     told = "Beloppet räknas " + ("" if reserved else "inte längre ") + "som reserverat i ramen."
-    if not done(intake.set_reserved, actor=acting(), application_id=found.id, reserved=reserved):
+    if not done(
+        intake.set_reserved, actor=require_actor(), application_id=found.id, reserved=reserved
+    ):
         told = ""
     return routes.see_page("applications.workspace", found.id, told)
 
 
-@routes.pages.route(f"{routes.ONE}/parter", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/parter", methods=GET_POST)
 @requires(policies.OVERRULE_APPLICATION)
-def override_parties(application_id: int) -> Answer:
+def override_parties(application_id: int) -> ViewResponse:
     """Ask why, then let one slag of parties through (rule F5); drafts too, by their name only."""
     found = queries.application(db.session(), application_id)
     if found.state in SETTLED:
         raise NotFound
     form = PartiesForm(reason=found.parties_override)
-    if form.submits(intake.override_parties, application_id=application_id):
+    if form.run_on_submit(intake.override_parties, application_id=application_id):
         told = "Ansökan kan nu skickas in med ett slags part."
         return routes.back_from("applications.override_parties", found, told)
-    return form.rendered("casework/parties.html", application=found)
+    return form.render("casework/parties.html", application=found)

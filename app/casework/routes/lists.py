@@ -15,11 +15,11 @@ from app.casework.forms import ListForm, ViewForm
 from app.casework.queries import lists
 from app.casework.services import saved_views
 from app.kernel import clock, db
-from app.kernel.actor import Actor, auditor, office, preparatory
-from app.kernel.authz import acting, requires, way
-from app.kernel.money import summed
-from app.kernel.spreadsheets import CSV, XLSX, as_csv, as_xlsx
-from app.kernel.web import download, see_done
+from app.kernel.actor import Actor, is_auditor, is_office, is_preparatory_member
+from app.kernel.authz import require_actor, requires, url_if_allowed
+from app.kernel.money import sum_by_key
+from app.kernel.spreadsheets import CSV_MIMETYPE, XLSX_MIMETYPE, to_csv, to_xlsx
+from app.kernel.web import download, flash_and_redirect
 
 Query = MultiDict[str, str]
 
@@ -40,7 +40,7 @@ def _list_form(query: Query) -> ListForm:
 
 
 def _index_page(query: Query, view_form: ViewForm) -> str:
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     form = _list_form(query)
     wanted = form.to_wanted()
     page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
@@ -61,9 +61,11 @@ def _index_page(query: Query, view_form: ViewForm) -> str:
         sees_others=others,
         may_apply=actor.may(policies.APPLY),
         may_export=actor.may(policies.EXPORT_APPLICATIONS),
-        prepares=preparatory(actor, None),
-        register=bool(way("registry.index")),
-        reads_groups=any(holds(actor, None) for holds in (office, auditor, preparatory)),
+        prepares=is_preparatory_member(actor, None),
+        register=bool(url_if_allowed("registry.index")),
+        reads_groups=any(
+            holds(actor, None) for holds in (is_office, is_auditor, is_preparatory_member)
+        ),
     )
 
 
@@ -72,7 +74,7 @@ def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed],
 
     An empty one says something only to those who see every application.
     """
-    everything = office(actor, None) or auditor(actor, None)
+    everything = is_office(actor, None) or is_auditor(actor, None)
     by_state = {state: [one for one in found if one.state is state] for state in list_rules.COLUMNS}
     return [
         (OFFICE_WORDS[state], cards[:_CARDS], max(0, len(cards) - _CARDS))
@@ -87,13 +89,17 @@ def export(suffix: str) -> Response:
     """Send the list as it is narrowed, as a workbook or as CSV for Excel."""
     session = db.session()
     wanted = _list_form(request.args).to_wanted()
-    rows = map(list_rules.export_row, lists.applications(session, acting(), wanted, page=None))
+    rows = map(
+        list_rules.export_row, lists.applications(session, require_actor(), wanted, page=None)
+    )
     today = clock.today()
     name = f"ansokningar-{today.isoformat()}.{suffix}"
     if suffix == "csv":
-        return download(as_csv(list_rules.EXPORT_HEAD, rows), filename=name, media_type=CSV)
-    content = as_xlsx("Ansökningar", list_rules.EXPORT_HEAD, rows, made_on=today)
-    return download(content, filename=name, media_type=XLSX)
+        return download(
+            to_csv(list_rules.EXPORT_HEAD, rows), filename=name, media_type=CSV_MIMETYPE
+        )
+    content = to_xlsx("Ansökningar", list_rules.EXPORT_HEAD, rows, made_on=today)
+    return download(content, filename=name, media_type=XLSX_MIMETYPE)
 
 
 @routes.pages.post("/urval")
@@ -101,8 +107,8 @@ def export(suffix: str) -> Response:
 def save_view() -> Response | str | tuple[str, int]:
     """Keep the present choice of filters under a name."""
     form, wanted = ViewForm(), _list_form(request.form).to_wanted()
-    if form.submits(saved_views.save_view, wanted=wanted):
-        return see_done(
+    if form.run_on_submit(saved_views.save_view, wanted=wanted):
+        return flash_and_redirect(
             f"Urvalet ”{form.name.data}” är sparat.", "applications.index", **wanted.address
         )
     return _index_page(request.form, form), 422
@@ -113,8 +119,8 @@ def save_view() -> Response | str | tuple[str, int]:
 def remove_view(view_id: int) -> Response:
     """Forget one of one's own views."""
     with db.transaction() as session:
-        saved_views.remove_view(session, actor=acting(), view_id=view_id)
-    return see_done("Urvalet är borttaget.", "applications.index")
+        saved_views.remove_view(session, actor=require_actor(), view_id=view_id)
+    return flash_and_redirect("Urvalet är borttaget.", "applications.index")
 
 
 @routes.pages.get("/statistik")
@@ -148,8 +154,8 @@ def _bars(
     rows: Sequence[tuple[str, int, int]], choice: str, words: Mapping[Any, str]
 ) -> tuple[Bar, ...]:
     """Return (value of a filter, applied, granted) added up as bars, each leading to its list."""
-    applied = summed((value, ore) for value, ore, _ in rows)
-    granted = summed((value, ore) for value, _, ore in rows)
+    applied = sum_by_key((value, ore) for value, ore, _ in rows)
+    granted = sum_by_key((value, ore) for value, _, ore in rows)
     found = []
     for bar in list_rules.bars(list_rules.merged(applied, granted)):
         wanted: dict[str, Any] = {choice: bar.label}

@@ -10,7 +10,7 @@ from app.association import queries as association
 from app.casework.queries import lists
 from app.kernel import db
 from app.kernel.authz import requires
-from app.kernel.spreadsheets import CSV, as_csv
+from app.kernel.spreadsheets import CSV_MIMETYPE, to_csv
 from app.kernel.web import download
 from app.registry.domain import DecisionCited
 from app.registry.services import decisions_published
@@ -61,7 +61,9 @@ def as_table() -> Response:
     """Send the same as a table that Excel opens."""
     funder = _funder()
     rows = (csv_row(one, funder) for one in open_data_queries.granted(db.session()))
-    return download(as_csv(CSV_HEAD, rows), filename="beviljade-insatser.csv", media_type=CSV)
+    return download(
+        to_csv(CSV_HEAD, rows), filename="beviljade-insatser.csv", media_type=CSV_MIMETYPE
+    )
 
 
 def _funder() -> Funder:

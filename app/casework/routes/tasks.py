@@ -16,7 +16,7 @@ from app.applying.queries import drafts_of, offered_to
 from app.casework.queries import after_decision
 from app.casework.queries.tasks import WaitingRow, cases_of, unanswered, waiting, waiting_of
 from app.kernel import clock
-from app.kernel.actor import Actor, applicant, office
+from app.kernel.actor import Actor, is_applicant, is_office
 from app.kernel.hooks import Task
 from app.kernel.occasion import next_working_day
 from app.preparation import queries as preparation_queries
@@ -37,7 +37,7 @@ def handling_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         made = [_task(session, row, today) for row in waiting(session)]
         found += [task for task in made if task is not None]
         found += [_question(one) for one in unanswered(session)]
-    if applicant(actor, None):
+    if is_applicant(actor, None):
         found += [_asked(row) for row in waiting_of(session, actor.person_id)]
     return found
 
@@ -49,7 +49,7 @@ def _question(one: Question) -> Task:
         href=url_for(
             "applications.question", application_id=one.application_id, question_id=one.id
         ),
-        due=next_working_day(clock.day_of(one.asked_at)),
+        due=next_working_day(clock.local_date(one.asked_at)),
         rule="den sökande väntar",
     )
 
@@ -59,7 +59,7 @@ def _task(session: Session, row: WaitingRow, today: date) -> Task | None:
     if row.number is None:
         return _to_move_on(session, row)
     if row.answered_at is not None:
-        return _to_read(row, clock.day_of(row.answered_at))
+        return _to_read(row, clock.local_date(row.answered_at))
     return _late(row) if row.due_on is not None and row.due_on < today else None
 
 
@@ -84,7 +84,7 @@ def _to_register(row: WaitingRow) -> Task:
     return Task(
         text=f"Registrera ansökan {row.name}",
         href=url_for("applications.workspace", application_id=row.application_id),
-        due=should_be_registered_by(clock.day_of(row.submitted_at)),
+        due=should_be_registered_by(clock.local_date(row.submitted_at)),
         rule=_AT_ONCE,
     )
 
@@ -130,7 +130,7 @@ def _page(row: WaitingRow) -> str:
 
 def applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return the person's own drafts whose last day has not passed, and agreements to sign."""
-    if not applicant(actor, None):
+    if not is_applicant(actor, None):
         return []
     found = [
         Task(
@@ -195,7 +195,7 @@ def preparation_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     if group_seat(actor, None):
         asked = preparation_queries.asked_of(session, actor.person_id, today)
         found = [_opinion(row) for row in asked if row.waits]
-    if office(actor, None):
+    if is_office(actor, None):
         found += [
             _position(one)
             for one in preparation_queries.open_rounds(session)

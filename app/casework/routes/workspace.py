@@ -31,13 +31,13 @@ from app.casework.routes.applicant_page import (
     question_rows,
     step_rows,
 )
-from app.documents.domain import size_words
+from app.documents.domain import format_size
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, requires, way
+from app.kernel.authz import require_actor, requires, url_if_allowed
 from app.kernel.hooks import PanelLink
-from app.kernel.money import kronor
-from app.kernel.web import Answer
+from app.kernel.money import format_kronor
+from app.kernel.web import ViewResponse
 from app.preparation import queries as preparation_queries
 from app.preparation.services import opinions
 from app.registry.domain import CasePanel, should_be_registered_by
@@ -60,7 +60,7 @@ def _steps(application: Application, access: Access, progress: Handled) -> list[
     made = steps(
         Way(
             state=application.state,
-            begun_on=clock.day_of(application.created_at),
+            begun_on=clock.local_date(application.created_at),
             taken=progress.taken,
             outcome=application.outcome,
             board_on=progress.board_on,
@@ -81,7 +81,7 @@ def _next(
 ) -> list[dict[str, object]]:
     """Return the next step and what can be done instead, those that this person may."""
     waiting, unread = _open(asked), _unread(asked)
-    viewpoint = _viewpoint(acting(), access)
+    viewpoint = _viewpoint(require_actor(), access)
     today = clock.today()
     standing = NextStepFacts(
         state=application.state,
@@ -91,7 +91,7 @@ def _next(
         opinion_waits=viewpoint is Viewpoint.GROUP
         and any(
             row.waits and row.application_id == application.id
-            for row in preparation_queries.asked_of(session, acting().person_id, today)
+            for row in preparation_queries.asked_of(session, require_actor().person_id, today)
         ),
         proposal_made=progress.proposal_made,
         board_ahead=progress.board_on is not None and progress.board_on > today,
@@ -107,7 +107,7 @@ def _next(
     found = []
     for step in next_steps(standing, viewpoint):
         number = numbers.get(step.endpoint)
-        href = way(step.endpoint, access, application_id=application.id, number=number)
+        href = url_if_allowed(step.endpoint, access, application_id=application.id, number=number)
         if href:
             found.append({"label": step.label, "href": href, "text": step.text, "post": step.post})
     return found
@@ -141,11 +141,11 @@ def _missing(
         values = {"application_id": application.id, "number": waiting.number}
         yield {
             "text": f"Kompletteringen {word} senast {waiting.due_on.isoformat()}",
-            "href": way("applications.completion", access, **values),
+            "href": url_if_allowed("applications.completion", access, **values),
             "kind": "late" if late else "warning",
         }
     elif application.state is ApplicationState.SUBMITTED and application.submitted_at:
-        last_day = should_be_registered_by(clock.day_of(application.submitted_at))
+        last_day = should_be_registered_by(clock.local_date(application.submitted_at))
         if today > last_day:
             text = f"Ansökan skulle ha registrerats senast {last_day.isoformat()}"
             yield {"text": text, "href": "", "kind": "late"}
@@ -160,7 +160,7 @@ def _lacks(application: Application, access: Access, content: Content) -> Iterat
             continue
         place = "#bilagor" if lack.section == FILES else f"#del-{lack.section}"
         if lack.section != FILES and access.on_paper and access.opens(lack.section):
-            place = way(
+            place = url_if_allowed(
                 "applications.section", access, application_id=application.id, key=lack.section
             )
         yield {
@@ -197,7 +197,7 @@ def preparation_panel(
     if standing is None:
         return None
     speaks = actor.may(policies.GIVE_OPINION, access)
-    return ui.part(
+    return ui.render_partial(
         "casework/_preparation_panel.html",
         application=application,
         standing=standing,
@@ -223,7 +223,7 @@ def board_panel(
             DecisionKind.GRANT, in_full(ruling_queries.lines_of(session, application.id))
         )
     on_agenda = application.state is ApplicationState.ON_AGENDA
-    return ui.part(
+    return ui.render_partial(
         "casework/_board_panel.html",
         application=application,
         place=_decided_at(session, application, actor),
@@ -298,9 +298,9 @@ _MARKS = {**STATE_MARKS, ApplicationState.DISMISSED: "rejected"}
 
 @routes.pages.get(routes.ONE)
 @requires(policies.READ_APPLICATION)
-def workspace(application_id: int) -> Answer:
+def workspace(application_id: int) -> ViewResponse:
     """Show one application: to its writers their own page, to all others the whole of it."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     found = queries.application(session, application_id)
     if found.moved_in:  # its page is the initiative's
         for link in filter(None, agreement_services.leads_to(session, application_id, actor)):
@@ -353,8 +353,8 @@ def _files(session: Session, application: Application, access: Access) -> list[d
         {
             "href": url_for("applications.file", application_id=application.id, file_id=file.id),
             "text": file.title,
-            "note": f"{file.file_version.filename}, {size_words(file.file_version.size)}",
-            "when": ui.iso(file.added_at),
+            "note": f"{file.file_version.filename}, {format_size(file.file_version.size)}",
+            "when": ui.iso_date(file.added_at),
         }
         for file in queries.counting_files(session, access)
     ]
@@ -402,12 +402,15 @@ def _granted(application: Application, place: str) -> str:
     """Return what the attested § says, in short; nothing before (rule DEC)."""
     if application.outcome is None:
         return ""
-    amounts = f"{kronor(application.granted_ore or 0)} av sökta {kronor(application.applied_ore)}"
+    amounts = (
+        f"{format_kronor(application.granted_ore or 0)} av sökta "
+        f"{format_kronor(application.applied_ore)}"
+    )
     if application.applied_ore <= 0:
         amounts = "Som sökt" if application.outcome in GRANTED else "Nej"
     name = application.paragraph_label
     linked = Markup('<a href="{}">{}</a>').format(place, name) if place else escape(name)
-    return Markup("{} ({}, {})").format(amounts, linked, ui.iso(application.decided_on))
+    return Markup("{} ({}, {})").format(amounts, linked, ui.iso_date(application.decided_on))
 
 
 def _contacts(content: Content) -> list[dict[str, Any]]:

@@ -18,7 +18,7 @@ from app.applying.services.completions import letter_of
 from app.association import queries as association
 from app.casework.queries import reminders
 from app.kernel import clock
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.preparation import queries as preparation_queries
 from app.reminders.services import Awaited, ReminderLetter
 
@@ -83,7 +83,7 @@ def _completions(session: Session) -> Iterator[Awaited]:
             title=_name(found.application),
             thing="kompletteringen",
             who=found.application.organisation,
-            since=clock.day_of(found.reminded_at or found.sent_at),
+            since=clock.local_date(found.reminded_at or found.sent_at),
             due_on=found.due_on,
             place=page_of(found.application, f"/komplettering/{found.number}"),
             letter=partial(_completion_letter, session, found),
@@ -112,7 +112,7 @@ def _opinions(session: Session) -> Iterator[Awaited]:
                 title=_name(found.application),
                 thing="yttrandet",
                 who=", ".join(silent.values()),
-                since=clock.day_of(found.assigned_at),
+                since=clock.local_date(found.assigned_at),
                 due_on=due_on,
                 place=page_of(found.application, "/beredning"),
                 letter=partial(_opinion_letter, session, found, due_on, frozenset(silent)),
@@ -129,7 +129,7 @@ def _opinion_letter(
     application = found.application
     verb = "skulle ha lämnats" if today > due_on else "ska lämnas"
     text = (
-        f"Yttrandet från er som medlem {verb} senast den {day_words(due_on)}. Ni som företräder "
+        f"Yttrandet från er som medlem {verb} senast den {format_day(due_on)}. Ni som företräder "
         "samma medlem lämnar ett yttrande tillsammans.\n\n"
         f"Läs ansökan och skriv yttrandet här: {link_to(application, '/beredning/yttrande')}"
     )
@@ -151,7 +151,7 @@ def _drafts(session: Session, today: date) -> Iterator[Awaited]:
             title=_name(found),
             thing="att skicka in ansökan",
             who=found.organisation or "Den sökande",
-            since=clock.day_of(found.created_at),
+            since=clock.local_date(found.created_at),
             due_on=last_day,
             days=_DRAFT_DAYS,
             letter=partial(_draft_letter, session, found, last_day),
@@ -162,7 +162,7 @@ def _draft_letter(
     session: Session, found: Application, last_day: date, _today: date
 ) -> ReminderLetter:
     text = (
-        f"Ansökan är inte inskickad. Sista dagen att skicka in den är den {day_words(last_day)}. "
+        f"Ansökan är inte inskickad. Sista dagen att skicka in den är den {format_day(last_day)}. "
         f"Allt ni har skrivit är sparat.\n\nSkriv klart och skicka in här: {link_to(found)}\n\n"
         "Ska ni inte söka behöver ni inte göra något."
     )
@@ -178,7 +178,7 @@ def _draft_letter(
 def _agreements(session: Session) -> Iterator[Awaited]:
     """Yield what the owner has to sign before the initiative begins (rule AGR)."""
     for found, offered_at in reminders.unsigned_agreements(session):
-        offered_on = clock.day_of(offered_at)
+        offered_on = clock.local_date(offered_at)
         yield Awaited(
             subject=found,
             filed=found.application,
@@ -198,7 +198,7 @@ def _agreement_letter(
 ) -> ReminderLetter:
     application = found.application
     text = (
-        f"Vi skickade överenskommelsen om insatsen den {day_words(offered_on)} och väntar på er "
+        f"Vi skickade överenskommelsen om insatsen den {format_day(offered_on)} och väntar på er "
         "underskrift. Insatsen kan börja när båda parter har skrivit under.\n\n"
         f"Läs och hämta den här: {link_to(application, '/overenskommelse/las')}"
     )

@@ -17,7 +17,7 @@ from app.kernel import clock, db, ui
 from app.kernel.authz import PUBLIC, current_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer
+from app.kernel.web import ViewResponse
 from app.publication import queries as publication
 from app.publication.domain import DecisionLine
 from app.registry.domain import DecisionCited
@@ -34,7 +34,7 @@ _YEAR = "int(fixed_digits=4)"
 
 @front.get("/")
 @requires(PUBLIC)
-def start() -> Answer:
+def start() -> ViewResponse:
     """Show the association and its latest decisions; who is signed in goes on to the overview."""
     if current_actor() is not None:
         return redirect(_OVERVIEW, 303)  # type: ignore[return-value]
@@ -47,7 +47,7 @@ def start() -> Answer:
 
 @pages.get("")
 @requires(PUBLIC)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show what has been decided in the newest year that has anything to show."""
     session, today = db.session(), clock.today()
     years = _years(session, today)
@@ -56,7 +56,7 @@ def index() -> Answer:
 
 @pages.get(f"/<{_YEAR}:year>")
 @requires(PUBLIC)
-def of_year(year: int) -> Answer:
+def of_year(year: int) -> ViewResponse:
     """Show what was decided in a year."""
     session, today = db.session(), clock.today()
     years = _years(session, today)
@@ -70,7 +70,9 @@ def _years(session: Session, today: date) -> list[int]:
     return sorted({today.year, *disclosure.years(session, today)}, reverse=True)
 
 
-def _year(session: Session, today: date, among: Sequence[int], years: Sequence[int]) -> Answer:
+def _year(
+    session: Session, today: date, among: Sequence[int], years: Sequence[int]
+) -> ViewResponse:
     """Show the first of some years that has anything: in January, December can be appealed."""
     for year in among:
         minutes = disclosure.newest(session, today, year=year)
@@ -108,7 +110,7 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
 
 @pages.get("/<day:day>/<place>")
 @requires(PUBLIC)
-def show(day: date, place: str) -> Answer:
+def show(day: date, place: str) -> ViewResponse:
     """Show one decision: what, who got it, until when and how it can be appealed."""
     session, today = db.session(), clock.today()
     rows = queries.awards(session, since=day, until=day)
@@ -128,7 +130,7 @@ def show(day: date, place: str) -> Answer:
 
 def _published(
     session: Session, minutes: NewestRow, place: str, rows: Sequence[queries.AwardRow]
-) -> Answer:
+) -> ViewResponse:
     for paragraph in minutes.data["paragrafer"]:
         if domain.place_of(paragraph["nummer"]) == place and paragraph["beslut"]:
             break
@@ -154,7 +156,7 @@ def _page(
     awards: Sequence[domain.Award],
     paragraph: dict[str, Any] | None = None,
     corrected: datetime | None = None,
-) -> Answer:
+) -> ViewResponse:
     session, today, day = db.session(), clock.today(), met.meeting_on
     ends = ends_of(session, [met.meeting_id])
     whole = url_for("published.newest", year=day.year, day=day, _anchor=anchor(label))

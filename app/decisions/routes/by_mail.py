@@ -10,19 +10,19 @@ from app.decisions import queries, routes, services
 from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.forms import EmailAddress, Form
-from app.kernel.web import BOTH, Answer, see_done, see_other
+from app.kernel.forms import EmailField, Form
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 
 
 class AskForm(Form):
     """Where the letters should go."""
 
-    email = EmailAddress("Din e-postadress", "Skriv din e-postadress.")
+    email = EmailField("Din e-postadress", "Skriv din e-postadress.")
 
 
-@routes.pages.route("/med-e-post", methods=BOTH)
+@routes.pages.route("/med-e-post", methods=GET_POST)
 @requires(PUBLIC)
-def ask() -> Answer:
+def ask() -> ViewResponse:
     """Take an address; the answer is the same whoever has asked before."""
     if not association.charter(db.session()).decisions_by_mail:
         raise NotFound
@@ -32,25 +32,25 @@ def ask() -> Answer:
             with db.transaction() as session:
                 services.ask(session, email=form.email.data or "", place=request.remote_addr or "")
         except DomainError as error:
-            form.refuse(error)
+            form.add_domain_error(error)
             if error.code == "decisions.asked_too_often":
                 refused = HTTPStatus.TOO_MANY_REQUESTS
         else:
-            return see_other("decisions.asked")
+            return redirect_to("decisions.asked")
     page = render_template("decisions/ask.html", form=form)
     return page, refused if form.summary_errors else HTTPStatus.OK
 
 
 @routes.pages.get("/med-e-post/brevet")
 @requires(PUBLIC)
-def asked() -> Answer:
+def asked() -> ViewResponse:
     """Say that a letter is on its way."""
     return render_template("decisions/asked.html")
 
 
 @routes.pages.get("/med-e-post/<key>")
 @requires(PUBLIC)
-def answer(key: str) -> Answer:
+def answer(key: str) -> ViewResponse:
     """Ask before anything happens: mail scanners open the link too."""
     found = queries.subscription(db.session(), key)
     page = render_template("decisions/answer.html", found=found, key=key, form=Form())
@@ -59,7 +59,7 @@ def answer(key: str) -> Answer:
 
 @routes.pages.post("/med-e-post/<key>/bekrafta")
 @requires(PUBLIC)
-def confirm(key: str) -> Answer:
+def confirm(key: str) -> ViewResponse:
     """Begin to send the letters."""
     return _does(
         services.confirm, key, "Klart. Du får ett brev nästa gång ett protokoll är justerat."
@@ -68,15 +68,15 @@ def confirm(key: str) -> Answer:
 
 @routes.pages.post("/med-e-post/<key>/sluta")
 @requires(PUBLIC)
-def leave(key: str) -> Answer:
+def leave(key: str) -> ViewResponse:
     """Forget the address."""
     return _does(services.leave, key, "Du får inga fler brev, och din adress är borttagen.")
 
 
-def _does(act: Callable[..., None], key: str, told: str) -> Answer:
+def _does(act: Callable[..., None], key: str, told: str) -> ViewResponse:
     """Do what the button says; a link that has been used up says so itself."""
     if not Form().validate_on_submit() or queries.subscription(db.session(), key) is None:
         return answer(key)
     with db.transaction() as session:
         act(session, key=key)
-    return see_done(told, "decisions.index")
+    return flash_and_redirect(told, "decisions.index")

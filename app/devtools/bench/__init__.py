@@ -76,8 +76,8 @@ def app_in(folder: Path) -> Flask:
 @contextmanager
 def filling(app: Flask) -> Iterator[Session]:
     """Make the tables, and commit what the block puts into them."""
-    schema.metadata(CAPABILITIES).create_all(app.extensions["engine"])
-    with app.app_context(), db.own_transaction() as session:
+    schema.load_metadata(CAPABILITIES).create_all(app.extensions["engine"])
+    with app.app_context(), db.new_transaction() as session:
         yield session
 
 

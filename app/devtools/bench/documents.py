@@ -18,7 +18,7 @@ from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, median_ms
 from app.documents.engine import Properties, fill, package, program, render
 from app.documents.engine.vocabulary import ValuePath
 from app.documents.kinds import KALLELSE, PROTOKOLL, DocumentKind
-from app.documents.services import TEMPLATES, sample
+from app.documents.services import TEMPLATES, load_sample
 
 _ROUNDS = 15
 _ABOUT = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UTC))
@@ -39,13 +39,13 @@ def minutes_of_twenty() -> bytes:
 
 
 def _minutes(number: int) -> dict[str, Any]:
-    data: dict[str, Any] = sample(PROTOKOLL)
+    data: dict[str, Any] = load_sample(PROTOKOLL)
     own = data["paragrafer"]
     return {**data, "paragrafer": [own[n % len(own)] for n in range(number)]}
 
 
 def _summons(number: int, annexes: int) -> dict[str, Any]:
-    data: dict[str, Any] = sample(KALLELSE)
+    data: dict[str, Any] = load_sample(KALLELSE)
     own = data["arenden"]
     bundles: list[list[dict[str, str]]] = [[] for _ in range(number)]
     for n in range(annexes):
@@ -113,10 +113,10 @@ def as_dicts(value: Any) -> Any:
 def for_docxtpl(kind: DocumentKind, template: bytes) -> bytes:
     """The same template in the language of docxtpl."""
     parts = package.open_parts(template)
-    _, xml = fill.marked(parts, kind.vocabulary.shape)
+    _, xml = fill.preprocess_stories(parts, kind.vocabulary.shape)
     lists = kind.vocabulary.shape.lists
     changed = {name: _in_jinja(text, lists).encode() for name, text in xml.items()}
-    return package.written(package.Parts({**parts.blobs, **changed}, parts.types), _ABOUT)
+    return package.build_docx(package.Parts({**parts.blobs, **changed}, parts.types), _ABOUT)
 
 
 def _in_jinja(xml: str, lists: frozenset[str]) -> str:
@@ -134,7 +134,7 @@ def _in_jinja(xml: str, lists: frozenset[str]) -> str:
         ends.append(end)
         return start
 
-    return program.CUT.sub(tag, xml)
+    return program.INSTRUCTION.sub(tag, xml)
 
 
 def _opening(kind: str, paths: list[str], lists: frozenset[str]) -> tuple[str, str]:
@@ -149,7 +149,7 @@ def _opening(kind: str, paths: list[str], lists: frozenset[str]) -> tuple[str, s
 
 
 def _expression(path: str, lists: frozenset[str]) -> str:
-    place = ValuePath.of(path, lists)
+    place = ValuePath.parse(path, lists)
     return ".".join([_variable(place.anchor) if place.anchor else "d", *place.keys])
 
 

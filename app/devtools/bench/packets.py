@@ -28,7 +28,7 @@ from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, app_in, filling, large
 from app.documents import services as documents
 from app.documents.domain import PDF
 from app.kernel import db
-from app.kernel.storage import storage
+from app.kernel.storage import get_storage
 from app.meetings.models import Meeting
 from app.meetings.queries import agenda
 from app.packets import services as packets
@@ -97,7 +97,7 @@ def _scanned(number: int) -> bytes:
 
 
 def _make() -> None:
-    with db.own_transaction() as session:
+    with db.new_transaction() as session:
         meeting = session.scalars(select(Meeting)).one()
         packets.ask(session, actor=None, meeting=meeting)
     make_next()
@@ -111,7 +111,11 @@ def _append() -> None:
         copies = {row.source_sha256: row.pdf_sha256 for row in session.scalars(select(PdfCopy))}
         for paper in agenda.annexes(session, meeting.id):
             as_it_is = paper.media_type == PDF
-            kept = documents.content(paper) if as_it_is else storage().get(copies[paper.sha256])
+            kept = (
+                documents.read_content(paper)
+                if as_it_is
+                else get_storage().get(copies[paper.sha256])
+            )
             writer.append(BytesIO(kept))
     writer.write(BytesIO())
 

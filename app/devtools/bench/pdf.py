@@ -31,15 +31,15 @@ def measure() -> list[BenchRow]:
     word = documents.minutes_of_twenty()
     made = to_archival_pdf(word)
     with tempfile.TemporaryDirectory() as folder:
-        own = keys.seal_of(Path(folder), "Mätförbundet", _NOW, timedelta())
+        own = keys.ensure_self_issued_key(Path(folder), "Mätförbundet", _NOW, timedelta())
     key = own
     sealed = pades.seal(made, key=key, moment=_NOW)
     return [_making(word, made), _sealing(made, sealed, key), _checking(sealed, key)]
 
 
 def _making(word: bytes, made: bytes) -> BenchRow:
-    plain = to_pdf(word, suffix=".docx", options=archival.OPTIONS)
-    fixing = _median(lambda: archival.finish(plain, word))
+    plain = to_pdf(word, suffix=".docx", options=archival.EXPORT_OPTIONS)
+    fixing = _median(lambda: archival.postprocess(plain, word))
     return BenchRow(
         "protokoll, 20 §§ → PDF/A-2b and PDF/UA-1",
         _median(lambda: to_pdf(word, suffix=".docx")),
@@ -50,7 +50,7 @@ def _making(word: bytes, made: bytes) -> BenchRow:
 
 
 def _sealing(made: bytes, sealed: bytes, key: keys.SealKey) -> BenchRow:
-    signer = PdfSigner(PdfSignatureMetadata(field_name="Sig"), pades.signer_of(key))
+    signer = PdfSigner(PdfSignatureMetadata(field_name="Sig"), pades.build_signer(key))
     return BenchRow(
         "protokoll, 20 §§: sealing",
         _median(lambda: signer.sign_pdf(IncrementalPdfFileWriter(BytesIO(made)))),
@@ -61,7 +61,7 @@ def _sealing(made: bytes, sealed: bytes, key: keys.SealKey) -> BenchRow:
 
 
 def _checking(sealed: bytes, key: keys.SealKey) -> BenchRow:
-    roots = [pades.asn1(other) for other in key.others]
+    roots = [pades.to_asn1(other) for other in key.others]
 
     def bare() -> None:
         found = PdfFileReader(BytesIO(sealed)).embedded_signatures[0]
@@ -71,7 +71,7 @@ def _checking(sealed: bytes, key: keys.SealKey) -> BenchRow:
     return BenchRow(
         "protokoll, 20 §§: checking the seal",
         _median(bare),
-        _median(lambda: pades.examine(sealed, roots=key.others)),
+        _median(lambda: pades.verify(sealed, roots=key.others)),
         DOCUMENT_BUDGET,
         f"{len(sealed) / 1000:.0f} kB",
     )

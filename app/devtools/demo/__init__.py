@@ -43,4 +43,4 @@ def workday(day: date) -> date:
 def at(day: date, hour: int = 11) -> AbstractContextManager[None]:
     """Stop the clock on an office day inside the block, never later than now."""
     wanted = datetime(day.year, day.month, day.day, hour, tzinfo=UTC)
-    return clock.stopped_at(min(wanted, clock.now()))
+    return clock.frozen_at(min(wanted, clock.now()))

@@ -100,7 +100,7 @@ def _found(session: Session, heading: str, *states: MeetingState) -> tuple[Meeti
         .where(Paragraph.heading == heading, Meeting.state.in_(states))
         .order_by(Meeting.held_on, Paragraph.position)
     )
-    return db.required(session.execute(rows).first())
+    return db.or_404(session.execute(rows).first())
 
 
 def _mask(player: Player) -> None:

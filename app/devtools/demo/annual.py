@@ -34,7 +34,7 @@ def account_for_the_year(player: Player) -> None:
         return
     session, office = player.session, player.cast.director
     with at(ADOPTED_ON - timedelta(days=14)):
-        documents.take_stationery(session, actor=office, files={domain.LOGOTYPE: _logotype()})
+        documents.upload_branding(session, actor=office, files={domain.LOGOTYPE: _logotype()})
         found = writing.begin(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
         which: dict[str, Any] = {**player.cast.office, "document_id": found.id}
         _write(found, which)

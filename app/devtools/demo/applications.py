@@ -195,7 +195,7 @@ class Desk:
     def state(self, key: str) -> None:
         """Write what the board decided about an application."""
         made, plan = self.made[key], self.plans.get(key)
-        kind = db.required(plan.decision) if plan else DecisionKind.GRANT
+        kind = db.or_404(plan.decision) if plan else DecisionKind.GRANT
         decisions.state_decision(
             **self.cast.about(made),
             version=0,
@@ -295,7 +295,7 @@ class Desk:
         share: int = 100,
     ) -> None:
         """Write where the group stands, and its report."""
-        round_ = db.required(rounds.open_preparation(self.session, made.id))
+        round_ = db.or_404(rounds.open_preparation(self.session, made.id))
         part = made.applied_ore * share // 100 // 100 * 100
         with at(day):
             round_services.set_position(

@@ -78,7 +78,7 @@ class _Desk:
 
     @property
     def of_budget(self) -> dict[str, Any]:
-        found = db.required(queries.budget_year(self.session, self.year))
+        found = db.or_404(queries.budget_year(self.session, self.year))
         return {"actor": self.actor, "version": found.version_id}
 
     @property

@@ -69,7 +69,7 @@ def _read_scb(session: Session, office: Actor, years: tuple[int, ...], today: da
         for gender, (share, whole) in zip(("kvinnor", "män"), both, strict=True)
         for n, (year, month) in enumerate(months)
     ]
-    content = spreadsheets.as_csv(head, rows)
+    content = spreadsheets.to_csv(head, rows)
     file = equivalents.read(session, actor=office, name="Påhittade tal.csv", content=content)
     equivalents.save(session, actor=office, file=file)
 

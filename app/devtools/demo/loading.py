@@ -76,7 +76,7 @@ def _play_summons(player: Player) -> None:
             **cast.office,
             body_id=cast.board.id,
             convener_id=cast.director.person_id,
-            cases={_VAGEN_VIDARE: db.required(made.case_id)},
+            cases={_VAGEN_VIDARE: db.or_404(made.case_id)},
         )
     with at(VAGEN_VIDARE_MET + timedelta(days=4)):
         player.desk.place("vagen", meeting)

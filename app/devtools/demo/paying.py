@@ -14,7 +14,7 @@ from app.economy.services import adjusting, requesting
 from app.followup import queries as followup
 from app.followup.models import Initiative
 from app.kernel.actor import Actor, Role
-from app.kernel.spreadsheets import Ore, as_csv
+from app.kernel.spreadsheets import Ore, to_csv
 
 
 def pay(cast: Cast, today: date) -> None:
@@ -57,7 +57,7 @@ def _checked(
 ) -> PaymentRequest:
     amounts, known = spread(queries.account(session, found), ore), queries.payee(session, found)
     kind, _, giro = known.giros[0].partition(" ")
-    book = as_csv(("Kostnad", "Belopp"), [(str(key), Ore(one)) for key, one in amounts.items()])
+    book = to_csv(("Kostnad", "Belopp"), [(str(key), Ore(one)) for key, one in amounts.items()])
     row = requesting.save(
         session,
         actor=clerk,

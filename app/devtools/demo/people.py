@@ -68,7 +68,7 @@ class Cast:
 
 def acting(person: Person, role: Role, body_id: int | None = None) -> Actor:
     """Return somebody with a login as one who acts."""
-    return Actor(db.required(person.user).id, person.id, person.name, frozenset({(role, body_id)}))
+    return Actor(db.or_404(person.user).id, person.id, person.name, frozenset({(role, body_id)}))
 
 
 def is_empty(session: Session) -> bool:

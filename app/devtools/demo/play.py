@@ -202,7 +202,7 @@ class Player:
 
     def version(self, meeting: Meeting) -> MinutesVersion:
         """Return the frozen minutes."""
-        return db.required(minutes_queries.current_version(self.session, meeting.id))
+        return db.or_404(minutes_queries.current_version(self.session, meeting.id))
 
     def attest(self, meeting: Meeting) -> None:
         """Let every signer sign."""

@@ -14,7 +14,7 @@ from typing import Any
 
 from dateutil.relativedelta import relativedelta
 
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 
 class Kind(StrEnum):
@@ -254,7 +254,7 @@ def public_data(
 def signed_sentence(name: str, role: str, spans: str, day: str) -> str:
     """Return "Justerat av Bo Almqvist, ordförande (§§ 57–63), den 28 november 2016."."""
     signed = f"{role} ({spans})" if spans else role
-    return f"Justerat av {name}, {signed}, den {day_words(date.fromisoformat(day))}."
+    return f"Justerat av {name}, {signed}, den {format_day(date.fromisoformat(day))}."
 
 
 def _person(one: Mapping[str, Any]) -> Data:

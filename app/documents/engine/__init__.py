@@ -10,9 +10,9 @@ steps). After that, rendering costs little more than writing the file.
 Depends on python-docx (for the container) and lxml, but not on Flask or SQLAlchemy.
 """
 
-from app.documents.engine.check import check, left_out, texts_in
+from app.documents.engine.check import find_missing_texts, iter_texts, validate_template
 from app.documents.engine.fill import Rendered, render
 from app.documents.engine.markup import TemplateError
 from app.documents.engine.package import NotWordError, Properties
-from app.documents.engine.prose import is_marked_up, prose, prose_lines
+from app.documents.engine.prose import has_markup, parse_prose, parse_prose_lines
 from app.documents.engine.vocabulary import Value, Vocabulary

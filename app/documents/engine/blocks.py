@@ -20,7 +20,7 @@ _SPECIAL_CHARS = {qn("w:tab"): "\t", qn("w:br"): "\n", qn("w:cr"): "\n", qn("w:n
 _CHECK_MARKS = {"F078", "F0FB", "F0FC", "F0FD", "F0FE"}  # in Wingdings
 
 
-def blocks(content: bytes) -> list[str | Table]:
+def read_blocks(content: bytes) -> list[str | Table]:
     """Return the body's paragraphs and tables, or [] for a corrupt file.
 
     Empty paragraphs, tables and rows are left out.
@@ -30,13 +30,13 @@ def blocks(content: bytes) -> list[str | Table]:
     except (AttributeError, BadZipFile, KeyError, ValueError, etree.LxmlError, zlib.error):
         return []
     body_blocks = (
-        text_of(child) if child.tag == _PARAGRAPH else _read_table(child)
-        for child in inside(body, _PARAGRAPH, _TABLE)
+        extract_text(child) if child.tag == _PARAGRAPH else _read_table(child)
+        for child in iter_nearest(body, _PARAGRAPH, _TABLE)
     )
     return [block for block in body_blocks if block]
 
 
-def inside(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
+def iter_nearest(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
     """Yield the nearest descendants with these tags, skipping deleted content.
 
     Looks through hyperlinks, content controls and tracked insertions.
@@ -45,24 +45,24 @@ def inside(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
         if child.tag in tags:
             yield child
         elif child.tag not in _DELETED_TAGS:
-            yield from inside(child, *tags)
+            yield from iter_nearest(child, *tags)
 
 
 def _read_table(table: etree._Element) -> Table:
     rows = (
-        ["\n".join(_iter_cell_lines(cell)) for cell in inside(row, _CELL)]
-        for row in inside(table, _ROW)
+        ["\n".join(_iter_cell_lines(cell)) for cell in iter_nearest(row, _CELL)]
+        for row in iter_nearest(table, _ROW)
     )
     return [row for row in rows if row]
 
 
 def _iter_cell_lines(cell: etree._Element) -> Iterator[str]:
     """Yield a cell's lines, with lists and nested tables as if pasted into a text field."""
-    for child in inside(cell, _PARAGRAPH, _TABLE):
+    for child in iter_nearest(cell, _PARAGRAPH, _TABLE):
         if child.tag == _TABLE:
             yield from ("\t".join(row).replace("\n", " ") for row in _read_table(child))
         else:
-            text = text_of(child)
+            text = extract_text(child)
             yield f"- {text}" if text and _is_list_item(child) else text
 
 
@@ -71,9 +71,9 @@ def _is_list_item(paragraph: etree._Element) -> bool:
     return num_id is not None and num_id.get(qn("w:val")) != "0"
 
 
-def text_of(paragraph: etree._Element) -> str:
+def extract_text(paragraph: etree._Element) -> str:
     """Return a paragraph's text, including tabs and line breaks."""
-    return "".join(_element_text(child) for run in inside(paragraph, _RUN) for child in run)
+    return "".join(_element_text(child) for run in iter_nearest(paragraph, _RUN) for child in run)
 
 
 def _element_text(element: etree._Element) -> str:

@@ -11,8 +11,8 @@ from xml.sax.saxutils import escape, quoteattr
 from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 
-from app.documents.engine.package import Parts, relations_of
-from app.documents.engine.vocabulary import KEEP, Run, clean
+from app.documents.engine.package import Parts, rels_part_name
+from app.documents.engine.vocabulary import TEXT_TAG, RenderState, clean_text
 
 _DRAWING = "http://schemas.openxmlformats.org/drawingml/2006"
 _XMLNS = (
@@ -28,15 +28,15 @@ _MAX_LABEL_CHARS = 95  # the table shows the full label
 _CONTENT_TYPES = "[Content_Types].xml"
 
 
-def chart_xml(chart: Mapping[str, Any], state: Run) -> str:
+def chart_xml(chart: Mapping[str, Any], state: RenderState) -> str:
     """Return the paragraph that shows a chart, and add the chart's part to ``state.charts``."""
     state.charts.append(_chart_part_xml(chart, state))
     state.pictures += 1
     number = len(state.charts)
-    alt_text = quoteattr(clean(chart["beskrivning"]))
+    alt_text = quoteattr(clean_text(chart["beskrivning"]))
     allow_break = '<w:keepNext w:val="0"/>' if is_tall(chart) else ""
     return (_legend_xml(chart, state) if chart["nyckel"] else "") + (
-        f"<w:p><w:pPr>{state.look.style('Diagram')}{allow_break}</w:pPr><w:r><w:drawing>"
+        f"<w:p><w:pPr>{state.look.style_xml('Diagram')}{allow_break}</w:pPr><w:r><w:drawing>"
         f'<wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" {_XMLNS}>'
         f'<wp:extent cx="{state.look.width * _EMU}" cy="{_height(chart) * _EMU}"/>'
         f'<wp:docPr id="{state.pictures}" name="Diagram {number}" descr={alt_text}/>'
@@ -45,14 +45,14 @@ def chart_xml(chart: Mapping[str, Any], state: Run) -> str:
     )
 
 
-def _legend_xml(chart: Mapping[str, Any], state: Run) -> str:
+def _legend_xml(chart: Mapping[str, Any], state: RenderState) -> str:
     """Render the legend as a line of text, because LibreOffice reverses a chart's own legend."""
     colour, runs = state.look.colour("Diagram"), ""
     for series, strength in zip(chart["serier"], cycle(_SHADES)):
         square = f'<w:rPr><w:color w:val="{_shade(colour, strength or 1)}"/></w:rPr>'
-        runs += f"<w:r>{square}{KEEP}{'■' if strength else '□'}</w:t></w:r>"
-        runs += f"<w:r>{KEEP}\u00a0{escape(clean(series['rubrik']))}\u2003</w:t></w:r>"
-    style = state.look.style("Tabelltext")
+        runs += f"<w:r>{square}{TEXT_TAG}{'■' if strength else '□'}</w:t></w:r>"
+        runs += f"<w:r>{TEXT_TAG}\u00a0{escape(clean_text(series['rubrik']))}\u2003</w:t></w:r>"
+    style = state.look.style_xml("Tabelltext")
     return f'<w:p><w:pPr>{style}<w:keepNext/><w:jc w:val="center"/></w:pPr>{runs}</w:p>'
 
 
@@ -61,10 +61,10 @@ def is_tall(chart: Mapping[str, Any]) -> bool:
     return _height(chart) > _TALL_HEIGHT
 
 
-def with_charts(parts: Parts, changed: Mapping[str, bytes], charts: Sequence[str]) -> Parts:
+def add_chart_parts(parts: Parts, changed: Mapping[str, bytes], charts: Sequence[str]) -> Parts:
     """Return the parts with ``changed`` applied and a new part for each chart."""
     blobs = {**parts.blobs, **changed}
-    rels_name = relations_of(parts.named("document.main+xml")[0])
+    rels_name = rels_part_name(parts.names_by_type("document.main+xml")[0])
     for number, xml in enumerate(charts, start=1):
         name = f"word/charts/diagram{number}.xml"
         blobs[name] = xml.encode()
@@ -92,7 +92,7 @@ def _fill(colour: str, strength: float = 1) -> str:
 
 def _points(values: Sequence[object]) -> str:
     points = "".join(
-        f'<c:pt idx="{index}"><c:v>{escape(clean(str(value)))}</c:v></c:pt>'
+        f'<c:pt idx="{index}"><c:v>{escape(clean_text(str(value)))}</c:v></c:pt>'
         for index, value in enumerate(values)
         if value is not None
     )
@@ -127,7 +127,7 @@ def _data_labels_xml(texts: Sequence[str], font: str) -> str:
         f'<c:dLbl><c:idx val="{index}"/><c:tx><c:rich><a:bodyPr wrap="none"/><a:p>'
         f'<a:pPr><a:defRPr sz="850">{font}</a:defRPr></a:pPr><a:r>'
         f'<a:rPr lang="sv-SE" sz="850">{font}</a:rPr>'
-        f"<a:t>{escape(clean(text)) or ' '}</a:t></a:r>"
+        f"<a:t>{escape(clean_text(text)) or ' '}</a:t></a:r>"
         f'</a:p></c:rich></c:tx><c:dLblPos val="outEnd"/>{_show_flags(value=True)}</c:dLbl>'
         for index, text in enumerate(texts)
     )
@@ -178,7 +178,7 @@ def _axis_limits(chart: Mapping[str, Any]) -> str:
     return f'<c:max val="{high + padding:.2f}"/><c:min val="{low and low - padding:.2f}"/>'
 
 
-def _chart_part_xml(chart: Mapping[str, Any], state: Run) -> str:
+def _chart_part_xml(chart: Mapping[str, Any], state: RenderState) -> str:
     colour, indexes = state.look.colour("Diagram"), range(len(chart["serier"]))
     font = (
         f"{_fill(state.look.colour('Tabelltext'))}<a:latin typeface={quoteattr(state.look.font)}/>"

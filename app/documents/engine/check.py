@@ -13,7 +13,7 @@ from docx.document import Document as WordDocument
 
 from app.documents.engine import markup, package
 from app.documents.engine.fill import render
-from app.documents.engine.package import Element, NotWordError, Parts, Properties, Token, name
+from app.documents.engine.package import Element, NotWordError, Parts, Properties, Token, qname
 from app.documents.engine.vocabulary import Flag, Rows, Text, Value, Vocabulary
 
 SIGNING_MARKS = ("Justering (sign)", "Utdragsbestyrkande")
@@ -23,7 +23,7 @@ _PAGE_PREFIXES = {"vanliga sidor": "", "första sidan": "first_page_", "jämna s
 _TRIAL_PROPERTIES = Properties("Prov", "", "", "", datetime(2000, 1, 1, tzinfo=UTC))
 
 
-def check(
+def validate_template(
     template: bytes,
     vocabulary: Vocabulary,
     *,
@@ -46,14 +46,14 @@ def check(
     faults = [
         f"{place}, stycke {number}: {fault}"
         for place, part in _label_stories(parts)
-        for number, fault in package.edit_faults(package.parsed(parts.blobs[part]))
+        for number, fault in package.find_revision_faults(package.parse_part(parts.blobs[part]))
     ]
     faults += _text_faults(parts, vocabulary, required)
     faults += _style_faults(document, parts, styles)
     faults += _page_faults(document, signed_footer=signed_footer)
     if faults or sample is None:
         return faults
-    return leftovers(
+    return find_leftover_braces(
         render(template, sample, properties=_TRIAL_PROPERTIES, vocabulary=vocabulary).content
     )
 
@@ -68,7 +68,9 @@ def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) 
             yield from (
                 f"{location}: {fault}" for fault in _paragraph_faults(paragraph, vocabulary)
             )
-            used_paths.update(token.path for token in package.tokens(package.text_of(paragraph)))
+            used_paths.update(
+                token.path for token in package.parse_tokens(package.paragraph_text(paragraph))
+            )
         yield from (f"{place}: {fault}" for fault in _block_faults(root))
     yield from (
         f"fältet {{{{{path}}}}} saknas i mallen men är obligatoriskt"
@@ -91,14 +93,14 @@ def _label_stories(parts: Parts) -> Iterator[tuple[str, str]]:
 
 
 def _paragraph_faults(paragraph: Element, vocabulary: Vocabulary) -> Iterator[str]:
-    text = package.text_of(paragraph)
+    text = package.paragraph_text(paragraph)
     remainder = package.TOKEN.sub("", text)  # braces that are left are broken tokens
     if "{{" in remainder or "}}" in remainder:
         yield f"ofullständig klammer i ”{text.strip()[:60]}” – skriv {{{{fältnamn}}}}"
     elif match := _SINGLE_BRACES.search(remainder):
         yield f"enkel klammer kring ”{match[1]}” – skriv {{{{{match[1]}}}}}"
-    tokens = package.tokens(text)
-    if any(token.mark for token in tokens) and not package.block_mark(paragraph):
+    tokens = package.parse_tokens(text)
+    if any(token.mark for token in tokens) and not package.parse_block_marker(paragraph):
         yield f"märket i ”{text.strip()[:60]}” ska stå ensamt i ett eget stycke"
     yield from filter(None, (_token_fault(token, vocabulary) for token in tokens))
     yield from _mixed_list_faults(tokens, vocabulary)
@@ -130,10 +132,10 @@ def _suggest_name(unknown: str, names: Iterable[str]) -> str:
 
 def _mixed_list_faults(tokens: Iterable[Token], vocabulary: Vocabulary) -> Iterator[str]:
     lists = {
-        max((p for p in markup.prefixes(token.path) if p in vocabulary.shape.lists), default="")
+        max((p for p in markup.parent_paths(token.path) if p in vocabulary.shape.lists), default="")
         for token in tokens
     } - {""}
-    parents = {outer for path in lists for outer in markup.prefixes(path)}
+    parents = {outer for path in lists for outer in markup.parent_paths(path)}
     innermost = sorted(lists - parents)
     if len(innermost) > 1:
         yield f"stycket blandar fält ur flera listor ({', '.join(innermost)}) – dela upp det"
@@ -143,7 +145,7 @@ def _block_faults(root: Element) -> Iterator[str]:
     """Find unbalanced blocks; each must open and close within the same container."""
     for container in package.find(root, ".//w:p/.."):
         open_blocks: list[str] = []
-        for mark in filter(None, map(package.block_mark, container)):
+        for mark in filter(None, map(package.parse_block_marker, container)):
             if mark.mark != "/":
                 open_blocks.append(mark.path)
             elif open_blocks and open_blocks[-1] == mark.path:
@@ -161,7 +163,10 @@ def _style_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) -
             hint = f" – närmast finns ”{matches[0]}”" if matches else ""
             yield f"formatmallen ”{style}” saknas{hint}"
     language = "w:docDefaults/w:rPrDefault/w:rPr/w:lang/@w:val"
-    if package.value(package.parsed(parts.first("styles+xml")), language) != package.LANGUAGE:
+    if (
+        package.find_text(package.parse_part(parts.blob_by_type("styles+xml")), language)
+        != package.LANGUAGE
+    ):
         yield "språket i dokumentets standardformat ska vara svenska (sv-SE)"
 
 
@@ -196,12 +201,12 @@ def _all_text(root: Element) -> str:
     """Join the text and the field codes, with a line break before each paragraph."""
     pieces: list[str] = []
     for element in root.iter(
-        package.PARAGRAPH, package.TEXT, name("w:instrText"), name("w:fldSimple")
+        package.PARAGRAPH, package.TEXT, qname("w:instrText"), qname("w:fldSimple")
     ):
         if element.tag == package.PARAGRAPH:
             pieces.append("\n")
-        elif element.tag == name("w:fldSimple"):
-            pieces.append(f" {element.get(name('w:instr'))} ")
+        elif element.tag == qname("w:fldSimple"):
+            pieces.append(f" {element.get(qname('w:instr'))} ")
         else:
             pieces.append(element.text or "")
     return "".join(pieces)
@@ -225,14 +230,14 @@ def _printed_paths(template: bytes) -> Iterator[str]:
     parts = package.open_parts(template)
     for story in parts.stories:
         for paragraph in package.parse_story(parts.blobs[story]).iter(package.PARAGRAPH):
-            yield from package.fields(paragraph)
+            yield from package.field_paths(paragraph)
 
 
 def _path_and_parents(path: str) -> list[str]:
-    return [*markup.prefixes(path), path]
+    return [*markup.parent_paths(path), path]
 
 
-def leftovers(content: bytes) -> list[str]:
+def find_leftover_braces(content: bytes) -> list[str]:
     """Report the parts of a rendered document that still contain template braces."""
     with zipfile.ZipFile(BytesIO(content)) as archive:
         return [
@@ -242,21 +247,21 @@ def leftovers(content: bytes) -> list[str]:
         ]
 
 
-def texts_in(value: Value) -> Iterable[str]:
+def iter_texts(value: Value) -> Iterable[str]:
     """Yield every line and table cell of the text in a context value, in order."""
     if isinstance(value, str):
         yield from filter(None, map(_collapse_spaces, value.replace("\t", "\n").split("\n")))
     elif isinstance(value, Mapping):
         for child in value.values():
-            yield from texts_in(child)
+            yield from iter_texts(child)
     elif isinstance(value, (list, tuple)):
         for child in value:
-            yield from texts_in(child)
+            yield from iter_texts(child)
 
 
-def left_out(texts: Iterable[str], *, of: bytes, that_stands_in: bytes) -> list[str]:
+def find_missing_texts(texts: Iterable[str], *, document: bytes, reference: bytes) -> list[str]:
     """Return the texts that the reference document contains and the other one lacks."""
-    document_text, reference_text = _extract_text(of), _extract_text(that_stands_in)
+    document_text, reference_text = _extract_text(document), _extract_text(reference)
     return [
         text
         for text in dict.fromkeys(texts)

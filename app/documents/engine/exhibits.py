@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from xml.sax.saxutils import quoteattr
 
 from app.documents.engine.charts import chart_xml, is_tall
-from app.documents.engine.vocabulary import KEEP, Run, clean, escape
+from app.documents.engine.vocabulary import TEXT_TAG, RenderState, clean_text, escape
 
 Data = Mapping[str, Any]
 
@@ -27,7 +27,7 @@ _W15 = "http://schemas.microsoft.com/office/word/2012/wordml"
 
 
 def _run_xml(text: str, run_props: str = "") -> str:
-    return f"<w:r>{run_props}{KEEP}{escape(clean(text))}</w:t></w:r>" if text else ""
+    return f"<w:r>{run_props}{TEXT_TAG}{escape(clean_text(text))}</w:t></w:r>" if text else ""
 
 
 def _bookmark_name(bookmark: int) -> str:
@@ -40,12 +40,12 @@ def _link_xml(bookmark: int, content: str) -> str:
     )
 
 
-def bookmarked(number: int, xml: str) -> str:
+def add_bookmark(number: int, xml: str) -> str:
     """Bookmark a run's text as a link target for the table of contents or a note number."""
     id_attr = f'w:id="{9000 + number}"'
     start = f'<w:bookmarkStart {id_attr} w:name="{_bookmark_name(number)}"/>'
     end = f"<w:bookmarkEnd {id_attr}/>"
-    return f"</w:t></w:r>{start}<w:r>{KEEP}{xml}</w:t></w:r>{end}<w:r>{KEEP}"
+    return f"</w:t></w:r>{start}<w:r>{TEXT_TAG}{xml}</w:t></w:r>{end}<w:r>{TEXT_TAG}"
 
 
 def _begin_field(code: str, attributes: str = "") -> str:
@@ -67,7 +67,7 @@ def _alternate_content(word: str = "", others: str = "") -> str:
     )
 
 
-def contents_xml(entries: Sequence[Data], state: Run) -> str:
+def toc_xml(entries: Sequence[Data], state: RenderState) -> str:
     """Render the table of contents. Page numbers are left to the word processor (ADR 46).
 
     Word gets a TOC field, which shows a plain list without dot leaders until it is updated.
@@ -92,7 +92,7 @@ def contents_xml(entries: Sequence[Data], state: Run) -> str:
             )
         if position == len(entries):
             line += _alternate_content(_END_FIELD)
-        style = state.look.style(f"toc {entry['niva']}")
+        style = state.look.style_xml(f"toc {entry['niva']}")
         lines.append(f"<w:p><w:pPr>{style}</w:pPr>{line}</w:p>")
     return "".join(lines)
 
@@ -105,7 +105,7 @@ class _ColumnGroup(NamedTuple):
     style: str
 
 
-def exhibit_xml(table: Data, state: Run) -> str:
+def exhibit_xml(table: Data, state: RenderState) -> str:
     """Render a table, below its chart if any. Columns that do not fit continue in a new table."""
     chart = chart_xml(table["diagram"], state) if "diagram" in table else ""
     if chart and is_tall(table["diagram"]):
@@ -117,8 +117,8 @@ def exhibit_xml(table: Data, state: Run) -> str:
     return chart + tables + ("" if table.get("anmarkning_foljer") else _SPACER)
 
 
-def _caption_xml(text: str, state: Run) -> str:
-    return f"<w:p><w:pPr>{state.look.style('caption')}</w:pPr>{_run_xml(text)}</w:p>"
+def _caption_xml(text: str, state: RenderState) -> str:
+    return f"<w:p><w:pPr>{state.look.style_xml('caption')}</w:pPr>{_run_xml(text)}</w:p>"
 
 
 def _text_width(text: str) -> int:
@@ -177,15 +177,15 @@ def _widen(widths: list[int], preferred: Sequence[int], total: int) -> None:
         widths[index] += spare * deficit // (sum(deficits) or 1)
 
 
-def _table_xml(table: Data, group: _ColumnGroup, state: Run) -> str:
+def _table_xml(table: Data, group: _ColumnGroup, state: RenderState) -> str:
     head = {"celler": [column["rubrik"] for column in table["kolumner"]], "huvud": True}
     rows = zip([head, *table["rader"]], [True, *_keep_with_next(table, group)], strict=True)
     grid = "".join(f'<w:gridCol w:w="{width}"/>' for width in group.widths)
     return (
-        f"<w:tbl><w:tblPr>{state.look.style('Tabell', 'tblStyle')}"
+        f"<w:tbl><w:tblPr>{state.look.style_xml('Tabell', 'tblStyle')}"
         f'<w:tblW w:w="{sum(group.widths)}" w:type="dxa"/><w:tblLayout w:type="fixed"/>'
         '<w:tblLook w:val="06A0" w:firstRow="1" w:lastRow="0" w:firstColumn="1" w:lastColumn="0" '
-        f'w:noHBand="1" w:noVBand="1"/><w:tblCaption w:val={quoteattr(clean(table["namn"]))}/>'
+        f'w:noHBand="1" w:noVBand="1"/><w:tblCaption w:val={quoteattr(clean_text(table["namn"]))}/>'
         f"</w:tblPr><w:tblGrid>{grid}</w:tblGrid>"
         f"{''.join(_row_xml(table, row, group, state, keep=keep) for row, keep in rows)}</w:tbl>"
     )
@@ -227,7 +227,7 @@ _STATUS_FORMATS = {
 _ROW_STYLES = {"huvud": "Tabellrubrik", "rubrikrad": "Tabellmellanrubrik", "summa": "Tabellsumma"}
 
 
-def _row_xml(table: Data, row: Data, group: _ColumnGroup, state: Run, *, keep: bool) -> str:
+def _row_xml(table: Data, row: Data, group: _ColumnGroup, state: RenderState, *, keep: bool) -> str:
     style = next((name for flag, name in _ROW_STYLES.items() if row.get(flag)), "Tabelltext")
     style += group.style.removeprefix("Tabelltext")
     props, columns = "", list(zip(group.columns, group.widths, strict=True))
@@ -249,7 +249,7 @@ def _row_xml(table: Data, row: Data, group: _ColumnGroup, state: Run, *, keep: b
             align = f'<w:ind w:left="{_CHAR_WIDTHS[group.style] * (1 if column else 2)}"/>'
         cells += (
             f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/>{props}</w:tcPr><w:p><w:pPr>'
-            f"{state.look.style(style)}{'<w:keepNext/>' * keep}{align}"
+            f"{state.look.style_xml(style)}{'<w:keepNext/>' * keep}{align}"
             f"</w:pPr>{text}</w:p></w:tc>"
         )
     header = "<w:tblHeader/>" if row.get("huvud") else ""

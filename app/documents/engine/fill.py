@@ -8,9 +8,9 @@ from functools import lru_cache
 from lxml import etree
 
 from app.documents.engine import charts, package, program
-from app.documents.engine.markup import Layout
+from app.documents.engine.markup import Preprocessor
 from app.documents.engine.program import Numbering, Step
-from app.documents.engine.vocabulary import Look, Run, Shape, Value, Vocabulary
+from app.documents.engine.vocabulary import RenderState, Shape, TemplateStyles, Value, Vocabulary
 
 _XML_DECLARATION = "<?xml version='1.0' encoding='UTF-8' standalone='yes'?>\n"
 
@@ -28,7 +28,7 @@ class Rendered:
 class _CompiledTemplate:
     parts: package.Parts
     numbering: Numbering
-    look: Look
+    look: TemplateStyles
     programs: Mapping[str, list[Step]]
 
 
@@ -49,47 +49,52 @@ def render(
     """
     shape = vocabulary.shape
     compiled = _compile_template(template, shape)
-    state = Run(
+    state = RenderState(
         context,
         shape,
-        compiled.numbering.first_free,
+        compiled.numbering.next_num_id,
         look=compiled.look,
-        has_lists=bool(compiled.parts.named("numbering+xml")),
+        has_lists=bool(compiled.parts.names_by_type("numbering+xml")),
     )
     changed: dict[str, bytes] = {}
     for name, steps in compiled.programs.items():
-        rels_name = package.relations_of(name)
+        rels_name = package.rels_part_name(name)
         rels_xml = compiled.parts.blobs.get(rels_name)
         state.links = None if rels_xml is None else {}
         state.out = []
-        program.write(steps, state)
+        program.run_steps(steps, state)
         changed[name] = "".join(state.out).encode()
         if rels_xml and state.links:
-            changed[rels_name] = package.with_links(rels_xml, state.links)
+            changed[rels_name] = package.add_hyperlinks(rels_xml, state.links)
     if state.new_lists:
-        numbering = compiled.numbering.part(state.new_lists)
-        changed |= dict.fromkeys(compiled.parts.named("numbering+xml"), numbering)
-    parts = charts.with_charts(compiled.parts, changed, state.charts)
-    content = package.written(parts, properties)
+        numbering = compiled.numbering.build_part(state.new_lists)
+        changed |= dict.fromkeys(compiled.parts.names_by_type("numbering+xml"), numbering)
+    parts = charts.add_chart_parts(compiled.parts, changed, state.charts)
+    content = package.build_docx(parts, properties)
     return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(state.gaps))
 
 
 @lru_cache(maxsize=64)
 def _compile_template(template: bytes, shape: Shape) -> _CompiledTemplate:
-    parts = program.keep_within(package.open_parts(template))
-    numbering, stories = marked(parts, shape)
-    programs = {name: program.read(_XML_DECLARATION + xml, shape) for name, xml in stories.items()}
-    return _CompiledTemplate(parts, numbering, program.look_of(parts), programs)
+    parts = program.clamp_tab_stops(package.open_parts(template))
+    numbering, stories = preprocess_stories(parts, shape)
+    programs = {
+        name: program.compile_steps(_XML_DECLARATION + xml, shape) for name, xml in stories.items()
+    }
+    return _CompiledTemplate(parts, numbering, program.read_styles(parts), programs)
 
 
-def marked(parts: package.Parts, shape: Shape) -> tuple[Numbering, dict[str, str]]:
+def preprocess_stories(parts: package.Parts, shape: Shape) -> tuple[Numbering, dict[str, str]]:
     """Preprocess each story (body, header, footer, notes).
 
     Return the template's numbering and, by part name, the XML with its processing instructions.
     """
-    numbering, stories = Numbering(parts.first("styles+xml"), parts.first("numbering+xml")), {}
+    numbering, stories = (
+        Numbering(parts.blob_by_type("styles+xml"), parts.blob_by_type("numbering+xml")),
+        {},
+    )
     for name in parts.stories:
         root = package.parse_story(parts.blobs[name])
-        Layout(shape, numbering.of).part(root)
+        Preprocessor(shape, numbering.for_paragraph).process_part(root)
         stories[name] = etree.tostring(root, encoding="unicode")
     return numbering, stories

@@ -15,30 +15,30 @@ from app.documents.engine import package
 from app.documents.engine.package import Element, Token
 from app.documents.engine.vocabulary import Shape
 
-_PROPERTIES = {package.name("w:tcPr"), package.name("w:sectPr")}
+_PROPERTIES = {package.qname("w:tcPr"), package.qname("w:sectPr")}
 _UNREMOVABLE = ".//w:fldChar | .//w:fldSimple | .//w:drawing | .//w:pict | .//w:sectPr"
-_BODY = package.name("w:body")
+_BODY = package.qname("w:body")
 _STORIES = "./w:body | ./w:footnote | ./w:endnote"
-Numbered = Callable[[Element], tuple[int, int] | None]
+NumberingLookup = Callable[[Element], tuple[int, int] | None]
 
 
 class TemplateError(ValueError):
     """The template has a syntax error. The message is in Swedish and says where."""
 
 
-class Layout:
+class Preprocessor:
     """Inserts processing instructions into the parts of one template, in place.
 
     ``get_numbering`` returns (list instance, level) for a paragraph whose numbering should restart
     on each repetition.
     """
 
-    def __init__(self, shape: Shape, get_numbering: Numbered) -> None:
+    def __init__(self, shape: Shape, get_numbering: NumberingLookup) -> None:
         self._shape = shape
         self._get_numbering = get_numbering
         self._bound_lists: list[str] = []
 
-    def part(self, root: Element) -> None:
+    def process_part(self, root: Element) -> None:
         """Process a body, header, footer or notes part."""
         for paragraph in root.iter(package.PARAGRAPH):
             package.join_split_tokens(paragraph)
@@ -57,7 +57,7 @@ class Layout:
     def _visit_sequence(self, children: Sequence[Element]) -> None:
         index = 0
         while index < len(children):
-            marker = package.block_mark(children[index])
+            marker = package.parse_block_marker(children[index])
             if marker is None:
                 self._visit_element(children[index])
                 index += 1
@@ -75,8 +75,8 @@ class Layout:
         else:
             self._visit_sequence(body)
         command = "each" if repeats else "unless" if marker.mark == "^" else "when"
-        _replace(start, package.instruction(f"open {command} {marker.path}"))
-        _replace(end, package.instruction("close"))
+        _replace(start, package.make_instruction(f"open {command} {marker.path}"))
+        _replace(end, package.make_instruction("close"))
 
     def _visit_element(self, element: Element) -> None:
         if element.tag == package.PARAGRAPH:
@@ -89,17 +89,17 @@ class Layout:
 
     def _visit_paragraph(self, paragraph: Element) -> None:
         for box in package.find(paragraph, ".//w:txbxContent"):
-            if package.around(box) is paragraph:
+            if package.enclosing_paragraph(box) is paragraph:
                 self._visit_container(box)
-        if paths := package.fields(paragraph):
+        if paths := package.field_paths(paragraph):
             self._mark_loops(paragraph, paths)
 
     def _mark_fields(self, paragraph: Element, paths: Sequence[str]) -> None:
         self._mark_if_optional(paragraph, paths)
-        lone_path = package.lone_field(paragraph)
+        lone_path = package.parse_lone_field(paragraph)
         if lone_path and not package.find(paragraph, _UNREMOVABLE):
             package.wrap(f"lines {lone_path}", paragraph)
-        for text in package.texts(paragraph):
+        for text in package.text_elements(paragraph):
             _replace_fields(text)
         numbering = self._get_numbering(paragraph)
         if numbering and self._bound_lists:
@@ -124,7 +124,7 @@ class Layout:
         with self._loop_scope(lists[0], [row]) if repeats else nullcontext():
             if not has_blocks:
                 self._mark_if_optional(row, paths)
-            for cell in package.cells(row):
+            for cell in package.row_cells(row):
                 self._visit_container(cell)
 
     def _mark_if_optional(self, element: Element, paths: Sequence[str]) -> None:
@@ -144,9 +144,9 @@ class Layout:
 
     def _find_unbound_lists(self, paths: Iterable[str]) -> list[str]:
         """Return the outermost lists in these paths that no enclosing loop repeats yet."""
-        used = {prefix for path in paths for prefix in prefixes(path)} & self._shape.lists
+        used = {prefix for path in paths for prefix in parent_paths(path)} & self._shape.lists
         unbound = used - set(self._bound_lists)
-        return sorted(path for path in unbound if not unbound.intersection(prefixes(path)))
+        return sorted(path for path in unbound if not unbound.intersection(parent_paths(path)))
 
     @contextmanager
     def _loop_scope(self, path: str, body: Iterable[Element]) -> Iterator[None]:
@@ -159,7 +159,7 @@ class Layout:
         self._bound_lists.pop()
 
 
-def prefixes(path: str) -> list[str]:
+def parent_paths(path: str) -> list[str]:
     """Return the ancestors of a dotted path, outermost first."""
     parts = path.split(".")
     return [".".join(parts[:n]) for n in range(1, len(parts))]
@@ -169,15 +169,15 @@ def _scan_row(row: Element) -> tuple[list[str], bool]:
     """Return the row's fields outside any block, and whether its cells contain blocks."""
     paths: list[str] = []
     has_blocks = False
-    for cell in package.cells(row):
+    for cell in package.row_cells(row):
         depth = 0
         for paragraph in package.find(cell, "./w:p | ./w:sdt/w:sdtContent/w:p"):
-            marker = package.block_mark(paragraph)
+            marker = package.parse_block_marker(paragraph)
             if marker:
                 depth += -1 if marker.mark == "/" else 1
                 has_blocks = True
             elif depth == 0:
-                paths += package.fields(paragraph)
+                paths += package.field_paths(paragraph)
     return paths, has_blocks
 
 
@@ -186,7 +186,7 @@ def _find_block_end(children: Sequence[Element], start: int, opening: Token) -> 
         raise TemplateError(f"slutmärket {{{{/{opening.path}}}}} saknar start")
     open_paths: list[str] = []
     for index in range(start, len(children)):
-        marker = package.block_mark(children[index])
+        marker = package.parse_block_marker(children[index])
         if marker and marker.mark != "/":
             open_paths.append(marker.path)
         elif marker and open_paths.pop() != marker.path:
@@ -206,7 +206,7 @@ def _replace_fields(text: Element) -> None:
     first, *rest = package.TOKEN.split(text.text or "")
     text.text = first
     for path, tail in zip(rest[1::3], rest[2::3], strict=True):
-        instruction = package.instruction(f"field {path}")
+        instruction = package.make_instruction(f"field {path}")
         instruction.tail = tail
         text.append(instruction)
 
@@ -216,7 +216,7 @@ def _restart_numbering(paragraph: Element, numbering: tuple[int, int], path: str
     instance, level = numbering
     properties = paragraph.get_or_add_pPr().get_or_add_numPr()  # type: ignore[attr-defined]
     properties.get_or_add_ilvl().val = level
-    properties.get_or_add_numId().set(package.name("w:val"), f"klubba:num:{instance}:{path}")
+    properties.get_or_add_numId().set(package.qname("w:val"), f"klubba:num:{instance}:{path}")
 
 
 def _allow_numbering_override(paragraph: Element, path: str) -> None:

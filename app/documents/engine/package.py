@@ -18,7 +18,7 @@ from docx.oxml.ns import nsmap, qn
 from docx.package import Package
 from lxml import etree
 
-from app.documents.engine.vocabulary import clean
+from app.documents.engine.vocabulary import clean_text
 
 Element: TypeAlias = etree._Element  # noqa: SLF001  lxml has no public name for it
 
@@ -28,7 +28,7 @@ TABLE: str = qn("w:tbl")
 ROW: str = qn("w:tr")
 CONTROL: str = qn("w:sdt")
 CONTROL_CONTENT: str = qn("w:sdtContent")
-NAMES = {
+NAMESPACES = {
     **{key: nsmap[key] for key in ("w", "wp", "a", "r", "pic")},
     "mc": "http://schemas.openxmlformats.org/markup-compatibility/2006",
     "wps": "http://schemas.microsoft.com/office/word/2010/wordprocessingShape",
@@ -37,7 +37,7 @@ NAMES = {
 }
 
 
-def name(prefixed: str) -> str:
+def qname(prefixed: str) -> str:
     """Expand a prefixed name such as ``w:tag`` to lxml's ``{namespace}tag``."""
     return str(qn(prefixed))
 
@@ -47,44 +47,44 @@ def find(element: Element, path: str) -> list[Element]:
     return cast("list[Element]", _compile_xpath(path)(element))
 
 
-def value(element: Element, path: str) -> str:
+def find_text(element: Element, path: str) -> str:
     """Return the string value of an XPath's first match, or ""."""
     return str(_compile_xpath(f"string({path})")(element))
 
 
-def parsed(xml: bytes | None) -> Element:
+def parse_part(xml: bytes | None) -> Element:
     """Parse a part. A missing part gives an empty placeholder element."""
     return cast("Element", parse_xml(xml or b"<none/>"))
 
 
 @lru_cache(maxsize=512)
 def _compile_xpath(path: str) -> etree.XPath:
-    return etree.XPath(path, namespaces=NAMES)
+    return etree.XPath(path, namespaces=NAMESPACES)
 
 
-def around(element: Element) -> Element | None:
+def enclosing_paragraph(element: Element) -> Element | None:
     return next(element.iterancestors(PARAGRAPH), None)
 
 
-def texts(paragraph: Element) -> list[Element]:
+def text_elements(paragraph: Element) -> list[Element]:
     """Return a paragraph's text elements, excluding those of text boxes anchored in it."""
-    return [text for text in paragraph.iter(TEXT) if around(text) is paragraph]
+    return [text for text in paragraph.iter(TEXT) if enclosing_paragraph(text) is paragraph]
 
 
-def cells(row: Element) -> list[Element]:
+def row_cells(row: Element) -> list[Element]:
     """Return a row's cells, including those inside content controls."""
     return find(row, "./w:tc | ./w:sdt/w:sdtContent/w:tc")
 
 
-def instruction(command: str) -> Element:
+def make_instruction(command: str) -> Element:
     """Create a processing instruction, which carries template logic through serialisation."""
     return etree.ProcessingInstruction("klubba", command)
 
 
 def wrap(command: str, first: Element, last: Element | None = None) -> None:
     """Surround ``first`` to ``last`` with an opening and a closing instruction."""
-    first.addprevious(instruction(f"open {command}"))
-    (first if last is None else last).addnext(instruction("close"))
+    first.addprevious(make_instruction(f"open {command}"))
+    (first if last is None else last).addnext(make_instruction("close"))
 
 
 def remove(element: Element) -> None:
@@ -109,7 +109,7 @@ _REVISION_MARKS = (
 )
 
 
-def settle(root: Element) -> None:
+def accept_changes(root: Element) -> None:
     """Accept all tracked changes and remove comments, as Word does before printing."""
     for row in find(root, ".//w:tr[w:trPr/w:del]"):
         remove(row)
@@ -117,17 +117,17 @@ def settle(root: Element) -> None:
         remove(element)
     for reference in find(root, _COMMENT_REFERENCES):
         run = reference.getparent()
-        remove(reference if run is None or run.tag != name("w:r") else run)
+        remove(reference if run is None or run.tag != qname("w:r") else run)
     for insertion in find(root, _INSERTIONS):
         unwrap(insertion)
     for mark in find(root, _REVISION_MARKS):
         remove(mark)
 
 
-def edit_faults(root: Element) -> Iterator[tuple[int, str]]:
+def find_revision_faults(root: Element) -> Iterator[tuple[int, str]]:
     """Yield (paragraph number, Swedish message) for each comment and tracked change."""
     for number, paragraph in enumerate(root.iter(PARAGRAPH), start=1):
-        excerpt = f"”{text_of(paragraph).strip()[:60]}”"
+        excerpt = f"”{paragraph_text(paragraph).strip()[:60]}”"
         if find(paragraph, _COMMENT_REFERENCES):
             yield number, f"kommentar vid {excerpt} – ta bort den"
         if find(paragraph, _REVISION_MARKS):
@@ -161,7 +161,7 @@ _OPEN_ERRORS = (
     SyntaxError,  # broken XML
 )
 LANGUAGE = "sv-SE"
-LARGEST = 60_000_000  # bytes; no real template unpacks to more
+MAX_UNPACKED_SIZE = 60_000_000  # bytes; no real template unpacks to more
 
 
 @dataclass(frozen=True, slots=True)
@@ -187,19 +187,19 @@ class Parts:
     blobs: Mapping[str, bytes]
     types: Mapping[str, str]  # content type by name
 
-    def named(self, *suffixes: str) -> list[str]:
+    def names_by_type(self, *suffixes: str) -> list[str]:
         """Return the names of the parts whose content type has one of the suffixes, in order."""
         return [name for name in self.blobs if self.types.get(name, "").endswith(suffixes)]
 
-    def first(self, suffix: str) -> bytes | None:
+    def blob_by_type(self, suffix: str) -> bytes | None:
         """Return the content of the first part whose content type has the suffix."""
-        return next((self.blobs[name] for name in self.named(suffix)), None)
+        return next((self.blobs[name] for name in self.names_by_type(suffix)), None)
 
     @property
     def stories(self) -> list[str]:
         """Names of the parts that contain text: body, headers, footers and notes."""
         kinds = ("document.main", "header", "footer", "footnotes", "endnotes")
-        return self.named(*(f"{kind}+xml" for kind in kinds))
+        return self.names_by_type(*(f"{kind}+xml" for kind in kinds))
 
 
 def open_parts(template: bytes) -> Parts:
@@ -223,7 +223,7 @@ def open_parts(template: bytes) -> Parts:
 def _open_package(template: bytes) -> Package:
     try:
         with zipfile.ZipFile(BytesIO(template)) as archive:
-            if sum(entry.file_size for entry in archive.infolist()) > LARGEST:
+            if sum(entry.file_size for entry in archive.infolist()) > MAX_UNPACKED_SIZE:
                 raise NotWordError("filen är för stor för att vara en mall")
         package: Package = Package.open(BytesIO(template))
         content_type = package.main_document_part.content_type
@@ -236,8 +236,8 @@ def _open_package(template: bytes) -> Package:
 
 def parse_story(blob: bytes) -> Element:
     """Parse a part and strip the editing artefacts that Word leaves in it."""
-    root = parsed(blob)
-    settle(root)
+    root = parse_part(blob)
+    accept_changes(root)
     for artefact in find(root, _EDITING_ARTEFACTS):
         remove(artefact)
     for element in root.iter():
@@ -246,13 +246,13 @@ def parse_story(blob: bytes) -> Element:
     return root
 
 
-def relations_of(part: str) -> str:
+def rels_part_name(part: str) -> str:
     """Return the name of a part's relationships (.rels) part."""
     folder, _, name = part.rpartition("/")
     return f"{folder}/_rels/{name}.rels"
 
 
-def with_links(rels_xml: bytes, links: Mapping[str, str]) -> bytes:
+def add_hyperlinks(rels_xml: bytes, links: Mapping[str, str]) -> bytes:
     """Add external hyperlinks to a .rels part. ``links`` maps URL to relationship id."""
     added = "".join(
         f'<Relationship Id="{rel_id}" Type="{RT.HYPERLINK}" Target={quoteattr(url)} '
@@ -262,11 +262,13 @@ def with_links(rels_xml: bytes, links: Mapping[str, str]) -> bytes:
     return rels_xml.replace(b"</Relationships>", f"{added}</Relationships>".encode())
 
 
-def written(parts: Parts, properties: Properties) -> bytes:
+def build_docx(parts: Parts, properties: Properties) -> bytes:
     """Build the .docx file. The same parts and properties give identical bytes."""
     generated = {
-        **dict.fromkeys(parts.named("core-properties+xml"), _core_properties_xml(properties)),
-        **dict.fromkeys(parts.named("extended-properties+xml"), _APP_PROPERTIES),
+        **dict.fromkeys(
+            parts.names_by_type("core-properties+xml"), _core_properties_xml(properties)
+        ),
+        **dict.fromkeys(parts.names_by_type("extended-properties+xml"), _APP_PROPERTIES),
     }
     timestamp = max(properties.created.astimezone(UTC), _ZIP_EPOCH).timetuple()[:6]
     stream = BytesIO()
@@ -290,7 +292,9 @@ def _core_properties_xml(properties: Properties) -> bytes:
         "dc:language": LANGUAGE,
         "cp:lastModifiedBy": properties.author,
     }
-    xml = "".join(f"<{tag}>{escape(clean(text))}</{tag}>" for tag, text in fields.items() if text)
+    xml = "".join(
+        f"<{tag}>{escape(clean_text(text))}</{tag}>" for tag, text in fields.items() if text
+    )
     dates = "".join(
         f'<dcterms:{tag} xsi:type="dcterms:W3CDTF">{timestamp}</dcterms:{tag}>'
         for tag in ("created", "modified")
@@ -319,34 +323,34 @@ class Token:
     path: str
 
 
-def text_of(paragraph: Element) -> str:
-    return "".join(text.text or "" for text in texts(paragraph))
+def paragraph_text(paragraph: Element) -> str:
+    return "".join(text.text or "" for text in text_elements(paragraph))
 
 
-def tokens(string: str) -> list[Token]:
+def parse_tokens(string: str) -> list[Token]:
     return [Token(*match.groups()) for match in TOKEN.finditer(string)]
 
 
-def fields(paragraph: Element) -> list[str]:
+def field_paths(paragraph: Element) -> list[str]:
     """Return the paths of a paragraph's fields in order, excluding block markers."""
-    return [token.path for token in tokens(text_of(paragraph)) if not token.mark]
+    return [token.path for token in parse_tokens(paragraph_text(paragraph)) if not token.mark]
 
 
-def block_mark(element: Element) -> Token | None:
+def parse_block_marker(element: Element) -> Token | None:
     """Return the token of a paragraph that contains only a block's start or end marker."""
-    match = TOKEN.fullmatch(text_of(element).strip()) if element.tag == PARAGRAPH else None
+    match = TOKEN.fullmatch(paragraph_text(element).strip()) if element.tag == PARAGRAPH else None
     return Token(*match.groups()) if match and match[1] else None
 
 
-def lone_field(paragraph: Element) -> str | None:
+def parse_lone_field(paragraph: Element) -> str | None:
     """Return the field's path if the paragraph contains one field and nothing else."""
-    match = TOKEN.fullmatch(text_of(paragraph).strip())
+    match = TOKEN.fullmatch(paragraph_text(paragraph).strip())
     return match[2] if match and not match[1] else None
 
 
 def join_split_tokens(paragraph: Element) -> None:
     """Move each token that Word has split across runs into the first of those runs."""
-    elements = texts(paragraph)
+    elements = text_elements(paragraph)
     text = "".join(element.text or "" for element in elements)
     if "{{" not in text:
         return

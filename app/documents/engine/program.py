@@ -12,46 +12,55 @@ from functools import partial
 from lxml import etree
 
 from app.documents.engine import exhibits, vocabulary
-from app.documents.engine.package import Element, Parts, find, name, parsed, value
-from app.documents.engine.prose import inside_run, pieces, table_xml
-from app.documents.engine.vocabulary import Look, NewList, Run, Shape, Value, ValuePath
+from app.documents.engine.package import Element, Parts, find, find_text, parse_part, qname
+from app.documents.engine.prose import spans_xml, split_spans, table_xml
+from app.documents.engine.vocabulary import (
+    NewList,
+    RenderState,
+    Shape,
+    TemplateStyles,
+    Value,
+    ValuePath,
+)
 
-CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
+INSTRUCTION = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
 
-Step = Callable[[Run], None]
+Step = Callable[[RenderState], None]
 """Writes a piece of XML to ``state.out``."""
 
-Places = tuple[ValuePath, ...]
+ValuePaths = tuple[ValuePath, ...]
 
 
-def write(steps: Iterable[Step], state: Run) -> None:
+def run_steps(steps: Iterable[Step], state: RenderState) -> None:
     for step in steps:
         step(state)
 
 
-def _write_literal(xml: str, state: Run) -> None:
+def _write_literal(xml: str, state: RenderState) -> None:
     state.out.append(xml)
 
 
-def _write_field(field_path: ValuePath, state: Run) -> None:
+def _write_field(field_path: ValuePath, state: RenderState) -> None:
     """Write the current line of a multi-line text, or else the value or a visible gap."""
-    xml = state.text(field_path) if state.line is None else state.line
-    if (bookmark := state.block(field_path).get("bokmarke")) and bookmark not in state.bookmarks:
+    xml = state.render_field(field_path) if state.line is None else state.line
+    if (
+        bookmark := state.current_item(field_path).get("bokmarke")
+    ) and bookmark not in state.bookmarks:
         state.bookmarks.add(bookmark)
-        xml = exhibits.bookmarked(bookmark, xml)
+        xml = exhibits.add_bookmark(bookmark, xml)
     state.out.append(xml)
 
 
-def _write_rich_text(field_path: ValuePath, run_props: str, state: Run) -> None:
+def _write_rich_text(field_path: ValuePath, run_props: str, state: RenderState) -> None:
     """Write a block of rich text, with a new Word run wherever the formatting changes.
 
     ``run_props`` is the ``<w:rPr>`` of the enclosing run.
     """
-    text, block = state.get(field_path), state.block(field_path)
+    text, block = state.get(field_path), state.current_item(field_path)
     if (
         not isinstance(text, str)
-        or vocabulary.empty(text)
+        or vocabulary.is_empty(text)
         or (state.line is not None and "\n" in text)
     ):
         _write_field(field_path, state)
@@ -59,124 +68,126 @@ def _write_rich_text(field_path: ValuePath, run_props: str, state: Run) -> None:
     if "nummer" in block and not state.has_lists:
         state.out.append(f"{block['nummer']}. ")
     state.out.append(
-        inside_run(pieces(vocabulary.clean(text), block.get("utseende", ())), run_props, state)
+        spans_xml(
+            split_spans(vocabulary.clean_text(text), block.get("utseende", ())), run_props, state
+        )
     )
 
 
-def _write_drawing_id(state: Run) -> None:
+def _write_drawing_id(state: RenderState) -> None:
     """Write a drawing id that is unique in the document."""
     state.pictures += 1
     state.out.append(str(state.pictures))
 
 
-def _write_num_id(instance: int, path: str, state: Run) -> None:
+def _write_num_id(instance: int, path: str, state: RenderState) -> None:
     """Write a numbered paragraph's list instance; each repetition of ``path`` gets a new one."""
-    state.out.append(str(state.list_number(path, instance)))
+    state.out.append(str(state.get_or_add_list(path, instance)))
 
 
-def _write_each(paths: Places, steps: list[Step], state: Run) -> None:
+def _write_each(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """``{{#list}}``: repeat per item. An empty list writes nothing but may count as a gap."""
     [field_path] = paths
-    items = vocabulary.items(state.get(field_path))
+    items = vocabulary.as_items(state.get(field_path))
     for number, item in enumerate(items, start=1):
         _write_item(field_path.path, steps, state, item, number)
     if not items:
-        state.gap(field_path)
+        state.record_gap(field_path)
     state.lists.pop(field_path.path, None)
 
 
 def _write_item(
-    path: str, steps: list[Step], state: Run, item: Mapping[str, Value] | None, number: int
+    path: str, steps: list[Step], state: RenderState, item: Mapping[str, Value] | None, number: int
 ) -> None:
     """Run the steps with ``item`` as the current item of the list at ``path``."""
     previous = state.bound.get(path), state.index.get(path)
     state.bound[path], state.index[path] = item, number
-    write(steps, state)
+    run_steps(steps, state)
     state.bound[path], state.index[path] = previous  # type: ignore[assignment]
 
 
-def _write_rows(paths: Places, steps: list[Step], state: Run) -> None:
+def _write_rows(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Repeat a row or paragraph per item. An empty mandatory list gives one row of gaps."""
     [field_path] = paths
-    if vocabulary.items(state.get(field_path)):
+    if vocabulary.as_items(state.get(field_path)):
         _write_each(paths, steps, state)
-    elif state.gap(field_path):
+    elif state.record_gap(field_path):
         _write_item(field_path.path, steps, state, None, 0)
         state.lists.pop(field_path.path, None)
 
 
-def _write_if_any(paths: Places, steps: list[Step], state: Run) -> None:
+def _write_if_any(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """``{{?path}}``, ``{{#path}}`` on a non-list, or a row with only optional fields."""
-    if not all(vocabulary.empty(state.get(field_path)) for field_path in paths):
-        write(steps, state)
+    if not all(vocabulary.is_empty(state.get(field_path)) for field_path in paths):
+        run_steps(steps, state)
 
 
-def _write_unless(paths: Places, steps: list[Step], state: Run) -> None:
+def _write_unless(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """``{{^path}}``."""
-    if vocabulary.empty(state.get(paths[0])):
-        write(steps, state)
+    if vocabulary.is_empty(state.get(paths[0])):
+        run_steps(steps, state)
 
 
-def _write_numbering(paths: Places, steps: list[Step], state: Run) -> None:
+def _write_numbering(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Write a rich text paragraph's numbering: the template's, unless the item overrides it."""
-    block = state.block(paths[0])
+    block = state.current_item(paths[0])
     level, number = block.get("niva", 0), block.get("nummer")
     if state.has_lists and ("niva" in block or number is not None):
-        instance = state.point(level, number)
+        instance = state.list_for_item(level, number)
         state.out.append(
             f'<w:numPr><w:ilvl w:val="{level}"/><w:numId w:val="{instance}"/></w:numPr>'
         )
     else:
-        write(steps, state)
+        run_steps(steps, state)
 
 
-def _write_lines(paths: Places, steps: list[Step], state: Run) -> None:
+def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Repeat a single-field paragraph for each non-blank line of the value.
 
     A rich text table or the table of contents replaces the paragraph. An exhibit is written after
     the paragraph that holds its caption.
     """
-    if "tabell" in (block := state.block(paths[0])):
+    if "tabell" in (block := state.current_item(paths[0])):
         state.out.append(table_xml(block, state))
         return
     if "poster" in block:
-        state.out.append(exhibits.contents_xml(block["poster"], state))
+        state.out.append(exhibits.toc_xml(block["poster"], state))
         return
     text, exhibit = vocabulary.as_text(state.get(paths[0])), block.get("uppstallning", {})
     lines: list[str | None] = [vocabulary.escape(line) for line in text.split("\n") if line.strip()]
     for state.line in [] if exhibit.get("utan_rubrik") else lines or [None]:
-        write(steps, state)
+        run_steps(steps, state)
     state.line = None
     if exhibit:
         state.out.append(exhibits.exhibit_xml(exhibit, state))
 
 
-def _write_container(_paths: Places, steps: list[Step], state: Run) -> None:
+def _write_container(_paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Write a cell, header or text box, which must end with a paragraph even if empty."""
     start = len(state.out)
-    write(steps, state)
+    run_steps(steps, state)
     if not "".join(state.out[start:][-1:]).endswith("</w:p>"):
         state.out.append("<w:p/>")
 
 
-def _write_table(_paths: Places, steps: list[Step], state: Run) -> None:
+def _write_table(_paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Write a table, or omit it if it ends up with only header rows."""
     outer, state.kept, start = state.kept, False, len(state.out)
-    write(steps, state)
+    run_steps(steps, state)
     if not state.kept:
         del state.out[start:]
     state.kept = outer
 
 
-def _write_row(_paths: Places, steps: list[Step], state: Run) -> None:
+def _write_row(_paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Write a template row and record whether it produced any output."""
     start = len(state.out)
-    write(steps, state)
+    run_steps(steps, state)
     state.kept = state.kept or len(state.out) > start
 
 
 # Handlers for "open" instructions. Each decides whether and how often its nested steps run.
-_BRANCHES: Mapping[str, Callable[[Places, list[Step], Run], None]] = {
+_BRANCHES: Mapping[str, Callable[[ValuePaths, list[Step], RenderState], None]] = {
     "each": _write_each,
     "rows": _write_rows,
     "when": _write_if_any,
@@ -190,9 +201,9 @@ _BRANCHES: Mapping[str, Callable[[Places, list[Step], Run], None]] = {
 }
 
 
-def read(xml: str, shape: Shape) -> list[Step]:
+def compile_steps(xml: str, shape: Shape) -> list[Step]:
     """Split preprocessed XML at its instructions and build the steps."""
-    literal, *rest = CUT.split(xml)
+    literal, *rest = INSTRUCTION.split(xml)
     program: list[Step] = [partial(_write_literal, literal)]
     stack = [program]
     run_props = _open_run_props(literal, "")
@@ -221,13 +232,15 @@ def _compile_instruction(
     if command == "close":
         stack.pop()
     elif command == "open":
-        paths = tuple(ValuePath.of(path, shape.lists) for path in args[1:])
+        paths = tuple(ValuePath.parse(path, shape.lists) for path in args[1:])
         nested: list[Step] = []
         stack[-1].append(partial(_BRANCHES[args[0]], paths, nested))
         stack.append(nested)
     elif command == "field":
-        field_path = ValuePath.of(args[0], shape.lists)
-        is_rich_text = field_path.keys[-1] in vocabulary.BLOCKS or field_path.path in shape.running
+        field_path = ValuePath.parse(args[0], shape.lists)
+        is_rich_text = (
+            field_path.keys[-1] in vocabulary.BLOCK_KEYS or field_path.path in shape.running
+        )
         stack[-1].append(
             partial(_write_rich_text, field_path, run_props)
             if is_rich_text
@@ -240,7 +253,7 @@ def _compile_instruction(
         stack[-1].append(partial(_write_num_id, int(instance), path))
 
 
-_POSITION = name("w:pos")
+_POSITION = qname("w:pos")
 # LibreOffice capitalises the style names.
 _RIGHT_TABS = (
     "./w:style[contains('|header|footer|', concat('|', translate(w:name/@w:val, 'HF', 'hf'), '|'))]"
@@ -248,17 +261,17 @@ _RIGHT_TABS = (
 )
 
 
-def keep_within(parts: Parts) -> Parts:
+def clamp_tab_stops(parts: Parts) -> Parts:
     """Move right tab stops in header and footer styles back inside the text width.
 
     Word prints text beyond that width in the margin, but LibreOffice drops it, so the PDF would
     have no page numbers.
     """
     width = min(_iter_text_widths(parts), default=None)
-    names = parts.named("styles+xml")
+    names = parts.names_by_type("styles+xml")
     if width is None or not names:
         return parts
-    styles = parsed(parts.blobs[names[0]])
+    styles = parse_part(parts.blobs[names[0]])
     overflowing = [tab for tab in find(styles, _RIGHT_TABS) if int(tab.get(_POSITION, 0)) > width]
     if not overflowing:
         return parts
@@ -267,40 +280,42 @@ def keep_within(parts: Parts) -> Parts:
     return replace(parts, blobs={**parts.blobs, names[0]: etree.tostring(styles)})
 
 
-def look_of(parts: Parts) -> Look:
+def read_styles(parts: Parts) -> TemplateStyles:
     """Read a template's style ids, colours, font and text width."""
-    root = parsed(parts.first("styles+xml"))
-    styles = {value(style, "w:name/@w:val").lower(): style for style in find(root, "./w:style")}
-    colours = {key: value(style, "w:rPr/w:color/@w:val") for key, style in styles.items()}
+    root = parse_part(parts.blob_by_type("styles+xml"))
+    styles = {find_text(style, "w:name/@w:val").lower(): style for style in find(root, "./w:style")}
+    colours = {key: find_text(style, "w:rPr/w:color/@w:val") for key, style in styles.items()}
     fonts = [
         *find(root, "./w:style[w:name/@w:val = 'Diagram']/w:rPr/w:rFonts[@w:ascii]"),
         *find(root, "./w:style[@w:default]/w:rPr/w:rFonts[@w:ascii]"),
         *find(root, "./w:docDefaults//w:rFonts[@w:ascii]"),
     ]
-    defaults = Look()
-    return Look(
-        {key: style.get(name("w:styleId"), "") for key, style in styles.items()},
+    defaults = TemplateStyles()
+    return TemplateStyles(
+        {key: style.get(qname("w:styleId"), "") for key, style in styles.items()},
         {key: rgb for key, rgb in colours.items() if re.fullmatch("[0-9A-Fa-f]{6}", rgb)},
-        fonts[0].get(name("w:ascii"), "") if fonts else defaults.font,
+        fonts[0].get(qname("w:ascii"), "") if fonts else defaults.font,
         min(_iter_text_widths(parts), default=defaults.width),
     )
 
 
 def _iter_text_widths(parts: Parts) -> Iterator[int]:
     """Yield the text width of each section in twips."""
-    for section in find(parsed(parts.first("document.main+xml")), ".//w:sectPr[w:pgSz][w:pgMar]"):
+    for section in find(
+        parse_part(parts.blob_by_type("document.main+xml")), ".//w:sectPr[w:pgSz][w:pgMar]"
+    ):
         margins = (_find_int(section, f"w:pgMar/@w:{side}") for side in ("left", "right", "gutter"))
         yield _find_int(section, "w:pgSz/@w:w") - sum(margins)
 
 
 def _find_int(element: Element, path: str) -> int:
-    return int(value(element, path) or 0)
+    return int(find_text(element, path) or 0)
 
 
 _NUM_END = "</w:num>"
 _BUILTIN_LISTS = {
-    vocabulary.POINTS: ("bullet", "•", "–", "•"),
-    vocabulary.NUMBERS: ("decimal", "%1.", "%2.", "%3."),
+    vocabulary.BULLET_LIST: ("bullet", "•", "–", "•"),
+    vocabulary.NUMBERED_LIST: ("decimal", "%1.", "%2.", "%3."),
 }
 _INDENT = 340  # twips per level
 
@@ -309,14 +324,14 @@ class Numbering:
     """A template's list definitions, read from its styles and numbering parts."""
 
     def __init__(self, styles: bytes | None, numbering: bytes | None) -> None:
-        root = parsed(numbering)
-        self._styles = _read_style_numbering(parsed(styles))
+        root = parse_part(numbering)
+        self._styles = _read_style_numbering(parse_part(styles))
         self._abstract_ids = {
-            _find_int(element, "@w:numId"): value(element, "w:abstractNumId/@w:val")
+            _find_int(element, "@w:numId"): find_text(element, "w:abstractNumId/@w:val")
             for element in find(root, "./w:num")
         }
         self._formats = {
-            (value(element, "../@w:abstractNumId"), _find_int(element, "@w:ilvl")): value(
+            (find_text(element, "../@w:abstractNumId"), _find_int(element, "@w:ilvl")): find_text(
                 element, "w:numFmt/@w:val"
             )
             for element in find(root, "./w:abstractNum/w:lvl")
@@ -324,23 +339,23 @@ class Numbering:
         self._xml = etree.tostring(root, encoding="unicode") if numbering else ""
 
     @property
-    def first_free(self) -> int:
+    def next_num_id(self) -> int:
         """The first list instance id after those that the template uses."""
         return max(self._abstract_ids, default=0) + 1
 
-    def of(self, paragraph: Element) -> tuple[int, int] | None:
+    def for_paragraph(self, paragraph: Element) -> tuple[int, int] | None:
         """Return (list instance, level) for a numbered paragraph; None for bullets and others."""
         num_prs = find(paragraph, "./w:pPr/w:numPr")
-        style = value(paragraph, "w:pPr/w:pStyle/@w:val")
+        style = find_text(paragraph, "w:pPr/w:pStyle/@w:val")
         numbering = _parse_num_pr(num_prs[0]) if num_prs else self._styles.get(style)
         return numbering if numbering and self._is_numbered(*numbering) else None
 
-    def part(self, new_lists: Sequence[NewList]) -> bytes:
+    def build_part(self, new_lists: Sequence[NewList]) -> bytes:
         """Return the numbering part with ``new_lists`` added, numbered from ``next_num_id``."""
         head, end, tail = self._xml.rpartition(_NUM_END)
         instances_xml = "".join(
             self._num_xml(num_id, new_list)
-            for num_id, new_list in enumerate(new_lists, start=self.first_free)
+            for num_id, new_list in enumerate(new_lists, start=self.next_num_id)
         )
         builtin_kinds = {new_list.instance for new_list in new_lists} & _BUILTIN_LISTS.keys()
         if builtin_kinds:
@@ -389,7 +404,7 @@ def _parse_num_pr(properties: Element) -> tuple[int, int]:
 
 def _read_style_numbering(root: Element) -> dict[str, tuple[int, int]]:
     """Map each style id to its (list instance, level), following ``basedOn``."""
-    styles = {style.get(name("w:styleId")) or "": style for style in find(root, "./w:style")}
+    styles = {style.get(qname("w:styleId")) or "": style for style in find(root, "./w:style")}
     numbering: dict[str, tuple[int, int]] = {}
     for style_id in styles:
         style, seen = style_id, set[str]()
@@ -399,5 +414,5 @@ def _read_style_numbering(root: Element) -> dict[str, tuple[int, int]]:
             if num_prs:
                 numbering[style_id] = _parse_num_pr(num_prs[0])
                 break
-            style = value(styles[style], "w:basedOn/@w:val")
+            style = find_text(styles[style], "w:basedOn/@w:val")
     return numbering

@@ -23,12 +23,12 @@ from markdown_it import MarkdownIt
 from markdown_it.token import Token
 from markupsafe import Markup, escape
 
-from app.documents.engine.vocabulary import KEEP, Run, Value, clean
+from app.documents.engine.vocabulary import TEXT_TAG, RenderState, Value, clean_text
 from app.documents.engine.vocabulary import escape as xml_escape
 from app.kernel.texts import BULLET
 
-LETS_THROUGH = ("emphasis", "link")
-SCHEMES = ("https://", "http://", "mailto:", "tel:")
+MARKDOWN_RULES = ("emphasis", "link")
+LINK_SCHEMES = ("https://", "http://", "mailto:", "tel:")
 
 _MARKUP_CHARS = frozenset("*_[")
 _FORMAT_KEYS = {"strong": "fet", "em": "kursiv"}
@@ -42,7 +42,7 @@ _BARE_LINK = re.compile(
 )
 
 
-class Piece(NamedTuple):
+class Span(NamedTuple):
     """A span of uniformly formatted text. ``link`` is its URL, if any."""
 
     text: str
@@ -56,7 +56,7 @@ class _InlineParser(MarkdownIt):
 
     def __init__(self) -> None:
         super().__init__("zero")
-        self.enable([*LETS_THROUGH])
+        self.enable([*MARKDOWN_RULES])
 
     def normalizeLink(self, url: str) -> str:  # noqa: N802 -- the library's name
         """Restore protected characters and add https:// to a "www." address."""
@@ -66,13 +66,13 @@ class _InlineParser(MarkdownIt):
         )
 
     def validateLink(self, url: str) -> bool:  # noqa: N802 -- the library's name
-        return url.lower().startswith(SCHEMES) and _URL.fullmatch(url) is not None
+        return url.lower().startswith(LINK_SCHEMES) and _URL.fullmatch(url) is not None
 
 
 _PARSER = _InlineParser()
 
 
-def marked_words(text: str) -> dict[str, Value]:
+def parse_inline(text: str) -> dict[str, Value]:
     """Parse inline markup into ``{"text": …}`` and, if there is any formatting, ``utseende``.
 
     That is a list of ranges like ``{"fran": 0, "till": 4, "fet": True}``, where ``kursiv`` or
@@ -101,12 +101,12 @@ def _token_format(token: Token) -> dict[str, Value]:
     return {_FORMAT_KEYS[token.tag]: True}
 
 
-def moved(formats: Any, offset: int) -> list[Value]:
+def shift_formats(formats: Any, offset: int) -> list[Value]:
     """Shift format ranges for text that starts at ``offset`` in a longer text."""
     return [{**fmt, "fran": fmt["fran"] + offset, "till": fmt["till"] + offset} for fmt in formats]
 
 
-def pieces(text: str, formats: Sequence[Mapping[str, Any]] = ()) -> Iterator[Piece]:
+def split_spans(text: str, formats: Sequence[Mapping[str, Any]] = ()) -> Iterator[Span]:
     """Split text wherever its formatting changes. Bare URLs and e-mail addresses become links."""
     all_formats = [*formats, *_find_bare_links(text, formats)]
     edges = sorted(
@@ -118,7 +118,7 @@ def pieces(text: str, formats: Sequence[Mapping[str, Any]] = ()) -> Iterator[Pie
             (fmt["lank"] for fmt in active if _PARSER.validateLink(fmt.get("lank", ""))), ""
         )
         bold, italic = (any(fmt.get(key) for fmt in active) for key in ("fet", "kursiv"))
-        yield Piece(text[start:end], bold, italic, link)
+        yield Span(text[start:end], bold, italic, link)
 
 
 def _find_bare_links(
@@ -138,7 +138,7 @@ _AMOUNT = re.compile(
 )
 
 _EMPTY_CELLS = frozenset({"", "-", "–", "—", "−"})
-Cell = tuple[Piece, ...]
+Cell = tuple[Span, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,7 +152,7 @@ class ProseTable:
     @property
     def caption(self) -> str:
         """The table's name for screen readers."""
-        labels = ", ".join(filter(None, map(words, self.heads)))
+        labels = ", ".join(filter(None, map(cell_text, self.heads)))
         return f"Tabell: {labels}" if labels else "Tabell"
 
 
@@ -160,17 +160,17 @@ def is_amount(cell: str) -> bool:
     return _AMOUNT.fullmatch(cell.strip("*")) is not None
 
 
-def words(cell: Cell) -> str:
+def cell_text(cell: Cell) -> str:
     return "".join(span.text for span in cell)
 
 
-def table_of(block: Mapping[str, Any]) -> ProseTable:
+def parse_table(block: Mapping[str, Any]) -> ProseTable:
     """Build the table of a block. Rows that masking has shortened are padded with empty cells."""
     start, rows, formats = 0, [], block.get("utseende", ())
-    for line in clean(block.get("stycke") or block.get("text", "")).split("\n"):
+    for line in clean_text(block.get("stycke") or block.get("text", "")).split("\n"):
         row = []
         for text in line.split("\t"):
-            row.append(tuple(pieces(text, _slice_formats(formats, start, start + len(text)))))
+            row.append(tuple(split_spans(text, _slice_formats(formats, start, start + len(text)))))
             start += len(text) + 1
         rows.append(row)
     column_count = max(map(len, rows))
@@ -194,13 +194,13 @@ def _slice_formats(
 
 
 def _has_amounts(column: Sequence[Cell], *, first: bool) -> bool:
-    filled = [text for cell in column if (text := words(cell)) not in _EMPTY_CELLS]
+    filled = [text for cell in column if (text := cell_text(cell)) not in _EMPTY_CELLS]
     if first and all(map(_YEAR.fullmatch, filled)):  # years are row labels
         return False
     return bool(filled) and all(map(is_amount, filled))
 
 
-DEEPEST = 3  # levels of nested lists
+MAX_LIST_DEPTH = 3  # levels of nested lists
 _HEADING = re.compile(r"#{1,6}\s+")
 _NUMBER = re.compile(r"(\d{1,2})\.\s+")
 _LABEL = re.compile(r"(?:\d+(?:\.\d+)*|[a-zA-Z])[.)][ \t]+|\d+(?:\.\d+)+\t+")  # "1.", "a)", "1.1"
@@ -217,10 +217,10 @@ _YEAR = re.compile(r"(?:19|20)\d\d")
 _MIN_CELLS = 3  # to count a single row as a table, or a plain first row as a header
 
 
-Words = Callable[[str], dict[str, Value]]  # returns a line's text and formatting
+TextParser = Callable[[str], dict[str, Value]]  # returns a line's text and formatting
 
 
-def prose(text: str, *, marked: bool = False, pasted: bool = False) -> list[Value]:
+def parse_prose(text: str, *, marked: bool = False, pasted: bool = False) -> list[Value]:
     """Parse text into blocks: one per line and one per table.
 
     A line starting with "- " is a list item and one starting with "# " a heading; blank lines are
@@ -228,9 +228,9 @@ def prose(text: str, *, marked: bool = False, pasted: bool = False) -> list[Valu
     and [links](https://…). ``pasted`` is for text pasted into a plain field: tabs make tables and
     numbers make list items, but no other markup is recognised.
     """
-    lines = clean(text).split("\n")
+    lines = clean_text(text).split("\n")
     if marked:
-        return list(_parse_rich_blocks(lines, marked_words, _find_separator))
+        return list(_parse_rich_blocks(lines, parse_inline, _find_separator))
     if pasted:
         return list(_parse_rich_blocks(lines, _parse_plain, _find_tab_separator))
     return [_parse_block(line) for line in map(str.strip, lines) if line]
@@ -240,15 +240,15 @@ def _parse_plain(text: str) -> dict[str, Value]:
     return {"text": text}
 
 
-def prose_lines(text: str, *, marked: bool = False) -> list[Value]:
+def parse_prose_lines(text: str, *, marked: bool = False) -> list[Value]:
     """Parse text into a list of lines, the format that release 1 templates use.
 
     An ordinary line is a plain string. With ``marked``, any other line is ``{"text": …}`` plus its
     formatting keys.
     """
     if not marked:
-        return [line for line in map(str.strip, clean(text).split("\n")) if line]
-    return [_block_to_line(block) for block in prose(text, marked=True)]
+        return [line for line in map(str.strip, clean_text(text).split("\n")) if line]
+    return [_block_to_line(block) for block in parse_prose(text, marked=True)]
 
 
 def _block_to_line(block: Any) -> Value:
@@ -260,7 +260,7 @@ def _block_to_line(block: Any) -> Value:
     return {"text": text, **dict(extras)} if extras else text
 
 
-def as_block(line: Any) -> Mapping[str, Any]:
+def line_to_block(line: Any) -> Mapping[str, Any]:
     """Convert a line from ``parse_prose_lines`` back to a block."""
     if not isinstance(line, Mapping):
         return {"stycke": line}
@@ -270,12 +270,12 @@ def as_block(line: Any) -> Mapping[str, Any]:
     return {"punkt" if "niva" in line else "stycke": line["text"], **extras}
 
 
-def is_marked_up(text: str) -> bool:
+def has_markup(text: str) -> bool:
     """Check whether newly written text contains markup.
 
     Do not use it on text stored before markup was supported: that must be read as it always was.
     """
-    return prose(text, marked=True) != prose(text)
+    return parse_prose(text, marked=True) != parse_prose(text)
 
 
 def _parse_block(line: str) -> dict[str, Value]:
@@ -287,7 +287,7 @@ def _parse_block(line: str) -> dict[str, Value]:
 
 
 def _parse_rich_blocks(
-    lines: Sequence[str], parse_text: Words, find_separator: Callable[[str], str]
+    lines: Sequence[str], parse_text: TextParser, find_separator: Callable[[str], str]
 ) -> Iterator[dict[str, Value]]:
     indents: list[int] = []  # of the list items that the next one may be nested in
     for separator, group in groupby(lines, find_separator):
@@ -306,7 +306,7 @@ def _parse_rich_blocks(
             yield block
 
 
-def _parse_rich_block(line: str, parse_text: Words) -> dict[str, Value]:
+def _parse_rich_block(line: str, parse_text: TextParser) -> dict[str, Value]:
     number = _NUMBER.match(line)
     block = {"punkt": line[number.end() :]} if number else _parse_block(line)
     (kind, text), *_ = block.items()
@@ -321,7 +321,7 @@ def _nesting_level(line: str, indents: list[int]) -> int:
     while indents and indents[-1] >= indent:
         indents.pop()
     indents.append(indent)
-    return min(len(indents), DEEPEST) - 1
+    return min(len(indents), MAX_LIST_DEPTH) - 1
 
 
 def _find_separator(line: str) -> str:
@@ -355,7 +355,7 @@ def _split_cells(line: str, separator: str) -> list[str]:
 
 
 def _build_table_block(
-    rows: list[list[str]], parse_text: Words, *, has_header: bool
+    rows: list[list[str]], parse_text: TextParser, *, has_header: bool
 ) -> dict[str, Value]:
     """Build a table block: tab-separated cells, with every row padded to the longest."""
     column_count = max(map(len, rows))
@@ -369,7 +369,7 @@ def _build_table_block(
         for cell_index, cell in enumerate(row):
             text += "\t" if cell_index else ""
             inline = parse_text(cell)
-            formats += moved(inline.get("utseende", ()), len(text))
+            formats += shift_formats(inline.get("utseende", ()), len(text))
             text += str(inline["text"])
     return {
         "stycke": text,
@@ -394,24 +394,24 @@ _BREAK = re.compile(r"\s*\n\s*")
 
 
 @dataclass(slots=True)
-class Point:
+class ListItem:
     """A list item and its nested items."""
 
     text: Markup
     number: int | None = None
-    inside: list[Point] = field(default_factory=list)
+    inside: list[ListItem] = field(default_factory=list)
 
 
 PageBlock: TypeAlias = Mapping[str, Any]
 
 
-def laid_out(blocks: Sequence[Any] | None) -> list[PageBlock]:
+def layout_blocks(blocks: Sequence[Any] | None) -> list[PageBlock]:
     """Group blocks for HTML: ``heading``, ``text``, ``table``, or the ``points`` of one list."""
     parts: list[PageBlock] = []
-    open_lists: list[list[Point]] = []  # the lists that the next item may continue
-    for block in map(as_block, blocks or ()):
+    open_lists: list[list[ListItem]] = []  # the lists that the next item may continue
+    for block in map(line_to_block, blocks or ()):
         if block.get("punkt"):
-            list_item = Point(_block_html(block, "punkt"), block.get("nummer"))
+            list_item = ListItem(_block_html(block, "punkt"), block.get("nummer"))
             del open_lists[block.get("niva", 0) + 1 :]
             if not open_lists or (
                 len(open_lists) == 1 and _is_other_list_type(open_lists[0], list_item)
@@ -431,19 +431,19 @@ def laid_out(blocks: Sequence[Any] | None) -> list[PageBlock]:
     return parts
 
 
-def _is_other_list_type(siblings: Sequence[Point], list_item: Point) -> bool:
+def _is_other_list_type(siblings: Sequence[ListItem], list_item: ListItem) -> bool:
     return (siblings[0].number is None) != (list_item.number is None)
 
 
 def _block_html(block: Mapping[str, Any], kind: str) -> Markup:
-    return _spans_html(pieces(block[kind], block.get("utseende", ()))) or _GAP
+    return _spans_html(split_spans(block[kind], block.get("utseende", ()))) or _GAP
 
 
-def _spans_html(spans: Iterable[Piece]) -> Markup:
+def _spans_html(spans: Iterable[Span]) -> Markup:
     return Markup("").join(map(_span_html, spans))
 
 
-def _span_html(span: Piece) -> Markup:
+def _span_html(span: Span) -> Markup:
     html = Markup("<br>").join(map(escape, _BREAK.split(span.text)))
     if span.italic:
         html = Markup("<em>{}</em>").format(html)
@@ -453,13 +453,13 @@ def _span_html(span: Piece) -> Markup:
 
 
 def _table_context(block: Mapping[str, Any]) -> PageBlock:
-    table = table_of(block)
+    table = parse_table(block)
     heads = table.heads or ((),) * len(table.rows[0])
     return {
         "caption": table.caption,
         "headed": bool(table.heads),
         "columns": [
-            {"label": words(head), "num": index in table.amounts}
+            {"label": cell_text(head), "num": index in table.amounts}
             for index, head in enumerate(heads)
         ],
         "rows": [[_spans_html(cell) for cell in row] for row in table.rows],
@@ -490,7 +490,7 @@ _SPACER = (
 )
 
 
-def inside_run(spans: Iterable[Piece], run_props: str, state: Run) -> str:
+def spans_xml(spans: Iterable[Span], run_props: str, state: RenderState) -> str:
     """Render spans inside an open ``<w:t>`` of a run with ``run_props``.
 
     A formatted span closes that run and reopens it, so the XML also ends inside an open ``<w:t>``.
@@ -498,23 +498,23 @@ def inside_run(spans: Iterable[Piece], run_props: str, state: Run) -> str:
     xml = ""
     for span in spans:
         if span.bold or span.italic or span.link:
-            xml += f"</w:t></w:r>{_span_xml(span, run_props, state)}<w:r>{run_props}{KEEP}"
+            xml += f"</w:t></w:r>{_span_xml(span, run_props, state)}<w:r>{run_props}{TEXT_TAG}"
         else:
             xml += xml_escape(span.text)
     return xml
 
 
-def _span_xml(span: Piece, run_props: str, state: Run) -> str:
-    rel_id = state.linked(span.link) if span.link else ""
-    props = changed(run_props, bold=span.bold, italic=span.italic, link=bool(rel_id))
-    xml = f"<w:r>{props}{KEEP}{xml_escape(span.text)}</w:t></w:r>"
+def _span_xml(span: Span, run_props: str, state: RenderState) -> str:
+    rel_id = state.add_link(span.link) if span.link else ""
+    props = merge_run_props(run_props, bold=span.bold, italic=span.italic, link=bool(rel_id))
+    xml = f"<w:r>{props}{TEXT_TAG}{xml_escape(span.text)}</w:t></w:r>"
     if not rel_id:
         return xml
     return f'<w:hyperlink xmlns:r="{_RELS_NS}" r:id="{rel_id}" w:history="1">{xml}</w:hyperlink>'
 
 
 @lru_cache(maxsize=256)
-def changed(run_props: str, *, bold: bool, italic: bool, link: bool) -> str:
+def merge_run_props(run_props: str, *, bold: bool, italic: bool, link: bool) -> str:
     """Add bold, italic or link formatting to ``run_props``, which is a ``<w:rPr>`` or empty."""
     inner = run_props.removeprefix("<w:rPr>").removesuffix("</w:rPr>")
     children = {match[1]: match[0] for match in _CHILD.finditer(inner)}
@@ -523,9 +523,9 @@ def changed(run_props: str, *, bold: bool, italic: bool, link: bool) -> str:
     return f"<w:rPr>{''.join(children[name] for name in tags)}</w:rPr>" if children else ""
 
 
-def table_xml(block: Mapping[str, Any], state: Run) -> str:
+def table_xml(block: Mapping[str, Any], state: RenderState) -> str:
     """Render a full-width table whose header row repeats on every page."""
-    table = table_of(block)
+    table = parse_table(block)
     has_header = bool(table.heads)
     widths = _column_widths(table)
     grid = "".join(f'<w:gridCol w:w="{width}"/>' for width in widths)
@@ -545,7 +545,12 @@ def table_xml(block: Mapping[str, Any], state: Run) -> str:
 
 
 def _row_xml(
-    row: Sequence[Cell], widths: Sequence[int], amounts: Container[int], state: Run, *, head: bool
+    row: Sequence[Cell],
+    widths: Sequence[int],
+    amounts: Container[int],
+    state: RenderState,
+    *,
+    head: bool,
 ) -> str:
     style_id = "Tabellrubrik" if head else "Tabelltext"
     style = f'<w:pStyle w:val="{style_id}"/>' if style_id in state.look.identities.values() else ""
@@ -556,7 +561,9 @@ def _row_xml(
     for index, (cell, width) in enumerate(zip(row, widths, strict=True)):
         align = '<w:jc w:val="right"/>' if index in amounts else ""
         inner = (
-            f"<w:r>{props}{KEEP}{inside_run(cell, props, state)}</w:t></w:r>" if words(cell) else ""
+            f"<w:r>{props}{TEXT_TAG}{spans_xml(cell, props, state)}</w:t></w:r>"
+            if cell_text(cell)
+            else ""
         )
         cells += (
             f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/></w:tcPr>'
@@ -569,7 +576,7 @@ def _column_widths(table: ProseTable) -> list[int]:
     """Size each column by its content. Headers may wrap between words."""
     wanted = []
     for index, column in enumerate(zip(*table.rows, strict=True)):
-        head = words(table.heads[index]) if table.heads else ""
-        longest = max(map(len, (*map(words, column), *(f"{word}  " for word in head.split()))))
+        head = cell_text(table.heads[index]) if table.heads else ""
+        longest = max(map(len, (*map(cell_text, column), *(f"{word}  " for word in head.split()))))
         wanted.append(min(longest, _MAX_COLUMN_CHARS) + 3)
     return [_GRID_WIDTH * chars // sum(wanted) for chars in wanted]

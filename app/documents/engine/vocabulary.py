@@ -14,7 +14,7 @@ from functools import cached_property
 from typing import Any, NamedTuple, TypeAlias
 from xml.sax.saxutils import quoteattr
 
-POINTS, NUMBERS = -1, -2  # built-in lists, for items that the template has no style for
+BULLET_LIST, NUMBERED_LIST = -1, -2  # built-in lists, for items that the template has no style for
 
 
 class NewList(NamedTuple):
@@ -27,8 +27,8 @@ class NewList(NamedTuple):
 
 Value: TypeAlias = "str | int | bool | Mapping[str, Value] | Sequence[Value] | None"
 
-BLOCKS = ("mellanrubrik", "stycke", "punkt")
-BESIDE = ("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "poster")
+BLOCK_KEYS = ("mellanrubrik", "stycke", "punkt")
+BLOCK_EXTRA_KEYS = ("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "poster")
 
 
 class Empty(Enum):
@@ -131,7 +131,7 @@ def _walk(prefix: str, entries: Mapping[str, Entry]) -> Iterator[tuple[str, Entr
 GAP = "—"
 _LINE_BREAK = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
 _ILLEGAL_XML_CHARS = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
-KEEP = '<w:t xml:space="preserve">'
+TEXT_TAG = '<w:t xml:space="preserve">'
 
 
 class Missing:
@@ -153,7 +153,7 @@ class ValuePath:
     keys: tuple[str, ...]
 
     @classmethod
-    def of(cls, path: str, lists: frozenset[str]) -> ValuePath:
+    def parse(cls, path: str, lists: frozenset[str]) -> ValuePath:
         """Split a path at the innermost list that contains it."""
         parts = path.split(".")
         for n in range(len(parts) - 1, 0, -1):
@@ -163,7 +163,7 @@ class ValuePath:
         return cls(path, "", tuple(parts))
 
 
-def clean(text: str) -> str:
+def clean_text(text: str) -> str:
     """Remove characters that are illegal in XML and normalise line breaks to newlines."""
     if text.isprintable():  # fast path for most text
         return text
@@ -174,14 +174,16 @@ def escape(text: str) -> str:
     """Escape text for a ``<w:t>`` element. Line breaks and tabs become elements."""
     xml = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
     if "\n" in xml or "\t" in xml:
-        xml = xml.replace("\n", f"</w:t><w:br/>{KEEP}").replace("\t", f"</w:t><w:tab/>{KEEP}")
+        xml = xml.replace("\n", f"</w:t><w:br/>{TEXT_TAG}").replace(
+            "\t", f"</w:t><w:tab/>{TEXT_TAG}"
+        )
     return xml
 
 
-def empty(value: Value | Missing) -> bool:
+def is_empty(value: Value | Missing) -> bool:
     """True for a missing value, None, False, blank text, or an empty list or mapping."""
     if isinstance(value, str):
-        return not clean(value).strip()
+        return not clean_text(value).strip()
     return value is None or value is False or value is MISSING or value in ([], {}, ())
 
 
@@ -189,10 +191,10 @@ def as_text(value: Value | Missing) -> str:
     """Format a scalar for the document. Lists and mappings give ""."""
     if isinstance(value, bool):
         return "Ja" if value else "Nej"
-    return clean(str(value)) if isinstance(value, (str, int)) else ""
+    return clean_text(str(value)) if isinstance(value, (str, int)) else ""
 
 
-def items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
+def as_items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
     """Coerce a value to list items: a string item becomes ``{"text": …}``, a mapping one item."""
     if isinstance(value, Mapping):
         return [value]
@@ -205,7 +207,7 @@ def items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class TemplateStyles:
     """The template's styling, as needed to generate tables and charts."""
 
     identities: Mapping[str, str] = field(default_factory=dict)  # style id by lower-case name
@@ -213,7 +215,7 @@ class Look:
     font: str = "Arial"
     width: int = 9070  # of the text, in twips
 
-    def style(self, name: str, tag: str = "pStyle") -> str:
+    def style_xml(self, name: str, tag: str = "pStyle") -> str:
         """Return a style reference, or "". A missing "… liten" style falls back to its base."""
         style_ids = self.identities
         style_id = style_ids.get(name.lower()) or style_ids.get(name.lower().removesuffix(" liten"))
@@ -225,7 +227,7 @@ class Look:
 
 
 @dataclass(slots=True)
-class Run:
+class RenderState:
     """Mutable state while one document is rendered."""
 
     context: Mapping[str, Value]
@@ -243,7 +245,7 @@ class Run:
     counted: dict[int, tuple[int, int]] = field(default_factory=dict)  # number, instance by level
     has_lists: bool = True  # whether the template has a numbering part
     links: dict[str, str] | None = None  # the current part's links; None if it has no .rels
-    look: Look = field(default_factory=Look)
+    look: TemplateStyles = field(default_factory=TemplateStyles)
     charts: list[str] = field(default_factory=list)  # the XML of each
     bookmarks: set[int] = field(default_factory=set)  # already written
 
@@ -258,24 +260,24 @@ class Run:
             value = value.get(key, MISSING)
         return value
 
-    def block(self, field_path: ValuePath) -> Mapping[str, Any]:
+    def current_item(self, field_path: ValuePath) -> Mapping[str, Any]:
         """Return the current list item that a field belongs to, or {}."""
         return self.bound.get(field_path.anchor) or {}
 
-    def text(self, field_path: ValuePath) -> str:
+    def render_field(self, field_path: ValuePath) -> str:
         """Return a field's escaped text. An empty field may be recorded as a gap."""
         value = self.get(field_path)
-        return escape(self.gap(field_path, value) if empty(value) else as_text(value))
+        return escape(self.record_gap(field_path, value) if is_empty(value) else as_text(value))
 
-    def gap(self, field_path: ValuePath, value: Value | Missing = None) -> str:
+    def record_gap(self, field_path: ValuePath, value: Value | Missing = None) -> str:
         """Record an empty field as a gap and return its placeholder; "" if it may be empty."""
         if field_path.path in self.shape.optional or field_path.path in self.shape.by_hand:
             return ""
         if self.bound.get(field_path.anchor, self.context) is not None:
-            self.gaps[self.named(field_path)] = None
+            self.gaps[self.format_path(field_path)] = None
         return f"[saknas: {field_path.path}]" if value is MISSING else GAP
 
-    def named(self, field_path: ValuePath) -> str:
+    def format_path(self, field_path: ValuePath) -> str:
         """Format a path with the current item numbers: ``paragrafer[3].rubrik``."""
         name = ""
         for depth, part in enumerate(parts := field_path.path.split("."), start=1):
@@ -283,33 +285,33 @@ class Run:
             name += ("." if name else "") + part + (f"[{number}]" if number else "")
         return name
 
-    def list_number(self, path: str, instance: int) -> int:
+    def get_or_add_list(self, path: str, instance: int) -> int:
         """Return the list instance for the current repetition of ``path``, adding it if new."""
         numbers = self.lists.setdefault(path, {})
         if instance not in numbers:
-            numbers[instance] = self.new_list(NewList(instance))
+            numbers[instance] = self.add_list(NewList(instance))
         return numbers[instance]
 
-    def new_list(self, new_list: NewList) -> int:
+    def add_list(self, new_list: NewList) -> int:
         """Add a list instance and return its id."""
         self.new_lists.append(new_list)
         return self.first_list + len(self.new_lists) - 1
 
-    def point(self, level: int, number: int | None) -> int:
+    def list_for_item(self, level: int, number: int | None) -> int:
         """Return the built-in list instance for an item that the template's list cannot show.
 
         A number that does not follow the previous one at its level starts a new instance.
         """
         if number is None:
-            return self.list_number("", POINTS)
+            return self.get_or_add_list("", BULLET_LIST)
         previous, instance = self.counted.get(level, (0, 0))
         if number != previous + 1 or not instance:
-            instance = self.new_list(NewList(NUMBERS, level, number))
+            instance = self.add_list(NewList(NUMBERED_LIST, level, number))
         self.counted = {depth: counter for depth, counter in self.counted.items() if depth < level}
         self.counted[level] = number, instance
         return instance
 
-    def linked(self, url: str) -> str:
+    def add_link(self, url: str) -> str:
         """Register a URL and return its relationship id, or "" if the part cannot have links."""
         if self.links is None:
             return ""

@@ -3,8 +3,16 @@
 from collections.abc import Mapping
 
 from app.documents.engine.vocabulary import Empty, Entry, Group, Rows
-from app.documents.kinds.kind import STYLES, About, DocumentKind
-from app.documents.kinds.parts import HEAD, lines, may, need, pen, people, prose
+from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
+from app.documents.kinds.parts import (
+    COMMON_FIELDS,
+    expected,
+    handwritten,
+    lines,
+    optional,
+    people,
+    prose,
+)
 
 TEXT_COLUMNS = (2, 3, 4)
 """Supported column counts for a table of answers. Wider tables are rendered as cards."""
@@ -13,17 +21,17 @@ SUM_COLUMNS = (2, 3, 4, 5, 6)
 """Supported column counts for a table of amounts: a label, the periods and their sum."""
 
 
-def columns(count: int, label: str) -> Mapping[str, Entry]:
+def column_fields(count: int, label: str) -> Mapping[str, Entry]:
     """Return the fields k1, k2, … of a row."""
-    return {f"k{n}": may(f"{label}, kolumn {n}.") for n in range(1, count + 1)}
+    return {f"k{n}": optional(f"{label}, kolumn {n}.") for n in range(1, count + 1)}
 
 
 def _answer_table(column_count: int) -> Rows:
     return Rows(
         f"En tabell med {column_count} kolumner, eller ingen.",
         {
-            **columns(column_count, "Rubriken"),
-            "rader": Rows("Tabellens rader.", columns(column_count, "Svaret")),
+            **column_fields(column_count, "Rubriken"),
+            "rader": Rows("Tabellens rader.", column_fields(column_count, "Svaret")),
         },
     )
 
@@ -32,12 +40,12 @@ def _amount_table(column_count: int) -> Rows:
     return Rows(
         f"En tabell över belopp med {column_count} kolumner, eller ingen.",
         {
-            **columns(column_count, "Rubriken"),
+            **column_fields(column_count, "Rubriken"),
             "rader": Rows(
-                "Tabellens rader.", columns(column_count, "Vad det gäller eller beloppet")
+                "Tabellens rader.", column_fields(column_count, "Vad det gäller eller beloppet")
             ),
             "summor": Rows(
-                "Raderna med summor, sist.", columns(column_count, "Ordet eller summan")
+                "Raderna med summor, sist.", column_fields(column_count, "Ordet eller summan")
             ),
         },
     )
@@ -45,38 +53,38 @@ def _amount_table(column_count: int) -> Rows:
 
 FACTS = Rows(
     "Korta svar, ett på varje rad.",
-    {"etikett": need("Frågan i korthet."), "text": need("Svaret.")},
+    {"etikett": expected("Frågan i korthet."), "text": expected("Svaret.")},
 )
 
 ANSOKAN = DocumentKind(
     path="applications/ansokan.docx",
     title="Ansökan",
-    about=About(
+    about=Metadata(
         keywords=("ansökan", "medfinansiering", "{dnr}"),
         title="Ansökan om medfinansiering, {rubrik}",
         author="{organ}",
     ),
     fields={
-        **HEAD,
-        "utkast": may("”Utkast. Ansökan är inte inskickad.”, tomt när den är inskickad."),
+        **COMMON_FIELDS,
+        "utkast": optional("”Utkast. Ansökan är inte inskickad.”, tomt när den är inskickad."),
         "sammanfattning": FACTS,
         "sektioner": Rows(
             "Ansökans delar i formulärets ordning.",
             {
-                "rubrik": need("Delens rubrik."),
+                "rubrik": expected("Delens rubrik."),
                 "svar": Rows(
                     "Svaren i ordning: korta svar, en text eller en tabell.",
                     {
-                        "rubrik": may("Frågan, när svaret är en text eller en tabell."),
+                        "rubrik": optional("Frågan, när svaret är en text eller en tabell."),
                         "uppgifter": FACTS,
                         "text": prose("Ett svar i löpande text."),
                         **{f"tabell{n}": _answer_table(n) for n in TEXT_COLUMNS},
                         "kort": Rows(
                             "Svar med många kolumner, som kort.",
-                            {"rubrik": need("”Mål 1”."), "uppgifter": FACTS},
+                            {"rubrik": expected("”Mål 1”."), "uppgifter": FACTS},
                         ),
                         **{f"belopp{n}": _amount_table(n) for n in SUM_COLUMNS},
-                        "anmarkning": may("En mening under tabellen."),
+                        "anmarkning": optional("En mening under tabellen."),
                     },
                 ),
             },
@@ -84,19 +92,19 @@ ANSOKAN = DocumentKind(
         "bilagor": Rows(
             "Ansökans bilagor.",
             {
-                "nr": need("Bilagans nummer: ”2”."),
-                "titel": need("Vad bilagan heter."),
-                "fil": need("Filens namn."),
-                "sha256": need("Filens kontrollsumma."),
+                "nr": expected("Bilagans nummer: ”2”."),
+                "titel": expected("Vad bilagan heter."),
+                "fil": expected("Filens namn."),
+                "sha256": expected("Filens kontrollsumma."),
             },
         ),
         "inskickning": Group(
             "När och av vem ansökan skickades in, tomt i ett utkast.",
             {
-                "nummer": may("Inskickningens nummer: ”1”."),
-                "tid": may("”2017-02-15 kl. 12.00”."),
-                "av": may("Den som skickade in."),
-                "sha256": may("Ansökans kontrollsumma (SHA-256)."),
+                "nummer": optional("Inskickningens nummer: ”1”."),
+                "tid": optional("”2017-02-15 kl. 12.00”."),
+                "av": optional("Den som skickade in."),
+                "sha256": optional("Ansökans kontrollsumma (SHA-256)."),
             },
         ),
     },
@@ -122,34 +130,38 @@ ANSOKAN = DocumentKind(
 
 _BLANK_COLUMNS = (2, 3, 4, 5)
 _QUESTION: Mapping[str, Entry] = {
-    "fraga": need("Frågan. Den ska stå ensam på rutans första rad, så att svaret kan läsas in."),
-    "hjalp": may("Frågans hjälptext."),
+    "fraga": expected(
+        "Frågan. Den ska stå ensam på rutans första rad, så att svaret kan läsas in."
+    ),
+    "hjalp": optional("Frågans hjälptext."),
 }
 
 
 def _blank_table(column_count: int) -> Rows:
-    rows = Rows("Tomma rader.", {"svar": pen("Plats att skriva på.")})
+    rows = Rows("Tomma rader.", {"svar": handwritten("Plats att skriva på.")})
     return Rows(
         f"En tabell med {column_count} kolumner att fylla i, eller ingen.",
-        {**columns(column_count, "Rubriken"), "rader": rows},
+        {**column_fields(column_count, "Rubriken"), "rader": rows},
     )
 
 
 ANSOKNINGSBLANKETT = DocumentKind(
     path="applications/ansokningsblankett.docx",
     title="Ansökningsblankett",
-    about=About(
+    about=Metadata(
         keywords=("ansökan", "blankett"), title="Ansökningsblankett, {rubrik}", identifier=""
     ),
     fields={
-        **HEAD,
-        "sista_dag": may("”Sista dag att söka är den 31 mars 2017.”"),
+        **COMMON_FIELDS,
+        "sista_dag": optional("”Sista dag att söka är den 31 mars 2017.”"),
         "anvisning": lines("Hur blanketten fylls i och lämnas in."),
         "delar": Rows(
             "Formulärets delar i ordning.",
             {
-                "rubrik": need("Delens rubrik. Den ska stå ensam i ett stycke utanför tabellerna."),
-                "inledning": may("Vad delen handlar om."),
+                "rubrik": expected(
+                    "Delens rubrik. Den ska stå ensam i ett stycke utanför tabellerna."
+                ),
+                "inledning": optional("Vad delen handlar om."),
                 "fragor": Rows(
                     "Frågorna i ordning: några korta, en lång eller en tabell.",
                     {
@@ -158,8 +170,8 @@ ANSOKNINGSBLANKETT = DocumentKind(
                             {**_QUESTION, "val": lines("Alternativ att kryssa för.")},
                         ),
                         "lang": Rows("En fråga med svaret i rutan under, eller ingen.", _QUESTION),
-                        "rubrik": may("Tabellens rubrik."),
-                        "hjalp": may("Hur tabellen fylls i."),
+                        "rubrik": optional("Tabellens rubrik."),
+                        "hjalp": optional("Hur tabellen fylls i."),
                         **{f"tabell{n}": _blank_table(n) for n in _BLANK_COLUMNS},
                     },
                 ),
@@ -185,60 +197,60 @@ ANSOKNINGSBLANKETT = DocumentKind(
 KOMPLETTERING = DocumentKind(
     path="applications/komplettering.docx",
     title="Begäran om komplettering",
-    about=About(
+    about=Metadata(
         keywords=("begäran om komplettering", "ansökan"),
         subject="Begäran om komplettering, svar senast {svar_senast}",
     ),
     fields={
-        **HEAD,
-        "mottagare": need("Den sökande organisationen."),
-        "insats": need("Insatsens namn."),
-        "svar_senast": need("Sista dag för svar: ”2017-03-01”."),
-        "inledning": need(
+        **COMMON_FIELDS,
+        "mottagare": expected("Den sökande organisationen."),
+        "insats": expected("Insatsens namn."),
+        "svar_senast": expected("Sista dag för svar: ”2017-03-01”."),
+        "inledning": expected(
             "”För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den …”"
         ),
         "punkter": Rows(
             "Det som ska kompletteras, en punkt för varje del av ansökan.",
             {
-                "nr": need("Punktens nummer: ”1”."),
-                "del": need("Delen av ansökan: ”Budget”."),
+                "nr": expected("Punktens nummer: ”1”."),
+                "del": expected("Delen av ansökan: ”Budget”."),
                 "text": prose("Vad som saknas och varför det behövs."),
             },
             Empty.GAP,
         ),
         "meddelande": prose("Något mer som kansliet vill säga."),
         "svara": lines("Hur den sökande svarar, en mening eller några per rad."),
-        "handlaggare": need("Den som begär: ”Inga Stolt”."),
-        "kontakt": may("Hur handläggaren nås: e-post och telefon på en rad."),
+        "handlaggare": expected("Den som begär: ”Inga Stolt”."),
+        "kontakt": optional("Hur handläggaren nås: e-post och telefon på en rad."),
     },
     required=("rubrik", "dnr", "mottagare", "inledning", "punkter.del", "punkter.text.stycke"),
-    styles=tuple(style for style in STYLES if style != "Att-sats"),
+    styles=tuple(style for style in DEFAULT_STYLES if style != "Att-sats"),
 )
 
 
 GRUPPRAPPORT = DocumentKind(
     path="applications/grupprapport.docx",
     title="Rapport från beredande grupp",
-    about=About(keywords=("grupprapport", "{organ}"), subject="{organ}"),
+    about=Metadata(keywords=("grupprapport", "{organ}"), subject="{organ}"),
     fields={
-        **HEAD,
-        "motesdag": need("Dagen i ord: ”fredag den 10 februari 2017”."),
-        "plats": may("Var gruppen möttes."),
+        **COMMON_FIELDS,
+        "motesdag": expected("Dagen i ord: ”fredag den 10 februari 2017”."),
+        "plats": optional("Var gruppen möttes."),
         "narvarande": people("De som var med.", Empty.GAP),
         "franvarande": people("De som inte var med."),
         "arenden": Rows(
             "Ansökningarna som gruppen tog upp, i ordning.",
             {
-                "nr": need("Ärendets nummer i rapporten: ”1”."),
-                "rubrik": need("Insatsens namn."),
-                "dnr": may("Ärendets diarienummer."),
-                "sokande": may("”Medlefors folkhögskola söker 600 000 kr.”"),
+                "nr": expected("Ärendets nummer i rapporten: ”1”."),
+                "rubrik": expected("Insatsens namn."),
+                "dnr": optional("Ärendets diarienummer."),
+                "sokande": optional("”Medlefors folkhögskola söker 600 000 kr.”"),
                 "anteckningar": prose("Vad som sades."),
                 "jav": lines("De medlemmar som har anmält jäv, en mening per rad."),
-                "stallning_inledning": may("”LSG föreslår styrelsen”, tomt utan ställning."),
+                "stallning_inledning": optional("”LSG föreslår styrelsen”, tomt utan ställning."),
                 "stallning": lines("Gruppens ställning som att-sats, utan ordet ”att”."),
                 "skal": prose("Skälen till gruppens ställning."),
-                "utan_stallning": may("En mening när gruppen inte har tagit ställning."),
+                "utan_stallning": optional("En mening när gruppen inte har tagit ställning."),
             },
         ),
         "ovrigt": prose("Övriga punkter."),
@@ -260,44 +272,48 @@ GRUPPRAPPORT = DocumentKind(
 BEREDNINGSUNDERLAG = DocumentKind(
     path="applications/beredningsunderlag.docx",
     title="Beredningsunderlag",
-    about=About(keywords=("beredningsunderlag",), title="Beredningsunderlag, {rubrik}"),
+    about=Metadata(keywords=("beredningsunderlag",), title="Beredningsunderlag, {rubrik}"),
     fields={
-        **HEAD,
+        **COMMON_FIELDS,
         "uppgifter": Rows(
             "Ansökan i korthet, en uppgift på varje rad.",
-            {"etikett": need("”Sökande”."), "text": need("Uppgiften.")},
+            {"etikett": expected("”Sökande”."), "text": expected("Uppgiften.")},
             Empty.GAP,
         ),
         "sammanfattning": prose("Ansökans egen sammanfattning."),
         "belopp": Rows(
             "Sökta belopp, ett år på varje rad och summan sist.",
-            {"ar": need("”2017”, eller ”Summa”."), "sokt": need("”150 000 kr”.")},
+            {"ar": expected("”2017”, eller ”Summa”."), "sokt": expected("”150 000 kr”.")},
         ),
-        "grupp": may("Den beredande gruppen: ”LSG”."),
-        "sammanrakning": may("”5 av 7 har svarat, delade meningar”."),
+        "grupp": optional("Den beredande gruppen: ”LSG”."),
+        "sammanrakning": optional("”5 av 7 har svarat, delade meningar”."),
         "yttranden": Rows(
             "Medlemmarnas yttranden.",
             {
-                "medlem": need("Medlemmens namn."),
-                "yttrande": need("”Tillstyrker”, ”Tillstyrker till en del”, ”Jäv”, ”Inte lämnat”."),
-                "belopp": may("Beloppet, när det är till en del."),
-                "skal": may("Skälen i korthet."),
+                "medlem": expected("Medlemmens namn."),
+                "yttrande": expected(
+                    "”Tillstyrker”, ”Tillstyrker till en del”, ”Jäv”, ”Inte lämnat”."
+                ),
+                "belopp": optional("Beloppet, när det är till en del."),
+                "skal": optional("Skälen i korthet."),
             },
         ),
-        "stallningstagande": may("Gruppens ställningstagande i en mening."),
+        "stallningstagande": optional("Gruppens ställningstagande i en mening."),
         "stallningstagande_skal": prose("Gruppens skäl."),
-        "utan_beredning": may("En mening när ansökan inte har beretts i någon grupp."),
+        "utan_beredning": optional("En mening när ansökan inte har beretts i någon grupp."),
         "ram": Rows(
             "Hur medlen räcker, ett år på varje rad.",
             {
-                "ar": need("Året."),
-                "ram": may("Årets ram."),
-                "kvar": may("Det som finns kvar när allt annat är avräknat."),
-                "efter": may("Det som finns kvar om ansökan också beviljas."),
-                "anmarkning": may("”Räcker inte”, tomt när medlen räcker."),
+                "ar": expected("Året."),
+                "ram": optional("Årets ram."),
+                "kvar": optional("Det som finns kvar när allt annat är avräknat."),
+                "efter": optional("Det som finns kvar om ansökan också beviljas."),
+                "anmarkning": optional("”Räcker inte”, tomt när medlen räcker."),
             },
         ),
-        "forslag_inledning": may("”Samordningsförbundet föreslås besluta”, tomt utan förslag."),
+        "forslag_inledning": optional(
+            "”Samordningsförbundet föreslås besluta”, tomt utan förslag."
+        ),
         "forslag": lines("Förslagets att-satser utan ordet ”att”."),
     },
     required=(
@@ -318,133 +334,139 @@ BEREDNINGSUNDERLAG = DocumentKind(
 
 
 SIGNED_BY = Group(
-    "Den som har skrivit.", {"namn": need("Namn."), "roll": may("Befattning: ”förbundschef”.")}
+    "Den som har skrivit.",
+    {"namn": expected("Namn."), "roll": optional("Befattning: ”förbundschef”.")},
 )
-BY_YEAR = {"ar": need("Kalenderår: ”2017”."), "belopp": need("”150 000 kr”.")}
+BY_YEAR = {"ar": expected("Kalenderår: ”2017”."), "belopp": expected("”150 000 kr”.")}
 
 TJANSTESKRIVELSE = DocumentKind(
     path="applications/tjansteskrivelse.docx",
     title="Tjänsteskrivelse",
-    about=About(keywords=("tjänsteskrivelse",), title="{dokumenttyp}, {insats}"),
+    about=Metadata(keywords=("tjänsteskrivelse",), title="{dokumenttyp}, {insats}"),
     fields={
-        **HEAD,
-        "till": need("Det organ som beslutar: ”Styrelsen”."),
-        "sokande": need("Den organisation som ansöker."),
-        "insats": need("Insatsens namn."),
-        "slag": need("Vad ansökan gäller: ”Ny insats”."),
-        "period": may("”2017-04-03 till 2020-03-31”."),
-        "sokt": need("Sökt belopp: ”600 000 kr”."),
+        **COMMON_FIELDS,
+        "till": expected("Det organ som beslutar: ”Styrelsen”."),
+        "sokande": expected("Den organisation som ansöker."),
+        "insats": expected("Insatsens namn."),
+        "slag": expected("Vad ansökan gäller: ”Ny insats”."),
+        "period": optional("”2017-04-03 till 2020-03-31”."),
+        "sokt": expected("Sökt belopp: ”600 000 kr”."),
         "sokt_per_ar": Rows("Det sökta beloppet per år.", BY_YEAR),
         "sammanfattning": prose("Ansökan i korthet, sökandens ord."),
         "beredning": prose("Hur ärendet har beretts och vad gruppen säger."),
         "ram": Rows(
             "Hur beslutet påverkar ramen, ett år per rad.",
             {
-                "ar": need("Kalenderår."),
-                "ram": need("Årets ram, eller ”saknas”."),
-                "beslutat": need("Redan beslutat."),
-                "reserverat": need("Reserverat för andra ärenden som bereds."),
-                "andra": need("Andra förslag på dagordningen."),
-                "forslag": need("Vad förslaget tar i anspråk."),
-                "kvar": need("Vad som är kvar om allt på dagordningen och förslaget beviljas."),
+                "ar": expected("Kalenderår."),
+                "ram": expected("Årets ram, eller ”saknas”."),
+                "beslutat": expected("Redan beslutat."),
+                "reserverat": expected("Reserverat för andra ärenden som bereds."),
+                "andra": expected("Andra förslag på dagordningen."),
+                "forslag": expected("Vad förslaget tar i anspråk."),
+                "kvar": expected("Vad som är kvar om allt på dagordningen och förslaget beviljas."),
             },
         ),
         "skal": prose("Skälen för förslaget."),
-        "foreslas_inledning": need("”Samordningsförbundet föreslås besluta”."),
+        "foreslas_inledning": expected("”Samordningsförbundet föreslås besluta”."),
         "forslag": lines("Förslagets att-satser utan ordet ”att”.", Empty.GAP),
         "underskrift": SIGNED_BY,
     },
     required=("rubrik", "dnr", "till", "sokande", "insats", "sokt", "forslag.text"),
-    styles=(*STYLES, "Beslutsinledning"),
+    styles=(*DEFAULT_STYLES, "Beslutsinledning"),
 )
 
 BESLUTSMEDDELANDE = DocumentKind(
     path="applications/beslutsmeddelande.docx",
     title="Beslutsmeddelande",
-    about=About(keywords=("beslutsmeddelande",), title="{dokumenttyp}, {insats}"),
+    about=Metadata(keywords=("beslutsmeddelande",), title="{dokumenttyp}, {insats}"),
     fields={
-        **HEAD,
+        **COMMON_FIELDS,
         "mottagare": Group(
             "Den som ansökte.",
             {
-                "namn": need("Organisationens namn."),
-                "adress": may("Postadress, en eller flera rader."),
+                "namn": expected("Organisationens namn."),
+                "adress": optional("Postadress, en eller flera rader."),
             },
         ),
-        "insats": need("Insatsens namn."),
-        "inledning": need("”Styrelsen har beslutat att bevilja er ansökan.”"),
-        "beslutet": need("När och i vilken paragraf: ”den 24 februari 2017, § 62”."),
-        "beslut_inledning": need("”Samordningsförbundet beslutar”."),
+        "insats": expected("Insatsens namn."),
+        "inledning": expected("”Styrelsen har beslutat att bevilja er ansökan.”"),
+        "beslutet": expected("När och i vilken paragraf: ”den 24 februari 2017, § 62”."),
+        "beslut_inledning": expected("”Samordningsförbundet beslutar”."),
         "beslut": lines("Beslutets att-satser utan ordet ”att”.", Empty.GAP),
         "belopp": Rows("Det beviljade beloppet per år.", BY_YEAR),
-        "summa": may("Det beviljade beloppet i allt: ”600 000 kr”."),
+        "summa": optional("Det beviljade beloppet i allt: ”600 000 kr”."),
         "andring": prose("Vid en ändring: en tabell över vad som gällde och vad som ska gälla."),
         "skal": prose("Skälen, i ett stycke."),
         "nu": lines("Vad som händer nu, en mening per rad."),
-        "overklagande": may("Hur beslutet kan överklagas, en eller flera rader (regel A5)."),
+        "overklagande": optional("Hur beslutet kan överklagas, en eller flera rader (regel A5)."),
         "underskrift": SIGNED_BY,
     },
     required=("rubrik", "dnr", "mottagare.namn", "inledning", "beslut.text", "overklagande"),
-    styles=(*STYLES, "Beslutsinledning"),
+    styles=(*DEFAULT_STYLES, "Beslutsinledning"),
 )
 
 OVERENSKOMMELSE = DocumentKind(
     path="applications/overenskommelse.docx",
     title="Överenskommelse",
-    about=About(keywords=("överenskommelse",), title="{dokumenttyp}, {insats}"),
+    about=Metadata(keywords=("överenskommelse",), title="{dokumenttyp}, {insats}"),
     fields={
-        **HEAD,
+        **COMMON_FIELDS,
         "huvudman": Group(
             "Den som driver insatsen.",
             {
-                "namn": need("Organisationens namn."),
-                "orgnr": may("Organisationsnummer."),
-                "adress": may("Postadress."),
+                "namn": expected("Organisationens namn."),
+                "orgnr": optional("Organisationsnummer."),
+                "adress": optional("Postadress."),
             },
         ),
-        "insats": need("Insatsens namn."),
-        "inriktning": need("”Individinriktad” eller ”Strukturövergripande”."),
-        "period": need("”2017-04-03 till 2020-03-31”."),
-        "beslutet": need("Beslutet som överenskommelsen bygger på: ”§ 62 den 24 februari 2017”."),
-        "beviljat": need("Beviljat belopp: ”600 000 kr”."),
+        "insats": expected("Insatsens namn."),
+        "inriktning": expected("”Individinriktad” eller ”Strukturövergripande”."),
+        "period": expected("”2017-04-03 till 2020-03-31”."),
+        "beslutet": expected(
+            "Beslutet som överenskommelsen bygger på: ”§ 62 den 24 februari 2017”."
+        ),
+        "beviljat": expected("Beviljat belopp: ”600 000 kr”."),
         "beviljat_per_ar": Rows("Det beviljade beloppet per år.", BY_YEAR, Empty.GAP),
         "andring": prose("Vid en ändring: en tabell över vad som gällde och vad som ska gälla."),
-        "forlanger": may("Vilken överenskommelse den förlänger eller ändrar."),
+        "forlanger": optional("Vilken överenskommelse den förlänger eller ändrar."),
         "mal": Rows(
             "Målen som insatsen följs upp mot.",
             {
-                "mal": need("Målet."),
-                "indikator": may("Vad som mäts."),
-                "varde": may("Målvärdet."),
+                "mal": expected("Målet."),
+                "indikator": optional("Vad som mäts."),
+                "varde": optional("Målvärdet."),
             },
         ),
         "budget": Rows(
             "Budgeten för det beviljade beloppet, en kostnad ett år per rad, med summa per år.",
             {
-                "ar": may("Kalenderår."),
-                "kostnad": need("Kostnaden, eller ”Summa 2017”."),
-                "belopp": need("Belopp."),
+                "ar": optional("Kalenderår."),
+                "kostnad": expected("Kostnaden, eller ”Summa 2017”."),
+                "belopp": expected("Belopp."),
             },
             Empty.GAP,
         ),
         "rapporter": Rows(
             "När huvudmannen redovisar.",
-            {"dag": need("”2017-08-15”."), "slag": need("”Lägesrapport” eller ”Slutrapport”.")},
+            {
+                "dag": expected("”2017-08-15”."),
+                "slag": expected("”Lägesrapport” eller ”Slutrapport”."),
+            },
             Empty.GAP,
         ),
         "utbetalningar": Rows(
             "Planerade utbetalningar.",
-            {"dag": need("”2017-04-15”."), "belopp": need("Belopp.")},
+            {"dag": expected("”2017-04-15”."), "belopp": expected("Belopp.")},
             Empty.GAP,
         ),
-        "utbetalningar_summa": need("Utbetalningarnas summa."),
+        "utbetalningar_summa": expected("Utbetalningarnas summa."),
         "villkor": prose("Villkoren."),
         "underskrifter": Rows(
             "En plats för var och en som undertecknar.",
             {
-                "part": need("Parten."),
-                "ort_datum": pen("Ort och datum."),
-                "namn": need("Namnförtydligande."),
+                "part": expected("Parten."),
+                "ort_datum": handwritten("Ort och datum."),
+                "namn": expected("Namnförtydligande."),
             },
             Empty.GAP,
         ),
@@ -460,7 +482,7 @@ OVERENSKOMMELSE = DocumentKind(
         "utbetalningar.belopp",
         "underskrifter.namn",
     ),
-    styles=(*STYLES, "Underskrift"),
+    styles=(*DEFAULT_STYLES, "Underskrift"),
 )
 
 KINDS = (

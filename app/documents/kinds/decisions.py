@@ -4,24 +4,24 @@ from collections.abc import Mapping
 
 from app.documents.engine.vocabulary import Empty, Entry, Group, Rows
 from app.documents.kinds import meetings
-from app.documents.kinds.kind import STYLES, About, DocumentKind
-from app.documents.kinds.parts import HEAD, lines, may, need, people, prose
+from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
+from app.documents.kinds.parts import COMMON_FIELDS, expected, lines, optional, people, prose
 
 OMEDELBAR_JUSTERING = DocumentKind(
     path="minutes/omedelbar_justering.docx",
     title="Omedelbart justerad paragraf",
-    about=About(
+    about=Metadata(
         keywords=("omedelbar justering",), title="Omedelbart justerad {paragrafspann}, {datum}"
     ),
     fields={
-        **meetings.MEETING_HEAD,
-        "inledning": need("”§ 62 justeras omedelbart och för sig …”"),
-        "beslutsforhet": need("Beslutsförhet vid paragrafen: ”7 av 8, beslutsför”."),
+        **meetings.MINUTES_FIELDS,
+        "inledning": expected("”§ 62 justeras omedelbart och för sig …”"),
+        "beslutsforhet": expected("Beslutsförhet vid paragrafen: ”7 av 8, beslutsför”."),
         "javiga": people("De som var jäviga vid paragrafen."),
-        "anslag": meetings.POSTED,
+        "anslag": meetings.POSTING_PROOF,
     },
     required=(
-        *meetings.PARAGRAPHS_NEED,
+        *meetings.MINUTES_REQUIRED,
         "beslutsforhet",
         "javiga.text",
         "signatarer.namn",
@@ -36,26 +36,26 @@ RATTELSE = DocumentKind(
     path="correction/rattelse.docx",
     title="Rättelse av paragraf",
     fields={
-        **HEAD,
-        "nummer": need("Rättelsens nummer: ”Rättelse 1”."),
-        "paragraf": need("Paragrafen som rättas: ”§ 62”."),
-        "paragraf_rubrik": need("Paragrafens rubrik."),
-        "arende": need("Paragrafens diarienummer, eller protokollets."),
-        "sammantradesdatum": need("Sammanträdets dag: ”2016-11-18”."),
-        "mening": need("”Rättelse av § 62 den 18 november 2016: … ska rätteligen vara …”"),
-        "star": need("Vad paragrafen säger."),
-        "ska_vara": need("Vad den ska säga."),
-        "skal": need("Varför det är en uppenbar oriktighet."),
-        "lagrum": need("Lagrum: ”36 § förvaltningslagen (2017:900)”."),
-        "oforandrat": need("Upplysning om att det justerade protokollet inte har ändrats."),
-        "fingeravtryck": need("SHA-256 för det justerade protokollet."),
+        **COMMON_FIELDS,
+        "nummer": expected("Rättelsens nummer: ”Rättelse 1”."),
+        "paragraf": expected("Paragrafen som rättas: ”§ 62”."),
+        "paragraf_rubrik": expected("Paragrafens rubrik."),
+        "arende": expected("Paragrafens diarienummer, eller protokollets."),
+        "sammantradesdatum": expected("Sammanträdets dag: ”2016-11-18”."),
+        "mening": expected("”Rättelse av § 62 den 18 november 2016: … ska rätteligen vara …”"),
+        "star": expected("Vad paragrafen säger."),
+        "ska_vara": expected("Vad den ska säga."),
+        "skal": expected("Varför det är en uppenbar oriktighet."),
+        "lagrum": expected("Lagrum: ”36 § förvaltningslagen (2017:900)”."),
+        "oforandrat": expected("Upplysning om att det justerade protokollet inte har ändrats."),
+        "fingeravtryck": expected("SHA-256 för det justerade protokollet."),
         "underskrift": Group(
             "Den som har gjort rättelsen.",
             {
-                "namn": need("Namn."),
-                "roll": need("Uppdrag eller befattning."),
-                "dag": need("Dag för rättelsen."),
-                "hur": need("Hur rättelsen har godkänts."),
+                "namn": expected("Namn."),
+                "roll": expected("Uppdrag eller befattning."),
+                "dag": expected("Dag för rättelsen."),
+                "hur": expected("Hur rättelsen har godkänts."),
             },
         ),
     },
@@ -77,27 +77,29 @@ RATTELSE = DocumentKind(
 
 
 _OPEN_COMMISSION: Mapping[str, Entry] = {
-    "uppdrag": need("Vad som ska göras."),
-    "till": need("Vem som har uppdraget: ”Förbundschefen (Helena Rosvall)”."),
-    "beslut": need("”§ 63, 2017-02-24”."),
-    "senast": may("Sista dag att redovisa: ”2017-05-31”."),
-    "lage": need("”Öppet” eller ”Försenat”."),
+    "uppdrag": expected("Vad som ska göras."),
+    "till": expected("Vem som har uppdraget: ”Förbundschefen (Helena Rosvall)”."),
+    "beslut": expected("”§ 63, 2017-02-24”."),
+    "senast": optional("Sista dag att redovisa: ”2017-05-31”."),
+    "lage": expected("”Öppet” eller ”Försenat”."),
 }
 _REPORTED_COMMISSION: Mapping[str, Entry] = {
-    "uppdrag": need("Vad som skulle göras."),
-    "till": need("Vem som hade uppdraget."),
-    "beslut": need("”§ 61, 2016-11-18”."),
-    "redovisat": need("Dagen då uppdraget redovisades."),
-    "redovisning": need("Vad som har gjorts, en eller flera rader."),
+    "uppdrag": expected("Vad som skulle göras."),
+    "till": expected("Vem som hade uppdraget."),
+    "beslut": expected("”§ 61, 2016-11-18”."),
+    "redovisat": expected("Dagen då uppdraget redovisades."),
+    "redovisning": expected("Vad som har gjorts, en eller flera rader."),
 }
 
 UPPDRAGSLISTA = DocumentKind(
     path="commissions/uppdragslista.docx",
     title="Uppdragslista",
-    about=About(keywords=("uppdragslista",), title="Uppdragslista {datum}", identifier="{datum}"),
+    about=Metadata(
+        keywords=("uppdragslista",), title="Uppdragslista {datum}", identifier="{datum}"
+    ),
     fields={
-        **HEAD,
-        "inledning": need("Hur många uppdrag som är öppna och försenade, en mening."),
+        **COMMON_FIELDS,
+        "inledning": expected("Hur många uppdrag som är öppna och försenade, en mening."),
         "oppna": Rows("De uppdrag som inte är redovisade, efter sista dag.", _OPEN_COMMISSION),
         "redovisade": Rows(
             "De uppdrag som är redovisade, det senaste först.", _REPORTED_COMMISSION
@@ -111,22 +113,22 @@ UPPDRAGSLISTA = DocumentKind(
 DELEGATIONSBESLUT = DocumentKind(
     path="delegation/delegationsbeslut.docx",
     title="Delegationsbeslut",
-    about=About(
+    about=Metadata(
         keywords=("delegationsbeslut", "{dnr}"),
         title="{beteckning} {rubrik}",
         subject="{dokumenttyp}",
     ),
     fields={
-        **HEAD,
-        "beteckning": need("Beslutets nummer: ”Delegationsbeslut 3/2017”."),
-        "beslutsdag": need("”3 februari 2017”."),
-        "beslutsfattare": need("Den som har beslutat: ”Maj Lindell, förbundschef”."),
-        "stod": need("Stödet för beslutet: ”Delegationsordningen punkt 3.2”."),
+        **COMMON_FIELDS,
+        "beteckning": expected("Beslutets nummer: ”Delegationsbeslut 3/2017”."),
+        "beslutsdag": expected("”3 februari 2017”."),
+        "beslutsfattare": expected("Den som har beslutat: ”Maj Lindell, förbundschef”."),
+        "stod": expected("Stödet för beslutet: ”Delegationsordningen punkt 3.2”."),
         "bakgrund": prose("Bakgrund."),
         "bradska": prose("Varför beslutet inte kunde vänta, i ett brådskande beslut."),
-        "beslut_inledning": need("”Maj Lindell, förbundschef, beslutar”."),
+        "beslut_inledning": expected("”Maj Lindell, förbundschef, beslutar”."),
         "att": lines("Beslutets att-satser utan ordet ”att”.", Empty.GAP),
-        "anmals": may("”Beslutet anmäls vid nästa sammanträde i styrelsen.”"),
+        "anmals": optional("”Beslutet anmäls vid nästa sammanträde i styrelsen.”"),
     },
     required=("rubrik", "dnr", "beteckning", "beslutsdag", "beslutsfattare", "stod", "att.text"),
 )
@@ -135,40 +137,40 @@ DELEGATIONSBESLUT = DocumentKind(
 PER_CAPSULAM = DocumentKind(
     path="per_capsulam/per_capsulam.docx",
     title="Beslut per capsulam",
-    about=About(
+    about=Metadata(
         keywords=("per capsulam", "{dnr}"), title="{beteckning} {rubrik}", subject="{dokumenttyp}"
     ),
     fields={
-        **HEAD,
-        "beteckning": need("Beslutets nummer: ”Per capsulam 2/2017”."),
-        "beslutsdag": need("Dagen då det sista svaret kom: ”3 februari 2017”."),
-        "skickad": need("Dagen då frågan skickades."),
-        "svarstid": need("Sista dag att svara."),
-        "formen": need("Upplysning om formens osäkra stöd i lag."),
+        **COMMON_FIELDS,
+        "beteckning": expected("Beslutets nummer: ”Per capsulam 2/2017”."),
+        "beslutsdag": expected("Dagen då det sista svaret kom: ”3 februari 2017”."),
+        "skickad": expected("Dagen då frågan skickades."),
+        "svarstid": expected("Sista dag att svara."),
+        "formen": expected("Upplysning om formens osäkra stöd i lag."),
         "skal": prose("Varför frågan inte kunde vänta till ett sammanträde."),
         "bakgrund": prose("Bakgrund."),
-        "forslag_inledning": need("”Samordningsförbundet föreslås besluta:”"),
+        "forslag_inledning": expected("”Samordningsförbundet föreslås besluta:”"),
         "forslag": lines("Förslagets att-satser utan ordet ”att”."),
         "handlingar": Rows(
             "Handlingarna som följde med frågan.",
-            {"titel": need("Titel."), "fingeravtryck": need("Filens SHA-256.")},
+            {"titel": expected("Titel."), "fingeravtryck": expected("Filens SHA-256.")},
         ),
         "svar": Rows(
             "Vad var och en svarade.",
             {
-                "namn": need("Namn och uppdrag."),
-                "medlem": may("Förbundsmedlem."),
-                "form": need("”Ja”."),
-                "sak": need("”Ja” eller ”Nej”."),
-                "tid": need("Dag och klockslag, och hur personen visade vem den var."),
+                "namn": expected("Namn och uppdrag."),
+                "medlem": optional("Förbundsmedlem."),
+                "form": expected("”Ja”."),
+                "sak": expected("”Ja” eller ”Nej”."),
+                "tid": expected("Dag och klockslag, och hur personen visade vem den var."),
             },
         ),
         "yttranden": lines("Yttranden: ”Mia Brolin: …”."),
-        "utfall": need("”Alla fem har godtagit formen. I saken: 4 ja och 1 nej. …”"),
-        "beslut_inledning": need("”Samordningsförbundet beslutar:” eller att förslaget föll."),
+        "utfall": expected("”Alla fem har godtagit formen. I saken: 4 ja och 1 nej. …”"),
+        "beslut_inledning": expected("”Samordningsförbundet beslutar:” eller att förslaget föll."),
         "att": lines("Beslutets att-satser utan ordet ”att”; tomt när förslaget föll."),
-        "anmals": may("”Beslutet anmäls vid nästa sammanträde i styrelsen.”"),
-        "fingeravtryck": need("Den låsta frågans SHA-256."),
+        "anmals": optional("”Beslutet anmäls vid nästa sammanträde i styrelsen.”"),
+        "fingeravtryck": expected("Den låsta frågans SHA-256."),
     },
     required=(
         "rubrik",
@@ -191,31 +193,31 @@ ANSLAGSTID = DocumentKind(
     title="Bevis om anslagstid",
     about=meetings.ANSLAGSBEVIS.about,
     fields={
-        **HEAD,
-        "slutsats": need("Från och med när till och med när anslaget satt uppe."),
-        "avbrott": may("Upplysning när anslaget inte visades hela tiden (regel K20)."),
-        "tavla": meetings.BOARD,
-        "organ": need("Organ och förbund."),
-        "sammantradesdatum": need("Dag för sammanträdet."),
-        "paragrafspann": need("”§§ 57–70”."),
-        "justerat": need("Dag då protokollet justerades."),
-        "anslaget_satts_upp": need("Dag då anslaget sattes upp."),
-        "uppsatt_av": need("Vem som satte upp det."),
-        "overklagande_sista_dag": need("Sista dag för överklagande (regel K20)."),
-        "anslaget_togs_ned": need("Dag då anslaget togs ned."),
-        "nedtaget_av": need("Vem som tog ned det."),
-        "forvaras": need("Var protokollet förvaras."),
+        **COMMON_FIELDS,
+        "slutsats": expected("Från och med när till och med när anslaget satt uppe."),
+        "avbrott": optional("Upplysning när anslaget inte visades hela tiden (regel K20)."),
+        "tavla": meetings.NOTICE_BOARD,
+        "organ": expected("Organ och förbund."),
+        "sammantradesdatum": expected("Dag för sammanträdet."),
+        "paragrafspann": expected("”§§ 57–70”."),
+        "justerat": expected("Dag då protokollet justerades."),
+        "anslaget_satts_upp": expected("Dag då anslaget sattes upp."),
+        "uppsatt_av": expected("Vem som satte upp det."),
+        "overklagande_sista_dag": expected("Sista dag för överklagande (regel K20)."),
+        "anslaget_togs_ned": expected("Dag då anslaget togs ned."),
+        "nedtaget_av": expected("Vem som tog ned det."),
+        "forvaras": expected("Var protokollet förvaras."),
         "visning": lines("Hur det är känt att anslaget satt uppe (regel K20)."),
         "uppehall": Rows(
             "Längre tider då anslaget inte sågs.",
             {
-                "fran": need("Dag och klockslag."),
-                "till": need("Dag och klockslag."),
-                "langd": need("”3 timmar 20 minuter”."),
+                "fran": expected("Dag och klockslag."),
+                "till": expected("Dag och klockslag."),
+                "langd": expected("”3 timmar 20 minuter”."),
             },
         ),
-        "fingeravtryck": may("Protokollets SHA-256."),
-        "underskrift": meetings.CERTIFIES,
+        "fingeravtryck": optional("Protokollets SHA-256."),
+        "underskrift": meetings.CERTIFIER,
     },
     required=(
         "organ",
@@ -240,7 +242,7 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
     fields={
         **{
             name: entry
-            for name, entry in meetings.MEETING_HEAD.items()
+            for name, entry in meetings.MINUTES_FIELDS.items()
             if name not in _SIGNATURE_FIELDS
         },
         "paragrafer": Rows(
@@ -249,7 +251,7 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
             Empty.GAP,
         ),
         "franvarande": people("Ledamöter som inte är med."),
-        "utgava": need("”Publicerad version 1, den 1 december 2016. …”"),
+        "utgava": expected("”Publicerad version 1, den 1 december 2016. …”"),
         "justerat": lines(
             "”Justerat av Robert Ek, ordförande, den 28 november 2016.”, en rad per underskrift.",
             Empty.GAP,
@@ -257,14 +259,14 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
         "maskat": lines("Varför något är maskat, en mening per slag."),
     },
     required=(
-        *meetings.PARAGRAPHS_NEED,
+        *meetings.MINUTES_REQUIRED,
         "rubrik",
         "utgava",
         "justerat.text",
         "maskat.text",
         "paragrafer.rattelser.text",
     ),
-    styles=(*STYLES, "Paragrafnummer"),
+    styles=(*DEFAULT_STYLES, "Paragrafnummer"),
 )
 
 
@@ -272,27 +274,27 @@ SAMMANTRADESPLAN = DocumentKind(
     path="planning/sammantradesplan.docx",
     title="Sammanträdesplan",
     fields={
-        **HEAD,
-        "inledning": need("Vad planen gäller, en mening."),
+        **COMMON_FIELDS,
+        "inledning": expected("Vad planen gäller, en mening."),
         "sammantraden": Rows(
             "Årets sammanträden i ordning.",
             {
-                "dag": need("”fre 24 feb”."),
-                "tid": need("”09.00–15.00”."),
-                "plats": need("Lokal och ort."),
-                "sok_senast": need("Sista dag att söka medel."),
-                "grupp": need("När den beredande gruppen sammanträder."),
-                "kallelse": need("När kallelsen senast skickas."),
-                "justering": need("Sista dag för justering."),
+                "dag": expected("”fre 24 feb”."),
+                "tid": expected("”09.00–15.00”."),
+                "plats": expected("Lokal och ort."),
+                "sok_senast": expected("Sista dag att söka medel."),
+                "grupp": expected("När den beredande gruppen sammanträder."),
+                "kallelse": expected("När kallelsen senast skickas."),
+                "justering": expected("Sista dag för justering."),
             },
             Empty.GAP,
         ),
         "arsuppgifter": Rows(
             "Det som hör till året vid sidan av sammanträdena.",
             {
-                "uppgift": need("Vad som ska göras."),
-                "senast": need("Sista dag."),
-                "gjort": may("När det gjordes och var det står."),
+                "uppgift": expected("Vad som ska göras."),
+                "senast": expected("Sista dag."),
+                "gjort": optional("När det gjordes och var det står."),
             },
         ),
     },

@@ -10,7 +10,7 @@ from typing import Any
 from app.documents.engine.package import Properties
 from app.documents.engine.vocabulary import Entry, Vocabulary
 
-STYLES = (
+DEFAULT_STYLES = (
     "Heading 1",
     "Heading 2",
     "Heading 3",
@@ -22,7 +22,7 @@ STYLES = (
 
 
 @dataclass(frozen=True, slots=True)
-class About:
+class Metadata:
     """Format strings for a file's core properties. Names in braces refer to the context."""
 
     keywords: tuple[str, ...] = ()
@@ -40,9 +40,9 @@ class DocumentKind:
     title: str
     fields: Mapping[str, Entry]
     required: tuple[str, ...]  # paths that the template has to use
-    styles: tuple[str, ...] = STYLES  # paragraph styles that the template has to have
+    styles: tuple[str, ...] = DEFAULT_STYLES  # paragraph styles that the template has to have
     signed_footer: bool = False  # "Justering (sign)" and "Utdragsbestyrkande" in every footer
-    about: About = About()
+    about: Metadata = Metadata()
 
     @cached_property
     def template(self) -> PurePosixPath:

@@ -3,37 +3,45 @@
 from collections.abc import Mapping
 
 from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows
-from app.documents.kinds.kind import STYLES, About, DocumentKind
-from app.documents.kinds.parts import HEAD, lines, may, need, pen, people, prose
+from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
+from app.documents.kinds.parts import (
+    COMMON_FIELDS,
+    expected,
+    handwritten,
+    lines,
+    optional,
+    people,
+    prose,
+)
 
 ANNEXES = Rows(
     "Bilagor.",
     {
-        "nr": need("Bilagans nummer: ”2”."),
-        "titel": may("Bilagans titel."),
-        "text": need("Färdig hänvisning: ”Bilaga 2, Årsredovisning 2016”."),
+        "nr": expected("Bilagans nummer: ”2”."),
+        "titel": optional("Bilagans titel."),
+        "text": expected("Färdig hänvisning: ”Bilaga 2, Årsredovisning 2016”."),
     },
 )
 
 ATTENDED: Mapping[str, Entry] = {
-    "paragrafer": may("”§§ 61–70”, tomt när personen var med hela tiden.")
+    "paragrafer": optional("”§§ 61–70”, tomt när personen var med hela tiden.")
 }
 SERVING: Mapping[str, Entry] = {
     **ATTENDED,
-    "ersatter": may("Den ledamot som ersättaren tjänstgör för."),
+    "ersatter": optional("Den ledamot som ersättaren tjänstgör för."),
 }
 
 PARAGRAPHS = Rows(
     "Protokollets paragrafer i ordning.",
     {
-        "nummer": need("”§ 57”."),
-        "rubrik": need("Paragrafens rubrik."),
-        "dnr": may("Ärendets diarienummer."),
-        "omedelbart_justerad": may("”Paragrafen justeras omedelbart.”"),
+        "nummer": expected("”§ 57”."),
+        "rubrik": expected("Paragrafens rubrik."),
+        "dnr": optional("Ärendets diarienummer."),
+        "omedelbart_justerad": optional("”Paragrafen justeras omedelbart.”"),
         "narvaro": lines("Meningar om ankomst, avgång, tjänstgöring och ajournering."),
         "jav": lines("Meningar om jäv."),
         "bakgrund": prose("Bakgrund."),
-        "forslag_inledning": may("”Förbundschefen föreslår”, tomt utan förslag."),
+        "forslag_inledning": optional("”Förbundschefen föreslår”, tomt utan förslag."),
         "forslag": lines("Förslagets att-satser utan ordet ”att”."),
         "yrkanden": lines("Yrkanden, en mening per rad."),
         "propositionsordning": lines(
@@ -42,23 +50,25 @@ PARAGRAPHS = Rows(
         "omrostningar": Rows(
             "Omröstningar.",
             {
-                "inledning": need("Vad ja och nej innebär."),
+                "inledning": expected("Vad ja och nej innebär."),
                 "roster": Rows(
                     "En rad per röstande.",
                     {
-                        "namn": need("Den röstande."),
-                        "organisation": may("Den röstandes organisation."),
-                        "rost": need("”Ja”, ”Nej” eller ”Avstår”."),
+                        "namn": expected("Den röstande."),
+                        "organisation": optional("Den röstandes organisation."),
+                        "rost": expected("”Ja”, ”Nej” eller ”Avstår”."),
                     },
                 ),
-                "resultat": need(
+                "resultat": expected(
                     "”Resultat: 5 ja, 3 nej, 1 avstår.”, med en rad för varje proposition efteråt."
                 ),
             },
         ),
-        "beslut_inledning": may("”Samordningsförbundet beslutar”, tomt när inget beslutas."),
+        "beslut_inledning": optional("”Samordningsförbundet beslutar”, tomt när inget beslutas."),
         "beslut": lines("Beslutets att-satser utan ordet ”att”."),
-        "reservationer_rubrik": may("”Reservationer”, eller vad raderna under den handlar om."),
+        "reservationer_rubrik": optional(
+            "”Reservationer”, eller vad raderna under den handlar om."
+        ),
         "reservationer": lines("Reservationer, den som inte deltar i beslutet, den som avstår."),
         "anteckningar": lines("Särskilda yttranden och protokollsanteckningar.", running=True),
         "bilagor": ANNEXES,
@@ -67,50 +77,57 @@ PARAGRAPHS = Rows(
     Empty.GAP,
 )
 
-MEETING_HEAD: Mapping[str, Entry] = {
-    **HEAD,
-    "sammantradesdatum": need("”2016-11-18”."),
-    "plats_och_tid": need("Lokal, ort och klockslag, en eller flera rader."),
+MINUTES_FIELDS: Mapping[str, Entry] = {
+    **COMMON_FIELDS,
+    "sammantradesdatum": expected("”2016-11-18”."),
+    "plats_och_tid": expected("Lokal, ort och klockslag, en eller flera rader."),
     "beslutande": people("Tjänstgörande, ordföranden först.", Empty.GAP, SERVING),
     "ej_tjanstgorande": people("Ersättare som inte tjänstgör.", more=ATTENDED),
-    "ovriga": people("Övriga som deltar.", more={"titel": may("Titel."), **ATTENDED}),
-    "justerare": need("De som justerar: ”Robert Ek”."),
-    "paragrafspann": need("”§§ 57–70”."),
+    "ovriga": people("Övriga som deltar.", more={"titel": optional("Titel."), **ATTENDED}),
+    "justerare": expected("De som justerar: ”Robert Ek”."),
+    "paragrafspann": expected("”§§ 57–70”."),
     "beslut_forst": Flag("Sant när beslutet ska stå före bakgrunden."),
     "paragrafer": PARAGRAPHS,
     "underskrifter": people(
         "De som skriver under.",
         Empty.GAP,
         {
-            "paragrafer": may("De paragrafer som underskriften gäller, tomt för alla."),
-            "justerat": may("”Justerat digitalt 2016-11-28 kl. 14.02”."),
-            "kontrollsumma": may("SHA-256 för den fil som personen har justerat."),
+            "paragrafer": optional("De paragrafer som underskriften gäller, tomt för alla."),
+            "justerat": optional("”Justerat digitalt 2016-11-28 kl. 14.02”."),
+            "kontrollsumma": optional("SHA-256 för den fil som personen har justerat."),
         },
     ),
     "signatarer": Rows(
         "En plats per underskrift i sidfoten.",
-        {"namn": need("Namn."), "initialer": pen("Initialer när protokollet justerats digitalt.")},
+        {
+            "namn": expected("Namn."),
+            "initialer": handwritten("Initialer när protokollet justerats digitalt."),
+        },
         Empty.GAP,
     ),
 }
 
-POSTING: Mapping[str, Entry] = {
-    "organ": need("Organet."),
-    "sammantradesdatum": need("”2016-11-18”."),
-    "paragrafspann": need("”§§ 57–70”."),
-    "anslaget_satts_upp": pen("Dag då anslaget sätts upp."),
-    "overklagande_sista_dag": pen("Sista dag för överklagande."),
-    "anslaget_tas_ned": pen("Dag då anslaget tas ned."),
-    "forvaras": need("Där protokollet förvaras."),
+POSTING_FIELDS: Mapping[str, Entry] = {
+    "organ": expected("Organet."),
+    "sammantradesdatum": expected("”2016-11-18”."),
+    "paragrafspann": expected("”§§ 57–70”."),
+    "anslaget_satts_upp": handwritten("Dag då anslaget sätts upp."),
+    "overklagande_sista_dag": handwritten("Sista dag för överklagande."),
+    "anslaget_tas_ned": handwritten("Dag då anslaget tas ned."),
+    "forvaras": expected("Där protokollet förvaras."),
 }
-POSTED = Group("Bevis om anslag.", {**POSTING, "underskrift": pen("Namnförtydligande.")})
-BOARD = Group(
-    "Anslagstavlan.",
-    {"namn": need("Anslagstavlans namn."), "plats": may("Adress eller webbadress.")},
+POSTING_PROOF = Group(
+    "Bevis om anslag.", {**POSTING_FIELDS, "underskrift": handwritten("Namnförtydligande.")}
 )
-CERTIFIES = Group("Den som intygar.", {"namn": pen("Namn."), "roll": pen("Befattning.")})
+NOTICE_BOARD = Group(
+    "Anslagstavlan.",
+    {"namn": expected("Anslagstavlans namn."), "plats": optional("Adress eller webbadress.")},
+)
+CERTIFIER = Group(
+    "Den som intygar.", {"namn": handwritten("Namn."), "roll": handwritten("Befattning.")}
+)
 
-PARAGRAPHS_NEED = (
+MINUTES_REQUIRED = (
     "forbund.namn",
     "dokumenttyp",
     "sammantradesdatum",
@@ -127,22 +144,22 @@ PARAGRAPHS_NEED = (
 KALLELSE = DocumentKind(
     path="meetings/kallelse.docx",
     title="Kallelse",
-    about=About(keywords=("kallelse", "{organ}", "{dnr}"), title="{rubrik} {tid[dag]}"),
+    about=Metadata(keywords=("kallelse", "{organ}", "{dnr}"), title="{rubrik} {tid[dag]}"),
     fields={
-        **HEAD,
-        "reviderad": may("”Reviderad 2017-02-20”, tomt i den första kallelsen."),
+        **COMMON_FIELDS,
+        "reviderad": optional("”Reviderad 2017-02-20”, tomt i den första kallelsen."),
         "andringar": lines("Vad som är nytt sedan förra kallelsen, en mening per rad."),
         "tid": Group(
             "Tid och plats.",
             {
-                "dag": need("”fredag den 24 februari 2017”."),
-                "klockslag": need("”kl. 09.00–15.00”."),
-                "plats": need("Lokal och ort."),
-                "detaljer": may("Praktiska upplysningar, en eller flera rader."),
-                "lank": may("Länk till digitalt deltagande."),
+                "dag": expected("”fredag den 24 februari 2017”."),
+                "klockslag": expected("”kl. 09.00–15.00”."),
+                "plats": expected("Lokal och ort."),
+                "detaljer": optional("Praktiska upplysningar, en eller flera rader."),
+                "lank": optional("Länk till digitalt deltagande."),
             },
         ),
-        "sammankallande": need("Den som kallar: ”Karin Åström, ordförande”."),
+        "sammankallande": expected("Den som kallar: ”Karin Åström, ordförande”."),
         "ledamoter": people("Ledamöter som kallas.", Empty.GAP),
         "ersattare": people("Ersättare som kallas."),
         "ovriga": people("Övriga som kallas."),
@@ -150,15 +167,17 @@ KALLELSE = DocumentKind(
         "arenden": Rows(
             "Ärendena i ordning.",
             {
-                "nr": need("”6” eller ”6 a”, utan punkt."),
-                "rubrik": need("Ärendets rubrik."),
-                "dnr": may("Ärendets diarienummer."),
-                "andrad": may("”Nytt” eller ”Ändrat” i en reviderad kallelse."),
-                "tid": may("”ca kl. 10.15”, när ärendets längd är planerad."),
-                "val": may("”Väljs: två ersättare, för 2017” i ett val."),
-                "foredragande": may("”Föredragande: Lena Öberg, förbundschef”."),
+                "nr": expected("”6” eller ”6 a”, utan punkt."),
+                "rubrik": expected("Ärendets rubrik."),
+                "dnr": optional("Ärendets diarienummer."),
+                "andrad": optional("”Nytt” eller ”Ändrat” i en reviderad kallelse."),
+                "tid": optional("”ca kl. 10.15”, när ärendets längd är planerad."),
+                "val": optional("”Väljs: två ersättare, för 2017” i ett val."),
+                "foredragande": optional("”Föredragande: Lena Öberg, förbundschef”."),
                 "bakgrund": prose("Bakgrund."),
-                "foreslas_inledning": may("”Samordningsförbundet föreslås besluta” eller tomt."),
+                "foreslas_inledning": optional(
+                    "”Samordningsförbundet föreslås besluta” eller tomt."
+                ),
                 "att": lines("Förslagets att-satser utan ordet ”att”."),
                 "punkter": lines("Informationspunkter."),
                 "bilagor": ANNEXES,
@@ -184,73 +203,77 @@ KALLELSE = DocumentKind(
 PROTOKOLL = DocumentKind(
     path="minutes/protokoll.docx",
     title="Protokoll",
-    about=About(
+    about=Metadata(
         keywords=("protokoll",), title="Protokoll {datum}", subject="{rubrik}, {paragrafspann}"
     ),
     fields={
-        **MEETING_HEAD,
+        **MINUTES_FIELDS,
         "franvarande": people("Ledamöter som inte är med."),
-        "justeringens_plats_och_tid": need("Var och när justeringen äger rum."),
-        "justeras_senast": need("Sista dag för justering, 14 dagar efter sammanträdet (regel K7)."),
-        "anslag": POSTED,
+        "justeringens_plats_och_tid": expected("Var och när justeringen äger rum."),
+        "justeras_senast": expected(
+            "Sista dag för justering, 14 dagar efter sammanträdet (regel K7)."
+        ),
+        "anslag": POSTING_PROOF,
     },
     required=(
-        *PARAGRAPHS_NEED,
+        *MINUTES_REQUIRED,
         "signatarer.namn",
         "justeras_senast",
         "underskrifter.namn",
         "anslag.forvaras",
     ),
-    styles=(*STYLES, "Paragrafnummer", "Underskrift"),
+    styles=(*DEFAULT_STYLES, "Paragrafnummer", "Underskrift"),
     signed_footer=True,
 )
 
 PROTOKOLLSUTDRAG = DocumentKind(
     path="minutes/protokollsutdrag.docx",
     title="Protokollsutdrag",
-    about=About(
+    about=Metadata(
         keywords=("protokollsutdrag",),
         title="Protokollsutdrag {sammantradesdatum}, {paragrafspann}",
     ),
     fields={
-        **MEETING_HEAD,
-        "justerat": pen("”Protokollet är justerat 2016-11-28.”"),
+        **MINUTES_FIELDS,
+        "justerat": handwritten("”Protokollet är justerat 2016-11-28.”"),
         "rattelser": lines("Rättelser av paragraferna, en mening per rad."),
-        "anslaget": may("”Justeringen har tillkännagetts på förbundets anslagstavla 2016-11-29.”"),
+        "anslaget": optional(
+            "”Justeringen har tillkännagetts på förbundets anslagstavla 2016-11-29.”"
+        ),
         "bestyrkande": Group(
             "Bestyrkande av utdraget.",
             {
-                "text": need("”Utdragets överensstämmelse med protokollet intygas.”"),
-                "ort_datum": pen("Ort och datum."),
-                "namn": pen("Namnförtydligande."),
-                "roll": pen("Befattning."),
+                "text": expected("”Utdragets överensstämmelse med protokollet intygas.”"),
+                "ort_datum": handwritten("Ort och datum."),
+                "namn": handwritten("Namnförtydligande."),
+                "roll": handwritten("Befattning."),
             },
         ),
     },
-    required=(*PARAGRAPHS_NEED, "signatarer.namn", "bestyrkande.text"),
-    styles=(*STYLES, "Paragrafnummer", "Underskrift"),
+    required=(*MINUTES_REQUIRED, "signatarer.namn", "bestyrkande.text"),
+    styles=(*DEFAULT_STYLES, "Paragrafnummer", "Underskrift"),
     signed_footer=True,
 )
 
 ANSLAGSBEVIS = DocumentKind(
     path="publication/anslagsbevis.docx",
     title="Bevis om anslag",
-    about=About(
+    about=Metadata(
         keywords=("bevis om anslag",),
         title="{dokumenttyp} {sammantradesdatum}, {paragrafspann}",
         subject="{organ}, {tavla[namn]}",
     ),
     fields={
-        **HEAD,
-        "inledning": need("”Protokollet är justerat. Justeringen har tillkännagetts …”"),
-        "tavla": BOARD,
-        **POSTING,
-        "justerat": need("Dag då protokollet justerades."),
-        "justerare": may("De som justerade."),
-        "avbrott": may("Upplysning när anslaget inte har visats hela tiden (regel K20)."),
-        "overklagande": need("Hur beslutet kan överklagas, en eller flera rader."),
-        "fingeravtryck": may("Protokollets SHA-256."),
-        "underskrift": CERTIFIES,
+        **COMMON_FIELDS,
+        "inledning": expected("”Protokollet är justerat. Justeringen har tillkännagetts …”"),
+        "tavla": NOTICE_BOARD,
+        **POSTING_FIELDS,
+        "justerat": expected("Dag då protokollet justerades."),
+        "justerare": optional("De som justerade."),
+        "avbrott": optional("Upplysning när anslaget inte har visats hela tiden (regel K20)."),
+        "overklagande": expected("Hur beslutet kan överklagas, en eller flera rader."),
+        "fingeravtryck": optional("Protokollets SHA-256."),
+        "underskrift": CERTIFIER,
     },
     required=(
         "organ",

@@ -21,13 +21,13 @@ from typing import TYPE_CHECKING, Any
 
 from lxml import etree
 
-from app.documents.pdf.office import PdfUnavailable, to_pdf
+from app.documents.pdf.office import ConversionError, to_pdf
 from app.kernel.safe_xml import parse_untrusted_xml
 
 if TYPE_CHECKING:
     import pikepdf
 
-OPTIONS = json.dumps(
+EXPORT_OPTIONS = json.dumps(
     {
         "SelectPdfVersion": {"type": "long", "value": "2"},
         "UseTaggedPDF": {"type": "boolean", "value": "true"},
@@ -96,13 +96,13 @@ def to_archival_pdf(
     Raises:
         PdfUnavailable: as :func:`to_pdf`, and ``documents.pdf_not_whole`` if that check fails.
     """
-    source, docx = _read(content), content
+    source, docx = _read_source(content), content
     if title and not source.title:
         docx = _set_docx_title(content, title)
-        source = _read(docx)
-    pdf = finish(to_pdf(docx, suffix=suffix, timeout=timeout, options=OPTIONS), content)
+        source = _read_source(docx)
+    pdf = postprocess(to_pdf(docx, suffix=suffix, timeout=timeout, options=EXPORT_OPTIONS), content)
     if not _matches_source(pdf, source):
-        raise PdfUnavailable("documents.pdf_not_whole")
+        raise ConversionError("documents.pdf_not_whole")
     return pdf
 
 
@@ -127,7 +127,7 @@ def _set_core_title(core: bytes, title: str) -> bytes:
     return etree.tostring(properties, xml_declaration=True, encoding="UTF-8", standalone=True)
 
 
-def _read(content: bytes) -> _Source:
+def _read_source(content: bytes) -> _Source:
     """Read the title, date, first words, headers and charts; raises if it is not a Word file."""
     try:
         with zipfile.ZipFile(BytesIO(content)) as archive:
@@ -136,7 +136,7 @@ def _read(content: bytes) -> _Source:
             body = archive.read(_main_part(archive))
             headers = [archive.read(name) for name in names if _HEADER_PART.fullmatch(name)]
     except (zipfile.BadZipFile, KeyError, RuntimeError, OSError, EOFError) as error:
-        raise PdfUnavailable("documents.pdf_failed") from error
+        raise ConversionError("documents.pdf_failed") from error
     properties, document = _parse_xml(core), _parse_xml(body)
     created = properties.findtext(_CREATED) or ""
     return _Source(
@@ -164,7 +164,7 @@ def _parse_xml(xml: bytes) -> etree._Element:
     try:
         return parse_untrusted_xml(xml)
     except etree.XMLSyntaxError as error:
-        raise PdfUnavailable("documents.pdf_failed") from error
+        raise ConversionError("documents.pdf_failed") from error
 
 
 def _first_words(document: etree._Element) -> str:
@@ -181,7 +181,7 @@ def _normalize(text: str) -> str:
     return "".join(c for c in unicodedata.normalize("NFKC", text).casefold() if c.isalnum())
 
 
-def finish(raw_pdf: bytes, content: bytes) -> bytes:
+def postprocess(raw_pdf: bytes, content: bytes) -> bytes:
     """Make LibreOffice's PDF reproducible and accessible, using the Word file ``content``.
 
     The first half of the identifier is the start of the Word file's SHA-256. The PDF/UA schema is
@@ -189,7 +189,7 @@ def finish(raw_pdf: bytes, content: bytes) -> bytes:
     """
     import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
 
-    source, identifier = _read(content), hashlib.sha256(content).digest()[:16]
+    source, identifier = _read_source(content), hashlib.sha256(content).digest()[:16]
     with pikepdf.open(BytesIO(raw_pdf)) as pdf:
         _set_metadata(pdf, source)
         _tag_logo(pdf, source.headers)
@@ -234,10 +234,10 @@ def _fix_stream_endings(content: bytes) -> bytes:
             )
         if not ambiguous:
             return content
-        return saved_as_packed(pdf)
+        return save_without_recompressing(pdf)
 
 
-def saved_as_packed(pdf: pikepdf.Pdf) -> bytes:
+def save_without_recompressing(pdf: pikepdf.Pdf) -> bytes:
     """Serialize without recompressing, which could end a stream with a CR and break PDF/A."""
     import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from app.documents.pdf.drawing import ONE_AT_A_TIME, opened
+from app.documents.pdf.drawing import PDFIUM_LOCK, open_pdf
 
 if TYPE_CHECKING:
     from PIL import Image
@@ -23,7 +23,7 @@ class UnreadablePdf(Exception):  # noqa: N818 -- an expected outcome
 
 
 @dataclass(frozen=True, slots=True)
-class PageCompared:
+class PageComparison:
     """One page's differences: words removed (``gone``) and added (``come``), and appearance.
 
     ``same`` is true if everything on the original page is still visible, and ``more`` if something
@@ -41,11 +41,11 @@ class PageCompared:
 class PdfComparison:
     """The differences on each page of the first PDF, and the text of any appended pages."""
 
-    pages: tuple[PageCompared, ...]
+    pages: tuple[PageComparison, ...]
     added: tuple[str, ...]
 
 
-def compare(first: bytes, second: bytes) -> PdfComparison:
+def compare_pdfs(first: bytes, second: bytes) -> PdfComparison:
     """Compare each page of ``first`` with the page that has the same number in ``second``.
 
     Raises:
@@ -55,8 +55,8 @@ def compare(first: bytes, second: bytes) -> PdfComparison:
     from pypdfium2 import PdfiumError  # noqa: PLC0415
 
     try:
-        with ONE_AT_A_TIME:
-            original, changed = opened(first), opened(second)
+        with PDFIUM_LOCK:
+            original, changed = open_pdf(first), open_pdf(second)
             if len(changed) < len(original):
                 raise UnreadablePdf(f"{len(changed)} pages instead of {len(original)}")
             added = (
@@ -68,7 +68,7 @@ def compare(first: bytes, second: bytes) -> PdfComparison:
         raise UnreadablePdf(str(error)) from error
 
 
-def _compare_pages(original: PdfDocument, changed: PdfDocument) -> Iterator[PageCompared]:
+def _compare_pages(original: PdfDocument, changed: PdfDocument) -> Iterator[PageComparison]:
     for index in range(len(original)):
         before, after = _extract_words(original[index]), _extract_words(changed[index])
         lost_pixels = new_pixels = _MIN_PIXELS
@@ -81,7 +81,7 @@ def _compare_pages(original: PdfDocument, changed: PdfDocument) -> Iterator[Page
                 _count_darker_pixels(old_image, new_image),
                 _count_darker_pixels(new_image, old_image),
             )
-        yield PageCompared(
+        yield PageComparison(
             number=index + 1,
             gone=_subtract_words(before, after),
             come=_subtract_words(after, before),

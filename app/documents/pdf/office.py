@@ -15,8 +15,8 @@ from threading import Lock
 from app.config import ROOT
 from app.kernel import health, storage
 from app.kernel.errors import DomainError
-from app.kernel.health import Condition, HealthState
-from app.kernel.machine import Passing, Uncertain
+from app.kernel.health import CheckResult, HealthState
+from app.kernel.machine import RetryableError, ServiceUnavailableError
 
 # An untrusted file may try to fetch links or run macros; the profile forbids both.
 _PROFILE_SETTINGS = (
@@ -63,18 +63,18 @@ _COMPONENT_SUFFIXES = {
     "impress": (".pptx", ".odp"),
 }
 _PROBE_CONTENT = b"Klubba"  # any working installation can convert this
-_SHORT = 60  # seconds, for the probe and for previews
+_SHORT_TIMEOUT = 60  # seconds, for the probe and for previews
 
 
-class PdfUnavailable(DomainError):  # noqa: N818 -- an expected outcome, like NotFound
+class ConversionError(DomainError):
     """The conversion failed; the error code selects the message that says why."""
 
 
-class PdfLater(PdfUnavailable, Passing):
+class ConverterUnavailableError(ConversionError, ServiceUnavailableError):
     """The server is at fault, not the file, so a retry works once the server is fixed."""
 
 
-class PdfSlow(PdfUnavailable, Uncertain):
+class ConversionTimeoutError(ConversionError, RetryableError):
     """The conversion timed out."""
 
 
@@ -95,12 +95,14 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
         PdfSlow: ``documents.pdf_too_slow`` on timeout.
         PdfUnavailable: ``documents.pdf_failed`` if LibreOffice works but cannot read the file.
     """
-    program = found_program()
+    program = find_executable()
     if program is None:
-        raise PdfLater("documents.pdf_no_program")
-    for component in missing_parts(program):
+        raise ConverterUnavailableError("documents.pdf_no_program")
+    for component in list_missing_components(program):
         if suffix.lower() in _COMPONENT_SUFFIXES[component]:
-            raise PdfLater("documents.pdf_no_part", package=f"libreoffice-{component}-nogui")
+            raise ConverterUnavailableError(
+                "documents.pdf_no_part", package=f"libreoffice-{component}-nogui"
+            )
     try:
         # Try twice: the first run may have been killed by a restart.
         pdf = _try_convert(program, content, suffix, timeout, options) or _try_convert(
@@ -108,26 +110,26 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
         )
         if pdf:
             return pdf
-        error: PdfUnavailable = PdfUnavailable("documents.pdf_failed")
+        error: ConversionError = ConversionError("documents.pdf_failed")
     except _ConversionTimeoutError:
-        error = PdfSlow("documents.pdf_too_slow")
-    raise error if _is_working(program) else PdfLater("documents.pdf_program_down")
+        error = ConversionTimeoutError("documents.pdf_too_slow")
+    raise error if _is_working(program) else ConverterUnavailableError("documents.pdf_program_down")
 
 
 def _is_working(program: str) -> bool:
     """Tell whether LibreOffice can convert a file that is known to be good."""
     try:
-        return bool(_try_convert(program, _PROBE_CONTENT, ".txt", _SHORT))
+        return bool(_try_convert(program, _PROBE_CONTENT, ".txt", _SHORT_TIMEOUT))
     except _ConversionTimeoutError:
         return False
 
 
-def found_program() -> str | None:
+def find_executable() -> str | None:
     """Return the path of the LibreOffice executable, or None."""
     return shutil.which("soffice") or shutil.which("libreoffice")
 
 
-def missing_parts(program: str) -> list[str]:
+def list_missing_components(program: str) -> list[str]:
     """Return which of "writer", "calc" and "impress" are not installed.
 
     Looks for each component's registry file, since asking LibreOffice would take seconds.
@@ -146,7 +148,7 @@ def _try_convert(
     program: str, content: bytes, suffix: str, timeout: float, options: str = ""
 ) -> bytes:
     """Run one conversion in a temporary directory; b"" if it produced no PDF."""
-    with storage.folder("pdf") as folder:
+    with storage.temp_directory("pdf") as folder:
         source = folder / f"fil{suffix}"
         source.write_bytes(content)
         _write_profile(folder / "profile")
@@ -183,10 +185,10 @@ def _installed_fonts() -> set[str]:
 
 def has_font(name: str) -> bool:
     """Tell whether this font, or a metric-compatible one, is installed."""
-    return bool(({name} | _SAME_WIDTHS.get(name, ("", set()))[1]) & _installed_fonts())
+    return bool(({name} | _METRIC_COMPATIBLE.get(name, ("", set()))[1]) & _installed_fonts())
 
 
-def to_look_at(content: bytes) -> bytes:
+def to_preview_pdf(content: bytes) -> bytes:
     """Convert a small Word file during a request. The last few results are cached.
 
     Raises:
@@ -198,7 +200,7 @@ def to_look_at(content: bytes) -> bytes:
 
 @lru_cache(maxsize=8)
 def _cached_preview(content: bytes) -> bytes:
-    return to_pdf(content, suffix=".docx", timeout=_SHORT)
+    return to_pdf(content, suffix=".docx", timeout=_SHORT_TIMEOUT)
 
 
 def _write_profile(profile: Path) -> None:
@@ -235,7 +237,7 @@ def _run_libreoffice(
             start_new_session=True,
         )
     except OSError as error:  # being upgraded, or out of memory
-        raise PdfLater("documents.pdf_program_down") from error
+        raise ConverterUnavailableError("documents.pdf_program_down") from error
     with process:
         try:
             process.wait(timeout)
@@ -247,11 +249,11 @@ def _run_libreoffice(
 
 
 PROGRAM, FONTS = "LibreOffice", "Teckensnitt"
-_MODULES = {"writer": "Word", "calc": "Excel", "impress": "PowerPoint"}
+_COMPONENT_LABELS = {"writer": "Word", "calc": "Excel", "impress": "PowerPoint"}
 _FONT_NAME = re.compile(r'w:(?:ascii|hAnsi)="([^"]+)"')
 # The fonts most annexes use: (Debian package, metric-compatible families). With these, lines and
 # pages break as they do in Word.
-_SAME_WIDTHS = {
+_METRIC_COMPATIBLE = {
     "Arial": ("fonts-liberation", {"Liberation Sans", "Arimo"}),
     "Times New Roman": ("fonts-liberation", {"Liberation Serif", "Tinos"}),
     "Calibri": ("fonts-crosextra-carlito", {"Carlito"}),
@@ -259,46 +261,46 @@ _SAME_WIDTHS = {
 }
 
 
-@health.part(PROGRAM)
-def libreoffice() -> Iterator[Condition]:
+@health.component(PROGRAM)
+def check_libreoffice() -> Iterator[CheckResult]:
     """Health check: which file types can be converted to PDF."""
-    program = found_program()
-    missing = missing_parts(program) if program else list(_MODULES)
+    program = find_executable()
+    missing = list_missing_components(program) if program else list(_COMPONENT_LABELS)
     packages = " ".join(f"libreoffice-{name}-nogui" for name in missing)
     advice = f"Installera {packages}. Det som väntar görs sedan av sig själv."
     if program is None:
         message = "LibreOffice saknas: inga PDF:er kan göras."
-        yield Condition(PROGRAM, HealthState.STOPPED, message, advice)
+        yield CheckResult(PROGRAM, HealthState.STOPPED, message, advice)
     elif missing:
-        applications = " och ".join(_MODULES[name] for name in missing)
+        applications = " och ".join(_COMPONENT_LABELS[name] for name in missing)
         state = HealthState.STOPPED if "writer" in missing else HealthState.WARNING
         message = f"LibreOffice kan inte göra PDF:er av filer från {applications}."
-        yield Condition(PROGRAM, state, message, advice)
+        yield CheckResult(PROGRAM, state, message, advice)
     else:
         message = "LibreOffice kan läsa filer från Word, Excel och PowerPoint."
-        yield Condition(PROGRAM, HealthState.RIGHT, message)
+        yield CheckResult(PROGRAM, HealthState.RIGHT, message)
 
 
-@health.part(FONTS)
-def fonts() -> Iterator[Condition]:
+@health.component(FONTS)
+def check_fonts() -> Iterator[CheckResult]:
     """Health check: Word's and the templates' fonts, or metric-compatible ones, are installed."""
     if not shutil.which("fc-match"):
         message = "Det gick inte att se vilka teckensnitt som finns."
-        yield Condition(FONTS, HealthState.WARNING, message, "Installera fontconfig.")
+        yield CheckResult(FONTS, HealthState.WARNING, message, "Installera fontconfig.")
         return
-    wanted = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(_SAME_WIDTHS)
+    wanted = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(_METRIC_COMPATIBLE)
     matches = {name: _match_font(name) for name in sorted(wanted)}
     missing = {
         name: family for name, family in matches.items() if not _is_metric_compatible(name, family)
     }
     if not missing:
         message = "De vanliga teckensnitten i Word och mallarna finns, eller andra lika breda."
-        yield Condition(FONTS, HealthState.RIGHT, message)
+        yield CheckResult(FONTS, HealthState.RIGHT, message)
         return
     substitutions = ", ".join(f"{name} blir {family}" for name, family in missing.items())
-    packages = {_SAME_WIDTHS.get(name, (f"teckensnittet {name}",))[0] for name in missing}
+    packages = {_METRIC_COMPATIBLE.get(name, (f"teckensnittet {name}",))[0] for name in missing}
     message = f"Rader och sidor bryts inte i PDF som i Word: {substitutions}."
-    yield Condition(
+    yield CheckResult(
         FONTS, HealthState.WARNING, message, f"Installera {' '.join(sorted(packages))}."
     )
 
@@ -321,4 +323,4 @@ def _match_font(name: str) -> str:
 
 
 def _is_metric_compatible(name: str, family: str) -> bool:
-    return family == name or (name in _SAME_WIDTHS and family in _SAME_WIDTHS[name][1])
+    return family == name or (name in _METRIC_COMPATIBLE and family in _METRIC_COMPATIBLE[name][1])

@@ -9,7 +9,7 @@ import pypdf
 from pikepdf import Name, Operator
 from pypdf.generic import ArrayObject, DictionaryObject, NameObject, TextStringObject
 
-Seen = Callable[[Any], bool]
+VisibilityTest = Callable[[Any], bool]
 """Tells whether content in a layer (OCG), or under a rule about several (OCMD), is visible."""
 
 _BEGIN_MARKED, _END_MARKED = {Operator("BMC"), Operator("BDC")}, Operator("EMC")
@@ -19,13 +19,13 @@ _SHOWS_ON_NEXT_LINE = {Operator("'"), Operator('"')}
 _END_PATH, _NEW_LINE = Operator("n"), Operator("T*")
 
 
-def is_seen(pdf: pikepdf.Pdf) -> Seen | None:
+def get_visibility_test(pdf: pikepdf.Pdf) -> VisibilityTest | None:
     """Return a visibility test for the PDF's layers, or None if no layer is hidden."""
     hidden = _hidden_layers(pdf.Root.get("/OCProperties"))
     return (lambda content: _is_visible(content, hidden)) if hidden else None
 
 
-def names_of_unseen(pdf: pikepdf.Pdf) -> list[str]:
+def list_hidden_layers(pdf: pikepdf.Pdf) -> list[str]:
     """Return the names of the layers that are off when the file is opened."""
     return list(_hidden_layers(pdf.Root.get("/OCProperties")).values())
 
@@ -78,7 +78,7 @@ def _evaluate(expression: Any, hidden: Mapping[tuple[int, int], str]) -> bool:
     return all(values) if operator == Name.And else any(values)
 
 
-def without_unseen(pdf: pikepdf.Pdf, is_visible: Seen) -> None:
+def remove_hidden_layers(pdf: pikepdf.Pdf, is_visible: VisibilityTest) -> None:
     """Remove everything that hidden layers draw, and then the layers themselves, in place."""
     visited: set[tuple[int, int]] = set()
     for page in pdf.pages:
@@ -98,7 +98,7 @@ def without_unseen(pdf: pikepdf.Pdf, is_visible: Seen) -> None:
 
 
 def _filter_content(
-    source: Any, owner: Any, is_visible: Seen, visited: set[tuple[int, int]]
+    source: Any, owner: Any, is_visible: VisibilityTest, visited: set[tuple[int, int]]
 ) -> bytes:
     """Return the content stream of a page or form XObject without what hidden layers draw.
 
@@ -153,7 +153,7 @@ class PdfDamaged(Exception):  # noqa: N818 -- an expected outcome
     """The PDF is too damaged to tell what its pages show."""
 
 
-def as_shown(content: bytes) -> bytes:
+def flatten_pdf(content: bytes) -> bytes:
     """Return a PDF whose pages show, on their own, what they show in the original.
 
     A file without form fields or hidden layers is returned unchanged, as is one with a password.
@@ -163,7 +163,10 @@ def as_shown(content: bytes) -> bytes:
     """
     try:
         with pikepdf.open(BytesIO(content)) as pdf:
-            has_hidden_layers, has_form = is_seen(pdf) is not None, "/AcroForm" in pdf.Root
+            has_hidden_layers, has_form = (
+                get_visibility_test(pdf) is not None,
+                "/AcroForm" in pdf.Root,
+            )
         if not (has_hidden_layers or has_form):
             return content
         return _flatten_layers_and_fields(_generate_appearances(content) if has_form else content)
@@ -176,9 +179,9 @@ def as_shown(content: bytes) -> bytes:
 def _flatten_layers_and_fields(content: bytes) -> bytes:
     """Remove hidden layers and merge the form fields into their pages."""
     with pikepdf.open(BytesIO(content)) as pdf:
-        is_visible = is_seen(pdf)
+        is_visible = get_visibility_test(pdf)
         if is_visible is not None:
-            without_unseen(pdf, is_visible)
+            remove_hidden_layers(pdf, is_visible)
         _flatten_fields(pdf)
         stream = BytesIO()
         pdf.save(stream, deterministic_id=True)

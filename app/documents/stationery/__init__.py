@@ -24,23 +24,33 @@ from docx.oxml.shape import CT_Inline
 from docx.shared import Emu
 from lxml import etree
 
-from app.documents.engine.package import NAMES, Element, find, name, remove
-from app.documents.engine.vocabulary import clean
+from app.documents.engine.package import NAMESPACES, Element, find, qname, remove
+from app.documents.engine.vocabulary import clean_text
 from app.documents.stationery import boxes, placing, received, wordxml
-from app.documents.stationery.letterhead import SAYS_AN_ADDRESS, references, shows_anything
-from app.documents.stationery.looks import Styles, bring_styles, narrow_columns, take_look, theme_of
-from app.documents.stationery.placing import Page, shows_logotype
+from app.documents.stationery.letterhead import (
+    CONTACT_DETAILS,
+    find_references,
+    has_visible_content,
+)
+from app.documents.stationery.looks import (
+    Styles,
+    apply_typography,
+    find_theme,
+    import_styles,
+    shrink_fixed_width_fonts,
+)
+from app.documents.stationery.placing import Page, has_logotype
 
 _MAX_LOGO_WIDTH, _MAX_LOGO_HEIGHT = 2_160_000, 648_000  # EMU: 6 by 1.8 cm
 _GAP = 120  # twips between the letterhead's lines and Klubba's
 _BODY_GAP = {"header": 280, "footer": 120}  # twips, when a header or footer has grown
-_IGNORABLE = f"{{{NAMES['mc']}}}Ignorable"
+_IGNORABLE = f"{{{NAMESPACES['mc']}}}Ignorable"
 _FIRST_DRAWING_ID = 9000  # drawing ids must be unique in the document
 _ADDRESS_TABLE = "./w:tbl[w:tblPr/w:tblCaption/@w:val = 'Förbundets adresser']"
 
 
 @dataclass(frozen=True, slots=True)
-class Dress:
+class Branding:
     """The office's cleaned uploads. ``name`` is the association's name."""
 
     name: str
@@ -49,7 +59,7 @@ class Dress:
 
 
 @lru_cache(maxsize=32)
-def dress(template: bytes, default_template: bytes, branding: Dress) -> bytes:
+def apply_branding(template: bytes, default_template: bytes, branding: Branding) -> bytes:
     """Return the template with the office's logotype and letterhead applied.
 
     Anything the office has changed in the template itself, compared with the ``default_template``,
@@ -57,18 +67,18 @@ def dress(template: bytes, default_template: bytes, branding: Dress) -> bytes:
     """
     if branding.logotype is None and branding.letterhead is None:
         return template
-    document = received.opened(template)
-    _BrandingApplier(document, branding).apply(received.opened(default_template))
-    return received.saved(document)
+    document = received.open_docx(template)
+    _BrandingApplier(document, branding).apply(received.open_docx(default_template))
+    return received.to_bytes(document)
 
 
 class _Letterhead:
     """An opened letterhead. The first page follows its first section, other pages its last."""
 
     def __init__(self, content: bytes) -> None:
-        self.document = received.opened(content)
-        sections = list(wordxml.sections(self.document))
-        self.page = Page.of(sections[0][0])
+        self.document = received.open_docx(content)
+        sections = list(wordxml.iter_sections(self.document))
+        self.page = Page.from_section(sections[0][0])
         self.styles = Styles(self.document)
         self.stories = sections[-1][1] | {
             (side, "first"): sections[0][1][side, "first"] for side in wordxml.SIDES
@@ -76,7 +86,7 @@ class _Letterhead:
 
 
 class _BrandingApplier:
-    def __init__(self, document: WordDocument, branding: Dress) -> None:
+    def __init__(self, document: WordDocument, branding: Branding) -> None:
         self.document, self.branding = document, branding
         self.styles = Styles(document)
         self.letterhead = _Letterhead(branding.letterhead) if branding.letterhead else None
@@ -84,20 +94,21 @@ class _BrandingApplier:
         self.drawing_ids = count(_FIRST_DRAWING_ID)
 
     def apply(self, default_template: WordDocument) -> None:
-        sections = list(wordxml.sections(self.document))
+        sections = list(wordxml.iter_sections(self.document))
         if self.letterhead:
-            wanted = self.letterhead.styles.as_written()
-            take_look(self.styles, wanted, Styles(default_template).look())
+            wanted = self.letterhead.styles.infer_typography()
+            apply_typography(self.styles, wanted, Styles(default_template).read_typography())
             self._apply_margins(
-                self.letterhead.page, Page.of(next(wordxml.sections(default_template))[0])
+                self.letterhead.page,
+                Page.from_section(next(wordxml.iter_sections(default_template))[0]),
             )
         template_parts = [part for _, stories in sections for part in stories.values() if part]
-        if any(shows_logotype(part.element) for part in template_parts):
+        if any(has_logotype(part.element) for part in template_parts):
             return
         if self.letterhead:
             template_theme, letterhead_theme = (
-                theme_of(self.document),
-                theme_of(self.letterhead.document),
+                find_theme(self.document),
+                find_theme(self.letterhead.document),
             )
             if template_theme and letterhead_theme and not letterhead_theme.rels:
                 template_theme._blob = letterhead_theme.blob  # noqa: SLF001 -- it has no setter
@@ -110,22 +121,24 @@ class _BrandingApplier:
             self._rebuild_section(section, stories, is_first=index == 0)
 
     def _apply_margins(self, wanted: Page, default: Page) -> None:
-        sections = [section for section, _ in wordxml.sections(self.document)]
-        before = Page.of(sections[0])
-        if not before.has_sides_of(default) or any(Page.of(other) != before for other in sections):
+        sections = [section for section, _ in wordxml.iter_sections(self.document)]
+        before = Page.from_section(sections[0])
+        if not before.has_same_side_margins(default) or any(
+            Page.from_section(other) != before for other in sections
+        ):
             return
-        after = wanted.on(before)
+        after = wanted.with_paper_size(before)
         stories = {
             part
-            for _, by_page in wordxml.sections(self.document)
+            for _, by_page in wordxml.iter_sections(self.document)
             for part in by_page.values()
             if part
         }
         for root in (self.document.element, self.styles.root, *(part.element for part in stories)):
-            placing.stretch(root, before, after)
-        narrow_columns(self.styles, after.text / before.text)
+            placing.scale_widths(root, before, after)
+        shrink_fixed_width_fonts(self.styles, after.text_width / before.text_width)
         for section in sections:
-            after.write(section)
+            after.write_margins(section)
 
     def _rebuild_section(
         self, section: Any, template_stories: wordxml.Stories, *, is_first: bool
@@ -139,14 +152,14 @@ class _BrandingApplier:
             "first": section.titlePg_val,
             "even": wordxml.has_even_pages(self.document),
         }
-        for kind in (kind for kind in wordxml.PAGES if used[kind]):
+        for kind in (kind for kind in wordxml.PAGE_TYPES if used[kind]):
             source_kind = kind if is_first or kind != "first" else "default"
             parts = {side: self._add_part(section, side, kind) for side in wordxml.SIDES}
             for side, part in parts.items():
-                self._copy_letterhead(part, side, source_kind, Page.of(section))
+                self._copy_letterhead(part, side, source_kind, Page.from_section(section))
             header, footer = parts["header"].element, parts["footer"].element
-            clearance = placing.room(header, footer, Page.of(section))
-            if source_kind == "first" and self.branding.logotype and not shows_logotype(header):
+            clearance = placing.measure_clearance(header, footer, Page.from_section(section))
+            if source_kind == "first" and self.branding.logotype and not has_logotype(header):
                 self._add_logotype(parts["header"], self.branding.logotype, clearance["header"])
                 clearance["header"] = 0
             for side, part in parts.items():
@@ -156,20 +169,22 @@ class _BrandingApplier:
     def _add_part(self, section: Element, side: str, kind: str) -> XmlPart:
         part: XmlPart
         part, rel_id = getattr(self.document.part, f"add_{side}_part")()
-        section.insert(0, wordxml.made(f'<w:{side}Reference w:type="{kind}" r:id="{rel_id}"/>'))
+        section.insert(
+            0, wordxml.make_element(f'<w:{side}Reference w:type="{kind}" r:id="{rel_id}"/>')
+        )
         del part.element[:]
         return part
 
     def _copy_letterhead(self, part: XmlPart, side: str, kind: str, page: Page) -> None:
         """Copy the letterhead's header or footer into a new part."""
         source = self.letterhead.stories[side, kind] if self.letterhead else None
-        if self.letterhead is None or source is None or not shows_anything(source.element):
+        if self.letterhead is None or source is None or not has_visible_content(source.element):
             return
         copies = self._copy_content(source, part)
         part.element.extend(copies)
-        new_styles = bring_styles(part.element, self.letterhead.styles, self.styles)
+        new_styles = import_styles(part.element, self.letterhead.styles, self.styles)
         for root in (part.element, *new_styles):
-            placing.stretch(root, self.letterhead.page, page)
+            placing.scale_widths(root, self.letterhead.page, page)
         placing.move_floats(part.element, self.letterhead.page, page)
 
     def _copy_content(self, source: XmlPart, part: XmlPart) -> list[Element]:
@@ -182,7 +197,7 @@ class _BrandingApplier:
         merged_root.extend(roots[0])
         part._element = parse_xml(etree.tostring(merged_root))  # noqa: SLF001 -- it has no setter
         copy = deepcopy(source.element)
-        for element, attribute, rel_id in references(copy):
+        for element, attribute, rel_id in find_references(copy):
             if (rel := source.rels.get(rel_id)) is None:
                 continue
             target = rel.target_ref if rel.is_external else self._get_or_add_image(rel.target_part)
@@ -200,7 +215,7 @@ class _BrandingApplier:
         width, height = (Emu(int(pixels * scale)) for pixels in (image.px_width, image.px_height))
         image_part = self._get_or_add_image(Part(PackURI("/logotyp.png"), CT.PNG, content))
         rel_id = header.relate_to(image_part, RT.IMAGE)
-        paragraph = wordxml.made("<w:p><w:r><w:drawing/></w:r></w:p>")
+        paragraph = wordxml.make_element("<w:p><w:r><w:drawing/></w:r></w:p>")
         paragraph[0][0].append(CT_Inline.new_pic_inline(1, rel_id, "Logotyp", width, height))
         # Insert it below any floating objects, which would otherwise be moved or covered.
         floats = find(header.element, ".//wp:anchor | .//w:pict | .//w:framePr")
@@ -209,14 +224,14 @@ class _BrandingApplier:
 
     def _label_drawings(self, root: Element, side: str) -> None:
         """Give every image and shape a unique id and alt text."""
-        association_name = clean(self.branding.name)
+        association_name = clean_text(self.branding.name)
         for drawing in find(root, ".//wp:docPr"):
-            is_logotype = side == "header" and shows_logotype(find(drawing, "../../..")[0])
+            is_logotype = side == "header" and has_logotype(find(drawing, "../../..")[0])
             alt_text = "" if is_logotype else drawing.get("descr", "")
             drawing.set("descr", " ".join(alt_text.replace("{", "").split()) or association_name)
             drawing.set("id", str(next(self.drawing_ids)))
             drawing.attrib.pop("title", "")
-        boxes.steady_boxes(root)
+        boxes.convert_to_vml(root)
         for shape in find(root, ".//w:pict/v:*[@style][not(@alt)]"):
             shape.set("alt", association_name)
 
@@ -224,10 +239,10 @@ class _BrandingApplier:
         self, part: XmlPart, side: str, template_part: XmlPart | None, clearance: int
     ) -> None:
         """Insert the template's own lines between the letterhead's lines and the body text."""
-        letterhead_text = wordxml.words(part.element)
-        lines = wordxml.made("<w:body/>")
+        letterhead_text = wordxml.plain_text(part.element)
+        lines = wordxml.make_element("<w:body/>")
         lines.extend(self._copy_content(template_part, part) if template_part else [])
-        if SAYS_AN_ADDRESS.search(letterhead_text) and side == "footer":
+        if CONTACT_DETAILS.search(letterhead_text) and side == "footer":
             for table in find(lines, _ADDRESS_TABLE):
                 remove(table)
         if (
@@ -239,16 +254,16 @@ class _BrandingApplier:
                 remove(run)
         blocks = list(lines)
         if len(part.element) or clearance:
-            visible = blocks if shows_anything(lines) else []
+            visible = blocks if has_visible_content(lines) else []
             outer, inner = _make_spacer(clearance + _GAP), _make_spacer(_BODY_GAP[side])
             blocks = [outer, *visible, inner] if side == "header" else [inner, *visible, outer]
         index = len(part.element) if side == "header" else 0
         part.element[index:index] = blocks
-        if not len(part.element) or part.element[-1].tag != name("w:p"):
+        if not len(part.element) or part.element[-1].tag != qname("w:p"):
             part.element.append(_make_spacer(20))
 
 
 def _make_spacer(twips: int) -> Element:
-    return wordxml.made(
+    return wordxml.make_element(
         f'<w:p><w:pPr><w:spacing w:line="{twips}" w:lineRule="exact"/></w:pPr></w:p>'
     )

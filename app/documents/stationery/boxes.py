@@ -9,8 +9,8 @@ from typing import Any
 
 from docx.shared import RGBColor
 
-from app.documents.engine.package import Element, find, remove, value
-from app.documents.stationery.wordxml import made, measure
+from app.documents.engine.package import Element, find, find_text, remove
+from app.documents.stationery.wordxml import make_element, parse_length
 
 _EMU_PER_POINT = 12700  # EMU
 _DEFAULT_INSETS = {"lIns": 91440, "tIns": 45720, "rIns": 91440, "bIns": 45720}  # Word's defaults
@@ -22,21 +22,21 @@ _FLOWS = {
 _Z_INDEX = 251_700_000  # above the z-indexes that Word assigns
 
 
-def steady_boxes(root: Element) -> None:
+def convert_to_vml(root: Element) -> None:
     """Move the text of each floating text box into a VML box at the same position."""
     for anchor in find(root, ".//wp:anchor[a:graphic/*/wps:wsp/wps:txbx/w:txbxContent]"):
         shape = find(anchor, "./a:graphic/*/wps:wsp")[0]
         insets = (
-            measure(value(shape, f"wps:bodyPr/@{side}"), default)
+            parse_length(find_text(shape, f"wps:bodyPr/@{side}"), default)
             for side, default in _DEFAULT_INSETS.items()
         )
-        box = made(
+        box = make_element(
             f'<w:r><w:pict><v:rect filled="f" stroked="f" style="{_vml_style(anchor, shape)}">'
             f'<v:textbox inset="{",".join(map(_emu_to_pt, insets))}" '
-            f'style="{_FLOWS.get(value(shape, "wps:bodyPr/@vert"), "")}"/>'
+            f'style="{_FLOWS.get(find_text(shape, "wps:bodyPr/@vert"), "")}"/>'
             "</v:rect></w:pict></w:r>"
         )
-        if value(shape, "wps:style/a:fontRef/a:schemeClr/@val") == "lt1":  # on a filled shape
+        if find_text(shape, "wps:style/a:fontRef/a:schemeClr/@val") == "lt1":  # on a filled shape
             runs: list[Any] = find(shape, ".//w:r[not(w:rPr/w:color)]")
             for run in runs:
                 run.get_or_add_rPr().get_or_add_color().val = RGBColor(255, 255, 255)
@@ -57,9 +57,9 @@ def _vml_style(anchor: Element, shape: Element) -> str:
         "width": "wp:extent/@cx",
         "height": "wp:extent/@cy",
     }
-    css = {key: _emu_to_pt(measure(value(anchor, path))) for key, path in lengths.items()}
+    css = {key: _emu_to_pt(parse_length(find_text(anchor, path))) for key, path in lengths.items()}
     for axis, direction in (("H", "horizontal"), ("V", "vertical")):
-        is_page_relative = value(anchor, f"wp:position{axis}/@relativeFrom") == "page"
+        is_page_relative = find_text(anchor, f"wp:position{axis}/@relativeFrom") == "page"
         css[f"mso-position-{direction}-relative"] = "page" if is_page_relative else "text"
-    css["v-text-anchor"] = _TEXT_ANCHORS.get(value(shape, "wps:bodyPr/@anchor"), "top")
+    css["v-text-anchor"] = _TEXT_ANCHORS.get(find_text(shape, "wps:bodyPr/@anchor"), "top")
     return f"position:absolute;z-index:{_Z_INDEX};" + ";".join(map(":".join, css.items()))

@@ -13,10 +13,10 @@ from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.opc.part import Part
 from docx.parts.numbering import NumberingPart
 
-from app.documents.engine.package import Element, find, name, parsed, remove, value
-from app.documents.stationery.wordxml import is_on, made, measure
+from app.documents.engine.package import Element, find, find_text, parse_part, qname, remove
+from app.documents.stationery.wordxml import is_on, make_element, parse_length
 
-Look: TypeAlias = dict[tuple[str, str], str]
+Typography: TypeAlias = dict[tuple[str, str], str]
 """``look["heading 1", "colour"]``: "font", "size" in half points and "colour" of some styles."""
 
 _HEADINGS = ("heading 1", "heading 2", "heading 3")
@@ -49,7 +49,7 @@ _WORD_DEFAULTS = (  # what Word assumes when a file specifies nothing
 )
 
 
-def theme_of(document: WordDocument) -> Part | None:
+def find_theme(document: WordDocument) -> Part | None:
     theme_rels = (rel for rel in document.part.rels.values() if rel.reltype == RT.THEME)
     return next((rel.target_part for rel in theme_rels if not rel.is_external), None)
 
@@ -63,56 +63,60 @@ class Styles:
         lists = [
             part for part in document.part.related_parts.values() if isinstance(part, NumberingPart)
         ]
-        self.lists: Element = lists[0].element if lists else made("<w:numbering/>")
-        theme = theme_of(document)
-        self.theme = parsed(theme.blob if theme else None)
-        self.by_id = {value(style, "@w:styleId"): style for style in find(self.root, "./w:style")}
+        self.lists: Element = lists[0].element if lists else make_element("<w:numbering/>")
+        theme = find_theme(document)
+        self.theme = parse_part(theme.blob if theme else None)
+        self.by_id = {
+            find_text(style, "@w:styleId"): style for style in find(self.root, "./w:style")
+        }
         self.ids = {
-            value(style, "w:name/@w:val").lower(): style_id
+            find_text(style, "w:name/@w:val").lower(): style_id
             for style_id, style in self.by_id.items()
         }
-        default_id = value(self.root, "w:style[@w:type = 'paragraph'][@w:default]/@w:styleId")
+        default_id = find_text(self.root, "w:style[@w:type = 'paragraph'][@w:default]/@w:styleId")
         self.ids["normal"] = default_id or self.ids.get("normal", "")
 
-    def chain(self, style_id: str) -> list[Element]:
+    def inheritance_chain(self, style_id: str) -> list[Element]:
         """Return a style followed by the styles it is based on, nearest first."""
         chain: list[Element] = []
         while style_id in self.by_id and self.by_id[style_id] not in chain:
             chain.append(self.by_id[style_id])
-            style_id = value(chain[-1], "w:basedOn/@w:val")
+            style_id = find_text(chain[-1], "w:basedOn/@w:val")
         return chain
 
-    def in_columns(self, style_id: str) -> bool:
+    def is_fixed_width(self, style_id: str) -> bool:
         """True for table, header and footer styles, whose text must fit a fixed width."""
         return any(
-            value(style, "w:name/@w:val").lower() in _FIXED_WIDTH_STYLES
-            for style in self.chain(style_id)
+            find_text(style, "w:name/@w:val").lower() in _FIXED_WIDTH_STYLES
+            for style in self.inheritance_chain(style_id)
         )
 
-    def look(self) -> Look:
+    def read_typography(self) -> Typography:
         """Return the typography of body text and of the heading styles that exist."""
         return {
             (style, prop): setting
             for style in ("normal", *(heading for heading in _HEADINGS if heading in self.ids))
-            for prop, setting in self._resolve_format(self.chain(self.ids[style])).items()
+            for prop, setting in self._resolve_format(
+                self.inheritance_chain(self.ids[style])
+            ).items()
         }
 
-    def as_written(self) -> Look:
+    def infer_typography(self) -> Typography:
         """Infer the typography that a letterhead's author intended.
 
         The formatting of its sample text overrides the Normal style, and a heading style that was
         never customised follows Heading 1.
         """
-        typography, char_counts = self.look(), Counter[tuple[str, str]]()
+        typography, char_counts = self.read_typography(), Counter[tuple[str, str]]()
         for run, run_format in self._iter_sample_runs():
-            char_counts[run_format["font"], run_format["size"]] += len(value(run, "w:t"))
+            char_counts[run_format["font"], run_format["size"]] += len(find_text(run, "w:t"))
         if char_counts.total() >= _MIN_SAMPLE_CHARS:
             typography["normal", "font"], typography["normal", "size"] = char_counts.most_common(1)[
                 0
             ][0]
         for style in _HEADINGS[1:]:
             used = self.ids.get(style) in {
-                value(reference, "@w:val") for reference in find(self.body, ".//w:pStyle")
+                find_text(reference, "@w:val") for reference in find(self.body, ".//w:pStyle")
             }
             if not used and self._is_uncustomised(style, typography):
                 typography[style, "font"] = typography.get(("heading 1", "font"), "")
@@ -122,15 +126,17 @@ class Styles:
         typography["heading 2", "colour"] = typography.get(("heading 2", "colour")) or accent
         return typography
 
-    def _is_uncustomised(self, style: str, typography: Look) -> bool:
+    def _is_uncustomised(self, style: str, typography: Typography) -> bool:
         if style not in self.ids:
             return True
-        colour = value(self.by_id[self.ids[style]], "w:rPr/w:color/@w:val").upper()
+        colour = find_text(self.by_id[self.ids[style]], "w:rPr/w:color/@w:val").upper()
         return colour in _DEFAULT_BLUES and typography[style, "colour"] in {colour, *_DEFAULT_BLUES}
 
     def _iter_sample_runs(self) -> Iterator[tuple[Element, dict[str, str]]]:
         for run in find(self.body, "./w:p/w:r[w:t]")[:200]:
-            chain = self.chain(value(run, "../w:pPr/w:pStyle/@w:val") or self.ids["normal"])
+            chain = self.inheritance_chain(
+                find_text(run, "../w:pPr/w:pStyle/@w:val") or self.ids["normal"]
+            )
             is_heading = any(
                 find(style, "./w:pPr/w:outlineLvl | ./w:name[@w:val = 'Title']") for style in chain
             )
@@ -142,20 +148,20 @@ class Styles:
 
         def nearest(path: str) -> Element:
             matches = (element for layer in layers for element in find(layer, f"./w:rPr/{path}"))
-            return next(matches, made("<w:rPr/>"))
+            return next(matches, make_element("<w:rPr/>"))
 
         fonts = nearest("w:rFonts[@w:ascii or @w:asciiTheme]")
-        which = "major" if value(fonts, "@w:asciiTheme").startswith("major") else "minor"
-        theme_font = value(self.theme, f".//a:{which}Font/a:latin/@typeface")
+        which = "major" if find_text(fonts, "@w:asciiTheme").startswith("major") else "minor"
+        theme_font = find_text(self.theme, f".//a:{which}Font/a:latin/@typeface")
         return {
-            "font": value(fonts, "@w:ascii") or theme_font,
-            "size": value(nearest("w:sz"), "@w:val"),
+            "font": find_text(fonts, "@w:ascii") or theme_font,
+            "size": find_text(nearest("w:sz"), "@w:val"),
             "colour": self._resolve_colour(nearest("w:color")),
         }
 
     def _resolve_colour(self, colour: Element) -> str:
         """Resolve a colour to hex RGB. As in Word, a theme colour takes precedence."""
-        theme_name = value(colour, "@w:themeColor")
+        theme_name = find_text(colour, "@w:themeColor")
         slots = find(self.theme, ".//a:clrScheme/*")
         slot = next(
             (
@@ -165,13 +171,13 @@ class Styles:
             ),
             None,
         )
-        base = "" if slot is None else value(slot, "a:srgbClr/@val | a:sysClr/@lastClr").upper()
-        explicit = value(colour, "@w:val").upper()
+        base = "" if slot is None else find_text(slot, "a:srgbClr/@val | a:sysClr/@lastClr").upper()
+        explicit = find_text(colour, "@w:val").upper()
         if not _RGB.fullmatch(base):
             return explicit if _RGB.fullmatch(explicit) else "000000"
         hue, lightness, saturation = colorsys.rgb_to_hls(*_parse_rgb(base))
         shade, tint = (
-            _parse_channel(value(colour, f"@w:theme{suffix}")) for suffix in ("Shade", "Tint")
+            _parse_channel(find_text(colour, f"@w:theme{suffix}")) for suffix in ("Shade", "Tint")
         )
         mixed = colorsys.hls_to_rgb(hue, lightness * shade * tint + 1 - tint, saturation)
         # Word rounds differently, so prefer the value it stored when the two nearly agree.
@@ -193,9 +199,9 @@ def _is_readable(colour: str) -> bool:
     return bool(0.2126 * red + 0.7152 * green + 0.0722 * blue <= _MAX_LUMINANCE)
 
 
-def take_look(styles: Styles, wanted: Look, default: Look) -> None:
+def apply_typography(styles: Styles, wanted: Typography, default: Typography) -> None:
     """Apply typography to a template, except where it already differs from the ``default``."""
-    current = styles.look()
+    current = styles.read_typography()
     changes = {
         (style, prop): _clamp_size(style, setting) if prop == "size" else setting
         for (style, prop), setting in wanted.items()
@@ -204,43 +210,43 @@ def take_look(styles: Styles, wanted: Look, default: Look) -> None:
         and current[style, prop] == default.get((style, prop))
         and (prop != "colour" or _is_readable(setting))
     }
-    old_size = measure(current["normal", "size"], 1)
-    scale = measure(changes.get(("normal", "size")), old_size) / old_size
+    old_size = parse_length(current["normal", "size"], 1)
+    scale = parse_length(changes.get(("normal", "size")), old_size) / old_size
     for style_id, style in styles.by_id.items():
-        for size in () if styles.in_columns(style_id) else find(style, "./w:rPr/w:sz"):
-            size.set(name("w:val"), str(round(measure(value(size, "@w:val")) * scale)))
+        for size in () if styles.is_fixed_width(style_id) else find(style, "./w:rPr/w:sz"):
+            size.set(qname("w:val"), str(round(parse_length(find_text(size, "@w:val")) * scale)))
         accent = changes.get(("heading 1", "colour"))
-        if accent and value(style, "w:rPr/w:color/@w:val") == current["heading 1", "colour"]:
+        if accent and find_text(style, "w:rPr/w:color/@w:val") == current["heading 1", "colour"]:
             _set_property(style, "colour", accent)
     for (style_name, prop), setting in changes.items():
         _set_property(styles.by_id[styles.ids[style_name]], prop, setting)
         for run_defaults in find(styles.root, ".//w:rPrDefault") if style_name == "normal" else ():
             _set_property(run_defaults, prop, setting)
     for fonts in find(styles.lists, ".//w:rFonts") if ("normal", "font") in changes else ():
-        if value(fonts, "@w:ascii") == current["normal", "font"]:  # "att" and list bullets
+        if find_text(fonts, "@w:ascii") == current["normal", "font"]:  # "att" and list bullets
             remove(fonts)
     _cap_heading_sizes(styles)
 
 
-def narrow_columns(styles: Styles, ratio: float) -> None:
+def shrink_fixed_width_fonts(styles: Styles, ratio: float) -> None:
     """Scale down table, header and footer fonts when the text width shrinks by ``ratio``."""
     for style_id, style in styles.by_id.items():
-        for size in find(style, "./w:rPr/w:sz") if styles.in_columns(style_id) else ():
-            current = measure(value(size, "@w:val"))
-            size.set(name("w:val"), str(min(current, max(_MIN_SIZE, math.ceil(current * ratio)))))
+        for size in find(style, "./w:rPr/w:sz") if styles.is_fixed_width(style_id) else ():
+            current = parse_length(find_text(size, "@w:val"))
+            size.set(qname("w:val"), str(min(current, max(_MIN_SIZE, math.ceil(current * ratio)))))
 
 
 def _clamp_size(style: str, size: str) -> str:
     minimum, maximum = _SIZE_LIMITS[style]
-    return str(min(maximum, max(minimum, measure(size))))
+    return str(min(maximum, max(minimum, parse_length(size))))
 
 
 def _cap_heading_sizes(styles: Styles) -> None:
     """Keep the lower heading levels smaller than Heading 1."""
-    typography = styles.look()
-    largest = measure(typography.get(("heading 1", "size")), _SIZE_LIMITS["heading 1"][1])
+    typography = styles.read_typography()
+    largest = parse_length(typography.get(("heading 1", "size")), _SIZE_LIMITS["heading 1"][1])
     for style in _HEADINGS[1:]:
-        if measure(typography.get((style, "size"))) >= largest:
+        if parse_length(typography.get((style, "size"))) >= largest:
             _set_property(styles.by_id[styles.ids[style]], "size", str(largest - 2))
 
 
@@ -252,10 +258,10 @@ def _set_property(style: Element, prop: str, setting: str) -> None:
     element = getattr(properties, f"get_or_add_{tag}")()
     element.attrib.clear()
     for attribute in ("ascii", "hAnsi", "eastAsia", "cs") if prop == "font" else ("val",):
-        element.set(name(f"w:{attribute}"), setting)
+        element.set(qname(f"w:{attribute}"), setting)
 
 
-def bring_styles(root: Element, source: Styles, target: Styles) -> list[Element]:
+def import_styles(root: Element, source: Styles, target: Styles) -> list[Element]:
     """Copy the styles used by a letterhead's header or footer, under prefixed ids.
 
     The prefix keeps them apart from the template's styles, so the content looks as it did in the
@@ -268,13 +274,13 @@ def bring_styles(root: Element, source: Styles, target: Styles) -> list[Element]
         _apply_table_spacing(paragraph, source)
     wanted = {_PREFIX: _make_defaults_style(source)}
     for reference in find(root, ".//w:pStyle | .//w:rStyle | .//w:tblStyle"):
-        chain = source.chain(value(reference, "@w:val"))
+        chain = source.inheritance_chain(find_text(reference, "@w:val"))
         wanted |= {
-            _PREFIX + value(style, "@w:styleId"): _copy_with_prefix(style, source)
+            _PREFIX + find_text(style, "@w:styleId"): _copy_with_prefix(style, source)
             for style in chain
         }
-        reference.set(name("w:val"), _PREFIX + (value(reference, "@w:val") if chain else ""))
-        if not chain and reference.tag != name("w:pStyle"):
+        reference.set(qname("w:val"), _PREFIX + (find_text(reference, "@w:val") if chain else ""))
+        if not chain and reference.tag != qname("w:pStyle"):
             remove(reference)
     added = {style_id: style for style_id, style in wanted.items() if style_id not in target.by_id}
     target.by_id |= added
@@ -288,8 +294,10 @@ def _apply_table_spacing(paragraph: Any, source: Styles) -> None:
     A table style overrides the document defaults, but those are imported as a paragraph style,
     which would override the table style instead.
     """
-    table_styles = source.chain(value(paragraph, "ancestor::w:tbl[1]/w:tblPr/w:tblStyle/@w:val"))
-    layers = [paragraph, *source.chain(paragraph.style), *table_styles]
+    table_styles = source.inheritance_chain(
+        find_text(paragraph, "ancestor::w:tbl[1]/w:tblPr/w:tblStyle/@w:val")
+    )
+    layers = [paragraph, *source.inheritance_chain(paragraph.style), *table_styles]
     nearest = next((layer for layer in layers if find(layer, "./w:pPr/w:spacing")), None)
     if nearest in table_styles:
         spacing = paragraph.get_or_add_pPr().get_or_add_spacing()
@@ -297,7 +305,7 @@ def _apply_table_spacing(paragraph: Any, source: Styles) -> None:
 
 
 def _make_defaults_style(source: Styles) -> Element:
-    style = made(
+    style = make_element(
         f'<w:style w:type="paragraph" w:customStyle="1" w:styleId="{_PREFIX}">'
         f'<w:name w:val="{_PREFIX}"/>{_WORD_DEFAULTS}</w:style>'
     )
@@ -313,16 +321,16 @@ def _make_defaults_style(source: Styles) -> Element:
 
 def _copy_with_prefix(original: Element, source: Styles) -> Element:
     style = deepcopy(original)
-    style_id, based_on = value(style, "@w:styleId"), value(style, "w:basedOn/@w:val")
+    style_id, based_on = find_text(style, "@w:styleId"), find_text(style, "w:basedOn/@w:val")
     for element in find(style, "./*[not(contains(local-name(), 'Pr'))] | .//w:numPr | .//w:lang"):
         remove(element)
-    style.attrib.pop(name("w:default"), "")
-    style.set(name("w:customStyle"), "1")
-    style.set(name("w:styleId"), _PREFIX + style_id)
+    style.attrib.pop(qname("w:default"), "")
+    style.set(qname("w:customStyle"), "1")
+    style.set(qname("w:styleId"), _PREFIX + style_id)
     leading = {"name": f"{_PREFIX} {style_id}"}
-    if based_on in source.by_id or value(style, "@w:type") == "paragraph":
+    if based_on in source.by_id or find_text(style, "@w:type") == "paragraph":
         leading["basedOn"] = _PREFIX + (based_on if based_on in source.by_id else "")
     for index, (tag, setting) in enumerate(leading.items()):
-        style.insert(index, made(f"<w:{tag}/>"))
-        style[index].set(name("w:val"), setting)
+        style.insert(index, make_element(f"<w:{tag}/>"))
+        style[index].set(qname("w:val"), setting)
     return style

@@ -5,7 +5,7 @@ from __future__ import annotations
 from io import BytesIO
 from typing import TYPE_CHECKING
 
-from app.documents.stationery.received import Unusable
+from app.documents.stationery.received import UnusableFileError
 
 if TYPE_CHECKING:
     from PIL.Image import Image
@@ -20,7 +20,7 @@ _SNIFF_SIZE = 4096  # bytes searched for a file signature
 _VECTOR_FORMATS = {b"<svg": "en SVG-fil", b"%PDF-": "en PDF-fil", b"%!PS": "en EPS-fil"}
 
 
-def logotype(content: bytes) -> bytes:
+def clean_logotype(content: bytes) -> bytes:
     """Convert a logotype to PNG and crop its blank margins.
 
     Raises:
@@ -32,11 +32,13 @@ def logotype(content: bytes) -> bytes:
     on_paper = Image.alpha_composite(Image.new("RGBA", image.size, "white"), image)
     bbox = on_paper.convert("L").point(lambda level: 255 * (level < _WHITE_THRESHOLD)).getbbox()
     if bbox is None:
-        raise Unusable("bilden syns inte på vitt papper – välj logotypen i färg eller svart")
+        raise UnusableFileError(
+            "bilden syns inte på vitt papper – välj logotypen i färg eller svart"
+        )
     return _encode(image.crop(bbox), _LOGOTYPE_SIZE, "PNG")
 
 
-def for_documents(content: bytes, media_type: str) -> bytes:
+def normalise_image(content: bytes, media_type: str) -> bytes:
     """Convert a letterhead's PNG or JPEG to RGB at page size, if it is CMYK or large.
 
     Raises:
@@ -53,7 +55,9 @@ def for_documents(content: bytes, media_type: str) -> bytes:
 def _open_image(content: bytes) -> Image:
     from PIL import Image  # noqa: PLC0415
 
-    too_large = Unusable("bilden har för många bildpunkter – spara den högst 5 000 punkter bred")
+    too_large = UnusableFileError(
+        "bilden har för många bildpunkter – spara den högst 5 000 punkter bred"
+    )
     try:
         image = Image.open(BytesIO(content), formats=_FORMATS)
         if image.width * image.height > _MAX_PIXELS:
@@ -71,8 +75,10 @@ def _open_image(content: bytes) -> Image:
             "",
         )
         if not what:
-            raise Unusable("bilden går inte att läsa – spara den som PNG eller JPEG") from None
-        raise Unusable(
+            raise UnusableFileError(
+                "bilden går inte att läsa – spara den som PNG eller JPEG"
+            ) from None
+        raise UnusableFileError(
             f"det är {what}, som inte kan visas i alla dokument – spara logotypen som PNG eller "
             "JPEG, eller be den som har gjort den om en sådan"
         ) from None

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from app.documents.engine.package import Element, find, name, remove, value
-from app.documents.stationery.wordxml import EMU, made, measure
+from app.documents.engine.package import Element, find, find_text, qname, remove
+from app.documents.stationery.wordxml import EMU_PER_TWIP, make_element, parse_length
 
 _MARGINS = ("top", "right", "bottom", "left", "header", "footer")
 _MIN_LINE_HEIGHT = 230  # twips
@@ -30,48 +30,55 @@ class Page:
     footer: int = 709
 
     @classmethod
-    def of(cls, section: Element) -> Page:
+    def from_section(cls, section: Element) -> Page:
         paths = {"width": "w:pgSz/@w:w", "height": "w:pgSz/@w:h"}
         paths |= {side: f"w:pgMar/@w:{side}" for side in _MARGINS}
         default = cls()
         lengths = {
-            key: measure(value(section, path), getattr(default, key)) for key, path in paths.items()
+            key: parse_length(find_text(section, path), getattr(default, key))
+            for key, path in paths.items()
         }
-        lengths["left"] += measure(value(section, "w:pgMar/@w:gutter"))
+        lengths["left"] += parse_length(find_text(section, "w:pgMar/@w:gutter"))
         return cls(**{key: abs(length) for key, length in lengths.items()})
 
     @property
-    def text(self) -> int:
+    def text_width(self) -> int:
         return max(1, self.width - self.left - self.right)
 
-    def on(self, paper: Page) -> Page:
+    def with_paper_size(self, paper: Page) -> Page:
         """Return these margins with the paper size of another page."""
         return replace(self, width=paper.width, height=paper.height)
 
-    def has_sides_of(self, other: Page) -> bool:
+    def has_same_side_margins(self, other: Page) -> bool:
         """Compare left and right margins, allowing for rounding by word processors."""
         return abs(self.left - other.left) + abs(self.right - other.right) < _TOLERANCE
 
-    def write(self, section: Element) -> None:
+    def write_margins(self, section: Element) -> None:
         for margins in find(section, "./w:pgMar"):
             for side in _MARGINS:
-                margins.set(name(f"w:{side}"), str(getattr(self, side)))
+                margins.set(qname(f"w:{side}"), str(getattr(self, side)))
 
 
-def stretch(root: Element, before: Page, after: Page) -> None:
+def scale_widths(root: Element, before: Page, after: Page) -> None:
     """Scale table widths and tab stops in proportion to a new text width."""
     widths = ".//w:gridCol | .//w:tcW[@w:type = 'dxa'] | .//w:tblW[@w:type = 'dxa']"
-    for path, attribute in ((widths, name("w:w")), (".//w:tabs/w:tab", name("w:pos"))):
+    for path, attribute in ((widths, qname("w:w")), (".//w:tabs/w:tab", qname("w:pos"))):
         for element in find(root, path):
-            element.set(attribute, str(measure(element.get(attribute)) * after.text // before.text))
+            element.set(
+                attribute,
+                str(parse_length(element.get(attribute)) * after.text_width // before.text_width),
+            )
 
 
 def _drawing_size(drawing: Element) -> tuple[int, int]:
-    width, height = (measure(value(drawing, f"wp:extent/@{side}")) // EMU for side in ("cx", "cy"))
+    width, height = (
+        parse_length(find_text(drawing, f"wp:extent/@{side}")) // EMU_PER_TWIP
+        for side in ("cx", "cy")
+    )
     return width, height
 
 
-def shows_logotype(root: Element) -> bool:
+def has_logotype(root: Element) -> bool:
     """True if there is an image that is more than a horizontal rule."""
     sizes = [_drawing_size(drawing) for drawing in find(root, ".//w:drawing/*[.//a:blip]")]
     vml_images = find(root, ".//v:imagedata")
@@ -93,10 +100,13 @@ def _page_offset(anchor: Element, axis: str, page: Page, *, line: int = 0) -> in
             ("rightMargin", "bottomMargin", "outsideMargin"), (page_size - end_margin, page_size)
         ),
         **dict.fromkeys(("paragraph", "line"), (line, line + size)),
-    }.get(value(anchor, f"wp:position{axis}/@relativeFrom"), (start_margin, page_size - end_margin))
+    }.get(
+        find_text(anchor, f"wp:position{axis}/@relativeFrom"),
+        (start_margin, page_size - end_margin),
+    )
     aligned = {"center": (start + end - size) // 2, "right": end - size, "bottom": end - size}
-    offset = measure(value(anchor, f"wp:position{axis}/wp:posOffset")) // EMU
-    return aligned.get(value(anchor, f"wp:position{axis}/wp:align"), start + offset)
+    offset = parse_length(find_text(anchor, f"wp:position{axis}/wp:posOffset")) // EMU_PER_TWIP
+    return aligned.get(find_text(anchor, f"wp:position{axis}/wp:align"), start + offset)
 
 
 def move_floats(root: Element, before: Page, after: Page) -> None:
@@ -117,17 +127,19 @@ def move_floats(root: Element, before: Page, after: Page) -> None:
                 for child in list(position):
                     remove(child)
                 position.set("relativeFrom", "page")
-                position.append(made(f"<wp:posOffset>{offset * EMU}</wp:posOffset>"))
+                position.append(
+                    make_element(f"<wp:posOffset>{offset * EMU_PER_TWIP}</wp:posOffset>")
+                )
 
 
 def _min_height(block: Element) -> int:
     """Estimate the minimum height of a header, cell, row or paragraph."""
-    if block.tag == name("w:p"):
+    if block.tag == qname("w:p"):
         image_heights = [
             _drawing_size(drawing)[1] for drawing in find(block, "./w:r/w:drawing/wp:inline")
         ]
         return max([_MIN_LINE_HEIGHT * (1 + len(find(block, "./w:r/w:br"))), *image_heights])
-    if block.tag == name("w:tr"):
+    if block.tag == qname("w:tr"):
         return max(map(_min_height, find(block, "./w:tc")), default=0)
     flowing = "./w:p[not(w:pPr/w:framePr)] | ./w:tbl[not(w:tblPr/w:tblpPr)]/w:tr"
     return sum(map(_min_height, find(block, flowing)))
@@ -145,13 +157,13 @@ def _iter_float_extents(root: Element, page: Page, line: int) -> Iterator[tuple[
         style = dict(rule.strip().partition(":")[::2] for rule in shape.get("style", "").split(";"))
         origin = {"page": 0, "margin": page.top}
         top = origin.get(style.get("mso-position-vertical-relative", ""), line)
-        top += measure(style.get("margin-top"))
-        yield top, top + measure(style.get("height"))
+        top += parse_length(style.get("margin-top"))
+        yield top, top + parse_length(style.get("height"))
     if find(root, ".//w:framePr | .//w:tblpPr"):  # their height depends on their content
         yield (0, page.top) if line == page.header else (page.height - page.bottom, page.height)
 
 
-def room(header: Element, footer: Element, page: Page) -> dict[str, int]:
+def measure_clearance(header: Element, footer: Element, page: Page) -> dict[str, int]:
     """Return the space that Klubba's lines must leave below the header and above the footer."""
     header_end = page.header + _min_height(header)
     footer_start = page.height - page.footer - _min_height(footer)

@@ -15,8 +15,8 @@ from docx.opc.exceptions import PackageNotFoundError
 from docx.opc.part import Part
 from docx.oxml.exceptions import XmlchemyError
 
-from app.documents.engine.package import LARGEST, Element, find, name, parsed, remove
-from app.kernel.tables import OLE
+from app.documents.engine.package import MAX_UNPACKED_SIZE, Element, find, parse_part, qname, remove
+from app.kernel.tables import OLE_MAGIC
 
 _CONTENT_TYPES = "[Content_Types].xml"
 _DOTX = CT.WML_DOCUMENT_MAIN.replace("document.main", "template.main").encode()
@@ -41,27 +41,29 @@ _EMBEDDED_RELS = ("/oleObject", "/package", "/aFChunk", "/control", "/subDocumen
 _LOCAL_RELS = ("/attachedTemplate", "/mailMergeSource", "/recipientData", "/custom-properties")
 
 
-class Unusable(Exception):  # noqa: N818
+class UnusableFileError(Exception):
     """The upload cannot be used. The arguments are the reasons, in Swedish."""
 
 
 @contextmanager
-def or_damaged() -> Iterator[None]:
+def reject_if_corrupt() -> Iterator[None]:
     """Turn errors from a file that opens but is malformed inside into UnusableFileError."""
     try:
         yield
     except (*_OPEN_ERRORS, LookupError, XmlchemyError) as error:
-        raise Unusable("den verkar vara skadad – öppna den i Word och spara den på nytt") from error
+        raise UnusableFileError(
+            "den verkar vara skadad – öppna den i Word och spara den på nytt"
+        ) from error
 
 
-def opened(content: bytes) -> WordDocument:
+def open_docx(content: bytes) -> WordDocument:
     """Open a .docx, or a .dotx as if it were a .docx.
 
     Raises:
         UnusableFileError: if it is neither, is too large, or contains macros.
     """
-    if content.startswith(OLE[:4]):
-        raise Unusable(
+    if content.startswith(OLE_MAGIC[:4]):
+        raise UnusableFileError(
             "filen är i ett äldre format eller har ett lösenord – spara den i Word som .docx "
             "eller .dotx utan lösenord"
         )
@@ -69,7 +71,9 @@ def opened(content: bytes) -> WordDocument:
         document = Document(_convert_to_docx(content))
         section_count = len(document.sections)
     except _OPEN_ERRORS as error:
-        raise Unusable("filen är inget Word-dokument – välj en .docx eller .dotx") from error
+        raise UnusableFileError(
+            "filen är inget Word-dokument – välj en .docx eller .dotx"
+        ) from error
     if not section_count:
         document.element.body.get_or_add_sectPr()
     return document
@@ -78,31 +82,33 @@ def opened(content: bytes) -> WordDocument:
 def _convert_to_docx(content: bytes) -> BytesIO:
     stream = BytesIO()
     with zipfile.ZipFile(BytesIO(content)) as source, zipfile.ZipFile(stream, "w") as target:
-        if sum(entry.file_size for entry in source.infolist()) > LARGEST:
-            raise Unusable("filen är för stor för att vara en mall – förminska bilderna i den")
+        if sum(entry.file_size for entry in source.infolist()) > MAX_UNPACKED_SIZE:
+            raise UnusableFileError(
+                "filen är för stor för att vara en mall – förminska bilderna i den"
+            )
         types = source.read(_CONTENT_TYPES)
         if _MACROS.search(types):
-            raise Unusable("filen innehåller makron – spara den som .docx eller .dotx")
+            raise UnusableFileError("filen innehåller makron – spara den som .docx eller .dotx")
         target.writestr(_CONTENT_TYPES, types.replace(_DOTX, CT.WML_DOCUMENT_MAIN.encode()))
         for entry in set(source.namelist()) - {_CONTENT_TYPES}:
             target.writestr(entry, source.read(entry))
     return stream
 
 
-def saved(document: WordDocument) -> bytes:
+def to_bytes(document: WordDocument) -> bytes:
     stream = BytesIO()
     document.save(stream)
     return stream.getvalue()
 
 
-def cleaned_template(content: bytes) -> bytes:
+def clean_template(content: bytes) -> bytes:
     """Strip a custom template of its references to the computer it was saved on.
 
     Raises:
         UnusableFileError: as :func:`open_docx`, or listing everything in the file that would
             fetch content or run code.
     """
-    document = opened(content)
+    document = open_docx(content)
     for element in find(document.settings.element, "./w:attachedTemplate | ./w:mailMerge"):
         remove(element)
     package = document.part.package
@@ -111,8 +117,8 @@ def cleaned_template(content: bytes) -> bytes:
             del rels[key]
     faults = [fault for part in package.iter_parts() for fault in _find_external_content(part)]
     if faults:
-        raise Unusable(*dict.fromkeys(faults))
-    return saved(document)
+        raise UnusableFileError(*dict.fromkeys(faults))
+    return to_bytes(document)
 
 
 def _find_external_content(part: Part) -> Iterator[str]:
@@ -124,11 +130,11 @@ def _find_external_content(part: Part) -> Iterator[str]:
         ):
             yield f"mallen är länkad till ”{rel.target_ref[:80]}” – bryt länken i Word"
     if "wordprocessingml" in part.content_type and part.content_type.endswith("+xml"):
-        root = parsed(part.blob)
+        root = parse_part(part.blob)
         if find(root, ".//v:*[@src]"):
             yield "mallen har en länkad bild – bryt länken i Word"
         for code in _iter_field_codes(root):
-            word = field_word(code)
+            word = field_keyword(code)
             if word not in _SAFE_FIELDS and not (word == "HYPERLINK" and _SAFE_LINK.match(code)):
                 yield f"Word-fältet {word} hämtar något utifrån när dokumentet öppnas – ta bort det"
 
@@ -137,9 +143,9 @@ def _iter_field_codes(root: Element) -> Iterator[str]:
     """Yield each field's code, joining codes that Word has split across runs."""
     open_codes: list[str] = []
     for element in find(root, ".//w:fldSimple | .//w:fldChar | .//w:instrText"):
-        kind = element.get(name("w:fldCharType"))
-        if element.tag == name("w:fldSimple"):
-            yield element.get(name("w:instr"), "")
+        kind = element.get(qname("w:fldCharType"))
+        if element.tag == qname("w:fldSimple"):
+            yield element.get(qname("w:instr"), "")
         elif kind == "begin":
             open_codes.append("")
         elif open_codes and kind == "end":
@@ -149,6 +155,6 @@ def _iter_field_codes(root: Element) -> Iterator[str]:
     yield from open_codes
 
 
-def field_word(code: str) -> str:
+def field_keyword(code: str) -> str:
     """Return the keyword of a field code, such as PAGE."""
     return next(iter(code.replace("\\", " ").upper().split()), "")[:30]

@@ -7,10 +7,10 @@ from enum import StrEnum
 from app.applications.domain.answers import check_bankgiro, check_plusgiro
 from app.economy.domain.account import Key
 from app.followup.domain import owner, owns
-from app.kernel.actor import Role, auditor, board, has_role, office, permission
+from app.kernel.actor import Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.errors import DomainError
-from app.kernel.finding import numbers_shown
-from app.kernel.machine import Machine, Transition
+from app.kernel.finding import truncated_personal_numbers
+from app.kernel.machine import StateMachine, Transition
 
 
 class RequestState(StrEnum):
@@ -77,7 +77,7 @@ def _second_person(hands: Hands) -> str | None:
     return "payment.same_person" if same else None
 
 
-REQUEST_MACHINE: Machine[RequestState, RequestEvent, Hands] = Machine(
+REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, Hands] = StateMachine(
     "payment_request",
     _S.DRAFT,
     [
@@ -146,7 +146,7 @@ def account_number(kind: str, typed: str) -> str:
 def refuse_personal_numbers(**texts: str) -> None:
     """Refuse a personnummer in texts, named as their fields: they are mailed and passed on."""
     for name, text in texts.items():
-        for number in numbers_shown(text):
+        for number in truncated_personal_numbers(text):
             raise DomainError("payment.personal_number", field=name, number=number)
 
 
@@ -231,15 +231,15 @@ SENTENCES = {
 
 _presides = has_role(*PRESIDIUM)
 
-SEE_PAYMENTS = permission("economy.see", office, board, auditor)
+SEE_PAYMENTS = permission("economy.see", is_office, is_board, is_auditor)
 # The door in the menu; the board comes by the initiative, or by what it is asked to approve.
-FOLLOW_PAYMENTS = permission("economy.follow", office, auditor)
+FOLLOW_PAYMENTS = permission("economy.follow", is_office, is_auditor)
 # As with the application, whoever takes part reads without a seat: letters go to them.
-READ_MONEY = permission("economy.read", office, board, auditor, owns)
+READ_MONEY = permission("economy.read", is_office, is_board, is_auditor, owns)
 # Invoices and payrolls name people: they are for those who check them.
-READ_EVIDENCE = permission("economy.evidence", office, _presides, auditor, (owner, owns))
-WRITE_REQUEST = permission("economy.request", office, (owner, owns))
+READ_EVIDENCE = permission("economy.evidence", is_office, _presides, is_auditor, (owner, owns))
+WRITE_REQUEST = permission("economy.request", is_office, (owner, owns))
 # An office of one person has the board's chair for its second pair of eyes (rule PAY).
-APPROVE_REQUEST = permission("economy.approve", office, _presides)
+APPROVE_REQUEST = permission("economy.approve", is_office, _presides)
 ACT_ON_REQUEST = permission("economy.act", *WRITE_REQUEST.grants, *APPROVE_REQUEST.grants)
-HANDLE_MONEY = permission("economy.handle", office)
+HANDLE_MONEY = permission("economy.handle", is_office)

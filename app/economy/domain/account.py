@@ -9,7 +9,7 @@ from itertools import product
 from typing import NamedTuple, Self
 
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor, summed
+from app.kernel.money import format_kronor, sum_by_key
 
 AHEAD = timedelta(days=30)  # a planned payment is asked for in time to be paid on its day
 _LONG_AGO = timedelta(days=150)
@@ -212,18 +212,24 @@ def _unsound(amounts: Mapping[Key, int]) -> list[DomainError]:
 
 
 def _over(code: str, key: Key, ore: int, left: int, used: int = 0) -> DomainError:
-    told = {"asked": kronor(ore), "left": kronor(max(left, 0)), "used": kronor(used)}
+    told = {
+        "asked": format_kronor(ore),
+        "left": format_kronor(max(left, 0)),
+        "used": format_kronor(used),
+    }
     return DomainError(code, field=key.field, line=key, **told)
 
 
 def beyond_grant(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return why amounts do not fit in granted − paid + repaid, by line or year (rule PAY)."""
-    years, found = summed((key.year, ore) for key, ore in amounts.items()), _unsound(amounts)
+    years, found = sum_by_key((key.year, ore) for key, ore in amounts.items()), _unsound(amounts)
     for key, ore in amounts.items():
         if ore > max(free := account.line(key).free, 0):
             found.append(_over("payment.over_line", key, ore, free))
     return found or [
-        DomainError("payment.over_year", year=year, asked=kronor(ore), left=kronor(room))
+        DomainError(
+            "payment.over_year", year=year, asked=format_kronor(ore), left=format_kronor(room)
+        )
         for year, ore in years.items()
         if ore > (room := account.room(year))
     ]
@@ -279,7 +285,7 @@ def _left_of(account: Account, application_id: int, key: Key) -> int:
 
 
 def _summed(parts: Iterable[GrantedPart]) -> list[GrantedPart]:
-    sums = summed(((one.key, one.application_id), one.ore) for one in parts)
+    sums = sum_by_key(((one.key, one.application_id), one.ore) for one in parts)
     return [GrantedPart(key, application_id, ore) for (key, application_id), ore in sums.items()]
 
 
@@ -360,7 +366,7 @@ def ahead(account: Account, planned: Due, amounts: Mapping[Key, int]) -> Counter
     """Return by year how much of some amounts the plan has not come to."""
     found = Counter[int]()
     for sign, these in ((1, amounts), (-1, spread(account, planned.ore))):
-        found.update(summed((key.year, sign * ore) for key, ore in these.items()))
+        found.update(sum_by_key((key.year, sign * ore) for key, ore in these.items()))
     return +found
 
 
@@ -383,12 +389,12 @@ def check_move(account: Account, source: Key, target: Key, ore: int, percent: in
     line = account.line(source)
     most = line.free + line.paid
     if not 0 < ore <= most:
-        raise DomainError("payment.move_amount", field="amount", most=kronor(max(most, 0)))
+        raise DomainError("payment.move_amount", field="amount", most=format_kronor(max(most, 0)))
     change, year = {source: -ore, target: ore}, source.year
     moved = sum(max(one.moved + change.get(one.key, 0), 0) for one in account.of(year))
     limit = move_limit(account, year, percent)
     if moved > max(limit, moved_in(account, year)):
-        told = {"limit": kronor(limit), "moved": kronor(moved), "percent": percent}
+        told = {"limit": format_kronor(limit), "moved": format_kronor(moved), "percent": percent}
         raise DomainError("payment.move_limit", field="amount", year=year, **told)
 
 

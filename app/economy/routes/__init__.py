@@ -16,9 +16,9 @@ from app.followup import queries as followup
 from app.followup.domain import InitiativePanel, owner
 from app.kernel import db
 from app.kernel.actor import Actor
-from app.kernel.authz import acting
+from app.kernel.authz import require_actor
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 from app.registry.domain import CasePanel
 from app.registry.services import places_of
 from app.reports import queries as reports
@@ -45,7 +45,7 @@ def approves(session: Session, actor: Actor) -> bool:
 def places(grants: Iterable[Application]) -> dict[int, str]:
     """Return where this reader reads the § about each application, by its id."""
     cited = {one.id: one.decision_cited for one in grants}
-    found = places_of(db.session(), acting(), set(cited.values()))
+    found = places_of(db.session(), require_actor(), set(cited.values()))
     return {application_id: found.get(one, "") for application_id, one in cited.items()}
 
 
@@ -73,7 +73,8 @@ def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]
         if any(seat.person_id == actor.person_id for seat in queries.second_persons(session, one)):
             own: dict[str, Any] = {"initiative_id": one.initiative_id, "entry_id": one.id}
             text = (
-                f"Ta ställning till strykningen av {kronor(abs(one.ore))} för {one.initiative.name}"
+                f"Ta ställning till strykningen av {format_kronor(abs(one.ore))} "
+                f"för {one.initiative.name}"
             )
             href = url_for("money.strike", kind="betalning", **own)
             yield one.initiative_id, Task(text, href, mine=True)
@@ -94,9 +95,12 @@ def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
     for found in queries.lowered(session):
         if (ore := queries.account(session, found).owed) and not queries.claims(session, found):
             href = url_for("money.claim", initiative_id=found.id)
-            yield found.id, Task(f"Begär tillbaka {kronor(ore)} för {found.name}", href)
+            yield found.id, Task(f"Begär tillbaka {format_kronor(ore)} för {found.name}", href)
     for claim in queries.claims(session):
-        text = f"Bevaka återbetalningen av {kronor(claim.outstanding)} för {claim.initiative.name}"
+        text = (
+            f"Bevaka återbetalningen av {format_kronor(claim.outstanding)} "
+            f"för {claim.initiative.name}"
+        )
         href = url_for("money.show", initiative_id=claim.initiative_id)
         yield claim.initiative_id, Task(text, href, claim.due_on, others=True)
 
@@ -114,7 +118,7 @@ def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | N
         asked = any(one.person_id == actor.person_id for one in queries.in_turn(session, row))
         if not asked or queries.awaited_reports(session, row.initiative):
             return None
-        text = f"{domain.STEP_WORDS[domain.NEXT_STEP[row.state]]} {name}, {kronor(row.ore)}"
+        text = f"{domain.STEP_WORDS[domain.NEXT_STEP[row.state]]} {name}, {format_kronor(row.ore)}"
         return Task(text, row.place, mine=row.state is RequestState.CHECKED)
     if queries.faults(session, row):
         return Task(f"Stoppa {name}: beloppet ryms inte längre", row.place, mine=True)
@@ -128,7 +132,7 @@ def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Tas
     if actor.person_id not in reports.writers(session, found).owner_side:
         return
     for claim in queries.claims(session, found):
-        text = f"Betala tillbaka {kronor(claim.outstanding)} för {found.name}"
+        text = f"Betala tillbaka {format_kronor(claim.outstanding)} för {found.name}"
         yield Task(text, url_for("money.show", initiative_id=found.id), claim.due_on, mine=True)
     row = queries.open_request(session, found)
     if row is None:
@@ -137,7 +141,9 @@ def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Tas
         unsure = money.owed or queries.unrecorded(session, found, money)
         if due.ore and not unsure and not any(queries.lowering(session, found).values()):
             href = url_for("requisitions.write", initiative_id=found.id)
-            yield Task(f"Rekvirera upp till {kronor(due.ore)} för {found.name}", href, mine=True)
+            yield Task(
+                f"Rekvirera upp till {format_kronor(due.ore)} för {found.name}", href, mine=True
+            )
     elif row.state in domain.WITH_OWNER:
         verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
         yield Task(f"{verb} rekvisition {row.number} för {found.name}", row.place, mine=True)
@@ -159,7 +165,7 @@ def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]
 
 
 def _link(row: PaymentRequest) -> PanelLink:
-    note = kronor(row.ore) + (f", inskickad {row.sent_on}" if row.sent_on else "")
+    note = format_kronor(row.ore) + (f", inskickad {row.sent_on}" if row.sent_on else "")
     kind, state = row.tag
     return PanelLink(f"Rekvisition {row.number}", row.place, note, state, kind)
 
@@ -195,7 +201,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
             PanelLink(
                 one.name,
                 one.request.place if one.request else page,
-                f"{kronor(sum(part.ore for part in own))} enligt {cited}",
+                f"{format_kronor(sum(part.ore for part in own))} enligt {cited}",
                 f"Betald {one.paid_on}" if one.paid_on else "Attesterad",
                 "done" if one.paid_on else "current",
             )

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, abort, flash, render_template, request
 
 from app.association import queries as association
-from app.documents.domain import in_a_name
+from app.documents.domain import clean_filename_part
 from app.economy import documents, forms, queries, routes
 from app.economy.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY
 from app.economy.domain import account as rules
@@ -17,10 +17,10 @@ from app.economy.models import Payment
 from app.economy.services import adjusting
 from app.followup import queries as followup
 from app.kernel import clock, db, history
-from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, NotFound, sentence
-from app.kernel.money import kronor
-from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import DomainError, NotFound, format_error
+from app.kernel.money import format_kronor
+from app.kernel.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -32,9 +32,9 @@ _TO_REPAY = timedelta(days=30)
 
 @pages.get("")
 @requires(READ_MONEY)
-def show(initiative_id: int) -> Answer:
+def show(initiative_id: int) -> ViewResponse:
     """Show every line, payment and change, and what has been paid on each §."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     found = followup.initiative_for(session, actor, initiative_id, READ_MONEY)
     grants = [one.application for one in followup.grants(session, found)]
     cutting = [
@@ -55,7 +55,9 @@ def show(initiative_id: int) -> Answer:
         grants=grants,
         cutting=cutting,
         places=routes.places([*grants, *cutting]),
-        events=[one for one in history.events(session, found) if one.action.startswith("economy.")],
+        events=[
+            one for one in history.list_entries(session, found) if one.action.startswith("economy.")
+        ],
         handles=actor.may(HANDLE_MONEY),
         unsettled=found in queries.unsettled(session),
     )
@@ -63,86 +65,94 @@ def show(initiative_id: int) -> Answer:
 
 @pages.get("/betalningar.xlsx")
 @requires(READ_MONEY)
-def workbook(initiative_id: int) -> Answer:
+def workbook(initiative_id: int) -> ViewResponse:
     """Give the initiative's payments for Excel."""
-    found = followup.initiative_for(db.session(), acting(), initiative_id, READ_MONEY)
+    found = followup.initiative_for(db.session(), require_actor(), initiative_id, READ_MONEY)
     content = documents.payments_as_xlsx("Betalningar", queries.payments(db.session(), found))
-    return download_xlsx(content, f"Betalningar {in_a_name(found.name)}")
+    return download_xlsx(content, f"Betalningar {clean_filename_part(found.name)}")
 
 
 def _load(initiative_id: int) -> tuple[Initiative, rules.Account]:
-    found = followup.initiative_for(db.session(), acting(), initiative_id, HANDLE_MONEY)
+    found = followup.initiative_for(db.session(), require_actor(), initiative_id, HANDLE_MONEY)
     return found, queries.account(db.session(), found)
 
 
 def _enters(form: forms.StepForm, act: Callable[..., Any], found: Initiative, **given: Any) -> bool:
-    entry = adjusting.Adjusting(acting(), found, form.seen, form.given.get("note", ""))
-    return form.does(act, entry, **given)
+    entry = adjusting.Adjusting(
+        require_actor(), found, form.expected_version, form.service_kwargs.get("note", "")
+    )
+    return form.run_service(act, entry, **given)
 
 
-def _ask(form: forms.StepForm, template: str, found: Initiative, **values: Any) -> Answer:
+def _ask(form: forms.StepForm, template: str, found: Initiative, **values: Any) -> ViewResponse:
     form.version.data = queries.version(db.session(), found)
-    return form.rendered(template, initiative=found, **values)
+    return form.render(template, initiative=found, **values)
 
 
-@pages.route("/omfordela", methods=BOTH)
+@pages.route("/omfordela", methods=GET_POST)
 @requires(HANDLE_MONEY)
-def move(initiative_id: int) -> Answer:
+def move(initiative_id: int) -> ViewResponse:
     """Move money between two costs, within the office's limit."""
     found, money = _load(initiative_id)
     years = [year for year in money.years if money.of(year)[1:]]
     lines = {one.key.field: one for year in years for one in money.of(year)}
     form = forms.MoveForm()
     form.source.choices = form.target.choices = {"": "Välj kostnad"} | {
-        name: f"{one.key} ({kronor(one.in_force)})" for name, one in lines.items()
+        name: f"{one.key} ({format_kronor(one.in_force)})" for name, one in lines.items()
     }
     if form.validate_on_submit():
         ends = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
         if _enters(form, adjusting.move, found, ore=form.amount.data or 0, **ends):
-            return see_done("Pengarna är flyttade.", ".show", initiative_id=found.id)
+            return flash_and_redirect("Pengarna är flyttade.", ".show", initiative_id=found.id)
     percent = association.charter(db.session()).move_percent
     limits = [
-        (year, kronor(rules.move_limit(money, year, percent)), kronor(rules.moved_in(money, year)))
+        (
+            year,
+            format_kronor(rules.move_limit(money, year, percent)),
+            format_kronor(rules.moved_in(money, year)),
+        )
         for year in years
     ]
     return _ask(form, "economy/move.html", found, percent=percent, limits=limits)
 
 
-@pages.route("/tidigare", methods=BOTH)
+@pages.route("/tidigare", methods=GET_POST)
 @requires(HANDLE_MONEY)
-def earlier(initiative_id: int) -> Answer:
+def earlier(initiative_id: int) -> ViewResponse:
     """Enter a payment that was made without a request here."""
     found, money = _load(initiative_id)
     if request.form.get("do") == "nothing":
         if _enters(forms.StepForm(), adjusting.nothing_earlier, found):
             flash("Det är antecknat att inget har betalats ut tidigare.", "success")
         else:
-            flash(sentence(DomainError("payment.changed")), "info")
-        return see_other(".show", initiative_id=found.id)
+            flash(format_error(DomainError("payment.changed")), "info")
+        return redirect_to(".show", initiative_id=found.id)
     form = forms.with_lines(forms.EarlierForm, money.lines, {})
     if form.validate_on_submit() and _enters(
         form, adjusting.enter_earlier, found, amounts=form.amounts, day=form.day.data
     ):
-        return see_done("Utbetalningen är registrerad.", ".show", initiative_id=found.id)
+        return flash_and_redirect("Utbetalningen är registrerad.", ".show", initiative_id=found.id)
     asks = queries.unrecorded(db.session(), found, money)
     return _ask(form, "economy/enter.html", found, kind="earlier", asks=asks)
 
 
-@pages.route("/aterfor", methods=BOTH)
+@pages.route("/aterfor", methods=GET_POST)
 @requires(HANDLE_MONEY)
-def release(initiative_id: int) -> Answer:
+def release(initiative_id: int) -> ViewResponse:
     """Give the frame back money that will not be requested."""
     found, money = _load(initiative_id)
     spare = {one.key: one.spare for one in money.lines}
     form = forms.with_lines(forms.ReleaseForm, money.lines, spare)
     if form.validate_on_submit() and _enters(form, adjusting.release, found, amounts=form.amounts):
-        return see_done("Pengarna är återförda till ramen.", ".show", initiative_id=found.id)
+        return flash_and_redirect(
+            "Pengarna är återförda till ramen.", ".show", initiative_id=found.id
+        )
     return _ask(form, "economy/enter.html", found, kind="release")
 
 
-@pages.route("/aterbetalning", methods=BOTH)
+@pages.route("/aterbetalning", methods=GET_POST)
 @requires(HANDLE_MONEY)
-def repayment(initiative_id: int) -> Answer:
+def repayment(initiative_id: int) -> ViewResponse:
     """Enter money that has come back."""
     found, money = _load(initiative_id)
     claims = queries.claims(db.session(), found)
@@ -157,7 +167,9 @@ def repayment(initiative_id: int) -> Answer:
         day=form.day.data,
         to_frame=form.goes_to.data == "frame",
     ):
-        return see_done("Återbetalningen är registrerad.", ".show", initiative_id=found.id)
+        return flash_and_redirect(
+            "Återbetalningen är registrerad.", ".show", initiative_id=found.id
+        )
     return _ask(form, "economy/enter.html", found, kind="repayment", claims=claims)
 
 
@@ -173,28 +185,28 @@ def _claim(form: forms.ClaimForm) -> adjusting.Claim:
     return adjusting.Claim(form.amount.data or 0, form.day.data, *giro)
 
 
-@pages.route("/aterkrav", methods=BOTH)
+@pages.route("/aterkrav", methods=GET_POST)
 @requires(HANDLE_MONEY)
-def claim(initiative_id: int) -> Answer:
+def claim(initiative_id: int) -> ViewResponse:
     """Ask the owner for money back."""
     found, money = _load(initiative_id)
     form = _claim_form(money)
     if form.validate_on_submit() and _enters(form, adjusting.claim_back, found, claim=_claim(form)):
-        return see_done("Återkravet är registrerat.", ".show", initiative_id=found.id)
+        return flash_and_redirect("Återkravet är registrerat.", ".show", initiative_id=found.id)
     return _ask_back(form, found, money=money, settles=False)
 
 
-@pages.route("/slutreglera", methods=BOTH)
+@pages.route("/slutreglera", methods=GET_POST)
 @requires(HANDLE_MONEY)
-def settle(initiative_id: int) -> Answer:
+def settle(initiative_id: int) -> ViewResponse:
     """Hold what was paid against the final report, and ask back what was not used."""
     found, money = _load(initiative_id)
     if found not in queries.unsettled(db.session()):
-        flash(sentence(DomainError("payment.not_final")), "info")
-        return see_other(".show", initiative_id=found.id)
+        flash(format_error(DomainError("payment.not_final")), "info")
+        return redirect_to(".show", initiative_id=found.id)
     if money.unknown:
-        flash(sentence(DomainError("payment.unknown")), "info")
-        return see_other(".earlier", initiative_id=found.id)
+        flash(format_error(DomainError("payment.unknown")), "info")
+        return redirect_to(".earlier", initiative_id=found.id)
     claims = queries.claims(db.session(), found)
     form, offset = forms.StepForm(), min(money.owed, money.left)
     money = money.paying(rules.set_off(money))
@@ -205,20 +217,20 @@ def settle(initiative_id: int) -> Answer:
     if form.validate_on_submit():
         asked = _claim(form) if isinstance(form, forms.ClaimForm) else None
         if _enters(form, adjusting.settle, found, claim=asked):
-            return see_done("Insatsen är slutreglerad.", ".show", initiative_id=found.id)
+            return flash_and_redirect("Insatsen är slutreglerad.", ".show", initiative_id=found.id)
     return _ask_back(form, found, money=money, settles=True, claims=claims, offset=offset)
 
 
-def _ask_back(form: forms.StepForm, found: Initiative, **values: Any) -> Answer:
+def _ask_back(form: forms.StepForm, found: Initiative, **values: Any) -> ViewResponse:
     paid = {one.request.payee for one in queries.payments(db.session(), found) if one.request}
     return _ask(form, "economy/claim.html", found, former=sorted(paid - {found.owner}), **values)
 
 
-@pages.route("/stryk/<kind>/<int:entry_id>", methods=BOTH)
+@pages.route("/stryk/<kind>/<int:entry_id>", methods=GET_POST)
 @requires(APPROVE_REQUEST)
-def strike(initiative_id: int, kind: str, entry_id: int) -> Answer:
+def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     """Strike something that the office has entered; a payment takes a second person."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     found = followup.initiative_for(session, actor, initiative_id, APPROVE_REQUEST)
     row = queries.strikable(session, found).get((kind, entry_id))
     if row is None:
@@ -231,16 +243,18 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> Answer:
     act = adjusting.ask_to_strike if asks else adjusting.strike
     if form.validate_on_submit() and _enters(form, act, found, row=row):
         told = "Posten stryks när en person till har bekräftat." if asks else "Posten är struken."
-        return see_done(told, ".show", initiative_id=found.id)
+        return flash_and_redirect(told, ".show", initiative_id=found.id)
     return _ask(form, "economy/strike.html", found, row=row, asks=asks)
 
 
-def _confirm(found: Initiative, row: Payment) -> Answer:
+def _confirm(found: Initiative, row: Payment) -> ViewResponse:
     form, keeps = forms.StepForm(), request.form.get("do") == "keep"
     if form.validate_on_submit():
-        entry = adjusting.Adjusting(acting(), found, form.seen, "" if keeps else row.doubt)
-        if form.does(adjusting.let_stand if keeps else adjusting.strike, entry, row=row):
+        entry = adjusting.Adjusting(
+            require_actor(), found, form.expected_version, "" if keeps else row.doubt
+        )
+        if form.run_service(adjusting.let_stand if keeps else adjusting.strike, entry, row=row):
             told = "Posten står kvar." if keeps else "Posten är struken."
-            return see_done(told, ".show", initiative_id=found.id)
-    own = row.doubted_by_id == acting().person_id
+            return flash_and_redirect(told, ".show", initiative_id=found.id)
+    own = row.doubted_by_id == require_actor().person_id
     return _ask(form, "economy/strike.html", found, row=row, own=own)

@@ -7,11 +7,11 @@ from app.economy.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, Req
 from app.economy.models import PaymentList, PaymentRequest
 from app.economy.services import requesting
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
-from app.kernel.errors import NotFound, sentence
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import NotFound, format_error
 from app.kernel.hooks import PanelLink
-from app.kernel.money import kronor
-from app.kernel.web import Answer, download_xlsx, see_done, see_other
+from app.kernel.money import format_kronor
+from app.kernel.web import ViewResponse, download_xlsx, flash_and_redirect, redirect_to
 
 pages = Blueprint("payments", __name__, url_prefix="/utbetalningar")
 
@@ -26,18 +26,18 @@ def _year() -> int:
 def _link(row: PaymentRequest) -> PanelLink:
     """Return a request as a row of a list, with what holds it up."""
     session, (kind, word) = db.session(), row.tag
-    note, held = f"{kronor(row.ore)} till {row.payee}, {row.giro.lower()}", []
+    note, held = f"{format_kronor(row.ore)} till {row.payee}, {row.giro.lower()}", []
     if row.state in WITH_ASSOCIATION and (held := queries.awaited_reports(session, row.initiative)):
         kind, word = "warning", "Väntar på rapport"
     elif row.state is RequestState.APPROVED and (held := queries.faults(session, row)):
         kind, word = "late", "Ryms inte längre"
     text = f"{row.initiative.name}, rekvisition {row.number}"
-    return PanelLink(text, row.place, ". ".join([note, *map(sentence, held[:1])]), word, kind)
+    return PanelLink(text, row.place, ". ".join([note, *map(format_error, held[:1])]), word, kind)
 
 
 @pages.get("")
 @requires(SEE_PAYMENTS)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show what waits for somebody, and what was paid during a year."""
     session, year = db.session(), _year()
     waiting = queries.requests_in(session, WITH_ASSOCIATION | {RequestState.RETURNED})
@@ -54,13 +54,13 @@ def index() -> Answer:
         places=routes.places(grant for one in paid for grant in one.grants),
         year=year,
         years=[one for one in queries.years(session) if one <= clock.today().year],
-        handles=acting().may(HANDLE_MONEY),
+        handles=require_actor().may(HANDLE_MONEY),
     )
 
 
 @pages.get("/betalningar.xlsx")
 @requires(SEE_PAYMENTS)
-def workbook() -> Answer:
+def workbook() -> ViewResponse:
     """Give a year's payments for Excel."""
     year = _year()
     content = documents.payments_as_xlsx(f"Betalningar {year}", queries.paid_in(db.session(), year))
@@ -69,7 +69,7 @@ def workbook() -> Answer:
 
 @pages.get("/insatser")
 @requires(SEE_PAYMENTS)
-def by_initiative() -> Answer:
+def by_initiative() -> ViewResponse:
     """Show what has become of one year's grants."""
     session, year = db.session(), _year()
     every, years = queries.of_year(session, year), queries.years(session)
@@ -78,7 +78,7 @@ def by_initiative() -> Answer:
 
 @pages.get("/insatser.xlsx")
 @requires(SEE_PAYMENTS)
-def year_workbook() -> Answer:
+def year_workbook() -> ViewResponse:
     """Give the same for Excel."""
     year = _year()
     title = f"Beviljat och utbetalt {year}"
@@ -88,47 +88,47 @@ def year_workbook() -> Answer:
 
 @pages.post("/listor")
 @requires(HANDLE_MONEY)
-def make_list() -> Answer:
+def make_list() -> ViewResponse:
     """Put what is approved on a new list."""
     form = forms.StepForm()
-    made = form.makes(requesting.make_list, actor=acting())
+    made = form.run_for_result(requesting.make_list, actor=require_actor())
     if made is None:
-        flash(form.refusal_sentences[0], "info")
-        return see_other(".index")
-    return see_done("Listan är klar att hämta.", ".show_list", number=made.number)
+        flash(form.general_errors[0], "info")
+        return redirect_to(".index")
+    return flash_and_redirect("Listan är klar att hämta.", ".show_list", number=made.number)
 
 
 @pages.get("/listor/<int:number>")
 @requires(SEE_PAYMENTS)
-def show_list(number: int) -> Answer:
+def show_list(number: int) -> ViewResponse:
     """Show one list."""
     return _list_page(queries.payment_list(db.session(), number), forms.PaidForm())
 
 
 @pages.post("/listor/<int:number>")
 @requires(HANDLE_MONEY)
-def list_paid(number: int) -> Answer:
+def list_paid(number: int) -> ViewResponse:
     """Note that the accounting firm has paid the list."""
     listed, form = queries.payment_list(db.session(), number), forms.PaidForm()
-    if form.validate_on_submit() and form.does(
-        requesting.mark_list_paid, actor=acting(), listed=listed, day=form.day.data
+    if form.validate_on_submit() and form.run_service(
+        requesting.mark_list_paid, actor=require_actor(), listed=listed, day=form.day.data
     ):
-        return see_done("Listan är antecknad som betald.", ".show_list", number=number)
+        return flash_and_redirect("Listan är antecknad som betald.", ".show_list", number=number)
     return _list_page(listed, form)
 
 
-def _list_page(listed: PaymentList, form: forms.PaidForm) -> Answer:
-    return form.rendered(
+def _list_page(listed: PaymentList, form: forms.PaidForm) -> ViewResponse:
+    return form.render(
         "economy/list.html",
         listed=listed,
         rows=[_link(one.request) for one in listed.payments if one.request],
-        handles=acting().may(HANDLE_MONEY),
+        handles=require_actor().may(HANDLE_MONEY),
     )
 
 
 @pages.get("/listor/<int:number>/lista.xlsx")
 @requires(SEE_PAYMENTS)
-def list_workbook(number: int) -> Answer:
+def list_workbook(number: int) -> ViewResponse:
     """Give the list as the accounting firm wants it."""
     content = documents.list_as_xlsx(db.session(), queries.payment_list(db.session(), number))
     return download_xlsx(content, f"Utbetalningslista {number}")

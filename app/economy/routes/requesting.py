@@ -18,10 +18,17 @@ from app.economy.services import requesting
 from app.followup import queries as followup
 from app.kernel import clock, db, history, ui
 from app.kernel.actor import Actor, Permission
-from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, NotFound, sentence
-from app.kernel.money import kronor
-from app.kernel.web import BOTH, Answer, download, download_stored, see_done, see_other
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import DomainError, NotFound, format_error
+from app.kernel.money import format_kronor
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    download,
+    download_stored,
+    flash_and_redirect,
+    redirect_to,
+)
 from app.registry.domain import READ_REGISTER
 
 pages = Blueprint("requisitions", __name__, url_prefix="/insatser/<int:initiative_id>")
@@ -80,37 +87,39 @@ def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest
         for row in queries.requests(session, followup.initiative(session, initiative_id)):
             if row.number == number and _was_mine(row):
                 return row
-    found = followup.initiative_for(session, acting(), initiative_id, needed)
+    found = followup.initiative_for(session, require_actor(), initiative_id, needed)
     row = queries.request(session, found, number)
-    if not row.sent_on and not routes.writes(session, acting(), found):
+    if not row.sent_on and not routes.writes(session, require_actor(), found):
         raise NotFound
     return row
 
 
 def _was_mine(row: PaymentRequest) -> bool:
-    return any(one.id == acting().person_id for one in queries.former_payees(db.session(), row))
+    return any(
+        one.id == require_actor().person_id for one in queries.former_payees(db.session(), row)
+    )
 
 
 def _is_closed(row: PaymentRequest) -> bool:
     """Say whether its texts are secret to one who has no part in it, nor the register (rule O3)."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     judges = row.state in domain.NEXT_STEP and routes.approves(session, actor)
     own = routes.writes(session, actor, row.initiative) or _was_mine(row)
     return not (judges or own or actor.may(READ_REGISTER)) and queries.is_marked(session, row)
 
 
-@pages.route("/rekvirera", methods=BOTH)
+@pages.route("/rekvirera", methods=GET_POST)
 @requires(domain.WRITE_REQUEST)
-def write(initiative_id: int) -> Answer:
+def write(initiative_id: int) -> ViewResponse:
     """Write the next request, filled in from the agreement, or change the one that is begun."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     found = followup.initiative_for(session, actor, initiative_id, domain.WRITE_REQUEST)
     if not routes.writes(session, actor, found):
         abort(403)
     row = queries.open_request(session, found)
     if row and row.state not in domain.WITH_OWNER and request.method != "POST":
-        flash(sentence(DomainError("payment.one_at_a_time", number=row.number)), "info")
-        return see_other(".show", initiative_id=found.id, number=row.number)
+        flash(format_error(DomainError("payment.one_at_a_time", number=row.number)), "info")
+        return redirect_to(".show", initiative_id=found.id, number=row.number)
     money = queries.account(session, found)
     likely = money.if_used(queries.reported(session, found))
     due = queries.due_now(session, found, likely)
@@ -120,19 +129,19 @@ def write(initiative_id: int) -> Answer:
     )
     form.file.flags.optional = not actor.may(domain.HANDLE_MONEY)
     if form.validate_on_submit() and form.fits(unpayable(money, form.amounts)):
-        saved = form.makes(
+        saved = form.run_for_result(
             requesting.save,
             actor=actor,
             found=found,
             asked=form.asked,
             uploads=_new_files(form, row),
             removed=form.removed.data or (),
-            **form.given,
+            **form.service_kwargs,
         )
         if saved:
-            return see_other(".show", initiative_id=found.id, number=saved.number)
+            return redirect_to(".show", initiative_id=found.id, number=saved.number)
         form.version.data = row.version_id if row else 0
-    return form.rendered(
+    return form.render(
         "economy/write.html",
         initiative=found,
         row=row,
@@ -181,14 +190,14 @@ def _request_form(
 
 @pages.get("/rekvisitioner/<int:number>")
 @requires(domain.READ_MONEY)
-def show(initiative_id: int, number: int) -> Answer:
+def show(initiative_id: int, number: int) -> ViewResponse:
     """Show a request, with the steps that this reader can take."""
     return _page(_load(initiative_id, number, domain.READ_MONEY))
 
 
 @pages.post("/rekvisitioner/<int:number>")
 @requires(domain.ACT_ON_REQUEST)
-def step(initiative_id: int, number: int) -> Answer:
+def step(initiative_id: int, number: int) -> ViewResponse:
     """Take the step that the button names."""
     row = _load(initiative_id, number, domain.ACT_ON_REQUEST)
     event = next((one for one in _STEPS if one == request.form.get("do")), None)
@@ -196,15 +205,15 @@ def step(initiative_id: int, number: int) -> Answer:
         abort(403)
     chosen = _STEPS[event]
     form = chosen.form(prefix=event)
-    if form.submits(chosen.act, row=row):
+    if form.run_on_submit(chosen.act, row=row):
         told = f"Rekvisitionen är {chosen.done}."
-        return see_done(told, ".show", initiative_id=initiative_id, number=number)
+        return flash_and_redirect(told, ".show", initiative_id=initiative_id, number=number)
     form.version.data = row.version_id
     return _page(row, {event: form})
 
 
 def _permitted(row: PaymentRequest) -> set[RequestEvent]:
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     found: set[RequestEvent] = set()
     if routes.writes(session, actor, row.initiative):
         found |= {_E.SEND, _E.WITHDRAW}
@@ -215,15 +224,17 @@ def _permitted(row: PaymentRequest) -> set[RequestEvent]:
     return found
 
 
-def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None = None) -> Answer:
-    session, actor, found, sent = db.session(), acting(), row.initiative, sent or {}
+def _page(
+    row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None = None
+) -> ViewResponse:
+    session, actor, found, sent = db.session(), require_actor(), row.initiative, sent or {}
     is_open, money = row.state in domain.OPEN, queries.account(session, found)
     faults = queries.faults(session, row) if is_open or row.state is RequestState.APPROVED else []
     waits = queries.awaited_reports(session, found) if is_open else []
     hands = queries.hands(session, row, actor.person_id)
     reasons = {
-        event: domain.REQUEST_MACHINE.reasons(row.state, event, hands)
-        for event in _permitted(row).intersection(domain.REQUEST_MACHINE.allowed(row.state))
+        event: domain.REQUEST_MACHINE.blocking_reasons(row.state, event, hands)
+        for event in _permitted(row).intersection(domain.REQUEST_MACHINE.allowed_events(row.state))
     }
     if row.state in domain.WITH_OWNER and not row.files and actor.person_id not in hands.owner_side:
         faults += [DomainError("payment.no_original")] if _E.SEND in reasons else []
@@ -238,7 +249,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
     grants = documents.grants_of(session, row)
     judged = row.state in domain.NEXT_STEP and _E.RETURN in reasons
     new_giro = judged and row.giro not in queries.payee(session, found).giros
-    return next(iter(sent.values()), forms.StepForm(formdata=None)).rendered(
+    return next(iter(sent.values()), forms.StepForm(formdata=None)).render(
         "economy/request.html",
         initiative=found,
         row=row,
@@ -249,7 +260,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         confirms=new_giro or bool(row.payment and row.payment.listed),
         hindrances=_listed(found.id, faults + waits) if inside else [],
         cautions=cautions(session, actor, row, money) if judged else [],
-        why_not=[sentence(DomainError(codes[0])) for codes in reasons.values() if codes],
+        why_not=[format_error(DomainError(codes[0])) for codes in reasons.values() if codes],
         in_turn=queries.in_turn(session, row) if row.state in domain.NEXT_STEP else [],
         grants=grants,
         places=routes.places(grants),
@@ -257,7 +268,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         or _was_mine(row),
         inside=inside,
         closed=_is_closed(row),
-        events=history.events(session, row),
+        events=history.list_entries(session, row),
     )
 
 
@@ -265,7 +276,7 @@ def _listed(initiative_id: int, faults: list[DomainError]) -> list[dict[str, str
     """Return faults as lines on a page; a missing report leads to itself."""
     return [
         {
-            "text": sentence(one),
+            "text": format_error(one),
             "href": url_for("reports.report", initiative_id=initiative_id, number=number)
             if (number := one.details.get("number"))
             else "",
@@ -289,7 +300,7 @@ def _progress(row: PaymentRequest) -> list[dict[str, str]]:
 
 @pages.get("/rekvisitioner/<int:number>/rekvisition.docx")
 @requires(domain.READ_MONEY)
-def word(initiative_id: int, number: int) -> Answer:
+def word(initiative_id: int, number: int) -> ViewResponse:
     """Give the request in Word."""
     row = _load(initiative_id, number, domain.READ_MONEY)
     if _is_closed(row):
@@ -300,13 +311,13 @@ def word(initiative_id: int, number: int) -> Answer:
 
 @pages.get("/rekvisitioner/<int:number>/underlag/<int:file_id>")
 @requires(domain.READ_EVIDENCE)
-def evidence(initiative_id: int, number: int, file_id: int) -> Answer:
+def evidence(initiative_id: int, number: int, file_id: int) -> ViewResponse:
     """Give one of the request's files."""
     row = _load(initiative_id, number, domain.READ_EVIDENCE)
     if _is_closed(row):
         abort(403)
     own = (one.file_version for one in row.files if one.id == file_id)
-    return download_stored(db.required(next(own, None)))
+    return download_stored(db.or_404(next(own, None)))
 
 
 _OVERDUE = timedelta(days=30)
@@ -332,7 +343,7 @@ def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]
                 "till någon annan om du är jävig."
             )
     for claim in queries.claims(session, found):
-        yield f"Huvudmannen har {kronor(claim.outstanding)} kvar att betala tillbaka."
+        yield f"Huvudmannen har {format_kronor(claim.outstanding)} kvar att betala tillbaka."
 
 
 def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[str]:
@@ -343,14 +354,20 @@ def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[s
     for key, used in queries.reported(session, found).items():
         if key in row.amounts and (after := money.line(key).taken + row.amounts[key]) > used:
             yield (
-                f"{key}: enligt senaste rapporten har {kronor(used)} använts, men sammanlagt "
-                f"{kronor(after)} skulle bli utbetalt."
+                f"{key}: enligt senaste rapporten har {format_kronor(used)} använts, "
+                "men sammanlagt "
+                f"{format_kronor(after)} skulle bli utbetalt."
             )
     due = queries.due_now(session, found, money)
     for year, ore in ahead(money, due, row.amounts).items():
-        yield f"Beloppet för {year} är {kronor(ore)} mer än utbetalningsplanen anger hittills."
+        yield (
+            f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills."
+        )
     if money.owed and not queries.claims(session, found):
-        yield f"{kronor(money.owed)} för mycket är utbetalt för andra kostnader. Slutreglera först."
+        yield (
+            f"{format_kronor(money.owed)} för mycket är utbetalt för "
+            "andra kostnader. Slutreglera först."
+        )
     if money.unknown:
         yield (
             "Det är inte registrerat vad insatsen har fått tidigare. Kontrollera i bokföringen att "

@@ -43,7 +43,7 @@ def advance(
 ) -> None:
     """Take a step of the request's machine and log it."""
     hands = queries.hands(session, row, actor.person_id)
-    history.Stepping(domain.REQUEST_MACHINE)(session, actor, row, event, sentence, hands)
+    history.Transitioner(domain.REQUEST_MACHINE)(session, actor, row, event, sentence, hands)
 
 
 def add_payment(

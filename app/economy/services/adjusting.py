@@ -20,13 +20,13 @@ from app.followup import queries as followup
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor, summed
+from app.kernel.money import format_kronor, sum_by_key
 from app.registry.domain import DecisionRecorded
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
 
-_note = history.Noting("economy")
+_note = history.Recorder("economy")
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +86,7 @@ def _change(session: Session, entry: Adjusting, amounts: Mapping[Key, int], **mo
 def _return_to_frame(session: Session, found: Initiative) -> None:
     """Let the years' frames have the room that has been given back (rule FRAME)."""
     back = (one for one in queries.line_changes(session, found) if one.target is None)
-    found.unused = dict(summed((str(one.year), one.ore) for one in back if not one.struck_on))
+    found.unused = dict(sum_by_key((str(one.year), one.ore) for one in back if not one.struck_on))
 
 
 def _refuse_while_signing(session: Session, found: Initiative) -> None:
@@ -104,7 +104,7 @@ def move(session: Session, entry: Adjusting, *, source: Key, target: Key, ore: i
         kind, more = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
         payment_id = services.add_payment(session, entry.actor, entry.found, kind, parts, **more).id
     _change(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
-    what = f"{kronor(ore)} från {source} till {target}"
+    what = f"{format_kronor(ore)} från {source} till {target}"
     _log(session, entry, "moved", f"flyttade {what}")
     _mail_owner(session, entry, "Budgeten är omfördelad", f"Kansliet har flyttat {what}.")
 
@@ -113,7 +113,7 @@ def release(session: Session, entry: Adjusting, *, amounts: Mapping[Key, int]) -
     """Give the frame back what will never be requested; raises DomainError on an amount."""
     services.raise_first(rules.beyond_grant(_open(session, entry), amounts))
     _change(session, entry, amounts)
-    total = kronor(sum(amounts.values()))
+    total = format_kronor(sum(amounts.values()))
     _log(session, entry, "released", f"återförde {total} till ramen")
     _mail_owner(session, entry, "Medel har återförts", f"{total} kan inte längre rekvireras.")
 
@@ -140,7 +140,9 @@ def enter_earlier(
     made = services.add_payment(
         session, entry.actor, entry.found, PaymentKind.EARLIER, parts, paid_on=day, note=entry.note
     )
-    _log(session, entry, "earlier", f"registrerade att {kronor(made.ore)} betalades ut {day}")
+    _log(
+        session, entry, "earlier", f"registrerade att {format_kronor(made.ore)} betalades ut {day}"
+    )
     return made
 
 
@@ -161,7 +163,7 @@ def enter_repayment(
     standing = (one for one in queries.payments(session, found) if not one.struck_on)
     paid = sum(one.ore for one in standing if one.paid_on and one.paid_on <= day)
     if sum(amounts.values()) > paid:
-        raise DomainError("payment.before_paid", field="day", day=day, paid=kronor(paid))
+        raise DomainError("payment.before_paid", field="day", day=day, paid=format_kronor(paid))
     made = services.add_payment(
         session,
         entry.actor,
@@ -175,7 +177,7 @@ def enter_repayment(
     if to_frame:
         back = rules.releasable(queries.account(session, found), amounts)
         _change(session, entry, back, payment_id=made.id)
-    total = kronor(-made.ore)
+    total = format_kronor(-made.ore)
     _log(session, entry, "repaid", f"registrerade att {total} betalades tillbaka {day}")
     _mail_owner(session, entry, "Återbetalningen har kommit", f"Förbundet har tagit emot {total}.")
     return made
@@ -190,7 +192,7 @@ def _claim(session: Session, entry: Adjusting, money: Account, claim: Claim) -> 
     if queries.claims(session, entry.found):
         raise DomainError("payment.claim_open")
     if not 0 < claim.ore <= money.paid:
-        raise DomainError("payment.claim_amount", field="amount", paid=kronor(money.paid))
+        raise DomainError("payment.claim_amount", field="amount", paid=format_kronor(money.paid))
     if claim.due_on <= clock.today():
         raise DomainError("payment.claim_day", field="day")
     made = RepaymentClaim(
@@ -202,7 +204,12 @@ def _claim(session: Session, entry: Adjusting, money: Account, claim: Claim) -> 
         due_on=claim.due_on,
     )
     session.add(made)
-    _log(session, entry, "claimed", f"begärde tillbaka {kronor(claim.ore)} senast {claim.due_on}")
+    _log(
+        session,
+        entry,
+        "claimed",
+        f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}",
+    )
     title, text = "Begäran om återbetalning", notifications.claim_text(made)
     services.register_letter(session, entry.actor, entry.found, title, text)
     notifications.mail_owner(session, entry.found, title, text)
@@ -226,7 +233,7 @@ def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
     if parts := rules.set_off(money):
         more = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
         services.add_payment(session, entry.actor, entry.found, PaymentKind.REBOOKED, parts, **more)
-        offset = f"{kronor(min(money.owed, money.left))} som fanns kvar att rekvirera"
+        offset = f"{format_kronor(min(money.owed, money.left))} som fanns kvar att rekvirera"
         _note(session, entry.actor, entry.found, "set_off", f"kvittade {offset}")
         told = f"{offset} har räknats av från det som inte har använts."
         entry, money = replace(entry, note=f"{entry.note} {told}".strip()), money.paying(parts)
@@ -234,12 +241,12 @@ def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
             notifications.mail_owner(session, entry.found, "Insatsen är slutreglerad", told)
     spare = rules.releasable(money, {one.key: one.spare for one in money.lines})
     _change(session, entry, spare)
-    did = f"slutreglerade insatsen och återförde {kronor(sum(spare.values()))} till ramen"
+    did = f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
     _log(session, entry, "settled", did)
     if claim:
         _claim(session, entry, money, claim)
     if money.left:
-        text = f"Enligt slutrapporten har ni {kronor(money.left)} kvar att rekvirera."
+        text = f"Enligt slutrapporten har ni {format_kronor(money.left)} kvar att rekvirera."
         notifications.mail_owner(session, entry.found, "Rekvirera det sista", text)
 
 
@@ -261,7 +268,7 @@ def let_stand(session: Session, entry: Adjusting, *, row: Payment) -> None:
 
 
 def _named(row: Strikable) -> str:
-    return f"{row.name.lower()} på {kronor(abs(row.ore))}"
+    return f"{row.name.lower()} på {format_kronor(abs(row.ore))}"
 
 
 def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
@@ -317,6 +324,6 @@ def _give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
     for one in queries.line_changes(session, found):
         if one.year in years and not (one.struck_on or one.target):  # a change counts moves in
             one.struck_on = clock.today()
-            did = f"lät styrelsens beslut ersätta {one.name.lower()} på {kronor(one.ore)}"
+            did = f"lät styrelsens beslut ersätta {one.name.lower()} på {format_kronor(one.ore)}"
             _note(session, actor, found, "struck", did)
     _return_to_frame(session, found)

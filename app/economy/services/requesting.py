@@ -12,7 +12,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.accounts.services.strong import with_help_noted
 from app.documents import services as files
-from app.documents.domain import in_a_name
+from app.documents.domain import clean_filename_part
 from app.documents.kinds.reports import REKVISITION
 from app.economy import documents, domain, notifications, queries
 from app.economy.domain import Asked, PaymentKind, RequestEvent, RequestState, account
@@ -20,11 +20,11 @@ from app.economy.models import Payment, PaymentList, PaymentRequest, RequestFile
 from app.economy.services import add_payment, advance, lock_request, raise_first, register_letter
 from app.followup import queries as followup
 from app.kernel import clock, counters, history
-from app.kernel.actor import OFFICE, Actor
-from app.kernel.errors import DomainError, sentence
-from app.kernel.finding import without_numbers
-from app.kernel.money import kronor
-from app.kernel.words import day_words
+from app.kernel.actor import OFFICE_ROLES, Actor
+from app.kernel.errors import DomainError, format_error
+from app.kernel.finding import mask_personal_numbers
+from app.kernel.money import format_kronor
+from app.kernel.words import format_day
 from app.registry import services as registry
 from app.registry.domain import RecordDirection
 from app.reminders.services.arriving import arrived
@@ -32,7 +32,7 @@ from app.reminders.services.arriving import arrived
 if TYPE_CHECKING:
     from app.followup.models import Initiative
 
-_note = history.Noting("payment_request")
+_note = history.Recorder("payment_request")
 
 
 def save(
@@ -82,7 +82,7 @@ def save(
     flag_modified(row, "purpose")  # other lines or files alone are a new version too
     for filename, content in uploads:
         _attach(session, actor, row, filename, content)
-    _note(session, actor, row, "saved", f"sparade {kronor(row.ore)} till {row.giro.lower()}")
+    _note(session, actor, row, "saved", f"sparade {format_kronor(row.ore)} till {row.giro.lower()}")
     return row
 
 
@@ -113,24 +113,26 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
     own = actor.person_id in followup.access(session, found).owner_side
     raise_first(queries.faults(session, row))
     did = "skickade in" if own else "registrerade"
-    advance(session, actor, row, RequestEvent.SEND, f"{did} rekvisitionen på {kronor(row.ore)}")
+    advance(
+        session, actor, row, RequestEvent.SEND, f"{did} rekvisitionen på {format_kronor(row.ore)}"
+    )
     if not own and not row.files:
         raise DomainError("payment.no_original")
     row.sent_on = clock.today()
     sent = f"{row.sent_on} av {actor.name}" + ("" if own else ", kansliet, efter bifogat original")
     _register(session, actor, row, sent, RecordDirection.IN)
-    name = without_numbers(found.name)
+    name = mask_personal_numbers(found.name)
     arrived(session, actor=actor, text=f"Rekvisition {row.number} för {name}", place=row.place)
     # Everybody on the owner's side hears where the money is to go, so that a false account is seen.
     told = [f"Pengarna betalas till {row.giro.lower()} när den är granskad och attesterad."]
-    told += map(sentence, queries.awaited_reports(session, found))
+    told += map(format_error, queries.awaited_reports(session, found))
     notifications.mail_about_request(session, row, "har kommit in", " ".join(told))
-    if not any(one.role in OFFICE for one in queries.in_turn(session, row)):
+    if not any(one.role in OFFICE_ROLES for one in queries.in_turn(session, row)):
         notifications.ask_next(session, row)
 
 
 def _filename(row: PaymentRequest) -> str:
-    return f"Rekvisition {row.number} {in_a_name(row.initiative.name)}.docx"
+    return f"Rekvisition {row.number} {clean_filename_part(row.initiative.name)}.docx"
 
 
 def _register(
@@ -141,7 +143,7 @@ def _register(
         documents.request_context(session, row, sent),
         direction is RecordDirection.IN,
     )
-    made = row.file_version = files.make(
+    made = row.file_version = files.render_and_store(
         session,
         REKVISITION,
         context,
@@ -155,7 +157,10 @@ def _register(
         case_id=row.initiative.case_id,
         direction=direction,
         counterpart=row.payee if received else actor.name,
-        content=f"Rekvisition {row.number}, {kronor(row.ore)}{'' if received else ', attesterad'}",
+        content=(
+            f"Rekvisition {row.number}, "
+            f"{format_kronor(row.ore)}{'' if received else ', attesterad'}"
+        ),
         file_version_ids=[made.id, *(one.file_version_id for one in row.files if received)],
     )
 
@@ -166,10 +171,10 @@ def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
     One that is paid, or will not be, says so; the register keeps it as it was.
     """
     if row.file_version and row.state in {*domain.WITH_ASSOCIATION, RequestState.APPROVED}:
-        return row.file_version.filename, files.content(row.file_version)
+        return row.file_version.filename, files.read_content(row.file_version)
     done = row.file_version and row.state not in domain.WITH_OWNER
     context = documents.afterwards(row) if done else documents.request_context(session, row)
-    return _filename(row), files.fill(session, REKVISITION, context).content
+    return _filename(row), files.render_document(session, REKVISITION, context).content
 
 
 def _refuse_hindered(session: Session, row: PaymentRequest) -> None:
@@ -204,14 +209,16 @@ def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int
     """
     lock_request(session, row, version)
     _refuse_hindered(session, row)
-    told = f"attesterade {kronor(row.ore)} för {row.initiative.name} till {row.giro.lower()}"
+    told = f"attesterade {format_kronor(row.ore)} för {row.initiative.name} till {row.giro.lower()}"
     advance(session, actor, row, RequestEvent.APPROVE, with_help_noted(session, actor, told))
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
     _register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL)
     parts = account.drawn(queries.account(session, row.initiative), row.amounts)
     add_payment(session, actor, row.initiative, PaymentKind.REQUESTED, parts, request=row)
-    text = f"Rekvisition {row.number} för {without_numbers(row.initiative.name)} är attesterad"
+    text = (
+        f"Rekvisition {row.number} för {mask_personal_numbers(row.initiative.name)} är attesterad"
+    )
     arrived(session, actor=actor, text=text, place="/utbetalningar")
 
 
@@ -300,7 +307,7 @@ def make_list(session: Session, *, actor: Actor) -> PaymentList:
     rows = [one for one in rows if can_be_listed(session, one)]
     if not rows:
         raise DomainError("payment.none_to_list")
-    number = counters.take(session, "payment_list")
+    number = counters.allocate(session, "payment_list")
     made = PaymentList(number=number, made_on=clock.today(), made_by=actor.name)
     session.add(made)
     for row in rows:
@@ -343,7 +350,7 @@ def _paid(session: Session, actor: Actor, row: PaymentRequest, day: date) -> Non
         raise DomainError("payment.before_approval", field="day", day=payment.made_on)
     advance(session, actor, row, RequestEvent.PAY, f"antecknade att den betalades {day}")
     payment.paid_on = day
-    told = f"Pengarna betalades till {row.giro.lower()} den {day_words(day)}."
+    told = f"Pengarna betalades till {row.giro.lower()} den {format_day(day)}."
     notifications.mail_about_request(session, row, "är utbetald", told)
 
 

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.kernel.actor import office, permission
+from app.kernel.actor import is_office, permission
 
-EDIT_BREAKDOWNS = permission("figures.breakdowns", office)
+EDIT_BREAKDOWNS = permission("figures.breakdowns", is_office)
 
 SENTENCES = {
     "breakdown.twice": "Det finns redan ett alternativ som heter så. Ändra det i stället.",

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from difflib import get_close_matches
 
-from app.kernel.words import listed
+from app.kernel.words import join_words
 
 _FIELD = re.compile(r"\{\{([^{}\n]{0,80})\}\}")
 # A field has its unit, so one that is typed after it is not printed again.
@@ -71,7 +71,7 @@ def remarks(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
         elif field.value is None:
             unknown_yet[shown] = field.source
     if unknown_yet:
-        told = f"Det finns inget värde för {listed(unknown_yet)} ännu."
+        told = f"Det finns inget värde för {join_words(unknown_yet)} ännu."
         found.append(Remark(" ".join([told, *filter(None, unknown_yet.values())])))
     for written in dict.fromkeys(_BEFORE_WHOLE.findall(text)):
         field = fields.get(_name(written))
@@ -87,7 +87,7 @@ def remarks(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
     if typed := list(dict.fromkeys(_TYPED.findall(rest))):
         more = [f"{len(typed) - _MOST_NAMED} till"] if len(typed) > _MOST_NAMED else []
         told = (
-            f"Skrivet för hand: {listed([*typed[:_MOST_NAMED], *more])}. "
+            f"Skrivet för hand: {join_words([*typed[:_MOST_NAMED], *more])}. "
             "Sådana tal följer inte tabellerna. Använd ett fält där det finns ett."
         )
         found.append(Remark(told, stops=False))

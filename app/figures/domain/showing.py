@@ -3,7 +3,7 @@
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from typing import TypeVar
 
-from app.kernel.money import HARD_SPACE
+from app.kernel.money import NBSP
 
 K = TypeVar("K", bound=Hashable)
 HIDDEN = "dolt"
@@ -11,7 +11,7 @@ HIDDEN = "dolt"
 
 def number(value: int | None) -> str:
     """Write "1 250"; None is a group that is hidden."""
-    return HIDDEN if value is None else f"{value:,}".replace(",", HARD_SPACE).replace("-", "−")
+    return HIDDEN if value is None else f"{value:,}".replace(",", NBSP).replace("-", "−")
 
 
 def percent(part: int, whole: int) -> int:
@@ -22,13 +22,13 @@ def percent(part: int, whole: int) -> int:
 def share(part: int, whole: int, of: str) -> str:
     """Write "28 av 92 avslutade (30 %)": never per cent without its whole (rule SHARE)."""
     words = f"{number(part)} av {number(whole)} {of}"
-    return f"{words} ({percent(part, whole)}{HARD_SPACE}%)" if whole else words
+    return f"{words} ({percent(part, whole)}{NBSP}%)" if whole else words
 
 
 def change(now: int, before: int) -> str:
     """Write "−23 %": the change as a share of what was before."""
     sign = "−" if now < before else "+" if now > before else "±"
-    return f"{sign}{percent(abs(now - before), before)}{HARD_SPACE}%"
+    return f"{sign}{percent(abs(now - before), before)}{NBSP}%"
 
 
 def why_hidden(least: int) -> str:

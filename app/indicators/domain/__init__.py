@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 from app.figures.domain import Gender
 from app.figures.domain.exhibits import Chapter
 from app.figures.domain.showing import percent
-from app.kernel.actor import auditor, board, office, permission
+from app.kernel.actor import is_auditor, is_board, is_office, permission
 from app.kernel.hooks import PanelLink
 
-SEE_RESULTS = permission("indicators.see", office, board, auditor)
-EDIT_RESULTS = permission("indicators.edit", office)
+SEE_RESULTS = permission("indicators.see", is_office, is_board, is_auditor)
+EDIT_RESULTS = permission("indicators.edit", is_office)
 
 FEWEST = 3  # answers; not even the office sees a smaller group
 YEARS = range(2000, 2101)

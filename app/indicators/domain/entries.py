@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from app.figures.domain import Gender, showing
 from app.indicators.domain import Ask, Share
-from app.kernel.money import HARD_SPACE
+from app.kernel.money import NBSP
 from app.surveys.domain import AskedQuestion, catalogue
 
 GROUP_WORDS = {one.key: one.name for one in catalogue.GROUPS}
@@ -108,7 +108,7 @@ def fingerprint(stored: Mapping[str, FigureEntry], keys: Iterable[str]) -> str:
 
 def per_cent(value: object) -> str:
     """Write "87 %"."""
-    return f"{value}{HARD_SPACE}%"
+    return f"{value}{NBSP}%"
 
 
 def impossible(entry: FigureEntry, source: Source) -> str:

@@ -14,8 +14,8 @@ from app.indicators.domain.columns import OPTIONS, YEAR, Column
 from app.indicators.domain.entries import ASKS, LABELS, REGISTER, RESPONSES, FigureEntry, Source
 from app.indicators.domain.values import Written
 from app.kernel import texts
-from app.kernel.reading import UnreadableError
-from app.kernel.words import listed
+from app.kernel.reading import ParseError
+from app.kernel.words import join_words
 
 MOST_ROWS = 500
 _GROUPS = {
@@ -56,14 +56,14 @@ def understand(text: str, source: Source, year: int) -> Understood:
         reader.read(number, row)
     found = reader.finish()
     if not found.entries and _SPACED.search(text):
-        raise UnreadableError(
+        raise ParseError(
             "Texten har mellanslag i stället för kolumner, som när den kommer från en PDF. Kopiera "
             "tabellen från Excel eller Word, eller skriv in talen under gruppens flik."
         )
     if not (found.entries or found.left):
         whose = "Riket" if source is Source.NATIONAL else "Positiva svar, Antal svar"
         lacks = f"Inga tal för {year} hittades." if reader.columns else _NO_HEADINGS
-        raise UnreadableError(
+        raise ParseError(
             f"{lacks} Kopiera tabellen med sin rubrikrad, till exempel Grupp, Fråga, {whose}. "
             f"{' '.join(found.remarks)}".strip()
         )
@@ -72,13 +72,13 @@ def understand(text: str, source: Source, year: int) -> Understood:
 
 def _rows(text: str) -> list[list[str]]:
     if text.count("\n") > MOST_ROWS:
-        raise UnreadableError(f"Tabellen har fler än {MOST_ROWS} rader. Klistra in en del i taget.")
+        raise ParseError(f"Tabellen har fler än {MOST_ROWS} rader. Klistra in en del i taget.")
     lines = [one for one in text.splitlines() if one.strip()]
     sign = next(
         (one for one in "\t;|" if 3 * sum(one in line for line in lines) >= len(lines)), ","
     )
     read = csv.reader(io.StringIO(text, newline=None), delimiter=sign, skipinitialspace=True)
-    return [[texts.one_line(texts.folded(cell)) for cell in row] for row in read]
+    return [[texts.clean_line(texts.fold_for_search(cell)) for cell in row] for row in read]
 
 
 def _by_rows(rows: Sequence[list[str]]) -> Iterator[tuple[int, list[str]]]:
@@ -155,9 +155,9 @@ class _About:
             keys = self._questions()
         if len(keys) > 1:
             lacking = "frågan" if self.group else "gruppen"
-            raise UnreadableError(f"Raden passar på flera frågor. Skriv {lacking} också.")
+            raise ParseError(f"Raden passar på flera frågor. Skriv {lacking} också.")
         if not keys:
-            raise UnreadableError("Frågan finns inte bland gruppens nationella indikatorer.")
+            raise ParseError("Frågan finns inte bland gruppens nationella indikatorer.")
         return keys[0]
 
     def _questions(self) -> list[str]:
@@ -200,7 +200,7 @@ class _Reader:
             self._begin_table(row[0], headed)
             others = [f"”{one.heading}”" for one in headed if one not in self.columns]
             if others:
-                self._remark(f"Kolumner som inte tas med: {listed(others)}.")
+                self._remark(f"Kolumner som inte tas med: {join_words(others)}.")
         elif self.columns:
             self._read_row(number, row)
         elif (years := YEAR.findall(" ".join(row))) and str(self.year) not in years:
@@ -225,7 +225,7 @@ class _Reader:
             with self._leaving(where):
                 entry = written.entry(self.source)
                 if entry is None:
-                    raise UnreadableError("Resultatet saknas.")
+                    raise ParseError("Resultatet saknas.")
                 self.found.entries[key] = entry
                 self.found.remarks += [f"{where}: {one}" for one in written.remarks]
                 if written.dropped:
@@ -236,7 +236,7 @@ class _Reader:
     def _leaving(self, where: str) -> Iterator[None]:
         try:
             yield
-        except UnreadableError as error:
+        except ParseError as error:
             self.found.left.append(f"{where}: {error}")
 
     def _remark(self, said: str) -> None:
@@ -293,7 +293,7 @@ class _Reader:
         written = self._written(self.about.key(), given)
         ask, wording = ASKS.get(written.key), self.about.question
         if not (ask or wording) and self.of_questions:
-            raise UnreadableError("Indikatorn eller frågan saknas.")
+            raise ParseError("Indikatorn eller frågan saknas.")
         if ask and self.guessed and not wording:
             _check_number(ask)
         if ask and wording and wording not in LABELS and _likeness(ask.text, wording) < _ALIKE:
@@ -303,21 +303,21 @@ class _Reader:
             written.wholes = {gender: "" if self.answers else written.wholes.get(Gender.ALL, "")}
         first, kept = self.written.setdefault(written.key, (where, written))
         if kept is not written and kept.parts.keys() & written.parts.keys():
-            raise UnreadableError(f"Samma fråga står redan på {first.partition(' (')[0].lower()}.")
+            raise ParseError(f"Samma fråga står redan på {first.partition(' (')[0].lower()}.")
         kept.parts, kept.wholes = {**kept.parts, **written.parts}, {**kept.wholes, **written.wholes}
 
     def _check_name(self, role: str, name: str) -> None:
         """Refuse a row that names something else, so that it is not taken for the one above."""
         if role == "group" and not _group_in(name) and name != REGISTER.group_word:
-            raise UnreadableError(f"Gruppen ”{name[:40]}” finns inte i indikatorerna.")
+            raise ParseError(f"Gruppen ”{name[:40]}” finns inte i indikatorerna.")
         if role == "indicator" and _About.named(name, numbered=True) == _About():
-            raise UnreadableError(f"”{name[:40]}” är inget nummer på en indikator.")
+            raise ParseError(f"”{name[:40]}” är inget nummer på en indikator.")
         if role == "initiative" or (role == "year" and name != str(self.year)):
-            raise UnreadableError(f"Raden gäller {name[:40]}, inte hela {self.year}.")
+            raise ParseError(f"Raden gäller {name[:40]}, inte hela {self.year}.")
 
     def _check_total(self, names: Sequence[tuple[str, str]], given: _Cells) -> None:
         if not any(re.match(_TOTAL, name) for _, name in names):
-            raise UnreadableError("Det går inte att se vilken grupp och fråga raden gäller.")
+            raise ParseError("Det går inte att se vilken grupp och fråga raden gäller.")
         groups = [one for key, (_, one) in self.written.items() if key not in ASKS]
         if self.source is Source.OWN and groups:
             said, *parts = (
@@ -325,7 +325,7 @@ class _Reader:
                 for one in (self._written(RESPONSES, given), *groups)
             )
             if said != sum(parts):
-                raise UnreadableError(f"Summan är {said}, men grupperna blir {sum(parts)}.")
+                raise ParseError(f"Summan är {said}, men grupperna blir {sum(parts)}.")
 
     def _written(self, key: str, given: _Cells) -> Written:
         parts, wholes, asked, rate = (
@@ -339,7 +339,7 @@ class _Reader:
             heading = next((one.heading.lower() for one in given if one.role == "part"), "antal")
             if options and (Gender.ALL not in parts or re.match(f"{_TOTAL}|alla", heading)):
                 if self.source is Source.NATIONAL and "%" in "".join(options.values()):
-                    raise UnreadableError("Lägg ihop de högsta svarens andelar i en kolumn, Riket.")
+                    raise ParseError("Lägg ihop de högsta svarens andelar i en kolumn, Riket.")
                 parts[Gender.ALL] = _added(key, options)
             counted = bool(re.search(r"^(?!.*(?:andel|%|procent)).*(?:antal|positiv)", heading))
             wholes = {Gender.ALL: self.answers} | wholes
@@ -358,7 +358,7 @@ def _check_number(ask: Ask) -> None:
     """Refuse a number that is one question as an indicator's, and another on the group's form."""
     on_form = [one for one in ASKS.values() if one.group == ask.group]
     if dict[int | None, Ask](enumerate(on_form, 1)).get(ask.indicator, ask) is not ask:
-        raise UnreadableError(
+        raise ParseError(
             f"Fråga {ask.indicator} på blanketten är inte indikator {ask.indicator}. Skriv frågans "
             "ord, eller kalla kolumnen Indikator."
         )
@@ -369,6 +369,6 @@ def _added(key: str, options: dict[str, str]) -> str:
     ask = ASKS[key]
     words = [one.lower() for one in ask.answers]
     if strange := options.keys() - set(words):
-        raise UnreadableError(f"Frågan har inte svaret ”{min(strange)}”.")
+        raise ParseError(f"Frågan har inte svaret ”{min(strange)}”.")
     counts = [values.count(values.plain(options.get(word, "0"))) for word in words]
     return f"{sum(counts[-ask.positive :])} av {sum(counts)}"

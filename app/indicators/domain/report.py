@@ -11,14 +11,14 @@ from app.figures.domain.showing import HIDDEN, number, percent
 from app.indicators.domain import Ask, KeyFigure, Share, entries
 from app.indicators.domain.hiding import Margin, Origin
 from app.indicators.domain.results import Results, Trend, Turnout, trend
-from app.kernel.money import HARD_SPACE
-from app.kernel.words import counted, listed
+from app.kernel.money import NBSP
+from app.kernel.words import join_words, pluralize
 from app.surveys.domain.catalogue import INDICATORS, SOURCE
 
 SUMMARY, OWN = "sammanfattning", "egna"  # the keys of chapters, beside the indicators' numbers
 _QUESTION = "indikator-"  # how the key of a question's table begins
 _NONE = Cell("–")
-_ARROWS = {Trend.UP: f"↑{HARD_SPACE}Högre", Trend.DOWN: f"↓{HARD_SPACE}Lägre"}
+_ARROWS = {Trend.UP: f"↑{NBSP}Högre", Trend.DOWN: f"↓{NBSP}Lägre"}
 _FEW_LEFT_OUT = "En insats får en egen rad bara när den inte röjer en liten grupp."
 _LEFT_OUT = "Några få svar från en annan enkät räknas inte in, eftersom de skulle gå att läsa ut."
 _COUNTED = (
@@ -53,7 +53,7 @@ def _result(among: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell,
     share = among.get(margin)
     if share is None:
         return (Cell(HIDDEN), Cell(HIDDEN)) if margin in among else (_NONE, _NONE)
-    of = f"{number(share.part)} av {number(share.whole)}".replace(" ", HARD_SPACE)
+    of = f"{number(share.part)} av {number(share.whole)}".replace(" ", NBSP)
     return _share(share.percent), Cell(of)
 
 
@@ -171,7 +171,7 @@ class Report:
         if any(one.some_left_out for one in figures):
             yield _LEFT_OUT
         if few := len(figures) - len(shown):
-            yield f"{counted(few, 'En fråga', 'frågor')} har för få svar för att visas."
+            yield f"{pluralize(few, 'En fråga', 'frågor')} har för få svar för att visas."
 
     def _responses(self) -> Table:
         rows: list[Row] = []
@@ -233,7 +233,7 @@ class Report:
             Row(str(at), _label(one), self._cells(figure, one)) for at, one in enumerate(margins)
         ]
         columns = (str(year), f"Svar {year}", str(last), f"Svar {last}", f"Mot {last}")
-        highest = listed((f"”{one}”" for one in ask.answers[-ask.positive :]), "eller")
+        highest = join_words((f"”{one}”" for one in ask.answers[-ask.positive :]), "eller")
         remark = f"Andel som har svarat {highest}." if highest else ""
         if ask.indicator and ask not in entries.ASKS.values():
             remark += " Frågan är inte den nationella och jämförs därför inte med riket."
@@ -287,11 +287,11 @@ def _trends(
     found = Counter(trend(now, other) for now, other in pairs if other is not None)
     words = {Trend.UP: "högre", Trend.SAME: same, Trend.DOWN: "lägre"}
     parts = [
-        f"{word} i {counted(found[one], 'en fråga', 'frågor')}"
+        f"{word} i {pluralize(found[one], 'en fråga', 'frågor')}"
         for one, word in words.items()
         if found[one]
     ]
-    return [f"{lead} är resultatet {listed(parts)}."] if parts else []
+    return [f"{lead} är resultatet {join_words(parts)}."] if parts else []
 
 
 def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tuple[Cell, ...]:

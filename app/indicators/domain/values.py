@@ -10,7 +10,7 @@ from app.figures.domain.showing import percent
 from app.indicators.domain import entries
 from app.indicators.domain.entries import ASKS, RESPONSES, FigureEntry, Source, per_cent
 from app.kernel import reading, texts
-from app.kernel.reading import UnreadableError
+from app.kernel.reading import ParseError
 
 _NOTHING = re.compile(r"[-*.x ]*|n/?a|saknas|dolt|uppgift saknas|#\S+")
 _ASIDE = re.compile(r"(?<=.)\s*\(.*|\*+$")  # last year's figure in brackets, a footnote
@@ -23,7 +23,7 @@ _WHO = {Gender.WOMEN: "Kvinnornas", Gender.MEN: "Männens"}
 
 def plain(cell: str) -> str:
     """Return the figure of a cell; nothing where a sign says that there is none."""
-    text = " ".join(texts.folded(cell).lower().split()).lstrip("'=").strip('" ')
+    text = " ".join(texts.fold_for_search(cell).lower().split()).lstrip("'=").strip('" ')
     text = _ASIDE.sub("", text).strip()
     return "" if _NOTHING.fullmatch(text) else text
 
@@ -57,29 +57,29 @@ class Written:
         if not given:
             return None
         if Gender.ALL not in given:
-            raise UnreadableError("Talet för alla saknas. Lägg till det: alla anger inte sitt kön.")
+            raise ParseError("Talet för alla saknas. Lägg till det: alla anger inte sitt kön.")
         doubt = self._doubt(source, given)
         try:
             pairs = {gender: read(gender, text) for gender, text in given.items()}
-        except UnreadableError as error:
-            raise UnreadableError(f"{error} {doubt}".strip()) from None
+        except ParseError as error:
+            raise ParseError(f"{error} {doubt}".strip()) from None
         part, whole = pairs[Gender.ALL]
         women, men = (pairs.get(one, (None, None)) for one in _WHO)
         entry = FigureEntry(self.key, part or 0, whole, *women, *men)
         if fault := entries.impossible(entry, source) or self._sum_fault(entry, pairs):
-            raise UnreadableError(fault)
+            raise ParseError(fault)
         self.remarks += filter(None, [doubt])
         return entry
 
     def _national(self, _gender: Gender, text: str) -> tuple[int | None, int | None]:
         found = _OF.fullmatch(text)
-        if found and (whole := reading.whole(found[2])):
-            return percent(reading.whole(found[1]), whole), None
+        if found and (whole := reading.parse_integer(found[2])):
+            return percent(reading.parse_integer(found[1]), whole), None
         return self._per_cent(text), None
 
     def _own(self, gender: Gender, text: str) -> tuple[int | None, int | None]:
         if found := _OF.fullmatch(text):
-            return reading.whole(found[1]), reading.whole(found[2])
+            return reading.parse_integer(found[1]), reading.parse_integer(found[2])
         beside = plain(self.wholes.get(gender, ""))
         whole = count(beside) if beside else None
         bare = text if self.fractions else re.sub(r"[.,]00?$", "", text)  # as programs write 20
@@ -89,9 +89,7 @@ class Written:
         if whole:
             return self._part(share, whole), whole
         if gender is Gender.ALL:
-            raise UnreadableError(
-                f"{per_cent(share)} av hur många? Skriv antal, till exempel 20 av 25."
-            )
+            raise ParseError(f"{per_cent(share)} av hur många? Skriv antal, till exempel 20 av 25.")
         self.dropped.append(
             f"{_WHO.get(gender, 'Övrigas')} {per_cent(share)} kan inte sparas utan antal svar."
         )
@@ -100,10 +98,10 @@ class Written:
     def _per_cent(self, text: str) -> int:
         found = _NUMBER.fullmatch(text)
         if found is None:
-            raise UnreadableError(f"”{text[:40]}” går inte att läsa. Skriv till exempel 87 %.")
+            raise ParseError(f"”{text[:40]}” går inte att läsa. Skriv till exempel 87 %.")
         value = Decimal(found["number"].replace(",", "."))
         if not found["sign"] and value == 1 and text == "1" and not self.fractions:
-            raise UnreadableError("1 kan vara både 1 % och 100 %. Skriv procenttecknet.")
+            raise ParseError("1 kan vara både 1 % och 100 %. Skriv procenttecknet.")
         value *= 100 if not found["sign"] and value <= 1 else 1
         return int(value.quantize(Decimal(1), ROUND_HALF_UP))
 
@@ -111,11 +109,11 @@ class Written:
         """Return the one count that gives a printed share; per cent is never kept (rule SHARE)."""
         parts, said = entries.parts_giving(share, whole), f"{per_cent(share)} av {whole} svar"
         if len(parts) > 1:
-            raise UnreadableError(f"{said} kan vara flera antal. Skriv antalet i stället.")
+            raise ParseError(f"{said} kan vara flera antal. Skriv antalet i stället.")
         if not parts:
             below = max(0, min(share * whole // 100, whole - 1))
             near = (f"{n} svar är {per_cent(percent(n, whole))}" for n in (below, below + 1))
-            raise UnreadableError(
+            raise ParseError(
                 f"{said} går inte ihop: {' och '.join(near)}. {_nearest(share, whole)}".strip()
             )
         if percent(parts[0], whole) != share:
@@ -152,5 +150,5 @@ def _nearest(share: int, whole: int) -> str:
 def count(text: str) -> int:
     """Read a number of answers."""
     if "%" in text or not re.match(r"-?\d", text) or re.search(r"[.,]0*[1-9]", text):
-        raise UnreadableError(f"”{text[:40]}” är inget antal. Skriv ett heltal, till exempel 25.")
-    return reading.whole(text)
+        raise ParseError(f"”{text[:40]}” är inget antal. Skriv ett heltal, till exempel 25.")
+    return reading.parse_integer(text)

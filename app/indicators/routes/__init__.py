@@ -12,10 +12,10 @@ from app.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS, resu
 from app.indicators.domain.report import SUMMARY, Report, chapter_key, heading, sheets
 from app.indicators.forms import CommentForm
 from app.kernel import clock, db, history
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download, download_xlsx, see_done, year_tabs
-from app.kernel.words import listed
+from app.kernel.web import ViewResponse, download, download_xlsx, flash_and_redirect, year_tabs
+from app.kernel.words import join_words
 
 pages = Blueprint("indicators", __name__, url_prefix="/indikatorer")
 
@@ -29,7 +29,7 @@ def known_year(_endpoint: str | None, values: dict[str, Any] | None) -> None:
 
 def _exact() -> bool:
     """Say whether the office has asked to see the groups that are hidden from others."""
-    return "sma" in request.args and acting().may(EDIT_RESULTS)
+    return "sma" in request.args and require_actor().may(EDIT_RESULTS)
 
 
 def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
@@ -40,7 +40,10 @@ def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
         for ask, text in results.doubts(exact)
     ]
     said += [
-        (key, f"{heading(key)}: kommentaren nämner {listed(shares)}, som inte står i tabellerna.")
+        (
+            key,
+            f"{heading(key)}: kommentaren nämner {join_words(shares)}, som inte står i tabellerna.",
+        )
         for key in report.comments
         if key in {SUMMARY, *report.titles} and (shares := report.strange_shares(key))
     ]
@@ -54,7 +57,7 @@ def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
 
 
 def _page(year: int, only: str = "") -> dict[str, Any]:
-    session, edits, exact = db.session(), acting().may(EDIT_RESULTS), _exact()
+    session, edits, exact = db.session(), require_actor().may(EDIT_RESULTS), _exact()
     report = queries.report(session, year)
     return {
         "year": year,
@@ -70,14 +73,14 @@ def _page(year: int, only: str = "") -> dict[str, Any]:
 
 @pages.get("")
 @requires(SEE_RESULTS)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show the latest year that has results."""
     return year(next(iter(queries.years(db.session())), clock.today().year))
 
 
 @pages.get("/<int:year>")
 @requires(SEE_RESULTS)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """Show a year beside the one before and riket."""
     session, page = db.session(), _page(year)
     row = queries.year_row(session, year)
@@ -88,20 +91,22 @@ def year(year: int) -> Answer:
         **page,
         years=year_tabs(sorted(years.intersection(YEARS), reverse=True), year, "indicators.year"),
         public=bool(row and row.public),
-        events=history.events(session, row) if row and page["edits"] else (),
+        events=history.list_entries(session, row) if row and page["edits"] else (),
     )
 
 
-def _chapter(year: int, key: str, form: CommentForm) -> Answer:
+def _chapter(year: int, key: str, form: CommentForm) -> ViewResponse:
     page = _page(year, key)
     report: Report = page["report"]
     keys = [SUMMARY, *report.titles]
     if report.is_empty or key not in keys:
         raise NotFound
-    if form.submits(services.comment, year=year, key=key):
-        return see_done("Kommentaren är sparad.", "indicators.chapter", year=year, key=key)
+    if form.run_on_submit(services.comment, year=year, key=key):
+        return flash_and_redirect(
+            "Kommentaren är sparad.", "indicators.chapter", year=year, key=key
+        )
     at = keys.index(key)
-    return form.rendered(
+    return form.render(
         "indicators/chapter.html",
         **page,
         key=key,
@@ -117,7 +122,7 @@ def _chapter(year: int, key: str, form: CommentForm) -> Answer:
 
 @pages.get("/<int:year>/del/<key>")
 @requires(SEE_RESULTS)
-def chapter(year: int, key: str) -> Answer:
+def chapter(year: int, key: str) -> ViewResponse:
     """Show one indicator by gender and initiative, with its comment."""
     row = queries.comment_rows(db.session(), year).get(key)
     return _chapter(year, key, CommentForm(obj=row, version=row.version_id if row else 0))
@@ -125,19 +130,19 @@ def chapter(year: int, key: str) -> Answer:
 
 @pages.post("/<int:year>/del/<key>")
 @requires(EDIT_RESULTS)
-def comment(year: int, key: str) -> Answer:
+def comment(year: int, key: str) -> ViewResponse:
     """Save the comment on a chapter."""
     return _chapter(year, key, CommentForm())
 
 
 def _paper(year: int) -> WholeDocument:
-    chapters = db.required(tuple(documents.report_chapters(db.session(), year)) or None)
+    chapters = db.or_404(tuple(documents.report_chapters(db.session(), year)) or None)
     return WholeDocument("Indikatorrapport", f"Indikatorrapport {year}", clock.today(), chapters)
 
 
 @pages.get("/<int:year>/indikatorrapport.docx")
 @requires(SEE_RESULTS)
-def word(year: int) -> Answer:
+def word(year: int) -> ViewResponse:
     """Give the report; files are passed on, so they hide small groups for all (rule SMALL)."""
     paper = _paper(year)
     content = figures.as_word(db.session(), paper)
@@ -146,7 +151,7 @@ def word(year: int) -> Answer:
 
 @pages.get("/<int:year>/indikatorrapport.xlsx")
 @requires(SEE_RESULTS)
-def excel(year: int) -> Answer:
+def excel(year: int) -> ViewResponse:
     """Give the report's tables, hidden as in Word."""
     paper = _paper(year)
     return download_xlsx(figures.as_workbook(paper.title, sheets(paper.chapters)), paper.title)

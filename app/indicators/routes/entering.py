@@ -12,12 +12,12 @@ from app.indicators.domain import EDIT_RESULTS, entries, pasting
 from app.indicators.domain.entries import ASKS, GROUP_WORDS, LABELS, REGISTER, FigureEntry, Source
 from app.indicators.forms import COLUMNS, PasteForm, typed_form
 from app.kernel import clock, db, spreadsheets
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
-from app.kernel.reading import UnreadableError
-from app.kernel.web import BOTH, Answer, download_xlsx, see_done
-from app.kernel.words import counted
+from app.kernel.reading import ParseError
+from app.kernel.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect
+from app.kernel.words import pluralize
 
 pages = Blueprint("indicator_figures", __name__, url_prefix="/indikatorer")
 pages.url_value_preprocessor(routes.known_year)
@@ -46,33 +46,33 @@ def _save(
     form: Form, year: int, source: Source, given: Mapping[str, FigureEntry | None], seen: str
 ) -> str:
     """Save figures, and return what was done; nothing when it was refused."""
-    rows = form.makes(
-        services.enter, actor=acting(), year=year, source=source, given=given, seen=seen
+    rows = form.run_for_result(
+        services.enter, actor=require_actor(), year=year, source=source, given=given, seen=seen
     )
     if rows is None:
         return ""
-    return counted(rows, "En rad är sparad.", "rader är sparade.") if rows else "Inget är ändrat."
+    return pluralize(rows, "En rad är sparad.", "rader är sparade.") if rows else "Inget är ändrat."
 
 
-@pages.route(_WHOSE, methods=BOTH)
+@pages.route(_WHOSE, methods=GET_POST)
 @requires(EDIT_RESULTS)
-def paste(year: int, whose: str) -> Answer:
+def paste(year: int, whose: str) -> ViewResponse:
     """Show how a pasted table is understood; only what has been shown is saved."""
     session, source, form, found = db.session(), _SOURCES[whose], PasteForm(), None
     if form.validate_on_submit():
         try:
             found = pasting.understand(form.text.data or "", source, year)
-        except UnreadableError as error:
+        except ParseError as error:
             form.text.errors = [str(error)]
     if found and found.entries:
         read = hashlib.sha256(repr(found).encode()).hexdigest()
         saves = request.form.get("do") == "save" and form.read.data == read
         if saves and (done := _save(form, year, source, found.entries, form.seen.data or "")):
-            return see_done(done, "indicators.year", year=year)
+            return flash_and_redirect(done, "indicators.year", year=year)
         form.read.data = read
     stored = queries.entries(session, year, source)
     form.seen.data = entries.fingerprint(stored, found.entries if found else ())
-    return form.rendered(
+    return form.render(
         "indicators/paste.html",
         **_frame(year, whose),
         found=found,
@@ -82,9 +82,9 @@ def paste(year: int, whose: str) -> Answer:
     )
 
 
-@pages.route(f"{_WHOSE}/<group>", methods=BOTH)
+@pages.route(f"{_WHOSE}/<group>", methods=GET_POST)
 @requires(EDIT_RESULTS)
-def type_in(year: int, whose: str, group: str) -> Answer:
+def type_in(year: int, whose: str, group: str) -> ViewResponse:
     """Type, correct or take away one group's figures."""
     if group not in _GROUPS:
         raise NotFound
@@ -98,8 +98,10 @@ def type_in(year: int, whose: str, group: str) -> Answer:
         and not form.summary_errors
         and (done := _save(form, year, source, given, form.fingerprint))
     ):
-        return see_done(done, "indicator_figures.type_in", year=year, whose=whose, group=group)
-    return form.rendered(
+        return flash_and_redirect(
+            done, "indicator_figures.type_in", year=year, whose=whose, group=group
+        )
+    return form.render(
         "indicators/type.html",
         **_frame(year, whose, group),
         word=_GROUPS[group],
@@ -111,9 +113,9 @@ def type_in(year: int, whose: str, group: str) -> Answer:
 
 @pages.get(f"{_WHOSE}/mall.xlsx")
 @requires(EDIT_RESULTS)
-def sheet(year: int, whose: str) -> Answer:
+def sheet(year: int, whose: str) -> ViewResponse:
     """Give a sheet with every question, to fill in and paste back."""
     title = f"Indikatorer {year}, {whose}"
     head, *rows = documents.sheet_to_fill(_SOURCES[whose])
-    content = spreadsheets.as_xlsx(title, head, rows, made_on=clock.today())
+    content = spreadsheets.to_xlsx(title, head, rows, made_on=clock.today())
     return download_xlsx(content, title)

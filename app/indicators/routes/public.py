@@ -8,10 +8,10 @@ from app.indicators import queries, routes, services
 from app.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer, report
 from app.indicators.forms import PublicForm
 from app.kernel import db
-from app.kernel.authz import PUBLIC, acting, requires
+from app.kernel.authz import PUBLIC, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import BOTH, Answer, download_xlsx, see_done
+from app.kernel.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect
 from app.surveys import queries as surveys
 from app.surveys.domain import SurveyState
 
@@ -28,7 +28,7 @@ def _chosen(year: int) -> dict[str, Offer]:
 
 @site.get("")
 @requires(PUBLIC)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show the latest year that has anything to show."""
     years = queries.chosen(db.session())
     shown = (one for one in years if any(x.links or x.chapters() for x in _chosen(one).values()))
@@ -38,7 +38,7 @@ def index() -> Answer:
 
 @site.get("/<int:year>")
 @requires(PUBLIC)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """List for everybody what the association has chosen of a year."""
     return render_template(
         "indicators/public.html",
@@ -56,9 +56,9 @@ def year(year: int) -> Answer:
 
 @site.get("/<int:year>/<key>")
 @requires(PUBLIC)
-def part(year: int, key: str) -> Answer:
+def part(year: int, key: str) -> ViewResponse:
     """Show one of the things that are chosen."""
-    offer = db.required(_chosen(year).get(key))
+    offer = db.or_404(_chosen(year).get(key))
     chapters = offer.chapters()
     return render_template(
         "indicators/public_part.html",
@@ -71,18 +71,18 @@ def part(year: int, key: str) -> Answer:
 
 @site.get("/<int:year>/<key>/tabeller.xlsx")
 @requires(PUBLIC)
-def excel(year: int, key: str) -> Answer:
+def excel(year: int, key: str) -> ViewResponse:
     """Give its tables."""
-    offer = db.required(_chosen(year).get(key))
+    offer = db.or_404(_chosen(year).get(key))
     tables = report.sheets(offer.chapters())
     if not tables:
         raise NotFound
     return download_xlsx(figures.as_workbook(f"{offer.title} {year}", tables), f"Resultat {year}")
 
 
-@routes.pages.route("/<int:year>/publicera", methods=BOTH)
+@routes.pages.route("/<int:year>/publicera", methods=GET_POST)
 @requires(EDIT_RESULTS)
-def publish(year: int) -> Answer:
+def publish(year: int) -> ViewResponse:
     """Let the office read each offer as everybody would, and choose."""
     session = db.session()
     offers, chosen = services.offers(session, year), queries.chosen(session).get(year, [])
@@ -97,12 +97,14 @@ def publish(year: int) -> Answer:
     if (
         form.validate_on_submit()
         and knows
-        and form.does(services.choose_public, actor=acting(), year=year, keys=form.keys.data or ())
+        and form.run_service(
+            services.choose_public, actor=require_actor(), year=year, keys=form.keys.data or ()
+        )
     ):
         told = "Valet är sparat och syns nu för alla." if form.keys.data else "Inget visas öppet."
-        return see_done(told, "indicators.publish", year=year)
+        return flash_and_redirect(told, "indicators.publish", year=year)
     waiting = [one.title for one in closed if {OVERVIEW, DETAILS} & {*chosen}]
-    return form.rendered(
+    return form.render(
         "indicators/publish.html",
         year=year,
         offers=offers,

@@ -20,12 +20,12 @@ from sqlalchemy import BigInteger, CheckConstraint, Column, Table, UniqueConstra
 
 from app.kernel.db import UTCDateTime
 from app.kernel.json_files import JsonProblem
-from app.kernel.notation import clock_text, moment_text
+from app.kernel.notation import format_iso_datetime, format_iso_time
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from app.kernel.exchange.moving import FileReading, Writing
+    from app.kernel.exchange.moving import Exporter, Importer
 
 Json = dict[str, Any]
 Parts = Mapping[str, "FilePart | Parts"]  # by JSON key; a nested mapping is a JSON object
@@ -33,14 +33,14 @@ Parts = Mapping[str, "FilePart | Parts"]  # by JSON key; a nested mapping is a J
 _IDENTITY_COLUMNS = {"id", "version_id"}  # meaningless in another database
 
 
-class LeftOut(NamedTuple):
+class Omitted(NamedTuple):
     """Why a column is omitted from the file, and how to compute it on import.
 
     ``made`` is called with the importer, the row's JSON, and the parent row.
     """
 
     reason: str
-    made: Callable[[FileReading, Json, Any], Any] | None = None
+    made: Callable[[Importer, Json, Any], Any] | None = None
 
 
 class Field(NamedTuple):
@@ -61,7 +61,7 @@ class FilePart:
     through: str = "id"  # the attribute of the parent row that the ``parent`` column holds
     place: str = ""  # the column that holds the 1-based position in the list
     order: tuple[str, ...] = ("id",)
-    left: Mapping[str, LeftOut] = field(default_factory=dict)
+    left: Mapping[str, Omitted] = field(default_factory=dict)
     instead: Mapping[Any, Any] = field(default_factory=dict)  # values replaced on export
     parts: Parts = field(default_factory=dict)
     least: int = 0
@@ -110,13 +110,13 @@ class Format:
         """The newest version of the format."""
         return max([1, *self.later.values()])
 
-    def link(self, column: Column[Any]) -> Reference | None:
+    def get_reference(self, column: Column[Any]) -> Reference | None:
         """Return how the file refers to a foreign key's target, or None for other columns.
 
         Raises:
             LookupError: if the format has no reference for the target table.
         """
-        table = pointed_at(column)
+        table = referenced_table(column)
         if table is None:
             return None
         for model, link in self.links.items():
@@ -129,51 +129,51 @@ class Format:
         return tuple(
             Field(name, self._json_key(part, column, link), column, link)
             for name, column in part.columns()
-            for link in [self.link(column)]
+            for link in [self.get_reference(column)]
         )
 
     def _json_key(self, part: FilePart, column: Column[Any], link: Reference | None) -> str:
         if column.name in self.names or link is None:
             return self.names.get(column.name, column.name)
         stem = column.name.removesuffix("_id")
-        return f"{stem}_{pointed_at(column)}" if stem in inspect(part.model).columns else stem
+        return f"{stem}_{referenced_table(column)}" if stem in inspect(part.model).columns else stem
 
-    def join(self, name: str, part: FilePart, *, since: int) -> None:
+    def add_part(self, name: str, part: FilePart, *, since: int) -> None:
         """Let a higher-level package add its own rows to the file, from version ``since``."""
         self.parts[name] = part
         self.later[name] = since
 
-    def every(self) -> Iterator[FilePart]:
+    def iter_parts(self) -> Iterator[FilePart]:
         """Yield every part at any depth, the root first."""
         yield self.root
-        yield from flat(self.root.parts, deep=True)
-        yield from flat(self.parts, deep=True)
+        yield from flatten_parts(self.root.parts, deep=True)
+        yield from flatten_parts(self.parts, deep=True)
 
 
-def flat(parts: Parts, *, deep: bool = False) -> Iterator[FilePart]:
+def flatten_parts(parts: Parts, *, deep: bool = False) -> Iterator[FilePart]:
     """Yield the parts, including those in nested objects. ``deep`` adds their child parts."""
     for part in parts.values():
         if isinstance(part, FilePart):
             yield part
             if deep:
-                yield from flat(part.parts, deep=True)
+                yield from flatten_parts(part.parts, deep=True)
         else:
-            yield from flat(part, deep=deep)
+            yield from flatten_parts(part, deep=deep)
 
 
-def pointed_at(column: Column[Any]) -> Table | None:
+def referenced_table(column: Column[Any]) -> Table | None:
     """Return the table whose id a column holds, following chains of foreign keys."""
     for key in column.foreign_keys:
-        table = pointed_at(key.column)
+        table = referenced_table(key.column)
         if table is not None or key.column.name == "id":
             return table if table is not None else key.column.table
     return None
 
 
 _SERIALIZERS: dict[type[Any], Callable[[Any], str]] = {
-    datetime: moment_text,
+    datetime: format_iso_datetime,
     date: date.isoformat,
-    time: clock_text,
+    time: format_iso_time,
 }
 _DEFINITION_NAMES = {datetime: "moment", date: "date", time: "clock"}
 _JSON_TYPES = {str: "string", bool: "boolean", object: "object"}  # JSON
@@ -189,7 +189,7 @@ def python_type(column: Column[Any]) -> type[Any]:
     return datetime if isinstance(column.type, UTCDateTime) else column.type.python_type
 
 
-def written_value(value: Any) -> Any:
+def serialize_value(value: Any) -> Any:
     """Convert a column value to its JSON form."""
     if isinstance(value, Enum):
         return str(value.value)
@@ -197,7 +197,7 @@ def written_value(value: Any) -> Any:
     return serialize(value) if serialize else value
 
 
-def read_value(column: Column[Any], value: Any) -> Any:
+def deserialize_value(column: Column[Any], value: Any) -> Any:
     """Convert a JSON value to the column's Python type."""
     value_type = python_type(column)
     if value is None or value_type in _SERIALIZERS:
@@ -205,20 +205,20 @@ def read_value(column: Column[Any], value: Any) -> Any:
     return value_type(value) if issubclass(value_type, Enum) else value
 
 
-def default_of(column: Column[Any]) -> Any:
+def json_default(column: Column[Any]) -> Any:
     """Return the JSON value to assume when a file omits the column."""
     if column.default is None:
         return None
     default: Any = cast("Any", column.default).arg
-    return written_value(default(None) if callable(default) else default)
+    return serialize_value(default(None) if callable(default) else default)
 
 
-def is_needed(column: Column[Any]) -> bool:
+def is_required(column: Column[Any]) -> bool:
     """Check whether a file must include the column: it is not nullable and has no default."""
     return not column.nullable and column.default is None
 
 
-def described(column: Column[Any], excluded: Any = ()) -> Json:
+def column_schema(column: Column[Any], excluded: Any = ()) -> Json:
     """Return the JSON Schema of a column's values, without the ``excluded`` enum members."""
     value_type = python_type(column)
     if issubclass(value_type, Enum):
@@ -271,10 +271,10 @@ def _is_unique_text(column: Column[Any]) -> bool:
 
 T = TypeVar("T")
 
-PLACE: Json = {"$ref": "#/$defs/place"}
+POSITION_SCHEMA: Json = {"$ref": "#/$defs/place"}
 
 
-class FileSurvey:
+class ValidationContext:
     """A file under validation, with a cache for lookups."""
 
     def __init__(self, session: Session, document: Json) -> None:
@@ -282,16 +282,16 @@ class FileSurvey:
         self.document = document
         self._cache: dict[Any, Any] = {}
 
-    def once(self, key: Any, load: Callable[[], T]) -> T:
+    def memoize(self, key: Any, load: Callable[[], T]) -> T:
         """Call ``load`` once per key and cache its result."""
         if key not in self._cache:
             self._cache[key] = load()
         return cast("T", self._cache[key])
 
-    def places(self, name: str, key: str) -> dict[Any, int]:
+    def positions_by_key(self, name: str, key: str) -> dict[Any, int]:
         """Map each value of ``key`` in the top-level list ``name`` to its 1-based position."""
         rows = self.document[name]
-        return self.once(
+        return self.memoize(
             (name, key), lambda: {row[key]: position for position, row in enumerate(rows, 1)}
         )
 
@@ -299,28 +299,28 @@ class FileSurvey:
 class Reference:
     """How a file refers to one kind of row. Stateless: one instance serves every file."""
 
-    shape: Json = PLACE
+    shape: Json = POSITION_SCHEMA
 
-    def written(self, exporter: Writing, row_id: Any) -> Any:
+    def serialize(self, exporter: Exporter, row_id: Any) -> Any:
         """Return the JSON that refers to the row."""
         raise NotImplementedError
 
-    def rank(self, exporter: Writing, row_id: Any) -> Any:
+    def sort_key(self, exporter: Exporter, row_id: Any) -> Any:
         """Return the key for sorting a list by this reference."""
-        return self.written(exporter, row_id)
+        return self.serialize(exporter, row_id)
 
-    def fault(self, context: FileSurvey, container: Json, value: Any) -> str | None:  # noqa: ARG002
+    def check_in_file(self, context: ValidationContext, container: Json, value: Any) -> str | None:  # noqa: ARG002
         """Return an error message if the reference does not fit the rest of the file.
 
         ``container`` is the JSON object that holds the referring row's list.
         """
         return None
 
-    def missing(self, context: FileSurvey, value: Any) -> str | None:  # noqa: ARG002
+    def check_in_database(self, context: ValidationContext, value: Any) -> str | None:  # noqa: ARG002
         """Return an error message if the reference needs a row that this database lacks."""
         return None
 
-    def read(self, importer: FileReading, value: Any, parent: Any) -> int:
+    def resolve(self, importer: Importer, value: Any, parent: Any) -> int:
         """Return the id of the referenced row, which may be created for the purpose."""
         raise NotImplementedError
 
@@ -331,24 +331,24 @@ class ListedRows(Reference):
     name: str
     least: int = 0
 
-    def items(self) -> Json:
+    def item_schema(self) -> Json:
         """Return the JSON Schema of one list entry."""
         raise NotImplementedError
 
-    def all_written(self, exporter: Writing) -> list[Json]:
+    def serialize_all(self, exporter: Exporter) -> list[Json]:
         """Return the list of the rows that the export has referred to."""
         raise NotImplementedError
 
-    def problems(self, document: Json) -> Iterator[JsonProblem]:
+    def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Report errors in the list itself."""
         raise NotImplementedError
 
-    def arrive(self, importer: FileReading) -> None:
+    def import_all(self, importer: Importer) -> None:
         """Find or create every row in the list."""
         raise NotImplementedError
 
 
-class RowLink(Reference):
+class RowReference(Reference):
     """Refers to a row in one of the file's lists, by 1-based position or by the key ``by``.
 
     The list is at the top level or, with ``near``, a sibling of the referring row's list.
@@ -356,45 +356,45 @@ class RowLink(Reference):
 
     def __init__(self, model: type[Any], name: str, *, by: str = "", near: bool = False) -> None:
         self._model, self._name, self._by, self._near = model, name, by, near
-        self.shape = {"$ref": "#/$defs/words"} if by else PLACE
+        self.shape = {"$ref": "#/$defs/words"} if by else POSITION_SCHEMA
 
-    def written(self, exporter: Writing, row_id: Any) -> Any:
+    def serialize(self, exporter: Exporter, row_id: Any) -> Any:
         return (
-            exporter.named(self._model, row_id, self._by)
+            exporter.serialize_field(self._model, row_id, self._by)
             if self._by
-            else self.rank(exporter, row_id)
+            else self.sort_key(exporter, row_id)
         )
 
-    def rank(self, exporter: Writing, row_id: Any) -> int:
-        return exporter.place(self._model, row_id)
+    def sort_key(self, exporter: Exporter, row_id: Any) -> int:
+        return exporter.get_position(self._model, row_id)
 
-    def fault(self, context: FileSurvey, container: Json, value: Any) -> str | None:
+    def check_in_file(self, context: ValidationContext, container: Json, value: Any) -> str | None:
         if self._by:
-            is_known = value in context.places(self._name, self._by)
+            is_known = value in context.positions_by_key(self._name, self._by)
             return None if is_known else f"väntade någon som står i $.{self._name}."
         rows = (container if self._near else context.document)[self._name]
         return None if value <= len(rows) else f"väntade högst {len(rows)}, fann {value}."
 
-    def read(self, importer: FileReading, value: Any, parent: Any) -> int:
-        rows = importer.made[self._model, parent.id if self._near else None]
+    def resolve(self, importer: Importer, value: Any, parent: Any) -> int:
+        rows = importer.created_rows[self._model, parent.id if self._near else None]
         if self._by:
-            value = importer.survey.places(self._name, self._by)[value]
+            value = importer.context.positions_by_key(self._name, self._by)[value]
         return int(rows[value - 1].id)
 
 
-class Inline(Reference):
+class InlineReference(Reference):
     """Embeds the referenced row. On import it is matched on the ``same`` columns."""
 
     def __init__(self, part: FilePart, same: tuple[str, ...]) -> None:
         self.part, self._same = part, same
         self.shape = {"$ref": f"#/$defs/{part.model.__table__.name}"}
 
-    def written(self, exporter: Writing, row_id: Any) -> Json:
-        return exporter.row(self.part, exporter.session.get_one(self.part.model, row_id))
+    def serialize(self, exporter: Exporter, row_id: Any) -> Json:
+        return exporter.serialize_row(self.part, exporter.session.get_one(self.part.model, row_id))
 
-    def read(self, importer: FileReading, value: Any, parent: Any) -> int:
+    def resolve(self, importer: Importer, value: Any, parent: Any) -> int:
         """Return the id of the matching row, creating it if there is none."""
-        model, values = self.part.model, importer.values(self.part, value, parent)
+        model, values = self.part.model, importer.column_values(self.part, value, parent)
         conditions = (getattr(model, name) == values[name] for name in self._same)
         row_id = importer.session.scalar(
             select(model.id).where(*conditions).order_by(model.id).limit(1)
@@ -423,10 +423,11 @@ DEFINITIONS: Json = {
 
 
 @cache
-def schema(file_format: Format) -> Json:
+def build_schema(file_format: Format) -> Json:
     """Return the format's JSON Schema. ``make docs`` writes it to ``docs``."""
     lists = {
-        listed.name: _array_schema(listed.items(), listed.least) for listed in file_format.lists
+        listed.name: _array_schema(listed.item_schema(), listed.least)
+        for listed in file_format.lists
     }
     fields = {
         "format": {"const": file_format.name},
@@ -435,21 +436,21 @@ def schema(file_format: Format) -> Json:
         **{name: _part_schema(file_format, part) for name, part in file_format.parts.items()},
         **lists,
     }
-    inline = [link.part for link in file_format.links.values() if isinstance(link, Inline)]
+    inline = [link.part for link in file_format.links.values() if isinstance(link, InlineReference)]
     parts = {
         part.model.__table__.name: _row_schema(file_format, part)
-        for part in [*file_format.every(), *inline]
+        for part in [*file_format.iter_parts(), *inline]
     }
     return {
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": file_format.title,
         "description": file_format.about,
-        **closed(fields, fields.keys() - file_format.later.keys()),
+        **object_schema(fields, fields.keys() - file_format.later.keys()),
         "$defs": dict(sorted((DEFINITIONS | parts).items())),
     }
 
 
-def closed(properties: Json, required: Iterable[str]) -> Json:
+def object_schema(properties: Json, required: Iterable[str]) -> Json:
     """Return the JSON Schema of an object with these properties and no others."""
     return {
         "type": "object",
@@ -471,7 +472,7 @@ def _part_schema(file_format: Format, part: FilePart | Parts) -> Json:
     """Return a part's JSON Schema: a list of rows or strings, or an object."""
     if not isinstance(part, FilePart):
         properties = {name: _part_schema(file_format, inner) for name, inner in part.items()}
-        return closed(properties, properties.keys() - file_format.later.keys())
+        return object_schema(properties, properties.keys() - file_format.later.keys())
     if part.shape:
         return part.shape()
     if part.one:
@@ -484,17 +485,17 @@ def _row_schema(file_format: Format, part: FilePart) -> Json:
         row_field.key: _field_schema(part, row_field) for row_field in file_format.fields(part)
     }
     required = [
-        row_field.key for row_field in file_format.fields(part) if is_needed(row_field.column)
+        row_field.key for row_field in file_format.fields(part) if is_required(row_field.column)
     ]
     description = (getdoc(part.model) or "").partition("\n")[0]
     children = {name: _part_schema(file_format, child) for name, child in part.parts.items()}
     required += children.keys() - file_format.later.keys()
-    return {"description": description, **closed(fields | children, required)}
+    return {"description": description, **object_schema(fields | children, required)}
 
 
 def _field_schema(part: FilePart, field: Field) -> Json:
     if field.link is None:
         if "list[" in str(part.model.__annotations__.get(field.name)):
             return _array_schema({"type": "string"}, 0)
-        return described(field.column, part.instead)
+        return column_schema(field.column, part.instead)
     return _or_null(field.column, field.link.shape)

@@ -12,24 +12,33 @@ from sqlalchemy.orm import Session
 
 from app.kernel import exchange
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import Field, FilePart, FileSurvey, Format, Inline, Json, Parts, Reference
-from app.kernel.json_files import ImportRefused, JsonProblem, follow, refuse_if_any
-from app.kernel.json_files import read as read_json
-from app.kernel.notation import written
+from app.kernel.errors import DomainError, format_error
+from app.kernel.exchange import (
+    Field,
+    FilePart,
+    Format,
+    InlineReference,
+    Json,
+    Parts,
+    Reference,
+    ValidationContext,
+)
+from app.kernel.json_files import ImportRefused, JsonProblem, raise_if_problems, validate
+from app.kernel.json_files import load as read_json
+from app.kernel.notation import serialize
 
 
-def write(session: Session, file_format: Format, root: Any) -> bytes:
+def export_file(session: Session, file_format: Format, root: Any) -> bytes:
     """Export a root row, with everything that belongs to it, as JSON."""
-    return Writing(session, file_format, root).run()
+    return Exporter(session, file_format, root).run()
 
 
-class Writing:
+class Exporter:
     """The state of one export. Rows are loaded with one query per part."""
 
     def __init__(self, session: Session, file_format: Format, root: Any) -> None:
         self.session = session
-        self.kept: dict[Reference, Any] = defaultdict(dict)  # cache per reference
+        self.cache: dict[Reference, Any] = defaultdict(dict)  # cache per reference
         self._format = file_format
         self._root = root
         self._version = 1
@@ -41,7 +50,7 @@ class Writing:
         self._load(file_format.parts, [root])
 
     def _load(self, parts: Parts, parents: Iterable[Any]) -> None:
-        for part in exchange.flat(parts):
+        for part in exchange.flatten_parts(parts):
             column = getattr(part.model, part.parent)
             parent_keys = {getattr(row, part.through) for row in parents}
             primary_key = part.model.__mapper__.primary_key
@@ -56,36 +65,36 @@ class Writing:
 
     def run(self) -> bytes:
         document = {
-            self._format.key: self.row(self._format.root, self._root),
+            self._format.key: self.serialize_row(self._format.root, self._root),
             **self._serialize_parts(self._format.parts, self._root),
             "format": self._format.name,
         }
         # The lists come last, because they hold the rows that the parts have referred to.
-        lists = {listed.name: listed.all_written(self) for listed in self._format.lists}
-        return written(document | lists | {"version": self._version})
+        lists = {listed.name: listed.serialize_all(self) for listed in self._format.lists}
+        return serialize(document | lists | {"version": self._version})
 
-    def row(self, part: FilePart, row: Any) -> Json:
+    def serialize_row(self, part: FilePart, row: Any) -> Json:
         """Serialize a row with its child parts."""
         row_json = {}
         for field in self._format.fields(part):
             value = getattr(row, field.name)
-            if self.has_column(field.column, value):
+            if self.include_column(field.column, value):
                 value = part.instead.get(value, value) if part.instead else value
                 row_json[field.key] = self._convert_value(field, value)
         return row_json | self._serialize_parts(part.parts, row)
 
     def _convert_value(self, field: Field, value: Any) -> Any:
         if field.link is None or value is None:
-            return exchange.written_value(value)
-        return field.link.written(self, value)
+            return exchange.serialize_value(value)
+        return field.link.serialize(self, value)
 
-    def has_column(self, column: Column[Any], value: Any) -> bool:
+    def include_column(self, column: Column[Any], value: Any) -> bool:
         """Decide whether to write a column, and raise the file's version if that requires it.
 
         A column added after version 1 is omitted when it has its default value.
         """
         return self._include(
-            str(column), has_value=exchange.written_value(value) != exchange.default_of(column)
+            str(column), has_value=exchange.serialize_value(value) != exchange.json_default(column)
         )
 
     def _include(self, name: str, *, has_value: bool) -> bool:
@@ -112,7 +121,7 @@ class Writing:
         rows = self._sorted_rows(part, getattr(parent, part.through))
         if part.only:
             return [getattr(row, part.only) for row in rows]
-        serialized = [self.row(part, row) for row in rows]
+        serialized = [self.serialize_row(part, row) for row in rows]
         if part.keyed:
             return {row_json.pop(part.keyed): row_json for row_json in serialized}
         return (serialized[0] if serialized else None) if part.one else serialized
@@ -133,21 +142,21 @@ class Writing:
         value = getattr(row, name)
         links = {field.name: field.link for field in self._format.fields(part)}
         link = links.get(name)
-        return link.rank(self, value) if link else value
+        return link.sort_key(self, value) if link else value
 
-    def place(self, model: type[Any], row_id: int) -> int:
+    def get_position(self, model: type[Any], row_id: int) -> int:
         """Return a row's 1-based position in its list."""
         part, row = self._by_id[model][row_id]
         self._sorted_rows(part, getattr(row, part.parent))
         return self._positions[row]
 
-    def named(self, model: type[Any], row_id: int, key: str) -> Any:
+    def serialize_field(self, model: type[Any], row_id: int, key: str) -> Any:
         """Return the JSON value of one of a row's fields."""
         part, row = self._by_id[model][row_id]
         field = next(field for field in self._format.fields(part) if field.key == key)
         return self._convert_value(field, getattr(row, field.name))
 
-    def ids(self, reference: Reference) -> Iterator[int]:
+    def referenced_ids(self, reference: Reference) -> Iterator[int]:
         """Yield the id of every row that the file refers to through this reference."""
         for part, rows_by_parent in self._rows.items():
             names = [field.name for field in self._format.fields(part) if field.link is reference]
@@ -166,7 +175,7 @@ _DUPLICATE_NOUNS = {
 }
 
 
-def read(
+def parse_file(
     session: Session,
     file_format: Format,
     source: bytes | BinaryIO,
@@ -187,20 +196,24 @@ def read(
         _check_format_and_version(
             file_format, document.get("format", file_format.name), document.setdefault("version", 1)
         )
-    follow(document, exchange.schema(file_format))
+    validate(document, exchange.build_schema(file_format))
     _fill_defaults(file_format, document)
-    refuse_if_any(problem for listed in file_format.lists for problem in listed.problems(document))
-    context = FileSurvey(session, document)
-    refuse_if_any(
-        _check_references(file_format, document, lambda link, *args: link.fault(context, *args))
+    raise_if_problems(
+        problem for listed in file_format.lists for problem in listed.validate(document)
     )
-    refuse_if_any(
+    context = ValidationContext(session, document)
+    raise_if_problems(
+        _check_references(
+            file_format, document, lambda link, *args: link.check_in_file(context, *args)
+        )
+    )
+    raise_if_problems(
         [*_find_duplicates(file_format, document), *(p for rule in rules for p in rule(document))]
     )
     missing = _check_references(
-        file_format, document, lambda link, _, value: link.missing(context, value)
+        file_format, document, lambda link, _, value: link.check_in_database(context, value)
     )
-    refuse_if_any([*missing, *here(document)])
+    raise_if_problems([*missing, *here(document)])
     return document
 
 
@@ -220,7 +233,7 @@ def _check_format_and_version(file_format: Format, name: Any, version: Any) -> N
         raise ImportRefused([JsonProblem("$.version", f"{message} {advice}")])
 
 
-def rows(file_format: Format, document: Json) -> Iterator[_WalkedRow]:
+def walk_rows(file_format: Format, document: Json) -> Iterator[_WalkedRow]:
     """Yield (JSON path, part, row, object that holds the row's list) for every row in the file."""
     yield from _walk_row(
         file_format, f"$.{file_format.key}", file_format.root, document[file_format.key], document
@@ -233,7 +246,7 @@ def _walk_row(
 ) -> Iterator[_WalkedRow]:
     yield path, part, row_json, container
     for field in file_format.fields(part):
-        if isinstance(field.link, Inline) and row_json[field.key] is not None:
+        if isinstance(field.link, InlineReference) and row_json[field.key] is not None:
             inline_path = f"{path}.{field.key}"
             yield from _walk_row(
                 file_format, inline_path, field.link.part, row_json[field.key], row_json
@@ -269,11 +282,11 @@ def _iter_entries(part: FilePart, part_json: Any) -> Iterator[tuple[str, Json]]:
 def _fill_defaults(file_format: Format, document: Json) -> None:
     """Fill in omitted columns and parts, so that later steps can rely on every key."""
     _fill_missing_parts(file_format.parts, document)
-    for _, part, row_json, _ in rows(file_format, document):
+    for _, part, row_json, _ in walk_rows(file_format, document):
         _fill_missing_parts(part.parts, row_json)  # before the walk descends into its children
         for field in file_format.fields(part):
             if field.key not in row_json and field.name != part.keyed:
-                row_json[field.key] = exchange.default_of(field.column)
+                row_json[field.key] = exchange.json_default(field.column)
 
 
 def _fill_missing_parts(parts: Parts, container: Json) -> None:
@@ -289,7 +302,7 @@ def _check_references(
     file_format: Format, document: Json, check: Callable[[Reference, Json, Any], str | None]
 ) -> Iterator[JsonProblem]:
     """Run ``check`` on every reference in the file and report its messages."""
-    for path, part, row_json, container in rows(file_format, document):
+    for path, part, row_json, container in walk_rows(file_format, document):
         for field in file_format.fields(part):
             value = row_json[field.key] if field.link else None
             if (
@@ -303,7 +316,7 @@ def _check_references(
 def _find_duplicates(file_format: Format, document: Json) -> Iterator[JsonProblem]:
     """Report rows in a list that would violate a unique constraint."""
     seen: set[tuple[Any, ...]] = set()
-    for path, part, row_json, container in rows(file_format, document):
+    for path, part, row_json, container in walk_rows(file_format, document):
         for keys in _unique_keys(file_format, part):
             values = [row_json.get(key) for key in keys]
             if None in values:
@@ -335,7 +348,7 @@ def _unique_keys(file_format: Format, part: FilePart) -> tuple[tuple[str, ...], 
     return tuple(sorted(key_sets - {()}))
 
 
-class FileReading:
+class Importer:
     """The state of one import. Referenced rows are created before the rows that refer to them."""
 
     def __init__(
@@ -344,10 +357,10 @@ class FileReading:
         self.session = session
         self.actor = actor
         self.document = document
-        self.survey = FileSurvey(session, document)
-        self.kept: dict[Reference, Any] = defaultdict(dict)  # cache per reference
+        self.context = ValidationContext(session, document)
+        self.cache: dict[Reference, Any] = defaultdict(dict)  # cache per reference
         # Each list's rows, by model and parent id. The parent id is None directly under the root.
-        self.made: dict[tuple[type[Any], Any], list[Any]] = {}
+        self.created_rows: dict[tuple[type[Any], Any], list[Any]] = {}
         self.root: Any = None
         self._format = file_format
         self._queue: deque[tuple[FilePart, Any, Any]] = deque()
@@ -362,7 +375,7 @@ class FileReading:
         try:
             self._run()
         except DomainError as error:
-            raise ImportRefused([JsonProblem("$", sentence(error))]) from error
+            raise ImportRefused([JsonProblem("$", format_error(error))]) from error
         except DBAPIError as error:
             message = (
                 f"databasen tar inte emot {self._format.what}, eftersom uppgifterna inte går ihop."
@@ -373,8 +386,8 @@ class FileReading:
     def _run(self) -> None:
         file_format = self._format
         for listed in file_format.lists:
-            listed.arrive(self)
-        values = self.values(file_format.root, self.document[file_format.key], None)
+            listed.import_all(self)
+        values = self.column_values(file_format.root, self.document[file_format.key], None)
         self.root = file_format.root.model(**values)
         before = {name: part for name, part in file_format.parts.items() if _is_first(part)}
         self._enqueue(before, self.document, self.root)
@@ -394,7 +407,7 @@ class FileReading:
         self.session.flush()
         return row
 
-    def values(self, part: FilePart, row_json: Json, parent: Any) -> dict[str, Any]:
+    def column_values(self, part: FilePart, row_json: Json, parent: Any) -> dict[str, Any]:
         """Return the constructor arguments for a row, except its ``late`` columns."""
         from_file = {
             field.name: self._convert_value(field, row_json[field.key], parent)
@@ -410,8 +423,8 @@ class FileReading:
 
     def _convert_value(self, field: Field, value: Any, parent: Any) -> Any:
         if field.link is None or value is None:
-            return exchange.read_value(field.column, value)
-        return field.link.read(self, value, parent)
+            return exchange.deserialize_value(field.column, value)
+        return field.link.resolve(self, value, parent)
 
     def _enqueue(self, parts: Parts, container: Json, parent: Any) -> None:
         for name, part in parts.items():
@@ -434,12 +447,12 @@ class FileReading:
         elif part.one:
             part_json = [part_json] if part_json else []
         parent_id = None if parent is self.root else parent.id
-        created = self.made[part.model, parent_id] = []
+        created = self.created_rows[part.model, parent_id] = []
         for position, row_json in enumerate(part_json, 1):
             placement = {part.parent: getattr(parent, part.through)} | (
                 {part.place: position} if part.place else {}
             )
-            row = part.model(**self.values(part, row_json, parent), **placement)
+            row = part.model(**self.column_values(part, row_json, parent), **placement)
             self.session.add(row)
             created.append(row)
             if part.whole:

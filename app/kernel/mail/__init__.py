@@ -11,20 +11,20 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from app.config import Settings
 from app.kernel import clock, health, outbox
-from app.kernel.conditions import reading
-from app.kernel.health import Condition, HealthState
-from app.kernel.mail.letters import Mailer, WholeHeadings, ascii_domain
+from app.kernel.conditions import read_only_session
+from app.kernel.health import CheckResult, HealthState
+from app.kernel.mail.letters import Mailer, SubjectFoldingPolicy, encode_domain
 from app.kernel.mail.problems import HaltedError, MailError
-from app.kernel.mail.smtp import Patience, SmtpMailer
+from app.kernel.mail.smtp import SmtpMailer, Timeouts
 from app.kernel.settings import settings
 
-NO_SERVER = "Ingen e-postserver är inställd. Ange den i SMTP_HOST och starta om Klubba."
+NO_SERVER_MESSAGE = "Ingen e-postserver är inställd. Ange den i SMTP_HOST och starta om Klubba."
 
 
 class FolderMailer(Mailer):
     """Write messages as .eml files, named by Message-ID so that a resend overwrites the file."""
 
-    keeps = True
+    saves_to_file = True
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
@@ -33,71 +33,78 @@ class FolderMailer(Mailer):
         self._folder.mkdir(parents=True, exist_ok=True)
         file_stem = str(message["Message-ID"]).strip("<>").partition("@")[0]
         needs_utf8 = any(not address.addr_spec.isascii() for address in message["To"].addresses)
-        content = message.as_bytes(policy=WholeHeadings(utf8=needs_utf8))
+        content = message.as_bytes(policy=SubjectFoldingPolicy(utf8=needs_utf8))
         (self._folder / f"{file_stem}.eml").write_bytes(content)
 
 
-class WaitingMailer(Mailer):
+class UnconfiguredMailer(Mailer):
     """Leave all messages queued until an SMTP server is configured.
 
     Used in production instead of ``FolderMailer``, because nobody reads files on a server.
     """
 
     def open(self) -> None:
-        raise HaltedError(NO_SERVER, rest=timedelta(minutes=1))
+        raise HaltedError(NO_SERVER_MESSAGE, retry_after=timedelta(minutes=1))
 
 
-def mail_folder(settings: Settings) -> Path:
+def get_mail_folder(settings: Settings) -> Path:
     """Return the folder that receives e-mail in development when there is no SMTP server."""
     return settings.storage_dir.parent / "mail"
 
 
-def mailer_for(settings: Settings) -> Mailer:
+def create_mailer(settings: Settings) -> Mailer:
     if settings.smtp_host:
         return SmtpMailer(settings)
-    return WaitingMailer() if settings.production else FolderMailer(mail_folder(settings))
+    return UnconfiguredMailer() if settings.production else FolderMailer(get_mail_folder(settings))
 
 
-PART = "E-post"
+COMPONENT = "E-post"
 _CHECK_TIMEOUT = 3.0  # seconds, per server reply
 _QUEUED_ADVICE = "Breven väntar, och skickas av sig själva när det är åtgärdat."
 
 
-@health.part(PART)
-def condition() -> Iterator[Condition]:
+@health.component(COMPONENT)
+def check_mail() -> Iterator[CheckResult]:
     """Connect, log in and check that the server accepts our sender address. Sends nothing."""
     config = settings()
     if not config.smtp_host:
         if config.production:
-            yield Condition(PART, HealthState.STOPPED, NO_SERVER, _QUEUED_ADVICE)
+            yield CheckResult(COMPONENT, HealthState.STOPPED, NO_SERVER_MESSAGE, _QUEUED_ADVICE)
         else:
-            summary = f"Brev skickas inte, utan sparas som filer i {mail_folder(config)}."
-            yield Condition(PART, HealthState.WARNING, summary, "Ange en e-postserver i SMTP_HOST.")
+            summary = f"Brev skickas inte, utan sparas som filer i {get_mail_folder(config)}."
+            yield CheckResult(
+                COMPONENT, HealthState.WARNING, summary, "Ange en e-postserver i SMTP_HOST."
+            )
         return
-    mailer = SmtpMailer(config, Patience.brief(_CHECK_TIMEOUT))
+    mailer = SmtpMailer(config, Timeouts.uniform(_CHECK_TIMEOUT))
     try:
-        mailer.try_sender(parseaddr(ascii_domain(config.mail_from))[1])
+        mailer.check_sender(parseaddr(encode_domain(config.mail_from))[1])
     except MailError as error:
-        yield Condition(PART, HealthState.STOPPED, str(error), _QUEUED_ADVICE)
+        yield CheckResult(COMPONENT, HealthState.STOPPED, str(error), _QUEUED_ADVICE)
     else:
         yield _outbox_condition(f"{config.smtp_host} tar emot brev från {config.mail_from}")
     finally:
         mailer.close()
 
 
-def _outbox_condition(summary: str) -> Condition:
+def _outbox_condition(summary: str) -> CheckResult:
     """Report a working server, with a warning if the outbox is postponed all the same.
 
     The worker may be running with other settings than the process that runs this check.
     """
     outage = None
-    with suppress(SQLAlchemyError), reading() as session:  # the database has its own check
-        outage = outbox.at_rest(session)
+    with (
+        suppress(SQLAlchemyError),
+        read_only_session() as session,
+    ):  # the database has its own check
+        outage = outbox.get_outage(session)
     if outage is None:
-        return Condition(PART, HealthState.RIGHT, f"{summary}.")
+        return CheckResult(COMPONENT, HealthState.RIGHT, f"{summary}.")
     reason, retry_at = outage
     advice = (
         f"Nästa försök är kl. {retry_at.astimezone(clock.STOCKHOLM):%H.%M}. Har inställningarna "
         "ändrats? Starta om worker, så skickas breven genast."
     )
-    return Condition(PART, HealthState.WARNING, f"{summary}, men brev väntar: {reason}", advice)
+    return CheckResult(
+        COMPONENT, HealthState.WARNING, f"{summary}, men brev väntar: {reason}", advice
+    )

@@ -8,7 +8,7 @@ from email.utils import format_datetime
 from typing import Any
 
 from app.kernel.mail.problems import HaltedError, RefusedError
-from app.kernel.occasion import as_sent
+from app.kernel.occasion import fold_calendar_lines
 from app.kernel.outbox import OutboxMessage
 from app.kernel.storage import Storage
 
@@ -22,7 +22,7 @@ class Envelope:
     utf8: bool
 
 
-def envelope(message: EmailMessage, *, utf8: bool, host: str) -> Envelope:
+def build_envelope(message: EmailMessage, *, utf8: bool, host: str) -> Envelope:
     """Extract and validate the addresses. ``utf8`` says whether the server supports SMTPUTF8.
 
     Raises:
@@ -55,17 +55,17 @@ def _is_valid_address(address: str) -> bool:
     return bool(local_part and domain) and not any(char.isspace() for char in address)
 
 
-def for_header(addresses: str) -> str:
+def format_addresses(addresses: str) -> str:
     """Format addresses for a header, with IDNA-encoded domains, which every server accepts.
 
     The input may be separated by commas or, as people often write it, by semicolons.
     """
     return ", ".join(
-        ascii_domain(address.strip()) for address in addresses.replace(";", ",").split(",")
+        encode_domain(address.strip()) for address in addresses.replace(";", ",").split(",")
     )
 
 
-def ascii_domain(address: str) -> str:
+def encode_domain(address: str) -> str:
     """IDNA-encode the domain of an address, which may have a display name.
 
     The address is returned unchanged if its domain cannot be encoded.
@@ -83,7 +83,7 @@ def ascii_domain(address: str) -> str:
 _CALENDAR_FILENAME = "kalender.ics"
 
 
-class WholeHeadings(EmailPolicy):
+class SubjectFoldingPolicy(EmailPolicy):
     """Encode a non-ASCII Subject as a single string.
 
     Python's default policy drops the space when it folds a line between two words with å, ä or ö.
@@ -100,17 +100,17 @@ class WholeHeadings(EmailPolicy):
         return self.fold(name, value).encode("utf-8" if self.utf8 else "ascii", "surrogateescape")
 
 
-def compose(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessage:
+def build_message(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessage:
     """Build the message for an outbox row: text body, calendar part and attachments."""
-    message = EmailMessage(policy=WholeHeadings())
-    message["From"] = ascii_domain(sender)
-    message["To"] = for_header(row.recipient)
+    message = EmailMessage(policy=SubjectFoldingPolicy())
+    message["From"] = encode_domain(sender)
+    message["To"] = format_addresses(row.recipient)
     message["Subject"] = row.heading
     message["Date"] = format_datetime(row.created_at)
     message["Message-ID"] = row.message_id
     message.set_content(row.body)
     if row.calendar:
-        message.add_alternative(as_sent(row.calendar), subtype="calendar")
+        message.add_alternative(fold_calendar_lines(row.calendar), subtype="calendar")
         calendar_part = list(message.iter_parts())[-1]
         calendar_part.set_param("method", row.calendar_method or "REQUEST")
     for attachment in row.attachments:
@@ -122,7 +122,7 @@ def compose(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessag
             filename=attachment["filename"],
         )
     if row.calendar:
-        ics_bytes = as_sent(row.calendar).encode()
+        ics_bytes = fold_calendar_lines(row.calendar).encode()
         message.add_attachment(
             ics_bytes, maintype="application", subtype="ics", filename=_CALENDAR_FILENAME
         )
@@ -132,7 +132,7 @@ def compose(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessag
 class Mailer:
     """Base class of mail transports. Failures are raised as ``MailError``."""
 
-    keeps = False  # true if messages are written to disk instead of being sent
+    saves_to_file = False  # true if messages are written to disk instead of being sent
 
     def open(self) -> None:
         """Prepare to send. Raises HaltedError if no message can be sent."""

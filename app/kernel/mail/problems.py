@@ -30,7 +30,7 @@ class RefusedError(MailError):
     """Permanent failure: a retry is pointless unless the message or its address changes."""
 
 
-class LaterError(MailError):
+class TemporaryError(MailError):
     """Temporary failure: the message may be accepted on a retry."""
 
 
@@ -46,11 +46,15 @@ class HaltedError(MailError):
     """
 
     def __init__(
-        self, reason: str, *, rest: timedelta = timedelta(minutes=5), others: bool = False
+        self,
+        reason: str,
+        *,
+        retry_after: timedelta = timedelta(minutes=5),
+        only_this_message: bool = False,
     ) -> None:
         super().__init__(reason)
-        self.rest = rest
-        self.others = others
+        self.retry_after = retry_after
+        self.only_this_message = only_this_message
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +65,7 @@ class Reply:
     text: str
 
     @classmethod
-    def of(cls, code: int, text: bytes | str) -> Reply:
+    def parse(cls, code: int, text: bytes | str) -> Reply:
         """Decode the text, collapse it to one line and truncate it."""
         decoded = text.decode("utf-8", "replace") if isinstance(text, bytes) else text
         return cls(code, " ".join(decoded.split())[:_MAX_REPLY_LENGTH])
@@ -70,43 +74,43 @@ class Reply:
         return f"{self.code} {self.text}".strip()
 
     @property
-    def good(self) -> bool:
+    def is_positive(self) -> bool:
         """True for 2xx and for the intermediate 3xx replies."""
         return 200 <= self.code < 400  # noqa: PLR2004 -- RFC 5321 4.2.1
 
     @property
-    def final(self) -> bool:
+    def is_permanent_failure(self) -> bool:
         """True for 5xx replies, where a retry is pointless."""
         return self.code >= 500  # noqa: PLR2004 -- RFC 5321 4.2.1
 
     @property
-    def detail(self) -> str:
+    def enhanced_status(self) -> str:
         """The enhanced status code (RFC 3463) without its class: "1.1" for 5.1.1, or ""."""
         match = _ENHANCED_STATUS.search(self.text)
         return match[1].partition(".")[2] if match else ""
 
     @property
-    def too_big(self) -> bool:
+    def is_too_big(self) -> bool:
         """True if the message exceeds the server's size limit."""
-        return self.detail in {"3.4", "2.3"} or (
-            self.code == 552 and self.detail != "2.2" and bool(_TOO_BIG.search(self.text))  # noqa: PLR2004
+        return self.enhanced_status in {"3.4", "2.3"} or (
+            self.code == 552 and self.enhanced_status != "2.2" and bool(_TOO_BIG.search(self.text))  # noqa: PLR2004
         )
 
 
-def of_sender(reply: Reply, sender: str, host: str) -> MailError:
+def classify_sender_reply(reply: Reply, sender: str, host: str) -> MailError:
     """Classify a failed MAIL FROM.
 
     Every message has the same sender, so any failure except the size limit halts all sending.
     """
-    if reply.too_big:
+    if reply.is_too_big:
         return RefusedError(_explain_too_big(reply))
-    if not reply.final:
+    if not reply.is_permanent_failure:
         return HaltedError(f"{host} tar inte emot brev just nu. {_quote_reply(reply)}")
-    if reply.code == 530 or reply.detail == "7.57":  # noqa: PLR2004 -- RFC 4954
+    if reply.code == 530 or reply.enhanced_status == "7.57":  # noqa: PLR2004 -- RFC 4954
         return HaltedError(
             f"{host} kräver inloggning. Ange SMTP_USERNAME och SMTP_PASSWORD. "
             f"{_quote_reply(reply)}",
-            rest=timedelta(minutes=30),
+            retry_after=timedelta(minutes=30),
         )
     return _sender_refused_error(reply, sender, host)
 
@@ -115,28 +119,28 @@ def _sender_refused_error(reply: Reply, sender: str, host: str) -> HaltedError:
     return HaltedError(
         f"{host} godtar inte avsändaren {sender}. Ange i MAIL_FROM en adress som servern får "
         f"skicka från. {_quote_reply(reply)}",
-        rest=timedelta(minutes=30),
+        retry_after=timedelta(minutes=30),
     )
 
 
-def of_recipient(reply: Reply, address: str, host: str) -> MailError:
+def classify_recipient_reply(reply: Reply, address: str, host: str) -> MailError:
     """Classify a failed RCPT TO."""
-    if not reply.final:
-        return LaterError(
+    if not reply.is_permanent_failure:
+        return TemporaryError(
             f"Servern kunde inte ta emot brev till {address} just nu. {_quote_reply(reply)}"
         )
-    if _RELAY_DENIED.search(reply.text) or reply.detail == "7.54":
+    if _RELAY_DENIED.search(reply.text) or reply.enhanced_status == "7.54":
         return HaltedError(
             f"{host} skickar inte vidare brev till {address.rpartition('@')[2]}. Den som sköter "
             f"e-postservern behöver tillåta det för Klubba. {_quote_reply(reply)}",
-            rest=timedelta(minutes=30),
-            others=True,
+            retry_after=timedelta(minutes=30),
+            only_this_message=True,
         )
     return RefusedError(f"{_explain_refusal(reply, address)} {_quote_reply(reply)}")
 
 
 def _explain_refusal(reply: Reply, address: str) -> str:
-    domain, detail, code = address.rpartition("@")[2], reply.detail, reply.code
+    domain, detail, code = address.rpartition("@")[2], reply.enhanced_status, reply.code
     is_unknown = detail.startswith("1.") or _UNKNOWN_RECIPIENT.search(reply.text)
     reasons = (
         (detail in {"1.2", "4.4"}, f"Det finns ingen e-postserver för {domain}."),
@@ -151,20 +155,20 @@ def _explain_refusal(reply: Reply, address: str) -> str:
     return next(reason for applies, reason in reasons if applies)
 
 
-def of_letter(reply: Reply, sender: str, host: str) -> MailError:
+def classify_data_reply(reply: Reply, sender: str, host: str) -> MailError:
     """Classify a failed DATA command or a rejection of the message content."""
-    if not reply.final:
-        return LaterError(f"Servern kunde inte ta emot brevet just nu. {_quote_reply(reply)}")
+    if not reply.is_permanent_failure:
+        return TemporaryError(f"Servern kunde inte ta emot brevet just nu. {_quote_reply(reply)}")
     if _SENDER_DENIED.search(reply.text):
         return _sender_refused_error(reply, sender, host)
-    if reply.too_big:
+    if reply.is_too_big:
         return RefusedError(_explain_too_big(reply))
     return RefusedError(
         f"Servern vill inte ta emot brevet, för vad det innehåller. {_quote_reply(reply)}"
     )
 
 
-def too_big(size: int, limit: int) -> RefusedError:
+def size_limit_error(size: int, limit: int) -> RefusedError:
     """Build the error for a message above the server's advertised SIZE limit, in bytes."""
     return RefusedError(
         f"Brevet är för stort: {_format_megabytes(size)} med bilagor, och e-postservern tar "

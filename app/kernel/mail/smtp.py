@@ -22,14 +22,14 @@ from urllib.request import HTTPSHandler, Request, build_opener
 from app.config import OAuthSettings, Settings
 from app.kernel import clock, mail_states
 from app.kernel.mail import problems
-from app.kernel.mail.letters import Envelope, Mailer, WholeHeadings, envelope
-from app.kernel.mail.problems import HaltedError, LaterError, MailError, RefusedError, Reply
+from app.kernel.mail.letters import Envelope, Mailer, SubjectFoldingPolicy, build_envelope
+from app.kernel.mail.problems import HaltedError, MailError, RefusedError, Reply, TemporaryError
 
 _IMPLICIT_TLS_PORT = 465  # RFC 8314
 _CERT_EXPIRED, _CERT_NOT_YET_VALID = 10, 9  # OpenSSL verify codes
 _CERT_NAME_MISMATCH = {62, 64}  # host name, IP address
 _AUTH_RETRY_DELAY = timedelta(minutes=30)  # repeating a wrong password can lock the account
-LOST = (OSError, ValueError, smtplib.SMTPException)
+CONNECTION_ERRORS = (OSError, ValueError, smtplib.SMTPException)
 """Raised when a connection breaks. ValueError occurs if TLS has already been shut down."""
 
 
@@ -44,12 +44,12 @@ class _Client(smtplib.SMTP):
     def _get_socket(self, host: str, port: int, timeout: float) -> socket.socket:
         sock = socket.create_connection((host, port), self._connect_timeout)
         if self._settings.smtp_security == "tls":
-            sock = trusted(self._settings).wrap_socket(sock, server_hostname=host)
+            sock = create_ssl_context(self._settings).wrap_socket(sock, server_hostname=host)
         sock.settimeout(timeout)
         return sock
 
 
-def trusted(settings: Settings) -> ssl.SSLContext:
+def create_ssl_context(settings: Settings) -> ssl.SSLContext:
     """Verify the server against SMTP_CA_FILE if it is set, otherwise against the system's CAs."""
     try:
         return ssl.create_default_context(cafile=settings.smtp_ca_file or None)
@@ -73,7 +73,7 @@ def connect(settings: Settings, connect_timeout: float, greeting_timeout: float)
         except BaseException:
             client.close()
             raise
-    except LOST as error:
+    except CONNECTION_ERRORS as error:
         raise HaltedError(_explain_connection_error(error, settings)) from error
     return client
 
@@ -87,7 +87,7 @@ def _greet_and_start_tls(client: smtplib.SMTP, settings: Settings) -> None:
                 "brev lämnas bara krypterade. Ange SMTP_SECURITY=tls och den port som hör till, "
                 f"oftast {_IMPLICIT_TLS_PORT}."
             )
-        client.starttls(context=trusted(settings))
+        client.starttls(context=create_ssl_context(settings))
         client.ehlo_or_helo_if_needed()
 
 
@@ -114,7 +114,7 @@ def _explain_connection_error(error: Exception, settings: Settings) -> str:
                 "SMTP_PORT, och att servern är i gång."
             )
         case smtplib.SMTPResponseException():
-            reply = Reply.of(error.smtp_code, error.smtp_error)
+            reply = Reply.parse(error.smtp_code, error.smtp_error)
             return f"{host} tar inte emot förbindelser från den här maskinen. Svaret var: {reply}"
     hint = (
         f" Port {_IMPLICIT_TLS_PORT} hör ihop med SMTP_SECURITY=tls."
@@ -150,13 +150,13 @@ class TokenSource:
         self._token = ""
         self._renew_at: datetime | None = None
 
-    def token(self) -> str:
+    def get_token(self) -> str:
         """Return the cached token or a new one. Raises HaltedError if none can be obtained."""
         if self._renew_at is None or clock.now() >= self._renew_at:
-            return self.renewed()
+            return self.renew_token()
         return self._token
 
-    def renewed(self) -> str:
+    def renew_token(self) -> str:
         """Fetch a new token even if the cached one has not expired."""
         self._token, lifetime = self._fetch_token()
         self._renew_at = clock.now() + max(lifetime - _RENEWAL_MARGIN, lifetime / 2)
@@ -181,7 +181,9 @@ class TokenSource:
             lifetime = timedelta(seconds=int(payload.get("expires_in") or 0))
             return str(payload["access_token"]), lifetime
         except HTTPError as error:
-            raise HaltedError(_explain_oauth_error(error, oauth), rest=_AUTH_RETRY_DELAY) from error
+            raise HaltedError(
+                _explain_oauth_error(error, oauth), retry_after=_AUTH_RETRY_DELAY
+            ) from error
         except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
             raise HaltedError(
                 f"Det gick inte att hämta en inloggning från {oauth.token_url}. Kontrollera "
@@ -246,7 +248,7 @@ def _log_in_with_password(server: smtplib.SMTP, settings: Settings, mechanisms: 
                 _encode_credential(settings.smtp_username),
                 _encode_credential(settings.smtp_password),
             )
-            if reply.good:
+            if reply.is_positive:
                 return
             if reply.code not in _MECHANISM_REJECTED:
                 break
@@ -294,10 +296,10 @@ def _log_in_with_token(
     """Authenticate with XOAUTH2. A rejected token may have been revoked, so it is renewed once."""
     if "XOAUTH2" not in mechanisms:
         _raise_no_mechanism(settings, mechanisms, "OAuth")
-    reply = _auth_xoauth2(server, settings.smtp_username, tokens.token())
+    reply = _auth_xoauth2(server, settings.smtp_username, tokens.get_token())
     if reply.code == _AUTH_FAILED:
-        reply = _auth_xoauth2(server, settings.smtp_username, tokens.renewed())
-    if not reply.good:
+        reply = _auth_xoauth2(server, settings.smtp_username, tokens.renew_token())
+    if not reply.is_positive:
         _raise_login_failed(settings, reply)
 
 
@@ -314,7 +316,7 @@ def _encode_base64(raw: bytes) -> str:
 
 def _send_line(server: smtplib.SMTP, line: str) -> Reply:
     server.send(line.encode() + b"\r\n")
-    return Reply.of(*server.getreply())
+    return Reply.parse(*server.getreply())
 
 
 def _raise_no_mechanism(settings: Settings, mechanisms: list[str], login_method: str) -> NoReturn:
@@ -326,7 +328,7 @@ def _raise_no_mechanism(settings: Settings, mechanisms: list[str], login_method:
     )
     raise HaltedError(
         f"{settings.smtp_host} tar inte emot inloggning med {login_method}. {hint}",
-        rest=_AUTH_RETRY_DELAY,
+        retry_after=_AUTH_RETRY_DELAY,
     )
 
 
@@ -334,10 +336,11 @@ def _raise_login_failed(settings: Settings, reply: Reply) -> NoReturn:
     host = settings.smtp_host
     if reply.code < 0:
         raise smtplib.SMTPServerDisconnected(reply.text)
-    if not reply.final:
+    if not reply.is_permanent_failure:
         raise HaltedError(f"{host} kan inte ta emot inloggningar just nu. Svaret var: {reply}")
     raise HaltedError(
-        f"{_explain_login_failure(settings, reply)} Svaret var: {reply}", rest=_AUTH_RETRY_DELAY
+        f"{_explain_login_failure(settings, reply)} Svaret var: {reply}",
+        retry_after=_AUTH_RETRY_DELAY,
     )
 
 
@@ -369,7 +372,7 @@ _LEADING_DOT = re.compile(rb"(?m)^\.")
 
 
 @dataclass(frozen=True, slots=True)
-class Patience:
+class Timeouts:
     """Timeouts in seconds for each step of an SMTP session (RFC 5321 4.5.3.2)."""
 
     connect: float = 30
@@ -380,7 +383,7 @@ class Patience:
     end: float = 600
 
     @classmethod
-    def brief(cls, seconds: float) -> Self:
+    def uniform(cls, seconds: float) -> Self:
         """Use the same timeout for every step, for when a user is waiting for the result."""
         return cls(*[seconds] * 6)
 
@@ -388,9 +391,9 @@ class Patience:
 class SmtpMailer(Mailer):
     """Send messages through the configured server, reusing one connection."""
 
-    def __init__(self, settings: Settings, timeouts: Patience | None = None) -> None:
+    def __init__(self, settings: Settings, timeouts: Timeouts | None = None) -> None:
         self._settings = settings
-        self._timeouts = timeouts or Patience()
+        self._timeouts = timeouts or Timeouts()
         self._tokens = TokenSource(settings) if settings.smtp_oauth.client_id else None
         self._server: smtplib.SMTP | None = None
         self._disconnect_count = 0  # consecutive messages during which the connection broke
@@ -412,7 +415,7 @@ class SmtpMailer(Mailer):
             self._server = self._connect_and_log_in()
         except HaltedError as error:
             if self._stopped:  # shutting down, so there is no failure to record
-                raise HaltedError("", rest=timedelta()) from error
+                raise HaltedError("", retry_after=timedelta()) from error
             raise
         return self._server
 
@@ -428,8 +431,8 @@ class SmtpMailer(Mailer):
     def _try_reset(self, server: smtplib.SMTP) -> bool:
         """Send RSET and return whether the connection is still usable."""
         try:
-            return self._send_command(server, "RSET", self._timeouts.command).good
-        except LOST:
+            return self._send_command(server, "RSET", self._timeouts.command).is_positive
+        except CONNECTION_ERRORS:
             return False
 
     def send(self, message: EmailMessage) -> None:
@@ -442,22 +445,24 @@ class SmtpMailer(Mailer):
             HaltedError: the server accepts no mail from this installation.
         """
         server = self._server or self._ensure_connected()
-        smtp_envelope = envelope(
+        smtp_envelope = build_envelope(
             message, utf8=server.has_extn("smtputf8"), host=self._settings.smtp_host
         )
-        content = message.as_bytes(policy=WholeHeadings(linesep="\r\n", utf8=smtp_envelope.utf8))
+        content = message.as_bytes(
+            policy=SubjectFoldingPolicy(linesep="\r\n", utf8=smtp_envelope.utf8)
+        )
         try:
             self._send_envelope(server, smtp_envelope, len(content))
             self._send_data(server, smtp_envelope, content)
-        except LOST as error:
+        except CONNECTION_ERRORS as error:
             reason = f"{self._settings.smtp_host} bröt förbindelsen innan brevet var lämnat."
-            raise self._handle_disconnect(LaterError(reason)) from error
-        except (RefusedError, LaterError):
+            raise self._handle_disconnect(TemporaryError(reason)) from error
+        except (RefusedError, TemporaryError):
             self._disconnect_count = 0
             raise
         self._disconnect_count = 0
 
-    def try_sender(self, sender: str) -> None:
+    def check_sender(self, sender: str) -> None:
         """Send MAIL FROM and then RSET. Raises MailError if the sender is not accepted."""
         server = self._ensure_connected()
         self._send_mail_from(server, sender, [])
@@ -468,33 +473,33 @@ class SmtpMailer(Mailer):
         if server.has_extn("size"):
             limit = int("0" + re.sub(r"\D", "", server.esmtp_features["size"]))
             if limit and size > limit:
-                raise problems.too_big(size, limit)
+                raise problems.size_limit_error(size, limit)
             options.append(f"SIZE={size}")
         if server.has_extn("8bitmime"):
             options.append("BODY=8BITMIME")
         self._send_mail_from(server, smtp_envelope.sender, options)
         for address in smtp_envelope.recipients:
             reply = self._send_command(server, f"RCPT TO:<{address}>", self._timeouts.command)
-            if not reply.good:
-                raise problems.of_recipient(reply, address, self._settings.smtp_host)
+            if not reply.is_positive:
+                raise problems.classify_recipient_reply(reply, address, self._settings.smtp_host)
 
     def _send_mail_from(self, server: smtplib.SMTP, sender: str, options: Iterable[str]) -> None:
         host = self._settings.smtp_host
         command = " ".join([f"MAIL FROM:<{sender}>", *options])
         try:
             reply = self._send_command(server, command, self._timeouts.command)
-        except LOST as error:
+        except CONNECTION_ERRORS as error:
             reason = f"{host} tar emot förbindelsen men svarar inte på frågor."
             raise self._handle_disconnect(HaltedError(reason)) from error
-        if not reply.good:
-            raise problems.of_sender(reply, sender, host)
+        if not reply.is_positive:
+            raise problems.classify_sender_reply(reply, sender, host)
 
     def _send_data(self, server: smtplib.SMTP, smtp_envelope: Envelope, content: bytes) -> None:
         """Transmit the content. Once it is accepted, no later failure affects the outcome."""
         host = self._settings.smtp_host
         reply = self._send_command(server, "DATA", self._timeouts.data)
         if reply.code != _START_MAIL_INPUT:
-            raise problems.of_letter(reply, smtp_envelope.sender, host)
+            raise problems.classify_data_reply(reply, smtp_envelope.sender, host)
         dot_stuffed = _LEADING_DOT.sub(b"..", content)
         sock = _require_socket(server)
         sock.settimeout(self._timeouts.block)
@@ -505,12 +510,12 @@ class SmtpMailer(Mailer):
             sock.settimeout(self._timeouts.end)
             sock.sendall(b".\r\n" if dot_stuffed.endswith(b"\r\n") else b"\r\n.\r\n")
             reply = _read_reply(server)
-        except LOST as error:
+        except CONNECTION_ERRORS as error:
             self._drop_connection()
             self._disconnect_count += 1
-            raise problems.UncertainError(mail_states.UNCERTAIN) from error
-        if not reply.good:
-            raise problems.of_letter(reply, smtp_envelope.sender, host)
+            raise problems.UncertainError(mail_states.UNCERTAIN_NOTE) from error
+        if not reply.is_positive:
+            raise problems.classify_data_reply(reply, smtp_envelope.sender, host)
 
     def _send_command(self, server: smtplib.SMTP, command: str, timeout: float) -> Reply:
         _require_socket(server).settimeout(timeout)
@@ -524,7 +529,7 @@ class SmtpMailer(Mailer):
         """
         self._drop_connection()
         self._disconnect_count += 1
-        return HaltedError("", rest=timedelta()) if self._stopped else error
+        return HaltedError("", retry_after=timedelta()) if self._stopped else error
 
     def _drop_connection(self) -> None:
         server, self._server = self._server, None
@@ -534,7 +539,7 @@ class SmtpMailer(Mailer):
     def close(self) -> None:
         """Send QUIT and disconnect. Errors are ignored, since they affect no message."""
         if self._server is not None:
-            with suppress(*LOST):
+            with suppress(*CONNECTION_ERRORS):
                 self._send_command(self._server, "QUIT", self._timeouts.connect)
         self._drop_connection()
 
@@ -555,7 +560,7 @@ def _require_socket(server: smtplib.SMTP) -> socket.socket:
 
 
 def _read_reply(server: smtplib.SMTP) -> Reply:
-    reply = Reply.of(*server.getreply())
+    reply = Reply.parse(*server.getreply())
     if reply.code < 0:
         raise smtplib.SMTPServerDisconnected(reply.text)
     return reply

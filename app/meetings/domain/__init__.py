@@ -10,8 +10,8 @@ from enum import StrEnum
 from app.kernel.clock import STOCKHOLM
 from app.kernel.errors import DomainError
 from app.kernel.hooks import PanelLink
-from app.kernel.machine import Machine, Transition
-from app.kernel.words import day_words
+from app.kernel.machine import StateMachine, Transition
+from app.kernel.words import format_day
 from app.meetings.domain.agenda import ItemDetails, ItemKind, StandingPart, WaitingReason
 
 
@@ -116,7 +116,7 @@ def _has_recipients(facts: MeetingFacts) -> str | None:
 _S, _E = MeetingState, MeetingEvent
 _SUMMON = (_has_items, _has_recipients)
 
-MEETING_MACHINE: Machine[MeetingState, MeetingEvent, MeetingFacts] = Machine(
+MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateMachine(
     "meeting",
     _S.PLANNED,
     [
@@ -305,12 +305,12 @@ class Hours:
     @property
     def dates_in_words(self) -> str:
         """Return "24 februari 2017", or "24–25 februari 2017" when it goes on for days."""
-        last = day_words(self.last_day)
+        last = format_day(self.last_day)
         if not self.several_days:
-            return day_words(self.held_on)
+            return format_day(self.held_on)
         same = self.held_on.year == self.last_day.year, self.held_on.month == self.last_day.month
         pattern = "d" if all(same) else "d MMMM" if same[0] else "d MMMM y"
-        return f"{day_words(self.held_on, pattern)}–{last}"
+        return f"{format_day(self.held_on, pattern)}–{last}"
 
     @property
     def minutes(self) -> int:
@@ -347,7 +347,7 @@ class Hours:
     def text(self) -> str:
         """Return "kl. 09.00–15.00", with the day when it ends on another."""
         if self.several_days:
-            day = day_words(self.last_day, "EEEE 'den' d MMMM")
+            day = format_day(self.last_day, "EEEE 'den' d MMMM")
             return f"kl. {self.starts_at:%H.%M} till {day} kl. {self.ends_at:%H.%M}"
         span = f"kl. {self.starts_at:%H.%M}–{self.ends_at:%H.%M}"
         return f"{span} nästa dag" if self.ends_on else span
@@ -355,7 +355,7 @@ class Hours:
 
 def day_in_words(day: date) -> str:
     """Return "fredag den 24 februari 2017"."""
-    return day_words(day, "EEEE 'den' d MMMM y")
+    return format_day(day, "EEEE 'den' d MMMM y")
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 from enum import StrEnum
 
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 
 
 class ItemKind(StrEnum):
@@ -113,7 +113,7 @@ def named(held: Sequence[tuple[date, time]]) -> tuple[str, ...]:
     """Return "den 24 februari 2017" for each meeting of a body; a day with two tells the hour."""
     times = Counter(day for day, _ in held)
     return tuple(
-        f"den {day_words(day)}" + (f" kl. {starts_at:%H.%M}" if times[day] > 1 else "")
+        f"den {format_day(day)}" + (f" kl. {starts_at:%H.%M}" if times[day] > 1 else "")
         for day, starts_at in held
     )
 

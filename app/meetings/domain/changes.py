@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from app.kernel.words import listed
+from app.kernel.words import join_words
 
 Context = Mapping[str, Any]
 
@@ -89,7 +89,7 @@ def _item_sentences(old: Context, new: Context) -> Iterable[str]:
         if item_id not in earlier:
             yield f"{title}, är nytt."
         elif parts := _changed_parts(earlier[item_id], item):
-            yield f"{title}: {listed(parts)} {_are(parts)}."
+            yield f"{title}: {join_words(parts)} {_are(parts)}."
     for item_id, item in earlier.items():
         if item_id not in later:
             yield f"Ärendet {item['rubrik']} har utgått."

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from datetime import date, time
 from typing import Any
 
-from app.kernel.finding import Find, in_data, marked
-from app.kernel.words import counted
+from app.kernel.finding import SensitiveFinding, scan_data, secrecy_findings
+from app.kernel.words import pluralize
 from app.meetings import domain
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.meetings.domain.agenda import ItemKind
@@ -257,7 +257,7 @@ def _regulars(facts: AgendaFacts) -> Iterator[Lack]:
 
 def _on_paper(facts: AgendaFacts) -> Iterator[Lack]:
     if number := len(facts.without_address):
-        who = counted(number, "En person", "personer")
+        who = pluralize(number, "En person", "personer")
         yield Lack(f"{who} saknar e-postadress och får kallelsen på papper", "invitees")
 
 
@@ -325,19 +325,19 @@ def annex_files(papers: Iterable[Any]) -> dict[str, str]:
     return {paper.sha256: f"Bilaga {paper.number}, {paper.title}" for paper in papers}
 
 
-def finds_in_summons(context: Mapping[str, Any]) -> Iterator[Find]:
+def finds_in_summons(context: Mapping[str, Any]) -> Iterator[SensitiveFinding]:
     """Yield the marks on secrecy and the personnummer of a summons, from its data."""
     for item in context.get("arenden", ()):
         place, where = f"agenda_item:{item['id']}", f"Ärende {item['nr']}"
-        yield from marked(item.get("sekretess", ""), place=place, where=where)
+        yield from secrecy_findings(item.get("sekretess", ""), place=place, where=where)
         texts = {name: value for name, value in item.items() if name not in _NO_TEXT}
-        yield from in_data(texts, place=place, where=where)
+        yield from scan_data(texts, place=place, where=where)
         yield from _of_annexes(item["bilagor"])
     yield from _of_annexes(context.get("ovriga_bilagor", ()))
 
 
-def _of_annexes(papers: Any) -> Iterator[Find]:
+def _of_annexes(papers: Any) -> Iterator[SensitiveFinding]:
     for paper in papers:
         place, where = f"file:{paper.get('sha256', '')}", f"Bilaga {paper['nr']}"
-        yield from marked(paper.get("sekretess", ""), place=place, where=where)
-        yield from in_data(paper["titel"], place=place, where=f"{where}, namnet")
+        yield from secrecy_findings(paper.get("sekretess", ""), place=place, where=where)
+        yield from scan_data(paper["titel"], place=place, where=f"{where}, namnet")

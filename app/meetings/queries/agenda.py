@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, contains_eager, joinedload
 from app.accounts.models import Person, User
 from app.documents.models import FileVersion
 from app.kernel import db, history
-from app.kernel.db import Statement, ask, prepared
+from app.kernel.db import Statement, execute, prepared
 from app.kernel.history import AuditEntry
 from app.meetings.domain import AGENDA_OPEN, ItemDetails, MeetingState
 from app.meetings.domain.agenda import item_labels
@@ -32,7 +32,7 @@ EVENTS_OF_ITEM = 50
 
 def annexes(session: Session, meeting_id: int) -> tuple[AnnexRow, ...]:
     """Return the meeting's annexes by number."""
-    return tuple(db.read(session, AnnexRow, _annexes(meeting_id=meeting_id)))
+    return tuple(db.fetch_all(session, AnnexRow, _annexes(meeting_id=meeting_id)))
 
 
 @prepared
@@ -64,7 +64,7 @@ def numbered(rows: Iterable[AnnexRow], number: int) -> AnnexRow | None:
 def annex(session: Session, *, meeting_id: int, number: int) -> Annex:
     """Return one annex as a row that can be changed; raises NotFound."""
     wanted = select(Annex).where(Annex.meeting_id == meeting_id, Annex.number == number)
-    return db.required(session.scalar(wanted))
+    return db.or_404(session.scalar(wanted))
 
 
 def annex_entities(session: Session, meeting_id: int) -> Sequence[Annex]:
@@ -119,7 +119,7 @@ def agenda(
     session: Session, meeting_id: int, annex_rows: Iterable[AnnexRow] | None = None
 ) -> tuple[ItemRow, ...]:
     """Return the agenda in order with numbers, proposals and annexes, in two statements."""
-    rows = db.rows(session, _items(meeting_id=meeting_id))
+    rows = db.fetch_rows(session, _items(meeting_id=meeting_id))
     facts: dict[int, dict[str, Any]] = {}
     clauses: dict[int, tuple[str, ...]] = {}
     columns = tuple(rows.keys())
@@ -150,13 +150,13 @@ def agenda(
 def item(session: Session, *, meeting_id: int, item_id: int) -> AgendaItem:
     """Return one item of this very meeting with its proposal; raises NotFound."""
     own = AgendaItem.meeting_id == meeting_id
-    return db.required(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
+    return db.or_404(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
 
 
 def item_of_body(session: Session, *, body_id: int, item_id: int) -> AgendaItem:
     """Return an item of any meeting of a body; raises NotFound."""
     own = Meeting.body_id == body_id
-    return db.required(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
+    return db.or_404(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
 
 
 def _found(session: Session, *wanted: ColumnElement[bool]) -> Sequence[AgendaItem]:
@@ -172,7 +172,7 @@ def _found(session: Session, *wanted: ColumnElement[bool]) -> Sequence[AgendaIte
 
 def item_of_form(session: Session, meeting: Meeting, once: str) -> AgendaItem | None:
     """Return the item that a form has made already, as long as it is on the agenda."""
-    rows = history.events(session, meeting) if once else ()
+    rows = history.list_entries(session, meeting) if once else ()
     made = next((row.details["item"] for row in rows if row.details.get("form") == once), None)
     return session.get(AgendaItem, made) if made else None
 
@@ -274,7 +274,7 @@ def waiting(session: Session, *, body_id: int, day: date) -> Sequence[WaitingMat
     First what was put off until that day or before it, then what waits for the next meeting,
     then what is put off until later; the oldest first in each.
     """
-    return ask(session, _waiting(body_id=body_id, day=day)).scalars().all()
+    return execute(session, _waiting(body_id=body_id, day=day)).scalars().all()
 
 
 @prepared
@@ -297,7 +297,7 @@ def _waiting(*, body_id: int, day: date) -> Statement:
 def waiting_matter(session: Session, waiting_id: int) -> WaitingMatter:
     """Return one matter, held for this transaction, whatever became of it; raises NotFound."""
     wanted = select(WaitingMatter).where(WaitingMatter.id == waiting_id).with_for_update()
-    return db.required(session.scalar(wanted))
+    return db.or_404(session.scalar(wanted))
 
 
 def matter_from(session: Session, source: str) -> WaitingMatter | None:

@@ -57,8 +57,10 @@ def withheld(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> 
     """
     sent, papers = context.get("arenden", ()), annexes_in(context)
     names = {one.get("sha256", ""): one["text"] for one in papers}
-    finds = [*finds_in_summons(context), *release.in_files(session, names)]
-    places = {tuple(one.place.split(":")[:2]) for one in release.undecided(session, finds)}
+    finds = [*finds_in_summons(context), *release.list_file_findings(session, names)]
+    places = {
+        tuple(one.place.split(":")[:2]) for one in release.list_unapproved_findings(session, finds)
+    }
     marked = {one.id for one in agenda(session, meeting.id, ()) if one.secrecy}
     items = [
         one

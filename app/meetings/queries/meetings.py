@@ -13,14 +13,14 @@ from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.domain import BodyKind
 from app.association.models import Body
-from app.documents.domain import size_words
-from app.documents.engine import prose
+from app.documents.domain import format_size
+from app.documents.engine import parse_prose
 from app.kernel import db, finding, notation
-from app.kernel.db import Statement, ask, prepared
+from app.kernel.db import Statement, execute, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
-from app.kernel.mail_states import LetterState, letter_state
-from app.kernel.occasion import Occasion, address_of
+from app.kernel.mail_states import DeliveryStatus, derive_status
+from app.kernel.occasion import MeetingDate, date_slug
 from app.meetings import domain
 from app.meetings.domain.agenda import election_words
 from app.meetings.models import Meeting
@@ -63,7 +63,7 @@ class AnnexRow(NamedTuple):
     @property
     def size_words(self) -> str:
         """Return the size in words: "1,2 MB"."""
-        return size_words(self.size)
+        return format_size(self.size)
 
 
 class ItemRow(NamedTuple):
@@ -95,13 +95,13 @@ class ItemRow(NamedTuple):
     def blocks(self) -> list[Any]:
         """Return the background as the blocks that a template lays out."""
         if not self.frozen:
-            return prose(self.background, marked=self.marked_up)
+            return parse_prose(self.background, marked=self.marked_up)
         return json.loads(self.background) if self.background else []
 
     @property
     def numbers(self) -> tuple[str, ...]:
         """Return what looks like a personnummer in the heading, which goes into open lists."""
-        return finding.numbers_shown(self.heading)
+        return finding.truncated_personal_numbers(self.heading)
 
     @property
     def secret(self) -> tuple[str, ...]:
@@ -163,9 +163,9 @@ class RecipientRow(NamedTuple):
     opened_earlier: bool = False  # has opened an earlier sending, but maybe not this one
 
     @property
-    def letter(self) -> LetterState:
+    def letter(self) -> DeliveryStatus:
         """Return how far the mail has come."""
-        return letter_state(self.gone_at, self.failed_at, self.last_error)
+        return derive_status(self.gone_at, self.failed_at, self.last_error)
 
 
 class SummonsRow(NamedTuple):
@@ -236,7 +236,7 @@ class MeetingWhole:
 def meeting(session: Session, meeting_id: int) -> Meeting:
     """Return one meeting with its body, case and convener; raises NotFound."""
     options = (joinedload(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener))
-    return db.required(session.get(Meeting, meeting_id, options=options))
+    return db.or_404(session.get(Meeting, meeting_id, options=options))
 
 
 def meetings(session: Session, *wanted: ColumnElement[bool]) -> Sequence[Meeting]:
@@ -267,10 +267,10 @@ def meeting_on(session: Session, day: date, body_id: int | None = None) -> Meeti
         NotFound: when there never was any.
     """
     asked = _first_on(day=day) if body_id is None else _first_of(day=day, body_id=body_id)
-    found: Meeting | None = ask(session, asked).scalar()
+    found: Meeting | None = execute(session, asked).scalar()
     if found is None:
         for number, was in moves(session):
-            if address_of(was) == address_of(day):
+            if date_slug(was) == date_slug(day):
                 other = meeting(session, number)
                 if body_id in {None, other.body_id}:
                     raise MovedMeeting(other)
@@ -300,7 +300,7 @@ def _first() -> Select[Meeting]:
     )
 
 
-def moves(session: Session, *, told: bool = False) -> list[tuple[int, Occasion]]:
+def moves(session: Session, *, told: bool = False) -> list[tuple[int, MeetingDate]]:
     """Return each meeting (id) that has been moved with the day that it had, the latest first.
 
     With ``told`` only those whose summons had been sent, so that letters have the old address.
@@ -311,7 +311,7 @@ def moves(session: Session, *, told: bool = False) -> list[tuple[int, Occasion]]
         .order_by(AuditEntry.id.desc())
     )
     return [
-        (number, Occasion.read(details.get("address", details["before"]["held_on"])))
+        (number, MeetingDate.from_slug(details.get("address", details["before"]["held_on"])))
         for number, details in rows
         if "held_on" in details.get("before", {}) and (details.get("told", True) or not told)
     ]
@@ -319,7 +319,7 @@ def moves(session: Session, *, told: bool = False) -> list[tuple[int, Occasion]]
 
 def free_occasion(
     session: Session, body: Body, held_on: date, own_id: int | None = None
-) -> Occasion:
+) -> MeetingDate:
     """Return how addresses name a meeting of a body that day; the board's first has the plain day.
 
     What stands in letters about another meeting is not free, also when that has been moved.
@@ -327,16 +327,16 @@ def free_occasion(
     others = session.scalars(
         select(Meeting.day).where(Meeting.held_on == held_on, Meeting.id != (own_id or 0))
     )
-    taken = {one.address for one in others}
-    taken |= {was.address for number, was in moves(session, told=True) if number != own_id}
+    taken = {one.slug for one in others}
+    taken |= {was.slug for number, was in moves(session, told=True) if number != own_id}
     name = (
         ""
         if body.kind is BodyKind.BOARD
-        else re.sub(r"-(?=\d+$)", "", notation.keys_for([body.name])[0])
+        else re.sub(r"-(?=\d+$)", "", notation.unique_slugs([body.name])[0])
     )
     stem = "-".join(filter(None, (held_on.isoformat(), name)))
     numbered = (f"{stem}-{number}" for number in count(2))
-    return Occasion.read(next(one for one in chain([stem], numbered) if one not in taken))
+    return MeetingDate.from_slug(next(one for one in chain([stem], numbered) if one not in taken))
 
 
 def own_cases() -> Select[int]:
@@ -402,7 +402,7 @@ def year_and_next(
 ) -> tuple[list[MeetingRow], MeetingRow | None]:
     """Return a year's meetings and the next one, which may be of another year; one statement."""
     asked = _between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
-    rows = db.read(session, MeetingRow, asked)
+    rows = db.fetch_all(session, MeetingRow, asked)
     coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
     return [row for row in rows if row.held_on.year == year], next(coming, None)
 
@@ -417,7 +417,7 @@ def _between_or_coming(*, first: date, last: date, today: date) -> Statement:
 
 def years(session: Session) -> tuple[int, ...]:
     """Return the years that hold meetings, the latest first."""
-    return db.years(session, Meeting.held_on)
+    return db.list_years(session, Meeting.held_on)
 
 
 def meetings_to_summon(session: Session, today: date, until: date) -> list[MeetingRow]:
@@ -426,4 +426,4 @@ def meetings_to_summon(session: Session, today: date, until: date) -> list[Meeti
     wanted = or_(
         unsent, and_(Meeting.state == domain.MeetingState.SUMMONED, Meeting.held_on >= today)
     )
-    return db.read(session, MeetingRow, _rows().where(wanted))
+    return db.fetch_all(session, MeetingRow, _rows().where(wanted))

@@ -76,7 +76,7 @@ def replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
         .where(Reply.meeting_id == meeting_id, _still_called())
         .order_by(Person.sort_key, Person.id)
     )
-    return tuple(db.read(session, ReplyRow, statement))
+    return tuple(db.fetch_all(session, ReplyRow, statement))
 
 
 def reply_rows(session: Session, meeting_id: int) -> Sequence[Reply]:
@@ -102,7 +102,7 @@ def reply_with(session: Session, **wanted: object) -> Reply | None:
 
 def reply_of(session: Session, *, meeting_id: int, person_id: int) -> Reply:
     """Return one person's reply; raises NotFound for somebody not asked."""
-    return db.required(reply_with(session, meeting_id=meeting_id, person_id=person_id))
+    return db.or_404(reply_with(session, meeting_id=meeting_id, person_id=person_id))
 
 
 def is_called(session: Session, row: Reply) -> bool:
@@ -203,4 +203,4 @@ def replies_ahead(session: Session, today: date) -> list[AheadRow]:
         )
         .order_by(Meeting.held_on, Meeting.id, Reply.id)
     )
-    return db.read(session, AheadRow, statement)
+    return db.fetch_all(session, AheadRow, statement)

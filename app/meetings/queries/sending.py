@@ -27,7 +27,7 @@ from app.association.models import Seat
 from app.association.queries import SeatRow
 from app.documents.models import FileVersion
 from app.kernel import db
-from app.kernel.actor import OFFICE, Role
+from app.kernel.actor import OFFICE_ROLES, Role
 from app.kernel.db import Statement, prepared
 from app.kernel.history import AuditEntry, StateChange
 from app.kernel.outbox import OutboxMessage
@@ -117,7 +117,9 @@ def _invited(
 
 def invitees(session: Session, meeting: Meeting) -> list[InvitedRow]:
     """Return who outside the body gets the summons, in the order they were added."""
-    return db.read(session, InvitedRow, _invitees(meeting_id=meeting.id, held_on=meeting.held_on))
+    return db.fetch_all(
+        session, InvitedRow, _invitees(meeting_id=meeting.id, held_on=meeting.held_on)
+    )
 
 
 @prepared
@@ -127,7 +129,7 @@ def _invitees(*, meeting_id: int, held_on: date) -> Statement:
         select(func.max(Seat.role))  # the director before the administrators
         .where(
             Seat.person_id == Person.id,
-            Seat.role.in_(sorted(OFFICE)),
+            Seat.role.in_(sorted(OFFICE_ROLES)),
             Seat.valid_from <= held_on,
             or_(ended.is_(None), ended >= held_on),
         )
@@ -182,8 +184,8 @@ def summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
     for _, lines in groupby(rows, key=lambda row: row.id):
         head, *more = lines
         got = [one for one in (head, *more) if one.person_id is not None]
-        who = tuple(db.part(RecipientRow, one) for one in got)
-        found.append(db.part(SummonsRow, head, recipients=who))
+        who = tuple(db.from_row(RecipientRow, one) for one in got)
+        found.append(db.from_row(SummonsRow, head, recipients=who))
     return tuple(found)
 
 
@@ -218,7 +220,7 @@ def last_document(session: Session, meeting_id: int) -> Summons | None:
 def summons(session: Session, *, meeting_id: int, version: int) -> Summons:
     """Return one sending of the meeting with its document; raises NotFound for a cancellation."""
     found = last_summons(session, meeting_id, Summons.version == version)
-    return db.required(found if found and found.file_version else None)
+    return db.or_404(found if found and found.file_version else None)
 
 
 @prepared
@@ -262,7 +264,7 @@ def story(session: Session, meeting: Meeting) -> Story:
     """Return what has happened and the last moment of every event, in one statement."""
     happened: list[StoryRow] = []
     taken: dict[MeetingEvent, datetime] = {}
-    for row in db.rows(session, _story(meeting_id=meeting.id)):
+    for row in db.fetch_rows(session, _story(meeting_id=meeting.id)):
         if row.step:
             taken.setdefault(MeetingEvent(row.action), row.at)
         else:
@@ -335,7 +337,7 @@ def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
         .where(SummonsRecipient.summons_id == summons_id)
         .order_by(SummonsRecipient.id)
     )
-    return db.read(session, RecipientRow, statement)
+    return db.fetch_all(session, RecipientRow, statement)
 
 
 def opened_at(session: Session, *, summons_id: int, person_id: int) -> datetime | None:

@@ -88,7 +88,7 @@ def annex_read(
         if found is not None:
             return found
     sent = sent_papers(session, meeting, version)
-    return db.required(numbered(sent.annexes, number) if sent else None)
+    return db.or_404(numbered(sent.annexes, number) if sent else None)
 
 
 def sent_data(session: Session, meeting_id: int) -> str | None:

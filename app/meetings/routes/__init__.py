@@ -9,10 +9,10 @@ from werkzeug.routing import BaseConverter, ValidationError
 
 from app.kernel import db
 from app.kernel.actor import Actor, Permission
-from app.kernel.authz import acting, authorize, current_actor
+from app.kernel.authz import authorize, current_actor, require_actor
 from app.kernel.errors import NotFound
-from app.kernel.occasion import Occasion, address_of
-from app.kernel.web import Answer
+from app.kernel.occasion import MeetingDate, date_slug
+from app.kernel.web import ViewResponse
 from app.meetings import queries
 from app.meetings.domain import NOT_OVER, UNSENT, MeetingState
 from app.meetings.models import Meeting
@@ -31,16 +31,16 @@ class DayConverter(BaseConverter):
 
     regex = r"\d{4}-\d{2}-\d{2}(?:-[a-z0-9-]+)?"
 
-    def to_python(self, value: str) -> Occasion:
+    def to_python(self, value: str) -> MeetingDate:
         """Read the day."""
         try:
-            return Occasion.read(value)
+            return MeetingDate.from_slug(value)
         except ValueError:
             raise ValidationError from None
 
     def to_url(self, value: date | str) -> str:
         """Write the day."""
-        return value if isinstance(value, str) else address_of(value)
+        return value if isinstance(value, str) else date_slug(value)
 
 
 def meeting_for(day: date, needed: Permission) -> Meeting:
@@ -56,10 +56,10 @@ def meeting_for(day: date, needed: Permission) -> Meeting:
 def may_open(endpoint: str, meeting: Meeting | None = None) -> bool:
     """Say whether there is such a page, maybe of a capability above, and the person may open it."""
     needed = getattr(current_app.view_functions.get(endpoint), "permission", None)
-    return needed is not None and acting().may(needed, meeting)
+    return needed is not None and require_actor().may(needed, meeting)
 
 
-def lead_on(moved: MovedMeeting) -> Answer:
+def lead_on(moved: MovedMeeting) -> ViewResponse:
     """Lead an address with the day that a meeting had to the same page of the day that it has."""
     if request.endpoint is None or not _finds(current_actor(), moved.meeting):
         return current_app.make_response(current_app.handle_user_exception(NotFound()))

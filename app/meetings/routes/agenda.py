@@ -10,12 +10,12 @@ from sqlalchemy.orm import Session
 from app.association import queries as association_queries
 from app.kernel import db, ui, web
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import VersionForm
 from app.kernel.hooks import Task
-from app.kernel.web import BOTH, Answer
-from app.kernel.words import counted
+from app.kernel.web import GET_POST, ViewResponse
+from app.kernel.words import pluralize
 from app.meetings import domain, forms, queries, routes, services
 from app.meetings.domain.agenda import KIND_WORDS, ItemAccess, planned_beyond, starting_times
 from app.meetings.models import AgendaItem, Meeting
@@ -45,7 +45,7 @@ def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
     if item.standing is domain.StandingPart.NONE:
         yield KIND_WORDS[item.kind]
     if item.clauses:
-        yield counted(len(item.clauses), "1 att-sats", "att-satser")
+        yield pluralize(len(item.clauses), "1 att-sats", "att-satser")
     if item.annexes:
         yield "bilaga " + ", ".join(str(annex.number) for annex in item.annexes)
     if item.case_number:
@@ -56,11 +56,11 @@ def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
 
 @routes.pages.get(_AGENDA)
 @requires(READ_AGENDA)
-def agenda(day: date) -> Answer:
+def agenda(day: date) -> ViewResponse:
     """Show the agenda in order, to be read and, by the office, to be changed."""
     meeting = routes.meeting_for(day, READ_AGENDA)
     session = db.session()
-    office = acting().may(PLAN_MEETINGS, meeting)
+    office = require_actor().may(PLAN_MEETINGS, meeting)
     items = queries.papers(session, meeting, written=office).items
     minutes = [row.details.planned_minutes for row in items]
     may_write = office and meeting.state in domain.AGENDA_OPEN
@@ -74,7 +74,7 @@ def agenda(day: date) -> Answer:
         marks=since.marks if since else {},
         gone=since.gone if since else (),
         waiting=planning.waiting_part(session, meeting) if may_write else [],
-        may_wish=meeting.state in domain.AGENDA_OPEN and acting().may(WISH_MATTER, meeting),
+        may_wish=meeting.state in domain.AGENDA_OPEN and require_actor().may(WISH_MATTER, meeting),
         kinds=KIND_WORDS,
         item_notes=_notes(meeting, items),
         lead="Förslag till beslut",
@@ -85,7 +85,7 @@ def agenda(day: date) -> Answer:
 
 @routes.pages.post(_AGENDA)
 @requires(PLAN_MEETINGS)
-def order(day: date) -> Answer:
+def order(day: date) -> ViewResponse:
     """Move one item ("up:5", "down:5"), or put all in the order that was dragged."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     dragged = request.form.get("order", "")
@@ -94,11 +94,13 @@ def order(day: date) -> Answer:
     with db.transaction() as session:
         if dragged:
             wanted = _with_one_moved(meeting, shown, request.form.get("moved", 0, type=int))
-            agenda_services.order_items(session, actor=acting(), meeting=meeting, order=wanted)
+            agenda_services.order_items(
+                session, actor=require_actor(), meeting=meeting, order=wanted
+            )
         elif act in {"up", "down"} and number.isdigit():
             step = -1 if act == "up" else 1
             agenda_services.move_item(
-                session, actor=acting(), meeting=meeting, item_id=int(number), step=step
+                session, actor=require_actor(), meeting=meeting, item_id=int(number), step=step
             )
     if web.wants_json():
         rows = agenda_queries.agenda(db.session(), meeting.id)
@@ -106,7 +108,9 @@ def order(day: date) -> Answer:
             return jsonify(error=409), 409  # the page is loaded anew
         notes = _notes(meeting, rows)
         return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
-    return web.see_other("meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None)
+    return web.redirect_to(
+        "meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None
+    )
 
 
 def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]:
@@ -120,9 +124,9 @@ def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]
     return stored
 
 
-@routes.pages.route(f"{_AGENDA}/nytt", methods=BOTH)
+@routes.pages.route(f"{_AGENDA}/nytt", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def new_item(day: date) -> Answer:
+def new_item(day: date) -> ViewResponse:
     """Add an item; "Lägg till under Övriga frågor" comes with ?under=ovriga."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     once = request.form.get("once", "")
@@ -130,13 +134,13 @@ def new_item(day: date) -> Answer:
     return _edit(meeting, agenda_queries.item_of_form(db.session(), meeting, once))
 
 
-def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) -> Answer:
+def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) -> ViewResponse:
     session = db.session()
     items = agenda_queries.agenda(session, meeting.id)
     at = next((n for n, row in enumerate(items) if item and row.id == item.id), None)
     ids = agenda_queries.author_ids(session, item.id) if item else ()
     known = agenda_queries.possible_authors(session) if ids else {}
-    return form.rendered(
+    return form.render(
         "meetings/item.html",
         meeting=meeting,
         item=items[at] if at is not None else None,
@@ -146,13 +150,13 @@ def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) 
         authors=[name for person_id, name in known.items() if person_id in ids],
         notified=queries.matters_of_item(session, item.id) if item else (),
         entries=agenda_queries.item_events(session, item) if item else (),
-        beside=registry.beside(session, item.case_id if item else None, acting()),
+        beside=registry.beside(session, item.case_id if item else None, require_actor()),
     )
 
 
-@routes.pages.route(_ITEM, methods=BOTH)
+@routes.pages.route(_ITEM, methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def item(day: date, item_id: int) -> Answer:
+def item(day: date, item_id: int) -> ViewResponse:
     """Change one item; answers autosave with the version that the next save builds on."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = agenda_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
@@ -161,26 +165,26 @@ def item(day: date, item_id: int) -> Answer:
     return _edit(meeting, found)
 
 
-def _edit(meeting: Meeting, found: AgendaItem | None) -> Answer:
+def _edit(meeting: Meeting, found: AgendaItem | None) -> ViewResponse:
     under = request.args.get("under") == "ovriga"
     cases = queries.cases_for_items(db.session(), found)
     form = forms.ItemForm.for_item(found, cases, subordinate=under)
-    rows_changed = form.is_submitted() and form.act_on_rows(request.form.get("do", ""))
+    rows_changed = form.is_submitted() and form.apply_row_action(request.form.get("do", ""))
     if not rows_changed and form.validate_on_submit():
         stored = None
-        for _ in form.tries():
-            stored = form.makes(_store, meeting, found, form)
+        for _ in form.save_attempts():
+            stored = form.run_for_result(_store, meeting, found, form)
         if stored:
             return _stored(meeting.day, form, stored, new=found is None)
     if form.summary_errors and web.wants_json():
-        return web.unsaved(form)
+        return web.autosave_failed(form)
     return _item_page(meeting, form, found)
 
 
 def _store(
     session: Session, meeting: Meeting, found: AgendaItem | None, form: forms.ItemForm
 ) -> AgendaItem:
-    at: dict[str, Any] = {"actor": acting(), "meeting": meeting}
+    at: dict[str, Any] = {"actor": require_actor(), "meeting": meeting}
     if found is None:
         return agenda_services.add_item(
             session, **at, once=form.once.data or "", **form.to_values()
@@ -191,27 +195,29 @@ def _store(
     )
 
 
-def _stored(day: date, form: forms.ItemForm, item: AgendaItem, *, new: bool) -> Answer:
+def _stored(day: date, form: forms.ItemForm, item: AgendaItem, *, new: bool) -> ViewResponse:
     if web.wants_json():
         address = url_for("meetings.item", day=day, item_id=item.id)
-        return web.saved(form, version=item.version_id, address=address)
+        return web.autosave_ok(form, version=item.version_id, address=address)
     now = "finns nu på dagordningen" if new else "är sparat"
     flash(f"Ärendet ”{item.heading}” {now}.", "success")
     if request.form.get("do") == "annexes":
-        return web.see_other("meetings.item_annexes", day=day, item_id=item.id)
-    return web.see_other("meetings.agenda", day=day, _anchor=f"arende-{item.id}")
+        return web.redirect_to("meetings.item_annexes", day=day, item_id=item.id)
+    return web.redirect_to("meetings.agenda", day=day, _anchor=f"arende-{item.id}")
 
 
-@routes.pages.route(f"{_ITEM}/ta-bort", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/ta-bort", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def remove_item(day: date, item_id: int) -> Answer:
+def remove_item(day: date, item_id: int) -> ViewResponse:
     """Ask, then take an item off the agenda."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _row(meeting, item_id)
     if request.method == "POST":
         with db.transaction() as session:
-            agenda_services.remove_item(session, actor=acting(), meeting=meeting, item_id=item_id)
-        return web.see_done(
+            agenda_services.remove_item(
+                session, actor=require_actor(), meeting=meeting, item_id=item_id
+            )
+        return web.flash_and_redirect(
             f"Ärendet ”{found.heading}” är borttaget från dagordningen.", "meetings.agenda", day=day
         )
     back = url_for("meetings.item", day=day, item_id=item_id)
@@ -220,12 +226,12 @@ def remove_item(day: date, item_id: int) -> Answer:
 
 def _row(meeting: Meeting, item_id: int) -> queries.ItemRow:
     rows = agenda_queries.agenda(db.session(), meeting.id)
-    return db.required(next((row for row in rows if row.id == item_id), None))
+    return db.or_404(next((row for row in rows if row.id == item_id), None))
 
 
-@routes.pages.route(f"{_ITEM}/bilagor", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/bilagor", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def item_annexes(day: date, item_id: int) -> Answer:
+def item_annexes(day: date, item_id: int) -> ViewResponse:
     """Show an item's annexes and take new ones; several files at once are all kept or none."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     item = _row(meeting, item_id)
@@ -235,8 +241,8 @@ def item_annexes(day: date, item_id: int) -> Answer:
     if _takes_files(form, meeting, item_id):
         one = len(form.file.data) == 1
         words = "Bilagan är tillagd." if one else "Bilagorna är tillagda."
-        return web.see_done(words, "meetings.item_annexes", day=day, item_id=item_id)
-    return form.rendered("meetings/annexes.html", meeting=meeting, item=item)
+        return web.flash_and_redirect(words, "meetings.item_annexes", day=day, item_id=item_id)
+    return form.render("meetings/annexes.html", meeting=meeting, item=item)
 
 
 def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
@@ -244,11 +250,11 @@ def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
     if not form.validate_on_submit():
         return False
     title = (form.title.data or "") if len(form.file.data) == 1 else ""
-    with form.refusals(), db.transaction() as session:
+    with form.catch_domain_errors(), db.transaction() as session:
         for file in form.file.data:
             annexes.add_annex(
                 session,
-                actor=acting(),
+                actor=require_actor(),
                 meeting=meeting,
                 item_id=item_id,
                 filename=file.filename or "",
@@ -260,7 +266,7 @@ def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
 
 @routes.pages.get(_ANNEX)
 @requires(READ_ANNEX)
-def annex(day: date, number: int) -> Answer:
+def annex(day: date, number: int) -> ViewResponse:
     """Give the file of one annex: the one that was sent, to others than the office.
 
     ``?kallelse=2`` asks for the one that went with that sending.
@@ -269,7 +275,7 @@ def annex(day: date, number: int) -> Answer:
 
 
 def _numbered(meeting: Meeting, number: int) -> queries.AnnexRow:
-    return db.required(
+    return db.or_404(
         agenda_queries.numbered(agenda_queries.annexes(db.session(), meeting.id), number)
     )
 
@@ -279,50 +285,56 @@ def _readable(day: date, number: int, version: int | None) -> queries.AnnexRow:
     session = db.session()
     meeting = queries.meeting_on(session, day)
     found = agenda_queries.numbered(agenda_queries.annexes(session, meeting.id), number)
-    if version or found is None or not any(services.may_read_annex(session, acting(), found)):
-        written = acting().may(PLAN_MEETINGS, routes.meeting_for(day, READ_AGENDA))
+    if (
+        version
+        or found is None
+        or not any(services.may_read_annex(session, require_actor(), found))
+    ):
+        written = require_actor().may(PLAN_MEETINGS, routes.meeting_for(day, READ_AGENDA))
         found = queries.annex_read(session, meeting, number, written=written, version=version)
     authorize(READ_ANNEX, found)
     return found
 
 
-@routes.pages.route(f"{_ANNEX}/andra", methods=BOTH)
+@routes.pages.route(f"{_ANNEX}/andra", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def edit_annex(day: date, number: int) -> Answer:
+def edit_annex(day: date, number: int) -> ViewResponse:
     """Give an annex another title, or mark it as one that may be secret."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _numbered(meeting, number)
     form = forms.RenameForm(obj=found, version=found.id)
-    if form.overtaken():  # numbers move
-        return web.see_other("meetings.agenda", day=day)
+    if form.is_stale():  # numbers move
+        return web.redirect_to("meetings.agenda", day=day)
     back: dict[str, Any] = {"day": day, "item_id": found.item_id}
-    if form.submits(annexes.edit_annex, meeting=meeting, number=number):
-        return web.see_done("Bilagan är ändrad.", "meetings.item_annexes", **back)
+    if form.run_on_submit(annexes.edit_annex, meeting=meeting, number=number):
+        return web.flash_and_redirect("Bilagan är ändrad.", "meetings.item_annexes", **back)
     href = url_for("meetings.item_annexes", **back)
-    return form.rendered("meetings/rename_annex.html", meeting=meeting, annex=found, back=href)
+    return form.render("meetings/rename_annex.html", meeting=meeting, annex=found, back=href)
 
 
-@routes.pages.route(f"{_ANNEX}/ta-bort", methods=BOTH)
+@routes.pages.route(f"{_ANNEX}/ta-bort", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def remove_annex(day: date, number: int) -> Answer:
+def remove_annex(day: date, number: int) -> ViewResponse:
     """Ask, then take an annex away."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _numbered(meeting, number)
     form = VersionForm(version=found.id)
-    if form.overtaken():
-        return web.see_other("meetings.agenda", day=day)
+    if form.is_stale():
+        return web.redirect_to("meetings.agenda", day=day)
     if request.method == "POST":
         with db.transaction() as session:
-            annexes.remove_annex(session, actor=acting(), meeting=meeting, number=number)
+            annexes.remove_annex(session, actor=require_actor(), meeting=meeting, number=number)
         words = f"Bilagan ”{found.title}” är borttagen."
-        return web.see_done(words, "meetings.item_annexes", day=day, item_id=found.item_id)
+        return web.flash_and_redirect(
+            words, "meetings.item_annexes", day=day, item_id=found.item_id
+        )
     back = url_for("meetings.item_annexes", day=day, item_id=found.item_id)
-    return form.rendered("meetings/remove_annex.html", meeting=meeting, annex=found, back=back)
+    return form.render("meetings/remove_annex.html", meeting=meeting, annex=found, back=back)
 
 
-@routes.pages.route(f"{_ITEM}/medforfattare", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/medforfattare", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def authors(day: date, item_id: int) -> Answer:
+def authors(day: date, item_id: int) -> ViewResponse:
     """Name those who may write the item with the office."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
@@ -330,15 +342,17 @@ def authors(day: date, item_id: int) -> Answer:
     form = forms.AuthorsForm(data={"people": agenda_queries.author_ids(session, item.id)})
     known = agenda_queries.possible_authors(session)
     form.people.choices = {str(person_id): name for person_id, name in known.items()}
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         waiting.set_authors,
-        actor=acting(),
+        actor=require_actor(),
         meeting=meeting,
         item_id=item_id,
         person_ids=form.people.data or (),
     ):
-        return web.see_done("Medförfattarna är sparade.", "meetings.item", day=day, item_id=item_id)
-    return form.rendered("meetings/authors.html", meeting=meeting, item=item)
+        return web.flash_and_redirect(
+            "Medförfattarna är sparade.", "meetings.item", day=day, item_id=item_id
+        )
+    return form.render("meetings/authors.html", meeting=meeting, item=item)
 
 
 def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
@@ -347,19 +361,19 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
     meeting = queries.meeting_on(session, day)
     item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     access = ItemAccess(frozenset(agenda_queries.author_ids(session, item.id)))
-    if meeting.state not in domain.AGENDA_OPEN or not acting().may(WRITE_ITEM, access):
+    if meeting.state not in domain.AGENDA_OPEN or not require_actor().may(WRITE_ITEM, access):
         raise NotFound
     return meeting, item
 
 
-@routes.pages.route(f"{_ITEM}/skriv", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/skriv", methods=GET_POST)
 @requires(WRITE_ITEM)
-def write_item(day: date, item_id: int) -> Answer:
+def write_item(day: date, item_id: int) -> ViewResponse:
     """Write the background and the proposal of an item, and nothing else of it."""
     meeting, item = _item_to_write(day, item_id)
     form = forms.AuthorForm(data=forms.typed(item))
-    rows_changed = form.is_submitted() and form.act_on_rows(request.form.get("do", ""))
-    if not rows_changed and form.submits(
+    rows_changed = form.is_submitted() and form.apply_row_action(request.form.get("do", ""))
+    if not rows_changed and form.run_on_submit(
         agenda_services.edit_item,
         meeting=meeting,
         item_id=item_id,
@@ -367,13 +381,13 @@ def write_item(day: date, item_id: int) -> Answer:
         autosaved=web.wants_json(),
     ):
         if web.wants_json():
-            return web.saved(form, version=item.version_id)
+            return web.autosave_ok(form, version=item.version_id)
         words = f"Ärendet ”{item.heading}” är sparat."
-        return web.see_done(words, "meetings.write_item", day=day, item_id=item_id)
+        return web.flash_and_redirect(words, "meetings.write_item", day=day, item_id=item_id)
     if form.summary_errors and web.wants_json():
-        return web.unsaved(form)
+        return web.autosave_failed(form)
     session = db.session()
-    return form.rendered(
+    return form.render(
         "meetings/write_item.html",
         meeting=meeting,
         item=item,
@@ -383,21 +397,21 @@ def write_item(day: date, item_id: int) -> Answer:
     )
 
 
-@routes.pages.route(f"{_ITEM}/skriv/bilagor", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/skriv/bilagor", methods=GET_POST)
 @requires(WRITE_ITEM)
-def written_annexes(day: date, item_id: int) -> Answer:
+def written_annexes(day: date, item_id: int) -> ViewResponse:
     """Show the item's annexes to one who writes it, and take new ones."""
     meeting, item = _item_to_write(day, item_id)
     form = forms.AnnexForm()
     if _takes_files(form, meeting, item_id):
         words = "Bilagorna är tillagda."
-        return web.see_done(words, "meetings.write_item", day=day, item_id=item_id)
-    return form.rendered("meetings/written_annexes.html", meeting=meeting, item=item)
+        return web.flash_and_redirect(words, "meetings.write_item", day=day, item_id=item_id)
+    return form.render("meetings/written_annexes.html", meeting=meeting, item=item)
 
 
 @routes.pages.get(f"{_ITEM}/skriv/bilagor/<int:number>")
 @requires(WRITE_ITEM)
-def written_annex(day: date, item_id: int, number: int) -> Answer:
+def written_annex(day: date, item_id: int, number: int) -> ViewResponse:
     """Give one annex of the item to one who writes it."""
     meeting, item = _item_to_write(day, item_id)
     found = _numbered(meeting, number)
@@ -406,31 +420,33 @@ def written_annex(day: date, item_id: int, number: int) -> Answer:
     return web.download_stored(found)
 
 
-@routes.pages.route(f"{_AGENDA}/kopiera", methods=BOTH)
+@routes.pages.route(f"{_AGENDA}/kopiera", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def copy_item(day: date) -> Answer:
+def copy_item(day: date) -> ViewResponse:
     """Choose another meeting, and one of its items to copy to this agenda."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     others = agenda_queries.meetings_to_copy_from(session, meeting)
     wanted = request.args.get("fran", "")
-    source = next((one for one in others if one.day.address == wanted), None)
+    source = next((one for one in others if one.day.slug == wanted), None)
     source = source or next((one for one in others if one.held_on < day), None)
     source = source or next(iter(others), None)
     form = forms.CopyForm()
     rows = agenda_queries.agenda(session, source.id) if source else ()
     form.item_id.choices = {str(row.id): f"{row.label}. {row.heading}" for row in rows}
     if form.validate_on_submit() and (
-        made := form.makes(waiting.copy_item, actor=acting(), meeting=meeting, **form.given)
+        made := form.run_for_result(
+            waiting.copy_item, actor=require_actor(), meeting=meeting, **form.service_kwargs
+        )
     ):
         words = f"Ärendet ”{made.heading}” är kopierat. Läs igenom det."
-        return web.see_done(words, "meetings.item", day=day, item_id=made.id)
-    return form.rendered("meetings/copy_item.html", meeting=meeting, others=others, source=source)
+        return web.flash_and_redirect(words, "meetings.item", day=day, item_id=made.id)
+    return form.render("meetings/copy_item.html", meeting=meeting, others=others, source=source)
 
 
-@routes.pages.route("/<day:day>/dagordning/som-forra", methods=BOTH)
+@routes.pages.route("/<day:day>/dagordning/som-forra", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def copy_agenda(day: date) -> Answer:
+def copy_agenda(day: date) -> ViewResponse:
     """Begin the agenda with that of the last meeting; every item is ticked."""
     meeting, session = routes.meeting_for(day, PLAN_MEETINGS), db.session()
     others = agenda_queries.meetings_to_copy_from(session, meeting)
@@ -441,21 +457,21 @@ def copy_agenda(day: date) -> Answer:
     rows = waiting.missing(session, meeting, source)
     form = forms.CopyAgendaForm(data={"items": [row.id for row in rows]})
     form.items.choices = {str(row.id): row.heading for row in rows}
-    if form.submits(waiting.copy_agenda, meeting=meeting, source=source):
-        return web.see_done(_COPIED, "meetings.agenda", day=day)
-    return form.rendered("meetings/copy_agenda.html", meeting=meeting, held_on=source.held_on)
+    if form.run_on_submit(waiting.copy_agenda, meeting=meeting, source=source):
+        return web.flash_and_redirect(_COPIED, "meetings.agenda", day=day)
+    return form.render("meetings/copy_agenda.html", meeting=meeting, held_on=source.held_on)
 
 
-def _from_earlier_minutes(meeting: Meeting) -> Answer:
+def _from_earlier_minutes(meeting: Meeting) -> ViewResponse:
     """Offer the headings of the last minutes that were moved in."""
     held_on, headings = waiting.missing_from_earlier(db.session(), meeting)
     form = forms.CopyAgendaForm(data={"items": list(headings)})
     form.items.choices = {str(number): heading for number, heading in headings.items()}
-    if form.validate_on_submit() and form.does(
-        waiting.copy_earlier, actor=acting(), meeting=meeting, numbers=form.items.data or ()
+    if form.validate_on_submit() and form.run_service(
+        waiting.copy_earlier, actor=require_actor(), meeting=meeting, numbers=form.items.data or ()
     ):
-        return web.see_done(_COPIED, "meetings.agenda", day=meeting.day)
-    return form.rendered("meetings/copy_agenda.html", meeting=meeting, held_on=held_on, bare=True)
+        return web.flash_and_redirect(_COPIED, "meetings.agenda", day=meeting.day)
+    return form.render("meetings/copy_agenda.html", meeting=meeting, held_on=held_on, bare=True)
 
 
 def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

@@ -7,7 +7,7 @@ from flask import Blueprint, Response, render_template, url_for
 from app.documents.domain import JPEG, PDF, PNG
 from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
-from app.kernel.web import Answer, download_stored, in_place
+from app.kernel.web import ViewResponse, download_stored, show_inline
 from app.meetings import queries
 from app.meetings.domain import MeetingState
 from app.meetings.domain.by_link import LASTS, Withheld, without
@@ -33,7 +33,7 @@ class _LapsedError(Exception):
 
 
 @pages.errorhandler(_LapsedError)
-def _lapsed(_error: _LapsedError) -> Answer:
+def _lapsed(_error: _LapsedError) -> ViewResponse:
     return render_template("meetings/reply_lapsed.html", reason=_LAPSED), _GONE
 
 
@@ -57,13 +57,13 @@ def _behind(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
 def _parted(meeting: Meeting, sent: Summons) -> tuple[Withheld, list[AnnexRow]]:
     """Return what is read after logging in, and the annexes that are left."""
     closed = withheld(db.session(), meeting, sent.data)
-    papers = db.required(sent_papers(db.session(), meeting, sent.version))
+    papers = db.or_404(sent_papers(db.session(), meeting, sent.version))
     return closed, [one for one in papers.annexes if one.sha256 not in closed.files]
 
 
 @pages.get("")
 @requires(PUBLIC)
-def papers(meeting_id: int, token: str) -> Answer:
+def papers(meeting_id: int, token: str) -> ViewResponse:
     """Show the newest summons without what may be secret."""
     meeting, sent, person_id = _behind(meeting_id, token)
     closed, annexes = _parted(meeting, sent)
@@ -86,11 +86,11 @@ def papers(meeting_id: int, token: str) -> Answer:
 
 @pages.get("/bilaga/<int:number>")
 @requires(PUBLIC)
-def annex(meeting_id: int, token: str, number: int) -> Answer:
+def annex(meeting_id: int, token: str, number: int) -> ViewResponse:
     """Give an annex as it was sent; one that may be secret is not there."""
     meeting, sent, person_id = _behind(meeting_id, token)
-    found = db.required(agenda.numbered(_parted(meeting, sent)[1], number))
+    found = db.or_404(agenda.numbered(_parted(meeting, sent)[1], number))
     # Not at the page itself, which mail scanners open.
     summoning.remember_opening(db.session(), summons_id=sent.id, person_id=person_id)
     answer = download_stored(found)
-    return in_place(answer) if found.media_type in {PDF, PNG, JPEG} else answer
+    return show_inline(answer) if found.media_type in {PDF, PNG, JPEG} else answer

@@ -8,7 +8,7 @@ from flask import url_for
 
 from app.association import queries as association_queries
 from app.kernel import clock, db, mail_states
-from app.kernel.words import counted
+from app.kernel.words import pluralize
 from app.meetings import domain
 from app.meetings.documents import SinceSent, since_sent
 from app.meetings.domain import MeetingState, PanelLack, agenda, journey
@@ -144,7 +144,7 @@ def delivered(recipients: Sequence[RecipientRow]) -> str:
     """Return "12 av 14 skickade, 2 på papper", in a sentence's words."""
     by_mail = [recipient.letter for recipient in recipients if recipient.email]
     paper = len(recipients) - len(by_mail)
-    words = mail_states.summary(by_mail)
+    words = mail_states.summarize(by_mail)
     return f"{words}, {paper} på papper" if paper else words
 
 
@@ -168,7 +168,7 @@ def sending_shown(sent: SummonsRow) -> dict[str, Any]:
         "sent_at": sent.sent_at,
         "sent_by": sent.sent_by,
         "late": sent.late,
-        "count": counted(len(sent.recipients), "en person", "personer"),
+        "count": pluralize(len(sent.recipients), "en person", "personer"),
         "delivered": delivered(sent.recipients),
         "recipients": [_recipient(one) for one in sent.recipients],
     }

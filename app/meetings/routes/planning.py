@@ -12,10 +12,10 @@ from app.accounts import queries as accounts_queries
 from app.association import queries as association_queries
 from app.association.domain import MEETS, BodyKind
 from app.kernel import clock, db, history, settings, ui
-from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, NotFound, sentences
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import DomainError, NotFound, format_reasons
 from app.kernel.forms import Form
-from app.kernel.web import BOTH, Answer, see_done, see_other
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings import domain, queries, routes, services
 from app.meetings.domain import ItemKind, MeetingState, WaitingReason, agenda
 from app.meetings.forms import CancelForm, DropForm, InviteesForm, MeetingForm, WishForm
@@ -33,17 +33,17 @@ _ONE = "/<day:day>"
 
 @routes.pages.get("")
 @requires(READ_MEETINGS)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List one year's meetings, the next one on top."""
     session = db.session()
     today = clock.today()
     year = request.args.get("ar", today.year, type=int)
     year = min(max(year, 1), 9998)  # the years that have a plan
-    may = partial(acting().may, READ_MEETINGS)  # each sees the meetings of the own bodies
+    may = partial(require_actor().may, READ_MEETINGS)  # each sees the meetings of the own bodies
     rows, upcoming = year_and_next(session, year, today)
     upcoming = upcoming if upcoming and year == today.year and may(upcoming) else None
     others = [row for row in rows if row != upcoming and may(row)]
-    earlier = [one for answer in services.held_earlier(session, acting()) for one in answer]
+    earlier = [one for answer in services.held_earlier(session, require_actor()) for one in answer]
     other_years = {today.year, *dict(earlier)} if earlier else ()
     return render_template(
         "meetings/index.html",
@@ -53,13 +53,13 @@ def index() -> Answer:
         upcoming=listed(upcoming) if upcoming else None,
         is_today=upcoming is not None and upcoming.held_on <= today,
         groups=listed_meetings(others, today),
-        may_plan=acting().may(PLAN_MEETINGS),
+        may_plan=require_actor().may(PLAN_MEETINGS),
     )
 
 
-@routes.pages.route("/nytt", methods=BOTH)
+@routes.pages.route("/nytt", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def new() -> Answer:
+def new() -> ViewResponse:
     """Plan a meeting of the board, or of another body that meets."""
     session = db.session()
     found = association_queries.bodies(session, clock.today())
@@ -67,72 +67,72 @@ def new() -> Answer:
     form = MeetingForm.for_meeting(None, accounts_queries.people(session), bodies)
     board = association_queries.board(session)
     if not form.is_submitted():
-        form.suggest(acting().person_id, latest_meeting(session, body_id=board.id))
-    values = {"body_id": board.id} | form.given
+        form.suggest(require_actor().person_id, latest_meeting(session, body_id=board.id))
+    values = {"body_id": board.id} | form.service_kwargs
     del values["version"]
     if form.validate_on_submit() and (
-        made := form.makes(services.create_meeting, actor=acting(), **values)
+        made := form.run_for_result(services.create_meeting, actor=require_actor(), **values)
     ):
         words = "Sammanträdet är planerat. De fasta ärendena finns på dagordningen."
-        return see_done(words, "meetings.workspace", day=made.day)
+        return flash_and_redirect(words, "meetings.workspace", day=made.day)
     return _form_page(form, "Planera sammanträde", url_for("meetings.index"))
 
 
-def _form_page(form: Form, heading: str, back: str, meeting: Meeting | None = None) -> Answer:
-    return form.rendered(
+def _form_page(form: Form, heading: str, back: str, meeting: Meeting | None = None) -> ViewResponse:
+    return form.render(
         "meetings/form.html",
         page_heading=heading,
         back=back,
         meeting=meeting,
-        entries=history.events(db.session(), meeting, limit=20) if meeting else (),
+        entries=history.list_entries(db.session(), meeting, limit=20) if meeting else (),
     )
 
 
-@routes.pages.route(f"{_ONE}/andra", methods=BOTH)
+@routes.pages.route(f"{_ONE}/andra", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def edit(day: date) -> Answer:
+def edit(day: date) -> ViewResponse:
     """Change when and where the meeting is held."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     form = MeetingForm.for_meeting(meeting, accounts_queries.people(db.session()))
-    if form.submits(planning.edit_meeting, meeting=meeting):
+    if form.run_on_submit(planning.edit_meeting, meeting=meeting):
         flash("Ändringen är sparad.", "success")
         if meeting.state is MeetingState.SUMMONED:
             flash("De kallade får veta det när du skickar en reviderad kallelse.", "warning")
-        return see_other("meetings.workspace", day=meeting.day)
+        return redirect_to("meetings.workspace", day=meeting.day)
     back = url_for("meetings.workspace", day=day)
     return _form_page(form, "Ändra tid och plats", back, meeting)
 
 
-@routes.pages.route(f"{_ONE}/stall-in", methods=BOTH)
+@routes.pages.route(f"{_ONE}/stall-in", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def cancel(day: date) -> Answer:
+def cancel(day: date) -> ViewResponse:
     """Ask why, then cancel the meeting."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     form = CancelForm()
-    link = settings.full_address(url_for("meetings.workspace", day=day))
-    if form.submits(summoning.cancel_meeting, meeting=meeting, link=link):
-        return see_done("Sammanträdet är inställt.", "meetings.workspace", day=day)
+    link = settings.absolute_url(url_for("meetings.workspace", day=day))
+    if form.run_on_submit(summoning.cancel_meeting, meeting=meeting, link=link):
+        return flash_and_redirect("Sammanträdet är inställt.", "meetings.workspace", day=day)
     newest = sending.last_summons(db.session(), meeting.id)
     told = len(newest.recipients) if newest else 0
-    return form.rendered("meetings/cancel.html", meeting=meeting, told=told)
+    return form.render("meetings/cancel.html", meeting=meeting, told=told)
 
 
 @routes.pages.post(f"{_ONE}/hall-anda")
 @requires(PLAN_MEETINGS)
-def reinstate(day: date) -> Answer:
+def reinstate(day: date) -> ViewResponse:
     """Let a cancelled meeting be held after all."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     with db.transaction() as session:
-        gone = planning.reinstate_meeting(session, actor=acting(), meeting=meeting)
+        gone = planning.reinstate_meeting(session, actor=require_actor(), meeting=meeting)
     words = "Sammanträdet hålls."
     if gone:
         words += f" Det här har tagits upp på annat håll och är borttaget: {', '.join(gone)}."
-    return see_done(words, "meetings.workspace", day=day)
+    return flash_and_redirect(words, "meetings.workspace", day=day)
 
 
-@routes.pages.route(f"{_ONE}/kallade", methods=BOTH)
+@routes.pages.route(f"{_ONE}/kallade", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def invitees(day: date) -> Answer:
+def invitees(day: date) -> ViewResponse:
     """Choose who outside the body gets the summons, and in which column."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
@@ -141,9 +141,9 @@ def invitees(day: date) -> Answer:
     seated = {p.person_id for p in (*convened.regulars, *convened.substitutes)}
     people = [p for p in accounts_queries.people(session) if p.id not in seated]
     form = InviteesForm.of(people, chosen)
-    if form.submits(planning.set_invitees, meeting=meeting):
-        return see_done("Vilka som kallas är sparat.", "meetings.workspace", day=day)
-    return form.rendered(
+    if form.run_on_submit(planning.set_invitees, meeting=meeting):
+        return flash_and_redirect("Vilka som kallas är sparat.", "meetings.workspace", day=day)
+    return form.render(
         "meetings/invitees.html",
         meeting=meeting,
         convened=convened,
@@ -198,7 +198,7 @@ def _cases(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
 
 @routes.pages.post(_WAITING)
 @requires(PLAN_MEETINGS)
-def take_up(day: date) -> Answer:
+def take_up(day: date) -> ViewResponse:
     """Put a waiting matter ("take:5") or a case that is ready ("case:7") on the agenda."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     act, _, number = request.form.get("do", "").partition(":")
@@ -206,36 +206,38 @@ def take_up(day: date) -> Answer:
         raise NotFound
     with db.transaction() as session:
         if act == "take":
-            waiting.take_up(session, actor=acting(), meeting=meeting, waiting_id=int(number))
-        elif not any(registry.matter_called(session, acting(), int(number), meeting.id)):
+            waiting.take_up(session, actor=require_actor(), meeting=meeting, waiting_id=int(number))
+        elif not any(registry.matter_called(session, require_actor(), int(number), meeting.id)):
             raise NotFound
-    return see_done("Ärendet står nu på dagordningen.", "meetings.agenda", day=day)
+    return flash_and_redirect("Ärendet står nu på dagordningen.", "meetings.agenda", day=day)
 
 
-@routes.pages.route(f"{_WAITING}/<int:waiting_id>/stryk", methods=BOTH)
+@routes.pages.route(f"{_WAITING}/<int:waiting_id>/stryk", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def drop_matter(day: date, waiting_id: int) -> Answer:
+def drop_matter(day: date, waiting_id: int) -> ViewResponse:
     """Strike a waiting matter, with the reason."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = agenda_queries.waiting_matter(db.session(), waiting_id)
     if found.body_id != meeting.body_id:
         raise NotFound
     form = DropForm()
-    if form.submits(services.drop, waiting_id=waiting_id):
-        return see_done(f"Ärendet ”{found.heading}” är struket.", "meetings.agenda", day=day)
-    return form.rendered("meetings/drop_matter.html", meeting=meeting, matter=found)
+    if form.run_on_submit(services.drop, waiting_id=waiting_id):
+        return flash_and_redirect(
+            f"Ärendet ”{found.heading}” är struket.", "meetings.agenda", day=day
+        )
+    return form.render("meetings/drop_matter.html", meeting=meeting, matter=found)
 
 
-@routes.pages.route("/<day:day>/dagordning/onska", methods=BOTH)
+@routes.pages.route("/<day:day>/dagordning/onska", methods=GET_POST)
 @requires(WISH_MATTER)
-def wish(day: date) -> Answer:
+def wish(day: date) -> ViewResponse:
     """Wish for a matter; it waits until the office takes it up."""
     meeting = routes.meeting_for(day, WISH_MATTER)
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
-    form, actor = WishForm(), acting()
-    words = crc32(repr(form.given).encode())  # the same words sent twice are one wish
-    if form.submits(
+    form, actor = WishForm(), require_actor()
+    words = crc32(repr(form.service_kwargs).encode())  # the same words sent twice are one wish
+    if form.run_on_submit(
         services.wait,
         body_id=meeting.body_id,
         reason=WaitingReason.WISHED,
@@ -245,13 +247,13 @@ def wish(day: date) -> Answer:
     ):
         flash("Önskemålet är sparat. Kansliet avgör när ärendet tas upp.", "success")
         reads = actor.may(READ_AGENDA, meeting)
-        return see_other("meetings.agenda" if reads else "meetings.workspace", day=day)
-    return form.rendered("meetings/wish.html", meeting=meeting)
+        return redirect_to("meetings.agenda" if reads else "meetings.workspace", day=day)
+    return form.render("meetings/wish.html", meeting=meeting)
 
 
 @routes.pages.get("/<day:day>/borttaget")
 @requires(PLAN_MEETINGS)
-def removed(day: date) -> Answer:
+def removed(day: date) -> ViewResponse:
     """Show every item and § that has been removed, with its text."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     rows = [
@@ -272,14 +274,16 @@ def removed(day: date) -> Answer:
 
 @routes.pages.post("/<day:day>/borttaget/<int:entry_id>")
 @requires(PLAN_MEETINGS)
-def put_back(day: date, entry_id: int) -> Answer:
+def put_back(day: date, entry_id: int) -> ViewResponse:
     """Make one of them anew."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     try:
         with db.transaction() as session:
-            name = waiting.put_back(session, actor=acting(), meeting=meeting, entry_id=entry_id)
+            name = waiting.put_back(
+                session, actor=require_actor(), meeting=meeting, entry_id=entry_id
+            )
     except DomainError as error:
-        flash(" ".join(sentences(error)), "error")
+        flash(" ".join(format_reasons(error)), "error")
     else:
         flash(f"”{name}” är tillbaka.", "success")
-    return see_other("meetings.removed", day=day)
+    return redirect_to("meetings.removed", day=day)

@@ -11,10 +11,10 @@ from app.association import queries as association_queries
 from app.association.domain import BodyKind
 from app.kernel import clock, db
 from app.kernel.actor import Actor
-from app.kernel.authz import PUBLIC, acting, requires
-from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.authz import PUBLIC, require_actor, requires
+from app.kernel.errors import DomainError, NotFound, format_error
 from app.kernel.hooks import PanelLink
-from app.kernel.web import BOTH, Answer, see_done
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect
 from app.meetings import queries, routes
 from app.meetings.domain import ANSWER_WORDS, MeetingState, PanelLack, ReplyAnswer
 from app.meetings.domain.replying import Forecast, answer_words, forecast, may_answer, worries
@@ -154,19 +154,19 @@ def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
 
 @routes.pages.get(_TOKEN)
 @requires(PUBLIC)
-def reply(token: str) -> Answer:
+def reply(token: str) -> ViewResponse:
     """Show the question with its buttons; opening the link never answers, since scanners do."""
     return _by_link(token, ReplyForm())
 
 
 @routes.pages.post(_TOKEN)
 @requires(PUBLIC)
-def reply_post(token: str) -> Answer:
+def reply_post(token: str) -> ViewResponse:
     """Keep the answer of the one who has the link, and show it."""
     form = ReplyForm()
-    if not (form.validate_on_submit() and form.does(_answer_by_link, form, token)):
+    if not (form.validate_on_submit() and form.run_service(_answer_by_link, form, token)):
         return _by_link(token, form)
-    return see_done(_THANKS[form.answer.data], "meetings.reply", token=token)
+    return flash_and_redirect(_THANKS[form.answer.data], "meetings.reply", token=token)
 
 
 def _answer_by_link(session: Session, form: ReplyForm, token: str) -> None:
@@ -178,14 +178,14 @@ def _answer(
     session: Session, form: ReplyForm, meeting: Meeting, person_id: int, actor: Actor | None
 ) -> None:
     who: dict[str, Any] = {"actor": actor, "meeting": meeting, "person_id": person_id}
-    replying.give_answer(session, **who, **form.given, link_of=replying.reply_link)
+    replying.give_answer(session, **who, **form.service_kwargs, link_of=replying.reply_link)
 
 
 def _behind(session: Session, token: str) -> Reply:
     return replying.reply_behind(session, token=token, address=request.remote_addr or "")
 
 
-def _by_link(token: str, form: ReplyForm) -> Answer:
+def _by_link(token: str, form: ReplyForm) -> ViewResponse:
     session = db.session()
     try:
         found = _behind(session, token)
@@ -196,17 +196,17 @@ def _by_link(token: str, form: ReplyForm) -> Answer:
     return _unlisted(page, _REFUSED if form.summary_errors else 200)
 
 
-def _no_link(error: DomainError) -> Answer:
+def _no_link(error: DomainError) -> ViewResponse:
     """Say that the link leads nowhere; guesses from an address are counted."""
     too_many = error.code == "reply.too_many"
     if not too_many:
-        with db.own_transaction() as own:
+        with db.new_transaction() as own:
             replying.count_unknown(own, request.remote_addr or "")
-    page = render_template("meetings/reply_lapsed.html", reason=sentence(error))
+    page = render_template("meetings/reply_lapsed.html", reason=format_error(error))
     return _unlisted(page, _TOO_MANY if too_many else _GONE)
 
 
-def _unlisted(page: str, code: int) -> Answer:
+def _unlisted(page: str, code: int) -> ViewResponse:
     """Keep the page out of search engines; that nobody else learns its address is for all pages."""
     answer = make_response(page, code)
     answer.headers["X-Robots-Tag"] = "noindex, nofollow"
@@ -227,21 +227,21 @@ def _facts(meeting: Meeting, row: Reply) -> dict[str, Any]:
 
 @routes.pages.post("/<day:day>/svar")
 @requires(READ_MEETINGS)
-def reply_own(day: date) -> Answer:
+def reply_own(day: date) -> ViewResponse:
     """Keep the answer of the one who is signed in."""
     meeting = routes.meeting_for(day, READ_MEETINGS)
     form = ReplyForm()
     if not form.validate_on_submit():
-        own = reply_of(db.session(), meeting_id=meeting.id, person_id=acting().person_id)
-        return form.rendered("meetings/reply.html", **_facts(meeting, own))
+        own = reply_of(db.session(), meeting_id=meeting.id, person_id=require_actor().person_id)
+        return form.render("meetings/reply.html", **_facts(meeting, own))
     with db.transaction() as session:
-        _answer(session, form, meeting, acting().person_id, acting())
-    return see_done(_THANKS[form.answer.data], "meetings.workspace", day=day)
+        _answer(session, form, meeting, require_actor().person_id, require_actor())
+    return flash_and_redirect(_THANKS[form.answer.data], "meetings.workspace", day=day)
 
 
 @routes.pages.get("/<day:day>/svar")
 @requires(PLAN_MEETINGS)
-def replies(day: date) -> Answer:
+def replies(day: date) -> ViewResponse:
     """Show the office who comes, who does not, who has been asked to serve, who is silent."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
@@ -258,9 +258,9 @@ def replies(day: date) -> Answer:
     )
 
 
-@routes.pages.route("/<day:day>/svar/<int:person_id>", methods=BOTH)
+@routes.pages.route("/<day:day>/svar/<int:person_id>", methods=GET_POST)
 @requires(PLAN_MEETINGS)
-def reply_for(day: date, person_id: int) -> Answer:
+def reply_for(day: date, person_id: int) -> ViewResponse:
     """Let the office note what somebody has answered by telephone."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     row = reply_of(db.session(), meeting_id=meeting.id, person_id=person_id)
@@ -268,6 +268,10 @@ def reply_for(day: date, person_id: int) -> Answer:
     if not facts["open"]:
         raise NotFound
     form = ReplyForm(data={"answer": row.answer, "comment": row.comment})
-    if form.validate_on_submit() and form.does(_answer, form, meeting, person_id, acting()):
-        return see_done(f"Svaret från {row.person.name} är antecknat.", "meetings.replies", day=day)
-    return form.rendered("meetings/reply_for.html", **facts)
+    if form.validate_on_submit() and form.run_service(
+        _answer, form, meeting, person_id, require_actor()
+    ):
+        return flash_and_redirect(
+            f"Svaret från {row.person.name} är antecknat.", "meetings.replies", day=day
+        )
+    return form.render("meetings/reply_for.html", **facts)

@@ -9,11 +9,11 @@ from flask import render_template, request, url_for
 from app.association import queries as association_queries
 from app.documents.domain import DOCX
 from app.kernel import clock, db, mail_states, ui
-from app.kernel.authz import acting, requires, way
-from app.kernel.errors import sentence
-from app.kernel.settings import full_address, settings
-from app.kernel.web import Answer, download, download_stored, see_done
-from app.kernel.words import counted
+from app.kernel.authz import require_actor, requires, url_if_allowed
+from app.kernel.errors import format_error
+from app.kernel.settings import absolute_url, settings
+from app.kernel.web import ViewResponse, download, download_stored, flash_and_redirect
+from app.kernel.words import pluralize
 from app.meetings import documents as papers
 from app.meetings import domain, queries, services
 from app.meetings.domain import PanelLack, PaperPanel, changes, journey, replying
@@ -35,7 +35,9 @@ _VERSION = f"{_SUMMONS}/<int:version>"
 
 def opened(sent_id: int) -> None:
     """Note that the one who reads has opened this sending."""
-    summoning.remember_opening(db.session(), summons_id=sent_id, person_id=acting().person_id)
+    summoning.remember_opening(
+        db.session(), summons_id=sent_id, person_id=require_actor().person_id
+    )
 
 
 Marked = tuple[str, str, str]
@@ -50,7 +52,9 @@ def _recipients(meeting: Meeting, sent: Summons) -> list[dict[str, Any]]:
         {
             "name": row.name,
             "letter": _letter(row),
-            "refused": row.message_id if row.letter.state in mail_states.REFUSED else None,
+            "refused": row.message_id
+            if row.letter.state in mail_states.UNDELIVERED_STATES
+            else None,
             "opened": _opened(row),
             "answer": (*replying.answer_words(answers[row.person_id]), "")
             if row.person_id in answers
@@ -65,14 +69,14 @@ def _letter(row: RecipientRow) -> Marked:
     if not row.email:
         return "info", "På papper", ""
     letter = row.letter
-    when = f", {ui.moment(row.gone_at)}" if row.gone_at else ""
+    when = f", {ui.date_and_time(row.gone_at)}" if row.gone_at else ""
     return letter.mark, letter.word, f"{row.email}{when}{letter.why and '. '}{letter.why}"
 
 
 def _opened(row: RecipientRow) -> Marked:
     """Return when the sending was opened in the tool."""
     if row.opened_at:
-        return "done", "Öppnad", ui.moment(row.opened_at)
+        return "done", "Öppnad", ui.date_and_time(row.opened_at)
     if row.opened_earlier:
         return "warning", "Inte öppnad", "Har läst en tidigare version"
     return "coming", "Inte öppnad", ""
@@ -90,22 +94,22 @@ def reminder(meeting: Meeting) -> dict[str, Any]:
 
 @pages.post(f"{_SUMMONS}/paminnelse")
 @requires(PLAN_MEETINGS)
-def remind_unopened(day: date) -> Answer:
+def remind_unopened(day: date) -> ViewResponse:
     """Turn the reminder to those who have not opened the summons on or off."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     wanted = request.form.get("wanted") == "1"
     with db.transaction() as session:
-        summoning.set_reminder(session, actor=acting(), meeting=meeting, wanted=wanted)
+        summoning.set_reminder(session, actor=require_actor(), meeting=meeting, wanted=wanted)
     words = "Påminnelsen är påslagen." if wanted else "Påminnelsen är avslagen."
-    return see_done(words, "meetings.summons", day=day)
+    return flash_and_redirect(words, "meetings.summons", day=day)
 
 
 @pages.get(_SUMMONS)
 @requires(READ_AGENDA)
-def summons(day: date) -> Answer:
+def summons(day: date) -> ViewResponse:
     """Show the summons: as it would be sent, to the office; as it was sent, to everybody else."""
     meeting = meeting_for(day, READ_AGENDA)
-    if acting().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
+    if require_actor().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
         return _preview(meeting, SendForm())
     sent = queries.last_document(db.session(), meeting.id)
     if sent is None:
@@ -113,7 +117,7 @@ def summons(day: date) -> Answer:
     return _read(meeting, sent)
 
 
-def _preview(meeting: Meeting, form: SendForm) -> Answer:
+def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     session = db.session()
     newest = sending.last_summons(session, meeting.id)
     before = queries.last_document(session, meeting.id)
@@ -126,15 +130,15 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
     who = summoning.whom_it_concerns(whole.convened.everybody, newest, context)
     rows = _recipients(meeting, newest) if newest else []
     opened = sum(row["opened"][0] == "done" for row in rows)
-    inside = release.undecided(session, journey.finds_in_summons(context))
-    in_annexes = release.undecided(
-        session, release.in_files(session, journey.annex_files(whole.annexes))
+    inside = release.list_unapproved_findings(session, journey.finds_in_summons(context))
+    in_annexes = release.list_unapproved_findings(
+        session, release.list_file_findings(session, journey.annex_files(whole.annexes))
     )
     able, linked = can_log_in(session), readers(session, meeting)
     no_login = [one for one in who.told if one.email and one.person_id not in able]
     what = "den reviderade kallelsen" if before else "kallelsen"
     no_packet = by_link.obstacle(session, meeting, context)
-    return form.rendered(
+    return form.render(
         "meetings/summons.html",
         meeting=meeting,
         panels=_panels(meeting),
@@ -144,7 +148,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         late=domain.summons_is_late(meeting.day, clock.today(), days),
         last_day=domain.last_summons_day(meeting.day, days),
         days=days,
-        button_label=f"Skicka {what} till {counted(who.letters, 'en person', 'personer')}",
+        button_label=f"Skicka {what} till {pluralize(who.letters, 'en person', 'personer')}",
         called=who.told,
         removed=who.removed,
         missing=[
@@ -152,7 +156,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
             *_outside_reach(meeting, no_login, linked),
             *(
                 lack
-                for panel in services.workspace_panels(session, meeting, acting())
+                for panel in services.workspace_panels(session, meeting, require_actor())
                 for lack in panel.lacks
             ),
         ],
@@ -160,7 +164,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         in_annexes=in_annexes,
         no_login=[one.name for one in no_login],
         linked=bool(linked),
-        no_packet=no_packet and sentence(no_packet),
+        no_packet=no_packet and format_error(no_packet),
         rows=rows,
         read_by=f"{opened} av {len(rows)} har öppnat kallelsen i Klubba.",
         reminder=reminder(meeting),
@@ -179,35 +183,37 @@ def _outside_reach(
     if all(one.person_id in linked for one in no_login):
         so = ", men läser handlingarna genom länken i kallelsen"
     back = url_for("meetings.summons", day=meeting.day)
-    href = way("accounts.invite_all", next=back) or url_for("accounts.people")
+    href = url_if_allowed("accounts.invite_all", next=back) or url_for("accounts.people")
     return [PanelLack(f"{who} kan inte logga in{so}. Bjud in", href, "warning")]
 
 
 def _panels(meeting: Meeting) -> list[PaperPanel]:
     """Return what others have to do with the papers."""
-    found = services.paper_panels(db.session(), meeting, acting())
+    found = services.paper_panels(db.session(), meeting, require_actor())
     return [panel for panel in found if panel is not None]
 
 
 @pages.post(_SUMMONS)
 @requires(PLAN_MEETINGS)
-def send(day: date) -> Answer:
+def send(day: date) -> ViewResponse:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = meeting_for(day, PLAN_MEETINGS)
-    form, link = SendForm(), full_address(url_for("meetings.workspace", day=day))
-    if form.submits(summoning.send_summons, meeting=meeting, link=link, reply_link=reply_link):
+    form, link = SendForm(), absolute_url(url_for("meetings.workspace", day=day))
+    if form.run_on_submit(
+        summoning.send_summons, meeting=meeting, link=link, reply_link=reply_link
+    ):
         words = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
             words = "Kallelsen är registrerad. Breven ligger som filer: ingen e-post är inställd."
         if form.with_packet.data:
             words = "Kallelsen är registrerad i diariet. Breven går när handlingspaketet är klart."
-        return see_done(words, "meetings.workspace", day=day)
+        return flash_and_redirect(words, "meetings.workspace", day=day)
     return _preview(meeting, form)
 
 
 @pages.get(f"{_SUMMONS}/utkast.docx")
 @requires(PLAN_MEETINGS)
-def summons_draft(day: date) -> Answer:
+def summons_draft(day: date) -> ViewResponse:
     """Give the summons as a Word document as it would be sent now; nothing is kept."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     content = services.draft_summons(db.session(), meeting).content
@@ -217,20 +223,20 @@ def summons_draft(day: date) -> Answer:
 
 @pages.get(_VERSION)
 @requires(READ_AGENDA)
-def sent_summons(day: date, version: int) -> Answer:
+def sent_summons(day: date, version: int) -> ViewResponse:
     """Show one sending as it was frozen."""
     meeting = meeting_for(day, READ_AGENDA)
     found = sending.summons(db.session(), meeting_id=meeting.id, version=version)
     return _read(meeting, found)
 
 
-def _read(meeting: Meeting, found: Summons) -> Answer:
+def _read(meeting: Meeting, found: Summons) -> ViewResponse:
     newest = queries.last_document(db.session(), meeting.id)
     newest_version = newest.version if newest else found.version
     sent = sent_papers(db.session(), meeting, found.version)
     # Where the number by itself means another annex: to the office, and in the minutes.
-    apart = acting().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
-    person_id = acting().person_id
+    apart = require_actor().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
+    person_id = require_actor().person_id
     earlier, read_at = sending.read_before(db.session(), sent=found, person_id=person_id)
     opened(found.id)
     return render_template(
@@ -250,9 +256,9 @@ def _read(meeting: Meeting, found: Summons) -> Answer:
 
 @pages.get(f"{_VERSION}.docx")
 @requires(READ_AGENDA)
-def summons_file(day: date, version: int) -> Answer:
+def summons_file(day: date, version: int) -> ViewResponse:
     """Give the Word document of one sending, byte by byte as it was sent."""
     meeting = meeting_for(day, READ_AGENDA)
     found = sending.summons(db.session(), meeting_id=meeting.id, version=version)
     opened(found.id)
-    return download_stored(db.required(found.file_version))
+    return download_stored(db.or_404(found.file_version))

@@ -12,10 +12,10 @@ from sqlalchemy.orm import Session
 from app.association import queries as association_queries
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.hooks import PanelLink
-from app.kernel.mail_states import REFUSED
-from app.kernel.web import Answer, see_other
+from app.kernel.mail_states import UNDELIVERED_STATES
+from app.kernel.web import ViewResponse, redirect_to
 from app.meetings import domain, policies, queries, services
 from app.meetings.domain import MeetingState, Panel, PanelLack, journey
 from app.meetings.domain.agenda import KIND_WORDS
@@ -36,7 +36,7 @@ _SENT = f"meeting.{domain.MeetingEvent.SUMMON}"
 _PAPERS = "reading.papers"  # of a capability above
 
 
-def _called(session: Session, meeting: Meeting, actor: Actor) -> Answer:
+def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
     """Show what is somebody's own although no seat gives the papers today."""
     panels = services.workspace_panels(session, meeting, actor)
     own = [link for panel in panels for link in panel.own]
@@ -51,9 +51,9 @@ def _called(session: Session, meeting: Meeting, actor: Actor) -> Answer:
 
 @pages.get("/<day:day>")
 @requires(policies.FOLLOW_SUMMONS)
-def workspace(day: date) -> Answer:
+def workspace(day: date) -> ViewResponse:
     """Show everything about one meeting; letters lead here, also when a seat has ended since."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     meeting = queries.meeting_on(session, day)
     if not actor.may(READ_MEETINGS, meeting) and sending.was_called(
         session, meeting.id, actor.person_id
@@ -114,7 +114,7 @@ def _steps(whole: MeetingWhole, days: int | None) -> list[dict[str, str]]:
         planned_on=whole.meeting.case.opened_on,
         held_on=whole.meeting.day,
         summons_days=days,
-        taken={event: clock.day_of(at) for event, at in whole.story.taken.items()},
+        taken={event: clock.local_date(at) for event, at in whole.story.taken.items()},
     )
     return [
         {
@@ -134,16 +134,16 @@ def _added_late(items: Sequence[ItemRow]) -> dict[int, str]:
 
 @pages.get("/<day:day>/efter")
 @requires(READ_MEETINGS)
-def after(day: date) -> Answer:
+def after(day: date) -> ViewResponse:
     """Show what is done once the meeting is over: signatures, notices, extracts, corrections."""
     meeting = meeting_for(day, READ_MEETINGS)
     if meeting.state in domain.NOT_OVER:
-        return see_other("meetings.workspace", day=day)
-    panels = services.workspace_panels(db.session(), meeting, acting())
+        return redirect_to("meetings.workspace", day=day)
+    panels = services.workspace_panels(db.session(), meeting, require_actor())
     return render_template(
         "meetings/after.html",
         meeting=meeting,
-        next=_next(meeting, panels, office=acting().may(PLAN_MEETINGS, meeting)),
+        next=_next(meeting, panels, office=require_actor().may(PLAN_MEETINGS, meeting)),
         missing=[lack for panel in panels for lack in panel.lacks],
         panels=[panel for panel in panels if panel.links],
     )
@@ -151,13 +151,13 @@ def after(day: date) -> Answer:
 
 @pages.get("/<day:day>/handelser")
 @requires(READ_MEETINGS)
-def events(day: date) -> Answer:
+def events(day: date) -> ViewResponse:
     """Show everything that has happened, the newest first."""
-    meeting, actor = meeting_for(day, READ_MEETINGS), acting()
+    meeting, actor = meeting_for(day, READ_MEETINGS), require_actor()
     whole = sending.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
     everything = actor.may(READ_AGENDA, meeting)  # what was done to a draft is for its readers
     shown = [
-        {"when": ui.moment(e.at), "iso": e.at.isoformat(), "who": e.who, "text": e.sentence}
+        {"when": ui.date_and_time(e.at), "iso": e.at.isoformat(), "who": e.who, "text": e.sentence}
         for e in _story(whole)
         if everything or e.action.startswith("meeting.")
     ]
@@ -178,7 +178,7 @@ def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[st
     called_off = meeting.calendar_sequence > 0
     found = journey.next_step(meeting.state, office=office, called_off=called_off)
     begins = journey.can_be_led(meeting.state, meeting.held_on, clock.today())
-    if begins and policies.chairs_its_body(acting(), meeting):
+    if begins and policies.chairs_its_body(require_actor(), meeting):
         found = journey.LEAD
     if found is None or not may_open(found.endpoint, meeting):
         return None
@@ -212,7 +212,9 @@ def _unreached(whole: MeetingWhole) -> list[PanelLack]:
     """Return whom the newest sending did not reach, while the letter still matters."""
     if whole.meeting.state not in domain.AGENDA_OPEN or not whole.summonses:
         return []
-    names = [one.name for one in whole.summonses[0].recipients if one.letter.state in REFUSED]
+    names = [
+        one.name for one in whole.summonses[0].recipients if one.letter.state in UNDELIVERED_STATES
+    ]
     if not names:
         return []
     to = names[0] if len(names) == 1 else f"{len(names)} personer"

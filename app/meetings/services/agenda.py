@@ -12,12 +12,12 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association import queries as association_queries
 from app.association.domain import BodyKind
-from app.documents.engine import is_marked_up
+from app.documents.engine import has_markup
 from app.kernel import db, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
-from app.kernel.texts import att_clauses
+from app.kernel.texts import split_att_clauses
 from app.meetings import domain, models, queries
 from app.meetings.domain import agenda
 from app.meetings.domain.agenda import StandingItem
@@ -160,9 +160,9 @@ def wait_again(session: Session, matters: Iterable[models.WaitingMatter]) -> Non
     session.flush()
 
 
-_step = history.Stepping(domain.MEETING_MACHINE)
-_note = history.Noting("agenda")
-_note_item = history.Noting("agenda_item")
+_step = history.Transitioner(domain.MEETING_MACHINE)
+_note = history.Recorder("agenda")
+_note_item = history.Recorder("agenda_item")
 LONGEST = 24 * 60  # minutes
 _FIELDS = ("heading", "kind", "background", "presenter", "case_id", "subordinate")
 _LABELS = {"heading": "Rubrik", "background": "Bakgrund", "presenter": "Föredragande"}
@@ -229,7 +229,7 @@ def add_item(
     )
     if former_id is not None and session.get(models.AgendaItem, former_id) is None:
         item.id = former_id
-    item.marked_up = is_marked_up(item.background) if marked_up is None else marked_up
+    item.marked_up = has_markup(item.background) if marked_up is None else marked_up
     item.clauses = _clauses(clauses)
     _place(session, meeting, item, last=wanted.get("subordinate", False))
     origin = {"item": item.id, "form": once} if once else {}
@@ -257,13 +257,13 @@ def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
 
 def details_of(item: models.AgendaItem) -> domain.ItemDetails:
     """Return how long an item is thought to take, and whom it elects."""
-    return db.part(domain.ItemDetails, item)
+    return db.from_row(domain.ItemDetails, item)
 
 
 def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
     return [
         models.ProposalClause(position=position, text=text)
-        for position, text in enumerate(att_clauses(texts), start=1)
+        for position, text in enumerate(split_att_clauses(texts), start=1)
     ]
 
 
@@ -336,13 +336,13 @@ def edit_item(
     open_agenda(session, actor, meeting)
     before = {name: getattr(item, name) for name in wanted}
     earlier = tuple(clause.text for clause in item.clauses)
-    proposal = earlier if clauses is None else att_clauses(clauses)
-    texts = editing.both_clauses(proposal, earlier)
+    proposal = earlier if clauses is None else split_att_clauses(clauses)
+    texts = editing.pair_clauses(proposal, earlier)
     saved = editing.save(session, item, wanted, version=version, labels=_LABELS, texts=texts)
     if not saved:
         return item
     if before["background"] != item.background:
-        item.marked_up = is_marked_up(item.background)
+        item.marked_up = has_markup(item.background)
     if earlier != proposal:
         _write_clauses(session, item, proposal)
     was = {

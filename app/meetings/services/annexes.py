@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from sqlalchemy.orm import Session
 
 from app.documents import services as documents
-from app.documents.domain import annex_name, annex_title
+from app.documents.domain import choose_annex_title, strip_annex_number
 from app.kernel import history
 from app.kernel.actor import Actor
 from app.meetings import queries
@@ -13,7 +13,7 @@ from app.meetings.models import Annex, Meeting
 from app.meetings.queries import agenda
 from app.meetings.services.agenda import next_number, open_agenda, renumber
 
-_note = history.Noting("agenda")
+_note = history.Recorder("agenda")
 
 
 def add_annex(
@@ -37,7 +37,7 @@ def add_annex(
     if item_id is not None:
         agenda.item(session, meeting_id=meeting.id, item_id=item_id)
     media_type = documents.check_upload(filename, content)
-    named = annex_name(title, filename)
+    named = choose_annex_title(title, filename)
     version = documents.store(
         session,
         actor=actor,
@@ -104,8 +104,8 @@ def edit_annex(
     open_agenda(session, actor, meeting)
     annex = agenda.annex(session, meeting_id=meeting.id, number=number)
     before = annex.title
-    if annex_title(title) not in {"", before}:
-        annex.title = annex_title(title)
+    if strip_annex_number(title) not in {"", before}:
+        annex.title = strip_annex_number(title)
         sentence = f"döpte om bilagan ”{before}” till ”{annex.title}”"
         _note(session, actor, meeting, "annex_renamed", sentence)
     if secrecy.strip() != annex.secrecy:

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.documents.domain import size_words
+from app.documents.domain import format_size
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
-from app.kernel.settings import full_address, settings
+from app.kernel.settings import absolute_url, settings
 from app.meetings import notifications, queries
 from app.meetings.domain.by_link import LARGEST_PACKET
 from app.meetings.models import Meeting
@@ -28,7 +28,7 @@ PATH = "/handlingar/{meeting_id}/{token}"
 packet_wanted: Hook[[Session, Actor | None, Meeting], None] = Hook("meetings.packet_wanted")
 """Called when letters wait for the meeting's packet, which is then given to :func:`attach`."""
 
-_note = history.Noting("meeting")
+_note = history.Recorder("meeting")
 
 
 def signed(text: str) -> str:
@@ -44,7 +44,7 @@ def _token(meeting: Meeting, person_id: int) -> str:
 def links(session: Session, meeting: Meeting) -> dict[int, str]:
     """Return the whole addresses by person id: the same in every letter about the meeting."""
     return {
-        one: full_address(PATH.format(meeting_id=meeting.id, token=_token(meeting, one)))
+        one: absolute_url(PATH.format(meeting_id=meeting.id, token=_token(meeting, one)))
         for one in by_link.readers(session, meeting)
     }
 
@@ -63,7 +63,7 @@ def obstacle(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> 
         return DomainError("summons.packet_secret")
     size = sum(one.size for one in agenda.annexes(session, meeting.id))
     if size > LARGEST_PACKET:
-        return DomainError("summons.packet_large", size=size_words(size))
+        return DomainError("summons.packet_large", size=format_size(size))
     return None
 
 
@@ -73,7 +73,7 @@ def attach(session: Session, meeting: Meeting, packet: FileVersion) -> None:
     if sent is None or by_link.withheld(session, meeting, sent.data):
         let_go(session, meeting, "något i handlingarna behöver prövas först")
     elif packet.size > LARGEST_PACKET:
-        let_go(session, meeting, f"det blev {size_words(packet.size)} och gränsen är 10 MB")
+        let_go(session, meeting, f"det blev {format_size(packet.size)} och gränsen är 10 MB")
     else:
         for letter in by_link.waiting_for_packet(session, meeting.id):
             notifications.enclose(letter, packet)

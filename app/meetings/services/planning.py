@@ -13,8 +13,8 @@ from app.association.domain import whose
 from app.kernel import editing, history
 from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError
-from app.kernel.occasion import Occasion
-from app.kernel.words import listed
+from app.kernel.occasion import MeetingDate
+from app.kernel.words import join_words
 from app.meetings import domain, queries
 from app.meetings.domain import Hours, InviteePart, MeetingEvent, MeetingState
 from app.meetings.models import Invitee, Meeting, WaitingMatter
@@ -23,7 +23,7 @@ from app.meetings.queries.replies import reply_rows
 from app.meetings.services.agenda import add_standing_items, following, remove_item, step
 from app.registry import services as registry
 
-_note = history.Noting("meeting")
+_note = history.Recorder("meeting")
 
 
 class MeetingValues(TypedDict, total=False):
@@ -72,7 +72,7 @@ def create_meeting(
     return meeting
 
 
-def _case_heading(body_name: str, day: Occasion) -> str:
+def _case_heading(body_name: str, day: MeetingDate) -> str:
     """Return what the meeting's case is called: "Styrelsens sammanträde 2017-02-24"."""
     return f"{whose(body_name)} sammanträde {day.text}"
 
@@ -151,10 +151,12 @@ def edit_meeting(
     changed = {name: one for name, one in wanted.items() if one != getattr(meeting, name)}
     if not changed:
         return meeting
-    noted: dict[str, object] = {"after": {name: editing.shown(changed[name]) for name in changed}}
+    noted: dict[str, object] = {
+        "after": {name: editing.format_value(changed[name]) for name in changed}
+    }
     if later:
         told = domain.agenda_is_shared(meeting.state, meeting.calendar_sequence)
-        noted |= {"address": meeting.day.address, "told": told}
+        noted |= {"address": meeting.day.slug, "told": told}
     with following(session, actor=actor, body_id=meeting.body_id):
         noted |= editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
         if later:
@@ -166,12 +168,12 @@ def edit_meeting(
     if later:
         for case_id in agenda.cases_on_agenda(session, meeting.id):
             registry.matter_moved(session, case_id, meeting.held_on)
-    what = listed([word for name, (_, word) in _NAMES.items() if name in changed])
+    what = join_words([word for name, (_, word) in _NAMES.items() if name in changed])
     _note(session, actor, meeting, "edited", f"ändrade {what}", **noted)
     return meeting
 
 
-def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: Occasion) -> None:
+def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: MeetingDate) -> None:
     """Let the case follow the meeting's new day, unless somebody has named it otherwise."""
     case, name = meeting.case, meeting.body.name
     if case.heading != _case_heading(name, meeting.day):
@@ -254,7 +256,7 @@ def _take_back(session: Session, actor: Actor | None, meeting: Meeting) -> list[
 def _matters_elsewhere(session: Session, meeting: Meeting) -> set[int]:
     """Return the items none of whose matters still waited; the others have theirs back."""
     cancel = f"{domain.MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
-    cancelled = next(one for one in history.events(session, meeting) if one.action == cancel)
+    cancelled = next(one for one in history.list_entries(session, meeting) if one.action == cancel)
     back, gone = set(), set()
     for matter_id, item_id in cancelled.details.get("matters", ()):
         matter = session.get_one(WaitingMatter, matter_id, with_for_update=True)

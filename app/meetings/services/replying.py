@@ -16,7 +16,7 @@ from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.outbox import queue_mail
-from app.kernel.settings import full_address
+from app.kernel.settings import absolute_url
 from app.kernel.ui import clock_time, long_date
 from app.meetings import queries
 from app.meetings.domain import ANSWER_WORDS, ReplyAnswer, replying
@@ -70,7 +70,7 @@ tjänstgöra.
 LinkOf = Callable[[str], str]
 """Makes a whole address from a token; without it the letters have no link."""
 
-_note = history.Noting("reply")
+_note = history.Recorder("reply")
 
 
 def token_for(meeting_id: int, person_id: int, day: date) -> str:
@@ -84,7 +84,7 @@ def token_for(meeting_id: int, person_id: int, day: date) -> str:
 
 def reply_link(token: str) -> str:
     """Return the whole address where the one with the token answers."""
-    return full_address(f"/sammantraden/svar/{token}")
+    return absolute_url(f"/sammantraden/svar/{token}")
 
 
 def ask(

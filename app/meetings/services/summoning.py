@@ -22,8 +22,8 @@ from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.outbox import messages_about
-from app.kernel.settings import full_address
-from app.kernel.words import counted
+from app.kernel.settings import absolute_url
+from app.kernel.words import pluralize
 from app.meetings import documents as papers
 from app.meetings import domain, notifications, queries
 from app.meetings.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
@@ -145,7 +145,7 @@ def send_summons(
     who = whom_it_concerns(called.everybody, newest, context)
     version = (newest.version if newest else 0) + 1
     _advance(session, actor, meeting, context, who, late=late)
-    file = documents.make(
+    file = documents.render_and_store(
         session,
         KALLELSE,
         context,
@@ -187,8 +187,12 @@ def _stays_inside(
 ) -> bool:
     """Say whether the summons is read after logging in; annexes always are (rules O3, GDPR)."""
     mailed = list(finds_in_summons(context))
-    annexes = release_queries.in_files(session, annex_files(agenda.annexes(session, meeting.id)))
-    left = release.still_inside(session, actor=actor, finds=[*mailed, *annexes], reason=reason)
+    annexes = release_queries.list_file_findings(
+        session, annex_files(agenda.annexes(session, meeting.id))
+    )
+    left = release.approve_or_list_findings(
+        session, actor=actor, findings=[*mailed, *annexes], reason=reason
+    )
     return any(one in mailed for one in left)
 
 
@@ -213,7 +217,7 @@ def _advance(
 ) -> None:
     begin_agenda(session, actor=actor, meeting=meeting)
     what = "reviderad kallelse" if context["reviderad"] else "kallelsen"
-    sentence = f"skickade {what} till {counted(who.letters, 'en person', 'personer')}"
+    sentence = f"skickade {what} till {pluralize(who.letters, 'en person', 'personer')}"
     sentence += ", senare än arbetsordningen säger" * late
     facts = MeetingFacts(items=len(context["arenden"]), recipients=len(who.told) + len(who.kept))
     event = MeetingEvent.SUMMON
@@ -253,7 +257,7 @@ def _record(
         version=version,
         kind=kind,
         sent_at=clock.now(),
-        sent_by=actor.name if actor else history.SYSTEM,
+        sent_by=actor.name if actor else history.SYSTEM_NAME,
         file_version_id=file.id if file else None,
         late=late,
     )
@@ -325,7 +329,9 @@ def draft_summons(session: Session, meeting: Meeting) -> Rendered:
     """Return the summons as Word, as it would be sent today; nothing is kept."""
     context = summons_data(session, meeting)
     begun = datetime.combine(clock.today(), time(), clock.STOCKHOLM)  # it is dated, but not sent
-    return documents.fill(session, KALLELSE, context, KALLELSE.properties(context, begun))
+    return documents.render_document(
+        session, KALLELSE, context, KALLELSE.properties(context, begun)
+    )
 
 
 def render_summons(session: Session, day: date, _paragraph: int | None) -> RenderedFile:
@@ -335,7 +341,7 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
     if sent is None or sent.file_version is None:
         return RenderedFile(papers.summons_filename(meeting, 1), draft_summons(session, meeting))
     file = sent.file_version
-    return RenderedFile(file.filename, Rendered(documents.content(file), file.sha256, ()))
+    return RenderedFile(file.filename, Rendered(documents.read_content(file), file.sha256, ()))
 
 
 def cancel_meeting(
@@ -377,7 +383,7 @@ def cancel_meeting(
 MORNING = 7  # the hour in Sweden before which nobody is reminded
 MEETING_PATH = "/sammantraden/{day}"
 
-_note = history.Noting("meeting")
+_note = history.Recorder("meeting")
 
 
 def set_reminder(session: Session, *, actor: Actor | None, meeting: Meeting, wanted: bool) -> None:
@@ -395,7 +401,7 @@ def remind_unopened(session: Session) -> None:
 
     Safe to run again: nobody is reminded twice about the same meeting.
     """
-    if clock.local().hour < MORNING:
+    if clock.local_now().hour < MORNING:
         return
     today = clock.today()
     days = association_queries.charter(session).summons_reminder_days
@@ -409,14 +415,14 @@ def _remind(session: Session, meeting: Meeting) -> None:
     sent = queries.last_document(session, meeting.id)
     if sent is None or is_moved(meeting, sent):  # the reminder would name the wrong day
         return
-    link = full_address(MEETING_PATH.format(day=meeting.day.address))
+    link = absolute_url(MEETING_PATH.format(day=meeting.day.slug))
     people = list(_unopened(session, meeting, sending.deliveries(session, sent.id)))
     own_links = by_link.links(session, meeting)
     for person in people:
         own = own_links.get(person.person_id, link)
         notifications.remind(session, meeting=meeting, sent=sent, person=person, link=own)
     if people:
-        who = counted(len(people), "en person", "personer")
+        who = pluralize(len(people), "en person", "personer")
         sentence = f"påminde {who} som inte hade öppnat kallelsen"
         _note(session, None, meeting, "reminded", sentence)
 
@@ -456,7 +462,7 @@ def remember_opening(session: Session, *, summons_id: int, person_id: int) -> No
     if sending.opened_at(session, summons_id=summons_id, person_id=person_id) is not None:
         return
     try:
-        with db.own_transaction() as own:
+        with db.new_transaction() as own:
             note_opened(own, summons_id=summons_id, person_id=person_id)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.

@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.documents.engine import is_marked_up
+from app.documents.engine import has_markup
 from app.kernel import clock, db, history, texts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
@@ -111,7 +111,7 @@ def set_authors(
         session.add(ItemAuthor(agenda_item_id=item.id, person_id=person_id))
     names = ", ".join(known[person_id] for person_id in sorted(wanted)) or "ingen"
     sentence = f"ändrade medförfattare till ”{item.heading}”: {names}"
-    history.Noting("agenda_item")(session, actor, item, "authors", sentence)
+    history.Recorder("agenda_item")(session, actor, item, "authors", sentence)
 
 
 def copy_item(
@@ -166,7 +166,7 @@ def _made_of(
 
 NOTIFY_HEADING = "Anmälan av beslut på delegation"
 NOTIFY_CLAUSES = ("lägga anmälan till handlingarna",)
-_note = history.Noting("waiting")
+_note = history.Recorder("waiting")
 
 
 def wait(
@@ -208,8 +208,8 @@ def wait(
         kind=kind,
         heading=heading.strip(),
         background=background.strip(),
-        marked_up=is_marked_up(background) if marked_up is None else marked_up,
-        clauses=list(texts.att_clauses(clauses)),
+        marked_up=has_markup(background) if marked_up is None else marked_up,
+        clauses=list(texts.split_att_clauses(clauses)),
         case_id=case_id,
         presenter=presenter.strip(),
         not_before=not_before,
@@ -217,7 +217,7 @@ def wait(
         source=source,
         earlier_item_id=earlier_item_id,
         added_at=clock.now(),
-        added_by=actor.name if actor else history.SYSTEM,
+        added_by=actor.name if actor else history.SYSTEM_NAME,
     )
     session.add(matter)
     _note(session, actor, matter, "added", f"lade ”{matter.heading}” bland det som väntar")
@@ -322,7 +322,7 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
         DomainError: the agenda, or the minutes, can no longer be written.
     """
     rows = agenda_queries.removed(session, meeting.id)
-    found = db.required(next((row for row in rows if row.id == entry_id), None))
+    found = db.or_404(next((row for row in rows if row.id == entry_id), None))
     if found.action == agenda_queries.ITEM_REMOVED:
         _item(session, actor, meeting, found)
     else:
@@ -331,7 +331,7 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
         registry.matter_regained(session, actor, case_id, meeting.held_on)
     heading = agenda_queries.heading_of(found)
     sentence = f"lade tillbaka ”{heading}”"
-    history.Noting("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)
+    history.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)
     return heading
 
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import time
 from typing import Any
 
-from app.kernel.words import listed
+from app.kernel.words import join_words
 from app.meetings.domain import minutes_after
 from app.minutes.domain import ballots, leading, motions, outcomes
 from app.minutes.domain.facts import (
@@ -373,14 +373,14 @@ def _voters(
     if missing and ballot.votes:
         yield one.problem(
             "vote_missing",
-            f"i {which} saknas hur {listed(missing)} röstade. Ange ja, nej eller avstår.",
+            f"i {which} saknas hur {join_words(missing)} röstade. Ange ja, nej eller avstår.",
         )
     wrong = [p.name for p in ballots.not_entitled(facts, one.place, ballot)]
     if wrong:
         votes = "en röst" if len(wrong) == 1 else "röster"
         yield one.problem(
             "vote_not_serving",
-            f"i {which} har {listed(wrong)} {votes} men deltar inte i beslutet. Rätta närvaron "
+            f"i {which} har {join_words(wrong)} {votes} men deltar inte i beslutet. Rätta närvaron "
             "eller rösterna.",
         )
 

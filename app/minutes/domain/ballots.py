@@ -12,7 +12,7 @@ from fractions import Fraction
 from math import ceil
 
 from app.association.domain import spoken
-from app.kernel.words import counted, listed
+from app.kernel.words import join_words, pluralize
 from app.minutes.domain.facts import BallotFacts, MinutesFacts, about
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
@@ -200,14 +200,14 @@ def _election(ballot: BallotFacts) -> Result:
 def _candidates(ballot: BallotFacts, blank: int) -> str:
     told = [f"{name} {votes}" for name, votes in _by_votes(ballot)]
     if blank:
-        told.append(counted(blank, "1 blank sedel", "blanka sedlar"))
+        told.append(pluralize(blank, "1 blank sedel", "blanka sedlar"))
     return ", ".join(told)
 
 
 def _by_votes(ballot: BallotFacts) -> list[tuple[str, str]]:
     """Return each candidate with "4 röster", who got the most first."""
     ordered = sorted(ballot.candidates, key=lambda one: -one.votes)
-    return [(one.name, counted(one.votes, "1 röst", "röster")) for one in ordered]
+    return [(one.name, pluralize(one.votes, "1 röst", "röster")) for one in ordered]
 
 
 def chair_abstains_at_tie(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
@@ -262,7 +262,7 @@ def abstention_sentences(facts: MinutesFacts, place: int) -> list[str]:
         found = facts.names({key for key, choice in ballot.votes if choice is Choice.ABSTAINS})
         where = f" i den {_ordinal(at)} voteringen" if len(ballots) > 1 else ""
         if found:
-            told.append(f"{listed(found)} avstår från att rösta{where}.")
+            told.append(f"{join_words(found)} avstår från att rösta{where}.")
     return told
 
 
@@ -290,7 +290,7 @@ def outside_decision(facts: MinutesFacts, place: int) -> list[str]:
 
 def aside_sentence(people: Sequence[str], question: str = "") -> str:
     """Return "Karin Wallmark deltar inte i beslutet i frågan om lokalen."."""
-    return f"{listed(people)} deltar inte i beslutet{about(question)}."
+    return f"{join_words(people)} deltar inte i beslutet{about(question)}."
 
 
 def without_vote(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[Attendee]:

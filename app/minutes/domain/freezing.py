@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.domain import Charter
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.meetings.domain import MeetingState, StandingPart
 from app.minutes.domain.acts import deliberation_problems
 from app.minutes.domain.attending import duties_at, roster_problems
@@ -61,7 +61,7 @@ def _not_frozen(day: date) -> Problem:
     return Problem(
         "freeze.earlier_not_frozen",
         1,
-        f"Protokollet från den {day_words(day)} är inte låst. Lås det först, annars får "
+        f"Protokollet från den {format_day(day)} är inte låst. Lås det först, annars får "
         "det sammanträdet högre paragrafnummer än det här.",
         MendedAt.PARAGRAPH,
         Weight.WARNING,
@@ -73,7 +73,8 @@ def _not_held(day: date) -> Problem:
     return Problem(
         "freeze.earlier_not_held",
         None,
-        f"Sammanträdet den {day_words(day)} har inte hållits. Ställ in det om det inte blev av, så "
+        f"Sammanträdet den {format_day(day)} har inte hållits. "
+        "Ställ in det om det inte blev av, så "
         "att paragrafen om föregående protokoll nämner rätt sammanträde.",
         MendedAt.MEETING,
         Weight.WARNING,
@@ -381,7 +382,7 @@ def gaps(listed: Iterable[tuple[int, int]], unlisted: Iterable[UnlistedNumber]) 
 
 
 def _reason(one: UnlistedNumber) -> str:
-    when = f"Protokollet från den {day_words(one.held_on)}"
+    when = f"Protokollet från den {format_day(one.held_on)}"
     if one.state is MeetingState.FROZEN:
         return f"{when} är låst men inte justerat."
     if one.unlocked:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from app.kernel.words import clock_words
+from app.kernel.words import format_time
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import SignerFacts, paragraph_problems, signature_row
 from app.minutes.domain.presence import Attendee, recused
@@ -185,7 +185,7 @@ def _place_and_time(facts: MinutesFacts, whole: Mapping[str, Any]) -> str:
     """Return where and when; a meeting that still goes on has no end yet."""
     if facts.closed_at is not None:
         return str(whole["plats_och_tid"])
-    return f"{facts.place}, öppnat kl. {clock_words(facts.opened_at or facts.starts_at)}"
+    return f"{facts.place}, öppnat kl. {format_time(facts.opened_at or facts.starts_at)}"
 
 
 def _recused(facts: MinutesFacts, place: int) -> list[dict[str, str]]:

@@ -12,7 +12,7 @@ from functools import partial
 
 from app.association.domain import in_text
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words, listed
+from app.kernel.words import format_day, join_words
 from app.minutes.domain.facts import BallotFacts, MinutesFacts, MotionFacts, PropositionFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable
 from app.minutes.domain.terms import MotionKind
@@ -114,7 +114,7 @@ def _on_a_proposal(found: re.Match[str], movers: Sequence[str]) -> str:
 
 def names(facts: MinutesFacts, ids: Sequence[int]) -> str:
     """Return "Karin Wallmark och Göran Lidgren", in the order of the roster; a dash for nobody."""
-    return listed(facts.names(ids)) or "–"
+    return join_words(facts.names(ids)) or "–"
 
 
 def owner(name: str) -> str:
@@ -293,12 +293,12 @@ def election_clause(
     if first is not None and last is not None and last < first:
         raise DomainError("election.backwards", field="last")
     office, term = (" ".join(text.split()).rstrip(".") for text in (office, term))
-    return f"utse {listed(names)} till {office} {_term(first, last) or term}".rstrip()
+    return f"utse {join_words(names)} till {office} {_term(first, last) or term}".rstrip()
 
 
 def _term(first: date | None, last: date | None) -> str:
     if first is None:
         return ""
     if last is None:
-        return f"från och med den {day_words(first)}"
-    return f"för tiden {day_words(first)}–{day_words(last)}"
+        return f"från och med den {format_day(first)}"
+    return f"för tiden {format_day(first)}–{format_day(last)}"

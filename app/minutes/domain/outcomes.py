@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 
-from app.kernel.words import clock_words, day_words, listed
+from app.kernel.words import format_day, format_time, join_words
 from app.meetings.domain import Hours, minutes_after
 from app.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
 from app.minutes.domain.terms import Outcome, Problem
@@ -39,7 +39,7 @@ _PART = " i den del som gäller att "  # after the usual words: what alone is pu
 _USUAL = re.compile(
     rf"(?:bordlägga ärendet|återremittera ärendet|{_FILED_CLAUSE}|{_NOTED_CLAUSE})", re.IGNORECASE
 )
-_MONTHS = tuple(day_words(date(2017, month, 1), "MMMM") for month in range(1, 13))
+_MONTHS = tuple(format_day(date(2017, month, 1), "MMMM") for month in range(1, 13))
 _DAY = re.compile(rf"\bden (\d{{1,2}}) ({'|'.join(_MONTHS)}) (\d{{4}})\b", re.IGNORECASE)
 
 
@@ -70,7 +70,7 @@ def outcome_clause(ending: Ending) -> str:
 def _until(ending: Ending) -> str:
     if ending.until is None:
         return _NEXT
-    day = f"den {day_words(ending.until)}"
+    day = f"den {format_day(ending.until)}"
     return f"sammanträdet {day}" if ending.at_meeting else day
 
 
@@ -280,7 +280,7 @@ def immediate_sentence(paragraph: ParagraphFacts) -> str:
     said = "Paragrafen justeras omedelbart."
     if paragraph.immediate_version is None or paragraph.immediate_version.attested_on is None:
         return said
-    day = day_words(paragraph.immediate_version.attested_on)
+    day = format_day(paragraph.immediate_version.attested_on)
     return f"{said} Den justerades den {day} {OWN_DOCUMENT}."
 
 
@@ -339,7 +339,7 @@ def break_sentences(facts: MinutesFacts, place: int) -> list[str]:
 def break_words(one: Break) -> str:
     """Return "kl. 11.30–12.30", or "kl. 16.00 till nästa dag kl. 09.00"."""
     joint = " till nästa dag kl. " if one.over_night else "–"
-    return f"kl. {clock_words(one.starts_at)}{joint}{clock_words(one.ends_at)}"
+    return f"kl. {format_time(one.starts_at)}{joint}{format_time(one.ends_at)}"
 
 
 def sittings(facts: MinutesFacts) -> str:
@@ -352,9 +352,9 @@ def sittings(facts: MinutesFacts) -> str:
     starts = [hours.starts_at, *(one.ends_at for one in nights)]
     ends = [*(one.starts_at for one in nights), hours.ends_at]
     days = [hours.held_on + timedelta(days=day) for day in range(len(starts))]
-    return listed(
+    return join_words(
         [
-            f"den {day_words(day, 'd MMMM')} kl. {clock_words(start)}–{clock_words(end)}"
+            f"den {format_day(day, 'd MMMM')} kl. {format_time(start)}–{format_time(end)}"
             for day, start, end in zip(days, starts, ends, strict=True)
         ]
     )

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from app.association.domain import spoken
-from app.kernel.words import listed
+from app.kernel.words import join_words
 from app.minutes.domain import sentences, terms
 from app.minutes.domain.facts import MinutesFacts, about
 from app.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, Quorum, Service
@@ -262,7 +262,7 @@ def recusals_at(facts: MinutesFacts, place: int) -> list[Told]:
 def _group_sentence(facts: MinutesFacts, group: Sequence[Told]) -> str:
     people = [person for person, _ in group]
     change = group[0][1]
-    names = listed([person.name for person in people])
+    names = join_words([person.name for person in people])
     raised = _raised(facts, names, change)
     if change.ruling is Ruling.NOT_RECUSED:
         return f"{raised}. {spoken(facts.body_name)} finner att jäv inte föreligger."
@@ -307,7 +307,7 @@ def _instead(table: PresenceTable, people: Sequence[Attendee], change: Change) -
     if len(people) == 1:
         return [f"{name} tjänstgör i {matter}." for name, _ in found]
     pairs = [f"{name} för {regular}" for name, regular in found]
-    return [f"I {matter} tjänstgör {listed(pairs)}."] if pairs else []
+    return [f"I {matter} tjänstgör {join_words(pairs)}."] if pairs else []
 
 
 def out_at(facts: MinutesFacts, place: int) -> list[tuple[Attendee, str]]:
@@ -316,5 +316,5 @@ def out_at(facts: MinutesFacts, place: int) -> list[tuple[Attendee, str]]:
     for person in facts.attendees:
         out = [c.question for c in person.changes if c.takes_out and c.covers(place, c.question)]
         if out:
-            found.append((person, "" if "" in out else about(listed(out))))
+            found.append((person, "" if "" in out else about(join_words(out))))
     return found

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from datetime import date, time
 
 from app.association.domain import spoken
-from app.kernel.words import clock_words, day_words, listed
+from app.kernel.words import format_day, format_time, join_words
 from app.meetings.domain import StandingPart
 from app.minutes.domain import presence
 from app.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, about
@@ -21,7 +21,7 @@ APPROVE_AGENDA = "godkänna dagordningen"
 
 def at_words(at: time | None) -> str:
     """Return " kl. 10.15", or nothing."""
-    return f" kl. {clock_words(at)}" if at else ""
+    return f" kl. {format_time(at)}" if at else ""
 
 
 def presence_sentences(facts: MinutesFacts, place: int) -> list[str]:
@@ -160,7 +160,7 @@ def _distance(facts: MinutesFacts, place: int) -> Iterator[str]:
         if begins[person.id] == place:
             groups.setdefault(_takes_part(person), []).append(person.name)
     for words, names in groups.items():
-        yield f"{listed(names)} {words}."
+        yield f"{join_words(names)} {words}."
     if facts.distance_basis and place == min(begins.values(), default=0):
         yield f"Deltagandet på distans sker med stöd av {facts.distance_basis.rstrip('.')}."
 
@@ -224,7 +224,7 @@ def _seat(regular: Attendee | None) -> str:
 
 def attesters_clause(names: Sequence[str]) -> str:
     """Return "utse Rolf Hedqvist att tillsammans med ordföranden justera protokollet"."""
-    return f"utse {listed(names)} att tillsammans med ordföranden justera protokollet"
+    return f"utse {join_words(names)} att tillsammans med ordföranden justera protokollet"
 
 
 _PREPOSITIONS = frozenset({"hos", "i", "på", "via", "vid"})
@@ -238,7 +238,7 @@ def attestation_sentence(place: str, day: date | None, at: time | None) -> str:
     joint = (
         "" if not place else " " if place.split(maxsplit=1)[0].lower() in _PREPOSITIONS else ", "
     )
-    return f"Justeringen äger rum den {day_words(day)}{clock}{joint}{place}."
+    return f"Justeringen äger rum den {format_day(day)}{clock}{joint}{place}."
 
 
 def closing_sentence(at: time, day: date | None = None) -> str:
@@ -246,10 +246,10 @@ def closing_sentence(at: time, day: date | None = None) -> str:
 
     ``day`` is the last one, of a meeting that is held for several.
     """
-    when = f"den {day_words(day)} " if day else ""
+    when = f"den {format_day(day)} " if day else ""
     return (
         "Ordföranden tackar för visat intresse och avslutar sammanträdet "
-        f"{when}kl. {clock_words(at)}."
+        f"{when}kl. {format_time(at)}."
     )
 
 
@@ -263,9 +263,9 @@ def agenda_clause(added: Sequence[ParagraphFacts], paragraphs: Sequence[Paragrap
     parts = []
     if own:
         words = "som eget ärende" if len(own) == 1 else "som egna ärenden"
-        parts.append(f"{listed(_quoted(own))} tas upp {words}")
+        parts.append(f"{join_words(_quoted(own))} tas upp {words}")
     if under:
-        parts.append(f"{listed(_quoted(under))} tas upp under Övriga frågor")
+        parts.append(f"{join_words(_quoted(under))} tas upp under Övriga frågor")
     word = "tillägget" if len(added) == 1 else "tilläggen"
     return f"{APPROVE_AGENDA} med {word} att {' och att '.join(parts)}"
 

@@ -26,18 +26,18 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     """One § as it is written; ``paragraph`` says which, should the order change meanwhile."""
 
     autosaved = True
-    heading = forms.Text("Rubrik", "Skriv en rubrik för paragrafen.")
-    background = forms.RunningText("Bakgrund")
-    clauses = forms.clause_rows()
-    notes = forms.RunningText(
+    heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.")
+    background = forms.RichTextField("Bakgrund")
+    clauses = forms.clauses_field()
+    notes = forms.RichTextField(
         "Anteckningar efter beslutet",
         description="Yttranden och reservationer skrivs in längre ned.",
     )
-    dispatch_to = forms.LongText(
+    dispatch_to = forms.LongTextField(
         "Expedieras till", limit=2000, description="En mottagare på varje rad."
     )
-    kind = forms.OneOf("Vad paragrafen gäller", KIND_WORDS, "Välj vad paragrafen gäller.")
-    paragraph = forms.Whole("Paragraf", widget=HiddenInput())
+    kind = forms.EnumRadioField("Vad paragrafen gäller", KIND_WORDS, "Välj vad paragrafen gäller.")
+    paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())
 
     @classmethod
     def of(cls, paragraph: ParagraphFacts, **how: Any) -> Self:
@@ -52,17 +52,17 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
         return "\n\n".join(part for part in parts if part)
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return {**self.given_but("paragraph"), "clauses": self.clause_texts}
+        return {**self.service_kwargs_except("paragraph"), "clauses": self.clause_texts}
 
 
 class NewParagraphForm(forms.Form):
     """A § for something that came up at the meeting."""
 
-    makes_new = True
-    heading = forms.Text("Rubrik", "Skriv en rubrik för paragrafen.")
-    kind = forms.OneOf(
+    prevent_double_submit = True
+    heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.")
+    kind = forms.EnumRadioField(
         "Vad paragrafen gäller",
         KIND_WORDS,
         "Välj vad paragrafen gäller.",
@@ -91,7 +91,7 @@ class FreezeForm(forms.Form):
 class UnlockParagraphForm(forms.Form):
     """Open again a § that was frozen by itself."""
 
-    reason = forms.LongText(
+    reason = forms.LongTextField(
         "Varför behöver paragrafen låsas upp?",
         "Skriv varför paragrafen låses upp. Skälet sparas i historiken.",
         limit=1000,
@@ -101,6 +101,6 @@ class UnlockParagraphForm(forms.Form):
 class ExtractForm(forms.Form):
     """Which §§ an extract holds."""
 
-    numbers = forms.Ticks(
+    numbers = forms.MultiCheckboxField(
         "Paragrafer i utdraget", [InputRequired("Välj minst en paragraf.")], coerce=int
     )

@@ -11,7 +11,16 @@ from wtforms.validators import InputRequired, Optional, ValidationError
 from wtforms.widgets import HiddenInput
 
 from app.accounts.queries import PersonRow
-from app.kernel.forms import Clock, Day, Form, OneOf, StoredForm, Text, Ticks, Whole
+from app.kernel.forms import (
+    DateField,
+    EnumRadioField,
+    Form,
+    InlineConflictForm,
+    MultiCheckboxField,
+    TextField,
+    TimeField,
+    WholeNumberField,
+)
 from app.minutes.domain import roster, terms
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee
@@ -37,17 +46,17 @@ def as_id(value: Any) -> int:
 class OpenForm(Form):
     """When the meeting really began."""
 
-    opened_at = Clock("Sammanträdet öppnas kl.", "Skriv när sammanträdet öppnas.")
+    opened_at = TimeField("Sammanträdet öppnas kl.", "Skriv när sammanträdet öppnas.")
 
 
 class CloseForm(Form):
     """When the meeting really ended."""
 
-    closed_at = Clock("Sammanträdet avslutas kl.", "Skriv när sammanträdet avslutas.")
-    closed_on = Day("Dag")
+    closed_at = TimeField("Sammanträdet avslutas kl.", "Skriv när sammanträdet avslutas.")
+    closed_on = DateField("Dag")
 
 
-class _RowsForm(StoredForm):
+class _RowsForm(InlineConflictForm):
     """A row for each person of the roster, in the field ``people``."""
 
     def row_of(self, attendance_id: int) -> Any:
@@ -59,7 +68,7 @@ class _RowsForm(StoredForm):
 class RosterRow(PlainForm):
     """One person of the roster."""
 
-    attendance_id = Whole("Person", widget=HiddenInput())
+    attendance_id = WholeNumberField("Person", widget=HiddenInput())
     present = BooleanField("Närvarande")
     replaces = SelectField("Tjänstgör för", [Optional()], coerce=as_id)
 
@@ -84,7 +93,7 @@ class RosterForm(_RowsForm):
         return form
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was marked, as the services want it."""
         marks = [
             RosterMark(row["attendance_id"] or NOBODY, row["present"], row["replaces"] or None)
@@ -117,15 +126,15 @@ class SpanForm(Form):
         """Return what was typed with the §§ that were chosen; no last one is to the end."""
         first, last = self.from_paragraph.data or None, self.to_paragraph.data
         return {
-            **self.given_but("from_paragraph", "to_paragraph", *left_out),
+            **self.service_kwargs_except("from_paragraph", "to_paragraph", *left_out),
             "from_paragraph_id": first,
             "to_paragraph_id": last or first if first and last != _TO_THE_END else None,
         }
 
 
-def question_field() -> Text:
+def question_field() -> TextField:
     """Return the field for what holds in one question of a § only."""
-    return Text(
+    return TextField(
         "Bara i en fråga",
         limit=200,
         description="Lämnas tomt när det gäller hela paragrafen. Skriv annars vad frågan handlar "
@@ -136,10 +145,10 @@ def question_field() -> Text:
 class GuestForm(SpanForm):
     """Somebody from outside the board who is there for all or a part of the meeting."""
 
-    makes_new = True
+    prevent_double_submit = True
     person = SelectField("Person", [Optional()], coerce=as_id)
-    given_name = Text("Förnamn", limit=100)
-    family_name = Text("Efternamn", limit=100)
+    given_name = TextField("Förnamn", limit=100)
+    family_name = TextField("Efternamn", limit=100)
     capacity = RadioField(
         "Deltar som",
         [InputRequired("Välj i vilken egenskap personen deltar.")],
@@ -147,8 +156,10 @@ class GuestForm(SpanForm):
         coerce=Capacity,
         default=Capacity.PRESENTER,
     )
-    title = Text("Titel", limit=100, description="Lämna tom för att använda den i personregistret.")
-    organisation = Text("Organisation", limit=200)
+    title = TextField(
+        "Titel", limit=100, description="Lämna tom för att använda den i personregistret."
+    )
+    organisation = TextField("Organisation", limit=200)
     partly = BooleanField("Bara en del av paragrafen")
 
     @classmethod
@@ -163,7 +174,7 @@ class GuestForm(SpanForm):
         return form
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         return {**self.with_span("person"), "person_id": self.person.data or None}
 
@@ -188,9 +199,9 @@ _FOR_SOME = {
 class ExceptionForm(SpanForm):
     """An exception from somebody's presence."""
 
-    makes_new = True
+    prevent_double_submit = True
     kind = RadioField("Vad hände?", [InputRequired("Välj vad som hände.")], coerce=ChangeKind)
-    at = Clock("Klockslag", description="När personen kom eller gick.")
+    at = TimeField("Klockslag", description="När personen kom eller gick.")
     partly = BooleanField(
         "Bara en del av paragrafen",
         description="Den som kom eller gick mitt i paragrafen räknas inte in i beslutsförheten.",
@@ -212,21 +223,21 @@ class ExceptionForm(SpanForm):
         return form
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         chosen = self.replaces.data or NOBODY
         seat = {"replaces_id": chosen if chosen > NOBODY else None, "vacant": chosen == _VACANT}
         return self.with_span("replaces") | seat
 
 
-class DetailsForm(StoredForm):
+class DetailsForm(InlineConflictForm):
     """How somebody takes part, and what is printed after the name."""
 
     capacity = RadioField("Deltar som", coerce=Capacity)
-    mode = OneOf("Deltar", MODE_WORDS)
-    mode_reason = Text("Varför bara ljud", limit=200, description="Skrivs ut i protokollet.")
-    title = Text("Titel", limit=100)
-    organisation = Text("Organisation", limit=200)
+    mode = EnumRadioField("Deltar", MODE_WORDS)
+    mode_reason = TextField("Varför bara ljud", limit=200, description="Skrivs ut i protokollet.")
+    title = TextField("Titel", limit=100)
+    organisation = TextField("Organisation", limit=200)
 
     @classmethod
     def of(cls, person: Attendee) -> DetailsForm:
@@ -239,21 +250,21 @@ class DetailsForm(StoredForm):
         return form
 
 
-class DutiesForm(StoredForm):
+class DutiesForm(InlineConflictForm):
     """Who leads, who takes the minutes, who attests and when; and the meeting's real times."""
 
     chair = SelectField("Ordförande", [Optional()], coerce=as_id)
     secretary = SelectField("Sekreterare", [Optional()], coerce=as_id)
-    attesters = Ticks("Justerare", coerce=as_id)
-    attestation_place = Text(
+    attesters = MultiCheckboxField("Justerare", coerce=as_id)
+    attestation_place = TextField(
         "Justeringens plats", limit=200, description="Som det ska stå i protokollet: på kansliet."
     )
-    attestation_on = Day("Justeringens dag")
-    attestation_time = Clock("Justeringens tid")
-    opened_at = Clock("Öppnades kl.", "Skriv när sammanträdet öppnades.")
-    closed_at = Clock("Avslutades kl.")
-    closed_on = Day("Avslutades den")
-    place = Text("Plats för sammanträdet", "Skriv var sammanträdet hölls.", limit=300)
+    attestation_on = DateField("Justeringens dag")
+    attestation_time = TimeField("Justeringens tid")
+    opened_at = TimeField("Öppnades kl.", "Skriv när sammanträdet öppnades.")
+    closed_at = TimeField("Avslutades kl.")
+    closed_on = DateField("Avslutades den")
+    place = TextField("Plats för sammanträdet", "Skriv var sammanträdet hölls.", limit=300)
 
     @classmethod
     def of(cls, facts: MinutesFacts) -> DutiesForm:
@@ -297,17 +308,17 @@ class DutiesForm(StoredForm):
 class ModeRow(PlainForm):
     """How one person takes part."""
 
-    attendance_id = Whole("Person", widget=HiddenInput())
+    attendance_id = WholeNumberField("Person", widget=HiddenInput())
     mode = SelectField(
         "Deltar", choices={str(mode): words for mode, words in MODE_WORDS.items()}, coerce=Mode
     )
-    reason = Text("Varför bara ljud", limit=200)
+    reason = TextField("Varför bara ljud", limit=200)
 
 
 class DistanceForm(_RowsForm):
     """Everybody on the roster, and the decision."""
 
-    basis = Text(
+    basis = TextField(
         "Beslutet som tillåter distans",
         limit=200,
         description="Läses efter orden ”sker med stöd av”, till exempel: styrelsens beslut den "
@@ -325,7 +336,7 @@ class DistanceForm(_RowsForm):
         return cls(data={"basis": facts.distance_basis or suggestion, "people": rows})
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was marked, as the services want it."""
         marks = [
             ModeMark(row["attendance_id"] or NOBODY, row["mode"], row["reason"] or "")
@@ -356,13 +367,13 @@ class RecusalForm(SpanForm):
         | {str(ground): words for ground, words in roster.GROUND_WORDS.items()},
         default=_NO_GROUND,
     )
-    ground = Text(
+    ground = TextField(
         "Grunden med egna ord",
         limit=LONG_GROUND,
         description="Står inom parentes i protokollet, till exempel: ordförande i föreningen.",
     )
     raised_by = SelectField("Vem väckte frågan?", [Optional()], coerce=as_id)
-    ruling = OneOf(
+    ruling = EnumRadioField(
         "Ställningstagande",
         roster.RULING_WORDS,
         "Välj om frågan prövades.",
@@ -393,7 +404,7 @@ class RecusalForm(SpanForm):
             raise ValidationError("Välj vem frågan om jäv gäller.")
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         return {
             **self.with_span("person", "raised_by", "substitute"),

@@ -14,7 +14,16 @@ from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import HiddenInput
 
 from app.kernel import clock, editing, forms, ui
-from app.kernel.forms import Clock, Day, Form, LongText, OneOf, Text, Ticks, Whole
+from app.kernel.forms import (
+    DateField,
+    EnumRadioField,
+    Form,
+    LongTextField,
+    MultiCheckboxField,
+    TextField,
+    TimeField,
+    WholeNumberField,
+)
 from app.meetings.domain import MeetingState
 from app.minutes.domain import acts, ballots, outcomes, terms
 from app.minutes.domain.facts import (
@@ -37,12 +46,12 @@ _OWN = "egen"
 class AtParagraphForm(Form):
     """A form about a §; ``paragraph`` says which, should the order change meanwhile."""
 
-    paragraph = Whole("Paragraf", widget=HiddenInput())
+    paragraph = WholeNumberField("Paragraf", widget=HiddenInput())
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return self.given_but("paragraph")
+        return self.service_kwargs_except("paragraph")
 
 
 class ActForm(AtParagraphForm, forms.EditForm):
@@ -52,17 +61,17 @@ class ActForm(AtParagraphForm, forms.EditForm):
     def filled(cls, one: ParagraphFacts, stored: Thing | None, **values: Any) -> Self:
         """Return the form as it was posted, or filled with what is stored and these values."""
         data = {**(asdict(stored) if stored else {}), **values}
-        form = cls(data=data, paragraph=one.id, version=stored and editing.mark(stored))
-        form.makes_new = stored is None
+        form = cls(data=data, paragraph=one.id, version=stored and editing.content_version(stored))
+        form.prevent_double_submit = stored is None
         return form
 
 
 class MotionForm(ActForm):
     """Who moves what."""
 
-    movers = Ticks("Vem yrkar", coerce=forms.chosen_id)
-    kind = OneOf("Vad som yrkas", MOTION_WORDS, "Välj vad som yrkas.")
-    text = LongText(
+    movers = MultiCheckboxField("Vem yrkar", coerce=forms.coerce_id)
+    kind = EnumRadioField("Vad som yrkas", MOTION_WORDS, "Välj vad som yrkas.")
+    text = LongTextField(
         "Yrkar att",
         limit=2000,
         description=(
@@ -91,12 +100,12 @@ class PropositionForm(ActForm):
     """How the chair put the question: one of the usual ways, or in own words."""
 
     usual = RadioField("Så här ställde ordföranden frågan", [Optional()])
-    asked = Text(
+    asked = TextField(
         "Ordföranden ställer proposition på",
         limit=1000,
         description="Till exempel: bifall respektive avslag",
     )
-    found = Text(
+    found = TextField(
         "Ordföranden finner att",
         limit=1000,
         description="Till exempel: styrelsen bifaller förslaget",
@@ -135,21 +144,23 @@ class DissentForm(ActForm):
     person = RadioField(
         "Vem reserverar sig",
         [InputRequired("Välj vem som reserverar sig.")],
-        coerce=forms.chosen_id,
+        coerce=forms.coerce_id,
     )
-    motion = SelectField("Till förmån för", [Optional()], coerce=forms.chosen_id)
-    notified_at = Clock(
+    motion = SelectField("Till förmån för", [Optional()], coerce=forms.coerce_id)
+    notified_at = TimeField(
         "Anmäldes kl.",
         "Skriv när reservationen anmäldes.",
         description="Reservationen anmäls innan sammanträdet avslutas.",
     )
-    motivation = LongText("Skriftlig motivering", description="Får lämnas fram till justeringen.")
+    motivation = LongTextField(
+        "Skriftlig motivering", description="Får lämnas fram till justeringen."
+    )
 
     @classmethod
     def of(cls, facts: MinutesFacts, one: ParagraphFacts, dissent: DissentFacts | None) -> Self:
         """Return the form of a dissent; a new one is notified now, while the meeting goes on."""
         if dissent is None:
-            now = clock.local().time() if facts.state is MeetingState.IN_SESSION else None
+            now = clock.local_now().time() if facts.state is MeetingState.IN_SESSION else None
             form = cls.filled(one, None, notified_at=now)
         else:
             motion = dissent.motion_id or NOBODY
@@ -174,14 +185,14 @@ class DissentForm(ActForm):
 class StatementForm(ActForm):
     """A särskilt yttrande or a note for the minutes."""
 
-    kind = OneOf(
+    kind = EnumRadioField(
         "Vad det är",
         acts.STATEMENT_WORDS,
         "Välj vad det är.",
         default=terms.StatementKind.PARTICULAR,
     )
-    person = SelectField("Av", [Optional()], coerce=forms.chosen_id)
-    text = LongText(
+    person = SelectField("Av", [Optional()], coerce=forms.coerce_id)
+    text = LongTextField(
         "Text", description="Skriv texten, eller till exempel bilaga 7 när den är bilagd."
     )
 
@@ -199,10 +210,10 @@ class StatementForm(ActForm):
         return StatementFacts(statement_id, self.kind.data, self.text.data or "", person)
 
 
-class NotTakingPartForm(AtParagraphForm, forms.StoredForm):
+class NotTakingPartForm(AtParagraphForm, forms.InlineConflictForm):
     """Who takes no part in the decision of a §."""
 
-    people = Ticks("Deltar inte i beslutet", coerce=forms.chosen_id)
+    people = MultiCheckboxField("Deltar inte i beslutet", coerce=forms.coerce_id)
 
     @classmethod
     def of(cls, facts: MinutesFacts, one: ParagraphFacts) -> Self:
@@ -240,7 +251,7 @@ def way_of(ballot: BallotFacts) -> str:
     return next(way for way, kept in _WAYS.items() if kept == (ballot.kind, ballot.secret))
 
 
-class Count(Whole):
+class Count(WholeNumberField):
     """How many votes; empty is none yet."""
 
     def __init__(self, label: str, **kwargs: Any) -> None:
@@ -250,7 +261,7 @@ class Count(Whole):
 class VoteForm(PlainForm):
     """How one person voted; nothing chosen is no vote yet."""
 
-    person = Whole("Person", widget=HiddenInput())
+    person = WholeNumberField("Person", widget=HiddenInput())
     choice = RadioField(
         "Röst",
         [Optional()],
@@ -261,7 +272,7 @@ class VoteForm(PlainForm):
 class CandidateRow(PlainForm):
     """Somebody who got votes."""
 
-    name = Text("Kandidat", limit=200)
+    name = TextField("Kandidat", limit=200)
     votes = Count("Röster")
 
     def __init__(self, *args: Any, **values: Any) -> None:
@@ -273,9 +284,9 @@ class CandidateRow(PlainForm):
 class BallotForm(ActForm):
     """A whole ballot."""
 
-    compared = True  # its rows know people by their ids only
-    yes_means = Text("Ja-röst innebär", limit=500)
-    no_means = Text("Nej-röst innebär", limit=500)
+    service_lists_conflicts = True  # its rows know people by their ids only
+    yes_means = TextField("Ja-röst innebär", limit=500)
+    no_means = TextField("Nej-röst innebär", limit=500)
     majority = SelectField(
         "Majoritet",
         choices={str(one): words for one, words in ballots.MAJORITY_WORDS.items()},
@@ -336,7 +347,7 @@ class BallotForm(ActForm):
         """Return what was typed, as the services want it."""
         kind, secret = _WAYS[self.way]
         return BallotFacts(
-            **self.given_but(
+            **self.service_kwargs_except(
                 "paragraph", "version", "votes", "casting", "lot_fell_on", "candidates"
             ),
             id=ballot_id,
@@ -382,19 +393,19 @@ def _on_one_line(text: Any) -> str:
     return " ".join(str(text).split())
 
 
-class OutcomeForm(AtParagraphForm, forms.StoredForm):
+class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
     """What became of the matter."""
 
     outcome = RadioField("Vad händer med ärendet?", [InputRequired("Välj ett utfall.")])
-    part = Ticks(
+    part = MultiCheckboxField(
         "Bara en del av beslutet",
         description="Kryssa för de att-satser som bordläggs eller återremitteras. De andra står "
         "kvar. Utan kryss gäller det hela ärendet.",
         coerce=_on_one_line,
     )
     meeting = SelectField("Till", [Optional()], coerce=_day)
-    until = Day("Eller en annan dag")
-    reason = LongText(
+    until = DateField("Eller en annan dag")
+    reason = LongTextField(
         "Till vem eller varför",
         limit=1000,
         description="Till exempel: till utvecklingsgruppen för att kostnaderna ska räknas om.",
@@ -432,7 +443,7 @@ class OutcomeForm(AtParagraphForm, forms.StoredForm):
         return form
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return what was chosen, as the services want it."""
         return {
             "outcome": terms.Outcome(self.outcome.data),
@@ -445,19 +456,19 @@ class OutcomeForm(AtParagraphForm, forms.StoredForm):
 class AdjournmentForm(AtParagraphForm):
     """When the meeting paused."""
 
-    starts_at = Clock("Ajourneras kl.", "Skriv när sammanträdet ajourneras.")
-    ends_at = Clock("Återupptas kl.", "Skriv när sammanträdet återupptas.")
+    starts_at = TimeField("Ajourneras kl.", "Skriv när sammanträdet ajourneras.")
+    ends_at = TimeField("Återupptas kl.", "Skriv när sammanträdet återupptas.")
 
 
 class ElectionForm(AtParagraphForm):
     """Who is elected, to what, for which term."""
 
-    people = LongText(
+    people = LongTextField(
         "Vem utses", "Skriv namnet på den som utses.", limit=2000, description="Ett namn per rad."
     )
-    office = Text("Till", "Skriv vad personen utses till, till exempel vice ordförande.")
-    first = Day("Från och med")
-    last = Day("Till och med")
-    term = Text(
+    office = TextField("Till", "Skriv vad personen utses till, till exempel vice ordförande.")
+    first = DateField("Från och med")
+    last = DateField("Till och med")
+    term = TextField(
         "Eller tiden med egna ord", description="Till exempel: för mandatperioden 2019–2022."
     )

@@ -84,7 +84,7 @@ def signing(session: Session, meeting_id: int) -> list[SigningRow]:
     statement = (
         of_signers(Signer.name, given).where(versions_of(meeting_id, None)).order_by(Signer.id)
     )
-    return db.read(session, SigningRow, statement)
+    return db.fetch_all(session, SigningRow, statement)
 
 
 def of_signers(*columns: Any) -> Select[*tuple[Any, ...]]:
@@ -129,7 +129,7 @@ def waiting_signatures(session: Session) -> list[WaitingRow]:
         .where(frozen, Attestation.id.is_(None))
         .order_by(Meeting.held_on, Signer.id)
     )
-    return db.read(session, WaitingRow, statement)
+    return db.fetch_all(session, WaitingRow, statement)
 
 
 def with_signatures() -> Select[MinutesVersion]:
@@ -199,7 +199,7 @@ def versions_behind(session: Session, records: Collection[int]) -> list[VersionB
 def version(session: Session, version_id: int) -> MinutesVersion:
     """Return one frozen version with signers and signatures; raises NotFound."""
     found = session.scalar(with_signatures().where(MinutesVersion.id == version_id))
-    return db.required(found)
+    return db.or_404(found)
 
 
 def versions(
@@ -268,7 +268,9 @@ def listed_states(*, attested_only: bool) -> list[MeetingState]:
 
 def decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
     """Return the years that have §§, the newest first, and whether some are from before Klubba."""
-    rows = db.rows(session, _decision_years(states=listed_states(attested_only=attested_only)))
+    rows = db.fetch_rows(
+        session, _decision_years(states=listed_states(attested_only=attested_only))
+    )
     found = {(int(row.year), bool(row.earlier)) for row in rows}
     return {year: (year, True) in found for year, _ in sorted(found, reverse=True)}
 
@@ -288,9 +290,9 @@ def decisions(session: Session, *, year: int, attested_only: bool) -> list[Decis
     states = listed_states(attested_only=attested_only)
     first, last = date(year, 1, 1), date(year, 12, 31)
     clauses: dict[int, tuple[str, ...]] = {}
-    for row in db.rows(session, _clauses_of(states=states, first=first, last=last)):
+    for row in db.fetch_rows(session, _clauses_of(states=states, first=first, last=last)):
         clauses[row.paragraph_id] = (*clauses.get(row.paragraph_id, ()), row.text)
-    rows = db.rows(session, _paragraphs_of(states=states, first=first, last=last)).mappings()
+    rows = db.fetch_rows(session, _paragraphs_of(states=states, first=first, last=last)).mappings()
     return [DecisionRow(**row, clauses=clauses.get(row["paragraph_id"], ())) for row in rows]
 
 

@@ -74,18 +74,18 @@ def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any
 def _ballot(row: models.Ballot) -> facts.BallotFacts:
     votes = tuple((vote.attendance_id, vote.choice) for vote in row.votes)
     candidates = tuple(facts.CandidateFacts(one.name, one.votes) for one in row.candidates)
-    return db.part(facts.BallotFacts, row, votes=votes, candidates=candidates)
+    return db.from_row(facts.BallotFacts, row, votes=votes, candidates=candidates)
 
 
 _FACTS: dict[str, Callable[[Any], Any]] = {
-    "motions": lambda row: db.part(
+    "motions": lambda row: db.from_row(
         facts.MotionFacts, row, movers=tuple(one.id for one in row.movers)
     ),
-    "propositions": lambda row: db.part(facts.PropositionFacts, row),
+    "propositions": lambda row: db.from_row(facts.PropositionFacts, row),
     "ballots": _ballot,
     "not_taking_part": lambda row: row.attendance_id,
-    "dissents": lambda row: db.part(facts.DissentFacts, row, attendee_id=row.attendance_id),
-    "statements": lambda row: db.part(facts.StatementFacts, row, attendee_id=row.attendance_id),
+    "dissents": lambda row: db.from_row(facts.DissentFacts, row, attendee_id=row.attendance_id),
+    "statements": lambda row: db.from_row(facts.StatementFacts, row, attendee_id=row.attendance_id),
 }
 
 
@@ -130,7 +130,7 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     whole = joinedload(models.Minutes.meeting).options(
         joinedload(Meeting.body), joinedload(Meeting.case)
     )
-    minutes = db.required(session.scalar(asked.options(whole)))
+    minutes = db.or_404(session.scalar(asked.options(whole)))
     meeting = minutes.meeting
     body_name, body_kind = meeting.body.name, meeting.body.kind
     if body_kind is not BodyKind.BOARD:
@@ -140,7 +140,7 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     places = {paragraph.id: paragraph.place for paragraph in paragraphs}
     attendees = _attendees(session, meeting_id, places)
     seated = sum(person.seated for person in attendees)
-    return db.part(
+    return db.from_row(
         facts.MinutesFacts,
         minutes,
         minutes_id=minutes.id,
@@ -160,7 +160,7 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
         series=series,
         kept_at=minutes.kept_at or charter.minutes_kept_at,
         breaks=tuple(
-            db.part(facts.Break, row, place=places[row.paragraph_id])
+            db.from_row(facts.Break, row, place=places[row.paragraph_id])
             for row in adjournments(session, meeting_id)
         ),
         attendees=attendees,
@@ -184,7 +184,7 @@ def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tup
         .order_by(models.Attendance.position, models.Attendance.id)
     )
     return tuple(
-        db.part(
+        db.from_row(
             Attendee,
             about.Attendance,
             name=about.person_name,
@@ -199,7 +199,7 @@ def _changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[
     found: dict[int, list[Change]] = {}
     for row in changes_of(session, meeting_id):
         first, last = places[row.from_paragraph_id], places.get(row.to_paragraph_id or 0)
-        change = db.part(Change, row, first=first, last=last)
+        change = db.from_row(Change, row, first=first, last=last)
         found.setdefault(row.attendance_id, []).append(change)
     return found
 
@@ -230,7 +230,7 @@ def _paragraphs(
     on_agenda = _agenda_numbers(session, meeting.id, [row.agenda_position for row in rows])
     pattern = charter.pattern_of(meeting.body_id, meeting.held_on.year)
     return tuple(
-        db.part(
+        db.from_row(
             facts.ParagraphFacts,
             row,
             place=place,
@@ -259,7 +259,7 @@ def _numbers(session: Session, series: str, given: Iterable[int | None]) -> list
     """Return the final numbers, and preliminary ones after the series' last where they lack."""
     numbers = list(given)
     missing = any(number is None for number in numbers)
-    following = counters.last(session, counter_name(series)) if missing else 0
+    following = counters.get_last(session, counter_name(series)) if missing else 0
     found = []
     for number in numbers:
         if number is None:
@@ -314,7 +314,8 @@ def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.A
         .order_by(Annex.number)
     )
     return _grouped(
-        (row.agenda_item_id, db.part(facts.AnnexFacts, row, filename=name)) for row, name in rows
+        (row.agenda_item_id, db.from_row(facts.AnnexFacts, row, filename=name))
+        for row, name in rows
     )
 
 

@@ -88,7 +88,7 @@ def paragraphs_of(session: Session, meeting_id: int) -> Sequence[models.Paragrap
 
 def paragraph(session: Session, paragraph_id: int) -> models.Paragraph:
     """Return the row of one §; raises NotFound."""
-    return db.required(session.get(models.Paragraph, paragraph_id))
+    return db.or_404(session.get(models.Paragraph, paragraph_id))
 
 
 def open_paragraphs_about(session: Session, case_id: int) -> list[models.Paragraph]:
@@ -296,7 +296,7 @@ def unlisted_numbers(session: Session, *, year: int, attested_only: bool) -> lis
     """Return the numbers given in a year to §§ that its list of decisions does not show."""
     first, last = date(year, 1, 1), date(year, 12, 31)
     listed = listed_states(attested_only=attested_only)
-    return db.read(session, UnlistedNumber, _unlisted(listed=listed, first=first, last=last))
+    return db.fetch_all(session, UnlistedNumber, _unlisted(listed=listed, first=first, last=last))
 
 
 @prepared

@@ -10,9 +10,9 @@ from flask import Blueprint, abort, request, url_for
 
 from app.kernel import db
 from app.kernel.actor import Permission
-from app.kernel.authz import acting, authorize, current_actor
+from app.kernel.authz import authorize, current_actor, require_actor
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import ViewResponse, flash_and_redirect, redirect_to
 from app.meetings import queries as meetings
 from app.meetings.policies import READ_AGENDA, READ_MEETINGS
 from app.minutes import queries
@@ -52,7 +52,7 @@ def being_written(day: date) -> tuple[Meeting, MinutesFacts]:
     """Return the same while the minutes are written; once they are frozen, lead to them."""
     meeting, facts = opened(day)
     if not facts.writable:
-        abort(see_other("minutes.read", day=day))
+        abort(redirect_to("minutes.read", day=day))
     return meeting, facts
 
 
@@ -71,7 +71,7 @@ def paragraph_sent(facts: MinutesFacts) -> ParagraphFacts | None:
 def do(act: Callable[..., T], meeting: Meeting, /, **given: Any) -> T:
     """Do to the minutes what a button without a form asks for."""
     with db.transaction() as session:
-        return act(session, actor=acting(), meeting=meeting, **given)
+        return act(session, actor=require_actor(), meeting=meeting, **given)
 
 
 def inside(meeting: Meeting) -> bool:
@@ -98,8 +98,10 @@ def paragraph_address(day: date, place: int, anchor: str | None = None) -> str:
     return url_for("minutes.edit", day=day, place=place, _anchor=anchor)
 
 
-def back_to_paragraph(sentence: str, day: date, place: int, anchor: str | None = None) -> Answer:
+def back_to_paragraph(
+    sentence: str, day: date, place: int, anchor: str | None = None
+) -> ViewResponse:
     """Go there, where the sentence says what was done."""
     if came := origin():
-        return see_done(sentence, _PAGES[came["fran"]], day=day)
-    return see_done(sentence, "minutes.edit", day=day, place=place, _anchor=anchor)
+        return flash_and_redirect(sentence, _PAGES[came["fran"]], day=day)
+    return flash_and_redirect(sentence, "minutes.edit", day=day, place=place, _anchor=anchor)

@@ -10,10 +10,10 @@ from flask import flash, render_template, request, url_for
 from app.accounts import queries as accounts_queries
 from app.association.queries import seats_at
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.forms import Form
-from app.kernel.web import BOTH, Answer, see_done, see_other
-from app.kernel.words import listed
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.words import join_words
 from app.meetings.domain import MeetingState
 from app.minutes import queries, routes
 from app.minutes.domain.attending import roster_problems, unseated
@@ -40,26 +40,26 @@ _ROLL_CALL_PAGE = "/<day:day>/narvaro/upprop"
 _ONE = f"{_ROLL_CALL_PAGE}/<int:attendance_id>"
 
 
-@routes.pages.route(_PAGE, methods=BOTH)
+@routes.pages.route(_PAGE, methods=GET_POST)
 @requires(WRITE_MINUTES)
-def attendance(day: date) -> Answer:
+def attendance(day: date) -> ViewResponse:
     """Show the roster and save it; before the opening, show the button that opens the meeting."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return _opening(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
     _, facts = routes.being_written(day)
     form = forms.RosterForm.of(facts)
-    if form.submits(attendance_services.set_attendance, meeting=meeting):
-        return see_done("Närvaron är sparad.", "minutes.attendance", day=day)
+    if form.run_on_submit(attendance_services.set_attendance, meeting=meeting):
+        return flash_and_redirect("Närvaron är sparad.", "minutes.attendance", day=day)
     return _roster_page(meeting, facts, form)
 
 
-def _opening(meeting: Meeting, form: forms.OpenForm) -> Answer:
+def _opening(meeting: Meeting, form: forms.OpenForm) -> ViewResponse:
     early = clock.today() < meeting.day
-    return form.rendered("minutes/attendance_open.html", meeting=meeting, early=early)
+    return form.render("minutes/attendance_open.html", meeting=meeting, early=early)
 
 
-def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) -> Answer:
+def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) -> ViewResponse:
     table = facts.table
     groups = (
         ("Ledamöter", [p for p in facts.attendees if p.seated]),
@@ -68,7 +68,7 @@ def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) 
     )
     seats = seats_at(db.session(), body_id=facts.body_id, day=facts.held_on)
     duties = (("Ordförande", facts.chair), ("Sekreterare", facts.secretary))
-    return form.rendered(
+    return form.render(
         "minutes/attendance.html",
         meeting=meeting,
         facts=facts,
@@ -79,7 +79,7 @@ def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) 
         vacant=vacant_words(table.vacant).capitalize() if table.vacant else "",
         remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in at_distance(table)],
         duties=[(word, one.name if one else "") for word, one in duties],
-        attesters=listed(person.name for person in facts.attesters),
+        attesters=join_words(person.name for person in facts.attesters),
     )
 
 
@@ -128,96 +128,102 @@ def _is_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
 
 @routes.pages.post(f"{_PAGE}/ledamoter")
 @requires(WRITE_MINUTES)
-def follow_seats(day: date) -> Answer:
+def follow_seats(day: date) -> ViewResponse:
     """Take the body's people anew from the seats of the day."""
     meeting, _ = routes.being_written(day)
     form = Form()
-    if form.submits(session_services.follow_seats, meeting=meeting):
+    if form.run_on_submit(session_services.follow_seats, meeting=meeting):
         flash("Listan följer nu uppdragen. Pricka av dem som har kommit till.")
-    form.flash_refusals()
-    return see_other("minutes.attendance", day=day)
+    form.flash_errors()
+    return redirect_to("minutes.attendance", day=day)
 
 
 @routes.pages.post(f"{_PAGE}/oppna")
 @requires(WRITE_MINUTES)
-def open_meeting(day: date) -> Answer:
+def open_meeting(day: date) -> ViewResponse:
     """Open the meeting; a second click finds it open and changes nothing."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is not MeetingState.SUMMONED:
-        return see_other("minutes.attendance", day=day)
+        return redirect_to("minutes.attendance", day=day)
     form = forms.OpenForm()
     if not form.validate_on_submit():
         return _opening(meeting, form)
     routes.do(session_services.open_meeting, meeting, opened_at=form.opened_at.data)
-    return see_done(
+    return flash_and_redirect(
         "Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.attendance", day=day
     )
 
 
-@routes.pages.route(f"{_PAGE}/avsluta", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/avsluta", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def close_meeting(day: date) -> Answer:
+def close_meeting(day: date) -> ViewResponse:
     """Ask when the meeting ended, and close it."""
     meeting, facts = routes.opened(day)
     if meeting.state is not MeetingState.IN_SESSION:
-        return see_other("minutes.edit", day=day)
-    hours = facts.hours.until(clock.local())
+        return redirect_to("minutes.edit", day=day)
+    hours = facts.hours.until(clock.local_now())
     closed_on = hours.last_day if facts.planned.several_days else None
     form = forms.CloseForm(data={"closed_at": hours.ends_at, "closed_on": closed_on})
     if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
-            session_services.close_meeting(session, actor=acting(), meeting=meeting, **form.given)
+        with form.catch_domain_errors(), db.transaction() as session:
+            session_services.close_meeting(
+                session, actor=require_actor(), meeting=meeting, **form.service_kwargs
+            )
             session_services.refuse_ahead(session, meeting=meeting)
         if not form.summary_errors:
-            return see_done(
+            return flash_and_redirect(
                 "Sammanträdet är avslutat. Protokollet kan skrivas klart.", "minutes.edit", day=day
             )
-    return form.rendered(
+    return form.render(
         "minutes/attendance_close.html", meeting=meeting, facts=facts, undecided=undecided(facts)
     )
 
 
-@routes.pages.route(f"{_PAGE}/ny", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/ny", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def add_person(day: date) -> Answer:
+def add_person(day: date) -> ViewResponse:
     """Put somebody from outside the board on the roster."""
     meeting, facts = routes.opened(day)
     form = forms.GuestForm.of(facts, accounts_queries.people(db.session()))
     asked = facts.paragraph(request.args.get("paragraf", type=int) or 0)
     if asked is not None and not form.is_submitted():
         form.from_paragraph.data = asked.id
-    if form.submits(attendance_services.add_person, meeting=meeting):
-        return see_done("Personen är med i närvaron.", "minutes.attendance", day=day)
-    return form.rendered("minutes/attendance_guest.html", meeting=meeting)
+    if form.run_on_submit(attendance_services.add_person, meeting=meeting):
+        return flash_and_redirect("Personen är med i närvaron.", "minutes.attendance", day=day)
+    return form.render("minutes/attendance_guest.html", meeting=meeting)
 
 
-@routes.pages.route(f"{_PAGE}/uppdrag", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/uppdrag", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def duties(day: date) -> Answer:
+def duties(day: date) -> ViewResponse:
     """Say who leads, takes the minutes and attests, and when the meeting really was."""
     meeting, facts = routes.opened(day)
     form = forms.DutiesForm.of(facts)
     if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
-            session_services.set_duties(session, actor=acting(), meeting=meeting, **form.duties())
-            session_services.set_times(session, actor=acting(), meeting=meeting, **form.times())
+        with form.catch_domain_errors(), db.transaction() as session:
+            session_services.set_duties(
+                session, actor=require_actor(), meeting=meeting, **form.duties()
+            )
+            session_services.set_times(
+                session, actor=require_actor(), meeting=meeting, **form.times()
+            )
             session_services.refuse_ahead(session, meeting=meeting)
         if not form.summary_errors:
             back = (
                 "minutes.lead" if routes.origin() == routes.FROM_LEADING else "minutes.attendance"
             )
-            return see_done("Uppdrag och tider är sparade.", back, day=day)
-    return form.rendered("minutes/attendance_duties.html", meeting=meeting, facts=facts)
+            return flash_and_redirect("Uppdrag och tider är sparade.", back, day=day)
+    return form.render("minutes/attendance_duties.html", meeting=meeting, facts=facts)
 
 
-@routes.pages.route(_PERSON, methods=BOTH)
+@routes.pages.route(_PERSON, methods=GET_POST)
 @requires(WRITE_MINUTES)
-def exceptions(day: date, attendance_id: int) -> Answer:
+def exceptions(day: date, attendance_id: int) -> ViewResponse:
     """Show one person's exceptions and add one."""
     meeting, facts = routes.opened(day)
-    person = db.required(facts.attendee(attendance_id))
+    person = db.or_404(facts.attendee(attendance_id))
     form = _exception_form(facts, person)
-    if form.submits(changes.add_change, meeting=meeting, attendance_id=attendance_id):
+    if form.run_on_submit(changes.add_change, meeting=meeting, attendance_id=attendance_id):
         return _to_person(f"Närvaron för {person.name} är ändrad.", day, attendance_id)
     return _person_page(meeting, facts, person, form, forms.DetailsForm.of(person))
 
@@ -240,7 +246,7 @@ def _person_page(
     person: Attendee,
     form: forms.ExceptionForm,
     about: forms.DetailsForm,
-) -> Answer:
+) -> ViewResponse:
     page = render_template(
         "minutes/attendance_person.html",
         meeting=meeting,
@@ -256,48 +262,52 @@ def _person_page(
 
 @routes.pages.post(f"{_PERSON}/uppgifter")
 @requires(WRITE_MINUTES)
-def details(day: date, attendance_id: int) -> Answer:
+def details(day: date, attendance_id: int) -> ViewResponse:
     """Save what is printed after a person's name."""
     meeting, facts = routes.opened(day)
-    person = db.required(facts.attendee(attendance_id))
+    person = db.or_404(facts.attendee(attendance_id))
     form = forms.DetailsForm.of(person)
-    if form.submits(attendance_services.edit_person, meeting=meeting, attendance_id=attendance_id):
+    if form.run_on_submit(
+        attendance_services.edit_person, meeting=meeting, attendance_id=attendance_id
+    ):
         return _to_person(f"Uppgifterna om {person.name} är sparade.", day, attendance_id)
     return _person_page(meeting, facts, person, _exception_form(facts, person), form)
 
 
 @routes.pages.post(f"{_PERSON}/ta-bort")
 @requires(WRITE_MINUTES)
-def remove_person(day: date, attendance_id: int) -> Answer:
+def remove_person(day: date, attendance_id: int) -> ViewResponse:
     """Take somebody from outside off the roster."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     routes.do(attendance_services.remove_person, meeting, attendance_id=attendance_id)
-    return see_done("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
+    return flash_and_redirect("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
 
 
 @routes.pages.post(f"{_PERSON}/<int:change_id>/ta-bort")
 @requires(WRITE_MINUTES)
-def remove_change(day: date, attendance_id: int, change_id: int) -> Answer:
+def remove_change(day: date, attendance_id: int, change_id: int) -> ViewResponse:
     """Remove an exception."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     routes.do(changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
     return _to_person("Undantaget är borttaget.", day, attendance_id)
 
 
-def _to_person(sentence: str, day: date, attendance_id: int) -> Answer:
-    return see_done(sentence, "minutes.exceptions", day=day, attendance_id=attendance_id)
+def _to_person(sentence: str, day: date, attendance_id: int) -> ViewResponse:
+    return flash_and_redirect(sentence, "minutes.exceptions", day=day, attendance_id=attendance_id)
 
 
-@routes.pages.route("/<day:day>/narvaro/distans", methods=BOTH)
+@routes.pages.route("/<day:day>/narvaro/distans", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def distance(day: date) -> Answer:
+def distance(day: date) -> ViewResponse:
     """Show and save the decision and everybody's way of taking part."""
     meeting, facts = routes.being_written(day)
     suggestion = "" if facts.distance_basis else writing.earlier_distance_basis(db.session(), facts)
     form = forms.DistanceForm.of(facts, suggestion)
-    if form.submits(attendance_services.set_distance, meeting=meeting):
-        return see_done("Deltagandet på distans är sparat.", "minutes.attendance", day=day)
-    return form.rendered(
+    if form.run_on_submit(attendance_services.set_distance, meeting=meeting):
+        return flash_and_redirect(
+            "Deltagandet på distans är sparat.", "minutes.attendance", day=day
+        )
+    return form.render(
         "minutes/distance.html",
         meeting=meeting,
         suggested=suggestion,
@@ -320,28 +330,30 @@ def _called(facts: MinutesFacts) -> list[Attendee]:
 
 @routes.pages.get(_ROLL_CALL_PAGE)
 @requires(WRITE_MINUTES)
-def roll_call(day: date) -> Answer:
+def roll_call(day: date) -> ViewResponse:
     """Begin with the first seat."""
     _, facts = routes.opened(day)
     people = _called(facts)
     if not people:
-        return see_other("minutes.attendance", day=day)
-    return see_other("minutes.call", day=day, attendance_id=people[0].id)
+        return redirect_to("minutes.attendance", day=day)
+    return redirect_to("minutes.call", day=day, attendance_id=people[0].id)
 
 
-@routes.pages.route(_ONE, methods=BOTH)
+@routes.pages.route(_ONE, methods=GET_POST)
 @requires(WRITE_MINUTES)
-def call(day: date, attendance_id: int) -> Answer:
+def call(day: date, attendance_id: int) -> ViewResponse:
     """Call one person; for a regular who is away, ask who serves."""
     meeting, facts = routes.being_written(day)
     people = _called(facts)
-    at = db.required(next((n for n, one in enumerate(people) if one.id == attendance_id), None))
+    at = db.or_404(next((n for n, one in enumerate(people) if one.id == attendance_id), None))
     if request.method == "POST":
         return _answered(meeting, facts, people, at)
     return _page(meeting, facts, people, at)
 
 
-def _answered(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int) -> Answer:
+def _answered(
+    meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int
+) -> ViewResponse:
     """Write down the answer, then ask who serves or go on to the next."""
     person, answer = people[at], request.form.get("do", "")
     if answer in _ANSWERS:
@@ -356,13 +368,13 @@ def _answered(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at:
             substitute_id=int(answer) or None,
         )
     if answer == "away" and person.seated and _substitutes(facts, person):
-        return see_other(
+        return redirect_to(
             "minutes.call", day=meeting.day, attendance_id=person.id, _anchor="ersattare"
         )
     if at + 1 < len(people):
-        return see_other("minutes.call", day=meeting.day, attendance_id=people[at + 1].id)
+        return redirect_to("minutes.call", day=meeting.day, attendance_id=people[at + 1].id)
     table = queries.minutes_whole(db.session(), meeting.id).table
-    return see_done(
+    return flash_and_redirect(
         f"Uppropet är klart: {table.quorum(1).text}." if table.places else "Uppropet är klart.",
         "minutes.attendance",
         day=meeting.day,
@@ -376,7 +388,7 @@ def _substitutes(facts: MinutesFacts, absent: Attendee) -> list[Attendee]:
     return offered(facts.table, 1, absent, called=True)
 
 
-def _page(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int) -> Answer:
+def _page(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int) -> ViewResponse:
     person, table = people[at], facts.table
     serving = next((p for p in people if p.replaces_id == person.id and p.present), None)
     return render_template(

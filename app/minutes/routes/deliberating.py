@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any
 from flask import flash, request, url_for
 
 from app.kernel import db
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
-from app.kernel.web import BOTH, Answer, View, see_done, see_other
+from app.kernel.web import GET_POST, View, ViewResponse, flash_and_redirect, redirect_to
 from app.minutes import queries, routes
 from app.minutes.domain.acts import (
     ACT_WORDS,
@@ -61,8 +61,8 @@ def _endpoint(part: ActKind) -> str:
 def _act_page(part: ActKind) -> Callable[[View], View]:
     """Give a view the address of something new and that of something written."""
     rule = f"{routes.ONE}/{PATHS[part]}"
-    new = routes.pages.route(rule, methods=BOTH, defaults={"row_id": 0})
-    stored = routes.pages.route(f"{rule}/{ROW}", methods=BOTH)
+    new = routes.pages.route(rule, methods=GET_POST, defaults={"row_id": 0})
+    stored = routes.pages.route(f"{rule}/{ROW}", methods=GET_POST)
     return lambda view: stored(new(view))
 
 
@@ -92,7 +92,9 @@ class Here:
     def written(self, form: forms.ActForm, save: Callable[..., Any], **thing: Thing) -> Any:
         """Write something in; None when it was refused, and the form tells why."""
         where = {"meeting": self.meeting, "paragraph_id": self.one.id}
-        return form.makes(save, actor=acting(), version=form.seen, **where, **thing)
+        return form.run_for_result(
+            save, actor=require_actor(), version=form.expected_version, **where, **thing
+        )
 
 
 def here(day: date, place: int) -> Here:
@@ -107,9 +109,9 @@ def here(day: date, place: int) -> Here:
     return Here(meeting, facts, routes.paragraph_sent(facts) or routes.paragraph_at(facts, place))
 
 
-def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> Answer:
+def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> ViewResponse:
     """Show the page where something is written."""
-    return form.rendered(
+    return form.render(
         f"minutes/act_{part.name.lower()}.html",
         meeting=at.meeting,
         facts=at.facts,
@@ -124,17 +126,19 @@ def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> An
     )
 
 
-def back_to(at: Here, part: ActKind, sentence: str) -> Answer:
+def back_to(at: Here, part: ActKind, sentence: str) -> ViewResponse:
     """Go back to the §, or on to one more of the same kind."""
     day, place = at.meeting.day, at.one.place
     if request.form.get("do") == "more":
-        return see_done(sentence, _endpoint(part), day=day, place=place, **routes.origin())
+        return flash_and_redirect(
+            sentence, _endpoint(part), day=day, place=place, **routes.origin()
+        )
     return routes.back_to_paragraph(sentence, day, place, SECTION)
 
 
 def _write_in(
     at: Here, part: ActKind, row_id: int, kind: Any, save: Callable[..., Any], sentence: str
-) -> Answer:
+) -> ViewResponse:
     """Show the form, of a ``kind``, of something that happened, and save it."""
     stored = at.stored(part, row_id)
     form = kind.of(at.facts, at.one, stored)
@@ -147,7 +151,7 @@ def _write_in(
 
 @_act_page(ActKind.MOTION)
 @requires(WRITE_MINUTES)
-def motion(day: date, place: int, row_id: int) -> Answer:
+def motion(day: date, place: int, row_id: int) -> ViewResponse:
     """Write in who moves what."""
     at, form, save = here(day, place), forms.MotionForm, deliberating.save_motion
     return _write_in(at, ActKind.MOTION, row_id, form, save, "Yrkandet är sparat.")
@@ -155,7 +159,7 @@ def motion(day: date, place: int, row_id: int) -> Answer:
 
 @_act_page(ActKind.PROPOSITION)
 @requires(WRITE_MINUTES)
-def proposition(day: date, place: int, row_id: int) -> Answer:
+def proposition(day: date, place: int, row_id: int) -> ViewResponse:
     """Write in how the chair put the question, and what the chair found."""
     at, form, save = here(day, place), forms.PropositionForm, deliberating.save_proposition
     return _write_in(at, ActKind.PROPOSITION, row_id, form, save, "Propositionen är sparad.")
@@ -163,7 +167,7 @@ def proposition(day: date, place: int, row_id: int) -> Answer:
 
 @_act_page(ActKind.DISSENT)
 @requires(WRITE_MINUTES)
-def dissent(day: date, place: int, row_id: int) -> Answer:
+def dissent(day: date, place: int, row_id: int) -> ViewResponse:
     """Write in who dissents from the decision, and why."""
     at, form, save = here(day, place), forms.DissentForm, deliberating.save_dissent
     return _write_in(at, ActKind.DISSENT, row_id, form, save, "Reservationen är sparad.")
@@ -171,34 +175,34 @@ def dissent(day: date, place: int, row_id: int) -> Answer:
 
 @_act_page(ActKind.STATEMENT)
 @requires(WRITE_MINUTES)
-def statement(day: date, place: int, row_id: int) -> Answer:
+def statement(day: date, place: int, row_id: int) -> ViewResponse:
     """Write in a särskilt yttrande or a note for the minutes."""
     at, form, save = here(day, place), forms.StatementForm, deliberating.save_statement
     return _write_in(at, ActKind.STATEMENT, row_id, form, save, "Yttrandet är sparat.")
 
 
-@routes.pages.route(f"{routes.ONE}/deltar-inte", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/deltar-inte", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def not_taking_part(day: date, place: int) -> Answer:
+def not_taking_part(day: date, place: int) -> ViewResponse:
     """Mark who takes no part in the decision."""
     at = here(day, place)
     form = forms.NotTakingPartForm.of(at.facts, at.one)
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         deliberating.set_not_taking_part,
-        actor=acting(),
+        actor=require_actor(),
         meeting=at.meeting,
         paragraph_id=at.one.id,
         attendance_ids=form.people.data or (),
     ):
         return routes.back_to_paragraph("Markeringen är sparad.", day, at.one.place, SECTION)
-    return form.rendered(
+    return form.render(
         "minutes/act_not_taking_part.html", meeting=at.meeting, paragraph=at.one, back=at.editor
     )
 
 
 @routes.pages.post(f"{_ACT}/ta-bort")
 @requires(WRITE_MINUTES)
-def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
+def remove_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
     """Remove something; what it said stays in the log, where it can be read."""
     at = here(day, place)
     routes.do(
@@ -215,7 +219,7 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
 
 @routes.pages.post(f"{_ACT}/flytta")
 @requires(WRITE_MINUTES)
-def move_act(day: date, place: int, path: str, row_id: int) -> Answer:
+def move_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
     """Move something one place up or down among its kind."""
     at = here(day, place)
     routes.do(
@@ -226,7 +230,7 @@ def move_act(day: date, place: int, path: str, row_id: int) -> Answer:
         row_id=row_id,
         step=-1 if request.form.get("do") == "up" else 1,
     )
-    return see_other("minutes.edit", day=day, place=at.one.place, _anchor=SECTION)
+    return redirect_to("minutes.edit", day=day, place=at.one.place, _anchor=SECTION)
 
 
 def deliberation_section(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
@@ -276,7 +280,7 @@ def _act(one: ParagraphFacts, act: Act, at: dict[str, Any]) -> dict[str, Any]:
 
 @_act_page(ActKind.BALLOT)
 @requires(WRITE_MINUTES)
-def ballot(day: date, place: int, row_id: int) -> Answer:
+def ballot(day: date, place: int, row_id: int) -> ViewResponse:
     """Write in a whole ballot; a tie asks for the casting vote, or for the lot (rule F14)."""
     at = here(day, place)
     stored = at.stored(ActKind.BALLOT, row_id)
@@ -311,7 +315,7 @@ def _shown(at: Here, stored: BallotFacts | None) -> BallotFacts:
     return replace(other, id=stored.id, question=question)
 
 
-def _saved(at: Here, row_id: int) -> Answer:
+def _saved(at: Here, row_id: int) -> ViewResponse:
     """Go back to the §, but stay while a tie waits for the chair or the lot."""
     now = here(at.meeting.day, at.one.place)
     found = now.stored(ActKind.BALLOT, row_id)
@@ -320,10 +324,12 @@ def _saved(at: Here, row_id: int) -> Answer:
     flash(f"Omröstningen är sparad. Röstetalet är lika. {tie_words(found)}", "warning")
     day, place = at.meeting.day, at.one.place
     where: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **routes.origin()}
-    return see_other("minutes.ballot", _anchor="avgors", **where)
+    return redirect_to("minutes.ballot", _anchor="avgors", **where)
 
 
-def _page(at: Here, stored: BallotFacts | None, form: forms.BallotForm, now: BallotFacts) -> Answer:
+def _page(
+    at: Here, stored: BallotFacts | None, form: forms.BallotForm, now: BallotFacts
+) -> ViewResponse:
     people = entitled(at.facts, at.one.place, now.question)
     found = result(at.facts, at.one.place, now)
     form.lot_fell_on.choices = {"": "Inte lottat än"} | {name: name for name in found.tied}

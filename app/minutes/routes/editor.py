@@ -11,9 +11,17 @@ from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.kernel import db, history
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import EditConflict
-from app.kernel.web import BOTH, Answer, saved, see_done, see_other, unsaved, wants_json
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    autosave_failed,
+    autosave_ok,
+    flash_and_redirect,
+    redirect_to,
+    wants_json,
+)
 from app.meetings.domain import MeetingState, StandingPart
 from app.minutes import documents, queries, routes
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -48,19 +56,19 @@ def save_typed(
     typed = form.whole_text
     if form.validate_on_submit():
         try:
-            with form.refusals(), db.transaction() as session:
+            with form.catch_domain_errors(), db.transaction() as session:
                 row = writing.save_paragraph(
                     session,
-                    actor=acting(),
+                    actor=require_actor(),
                     meeting=meeting,
                     paragraph_id=paragraph.id,
                     confirmed=confirmed,
-                    **form.given,
+                    **form.service_kwargs,
                 )
-                writing.forget_unsaved(session, actor=acting(), paragraph_id=paragraph.id)
-                if form.left:
+                writing.forget_unsaved(session, actor=require_actor(), paragraph_id=paragraph.id)
+                if form.skipped_fields:
                     writing.keep_unsaved(
-                        session, actor=acting(), paragraph_id=paragraph.id, text=typed
+                        session, actor=require_actor(), paragraph_id=paragraph.id, text=typed
                     )
                 also(session)
         except EditConflict:
@@ -74,7 +82,7 @@ def save_typed(
 
 def _keep_unsaved(paragraph: ParagraphFacts, typed: str) -> None:
     with db.transaction() as session:
-        writing.keep_unsaved(session, actor=acting(), paragraph_id=paragraph.id, text=typed)
+        writing.keep_unsaved(session, actor=require_actor(), paragraph_id=paragraph.id, text=typed)
 
 
 COURSE = "arendets-gang"  # the section of the matter's course on the page of the §
@@ -144,21 +152,21 @@ _PAGE = "/<day:day>/protokoll/skriv"
 @routes.pages.get(routes.ONE)
 @routes.pages.get(_PAGE, defaults={"place": 0})
 @requires(WRITE_MINUTES)
-def edit(day: date, place: int) -> Answer:
+def edit(day: date, place: int) -> ViewResponse:
     """Show one § for writing; without a place the first one that is not done."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
-        return see_other("minutes.attendance", day=day)
+        return redirect_to("minutes.attendance", day=day)
     facts = queries.minutes_whole(db.session(), meeting.id)
     if not facts.writable:
-        return see_other("signing.attestation", day=day)
+        return redirect_to("signing.attestation", day=day)
     paragraph = routes.paragraph_at(facts, place or first_unfinished(facts))
     return _page(meeting, facts, paragraph, ParagraphForm.of(paragraph))
 
 
 @routes.pages.post(routes.ONE)
 @requires(WRITE_MINUTES)
-def save(day: date, place: int) -> Answer:
+def save(day: date, place: int) -> ViewResponse:
     """Save one §, for a person or for autosave; the form says which § it is."""
     del place  # the order may have changed since the page was shown
     meeting, facts = routes.opened(day)
@@ -168,28 +176,28 @@ def save(day: date, place: int) -> Answer:
         return gone(meeting, form)
     form = ParagraphForm.of(paragraph)
     act = request.form.get("do", "")
-    if form.act_on_rows(act):
+    if form.apply_row_action(act):
         return _page(meeting, facts, paragraph, form)
     row = save_typed(meeting, paragraph, form, confirmed=not wants_json())
     if row is not None:
         return _saved(facts, paragraph, row, form)
     if wants_json():
-        return unsaved(form)
+        return autosave_failed(form)
     return _page(meeting, facts, paragraph, form)
 
 
 def _saved(
     facts: MinutesFacts, paragraph: ParagraphFacts, row: Paragraph, form: ParagraphForm
-) -> Answer:
+) -> ViewResponse:
     if wants_json():
-        return saved(form, version=row.version_id)
+        return autosave_ok(form, version=row.version_id)
     flash(f"{paragraph.label} är sparad.", "success")
     step = 1 if request.form.get("do") == "next" else 0
     place = min(paragraph.place + step, len(facts.paragraphs))
-    return see_other("minutes.edit", day=facts.held_on, place=place)
+    return redirect_to("minutes.edit", day=facts.held_on, place=place)
 
 
-def gone(meeting: Meeting, form: ParagraphForm) -> Answer:
+def gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse:
     """Show what was typed in a § that somebody else has removed meanwhile; nothing is lost."""
     if wants_json():
         return jsonify(error=409), 409
@@ -198,11 +206,11 @@ def gone(meeting: Meeting, form: ParagraphForm) -> Answer:
 
 def _page(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
-) -> Answer:
+) -> ViewResponse:
     items = _items(facts, paragraph)
     problems = freezing.missing(db.session(), facts)
-    beside = registry.beside(db.session(), paragraph.case_id, acting())
-    return form.rendered(
+    beside = registry.beside(db.session(), paragraph.case_id, require_actor())
+    return form.render(
         "minutes/editor.html",
         meeting=meeting,
         facts=facts,
@@ -212,7 +220,7 @@ def _page(
         untouched=_untouched(paragraph, form),
         items=items,
         done=sum(item["state"] == "done" for item in items),
-        may_freeze=acting().may(FREEZE_MINUTES, meeting),
+        may_freeze=require_actor().may(FREEZE_MINUTES, meeting),
         previous=_neighbour(facts, facts.beside(paragraph, -1), "Föregående"),
         following=_neighbour(facts, facts.beside(paragraph, 1), "Nästa"),
         told=documents.composed_sentences(facts, paragraph.place),
@@ -227,7 +235,7 @@ def _page(
         movable=not paragraph.numbered,
         movable_up=paragraph.place > 1 and not facts.at(paragraph.place - 1).numbered,
         course=outcomes.course_panel(facts, paragraph),
-        entries=history.events_of(db.session(), Paragraph.__tablename__, paragraph.id),
+        entries=history.list_entries_for_row(db.session(), Paragraph.__tablename__, paragraph.id),
         must=listed(facts.held_on, problems, Weight.ERROR),
         should=listed(facts.held_on, problems, Weight.WARNING),
         immediate=immediate.immediate_panel(db.session(), meeting, paragraph),
@@ -326,30 +334,32 @@ def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     return agenda_clause(added, facts.paragraphs)
 
 
-@routes.pages.route(f"{_PAGE}/ny", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/ny", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def add_paragraph(day: date) -> Answer:
+def add_paragraph(day: date) -> ViewResponse:
     """Add a § for something that came up at the meeting."""
     meeting, facts = routes.opened(day)
     after = request.args.get("efter", type=int) or len(facts.paragraphs)
     form = NewParagraphForm.of(facts, after)
     if form.validate_on_submit() and (
-        made := form.makes(
+        made := form.run_for_result(
             writing.add_paragraph,
-            actor=acting(),
+            actor=require_actor(),
             meeting=meeting,
             heading=form.heading.data or "",
             kind=form.kind.data,
             after_id=form.after.data,
         )
     ):
-        return see_done("Paragrafen är tillagd.", "minutes.edit", day=day, place=made.position)
-    return form.rendered("minutes/editor_new.html", meeting=meeting)
+        return flash_and_redirect(
+            "Paragrafen är tillagd.", "minutes.edit", day=day, place=made.position
+        )
+    return form.render("minutes/editor_new.html", meeting=meeting)
 
 
 @routes.pages.post(f"{_PAGE}/tillagg")
 @requires(WRITE_MINUTES)
-def name_additions(day: date) -> Answer:
+def name_additions(day: date) -> ViewResponse:
     """Let the decision on the agenda name what was added at the meeting."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     row = routes.do(
@@ -357,32 +367,34 @@ def name_additions(day: date) -> Answer:
         meeting,
     )
     sentence = "Tilläggen är inskrivna i beslutet om dagordningen."
-    return see_done(sentence, "minutes.edit", day=day, place=row.position)
+    return flash_and_redirect(sentence, "minutes.edit", day=day, place=row.position)
 
 
 @routes.pages.post(f"{routes.ONE}/flytta")
 @requires(WRITE_MINUTES)
-def move_paragraph(day: date, place: int) -> Answer:
+def move_paragraph(day: date, place: int) -> ViewResponse:
     """Move a § one place up or down."""
     meeting, facts = routes.opened(day)
     paragraph = routes.paragraph_sent(facts) or routes.paragraph_at(facts, place)
     step = -1 if request.form.get("do") == "up" else 1
     routes.do(writing.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
     now = queries.minutes_whole(db.session(), meeting.id).paragraph(paragraph.id)
-    return see_other("minutes.edit", day=day, place=now.place if now else place)
+    return redirect_to("minutes.edit", day=day, place=now.place if now else place)
 
 
-@routes.pages.route(f"{routes.ONE}/ta-bort", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/ta-bort", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def remove_paragraph(day: date, place: int) -> Answer:
+def remove_paragraph(day: date, place: int) -> ViewResponse:
     """Ask, then remove a § that has no number yet."""
     meeting, facts = routes.opened(day)
     named = "paragraph" in request.form  # another § may have taken its place meanwhile
     paragraph = routes.paragraph_sent(facts) if named else routes.paragraph_at(facts, place)
     if paragraph is None:
-        return see_done("Paragrafen är redan borttagen.", "minutes.edit", day=day, place=1)
+        return flash_and_redirect(
+            "Paragrafen är redan borttagen.", "minutes.edit", day=day, place=1
+        )
     if request.method == "POST":
         routes.do(writing.remove_paragraph, meeting, paragraph_id=paragraph.id)
         sentence = f"Paragrafen ”{paragraph.heading}” är borttagen."
-        return see_done(sentence, "minutes.edit", day=day, place=max(1, place - 1))
+        return flash_and_redirect(sentence, "minutes.edit", day=day, place=max(1, place - 1))
     return render_template("minutes/editor_remove.html", meeting=meeting, paragraph=paragraph)

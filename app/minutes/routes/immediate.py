@@ -15,12 +15,12 @@ from app.documents import services as documents
 from app.documents.domain import DOCX
 from app.kernel import db
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.ui import long_date, short_date
-from app.kernel.web import Answer, download, see_done
+from app.kernel.web import ViewResponse, download, flash_and_redirect
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel
 from app.minutes import policies, queries, services
@@ -83,7 +83,7 @@ def immediate_panel(
         label=paragraph.label,
         href=url_for("minutes.immediate", day=meeting.day, number=paragraph.number),
         version=queries.version(session, frozen.version_id) if frozen else None,
-        may_freeze=acting().may(policies.FREEZE_MINUTES, meeting),
+        may_freeze=require_actor().may(policies.FREEZE_MINUTES, meeting),
     )
 
 
@@ -143,7 +143,7 @@ def _found(
 
     404 when nobody has declared it attested at once, and for whoever may not read it (rule O5).
     """
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     meeting = meetings.meeting_on(session, day)
     facts = queries.minutes_whole(session, meeting.id)
     one = next((p for p in facts.paragraphs if p.numbered and p.number == number), None)
@@ -158,34 +158,34 @@ def _found(
 
 @pages.get(_PAGE)
 @requires(policies.READ_IMMEDIATE)
-def immediate(day: date, number: int) -> Answer:
+def immediate(day: date, number: int) -> ViewResponse:
     """Show the § as its own document, what is missing or who has signed."""
     return _page(*_found(day, number))
 
 
 @pages.get(f"{_PAGE}.docx")
 @requires(policies.READ_IMMEDIATE)
-def immediate_word(day: date, number: int) -> Answer:
+def immediate_word(day: date, number: int) -> ViewResponse:
     """Give the Word document: signed, or as it was frozen."""
     *_, version = _found(day, number)
-    return _file(access.file_to_read(db.session(), db.required(version)))
+    return _file(access.file_to_read(db.session(), db.or_404(version)))
 
 
 @pages.post(_PAGE)
 @requires(policies.FREEZE_MINUTES)
-def freeze_immediate(day: date, number: int) -> Answer:
+def freeze_immediate(day: date, number: int) -> ViewResponse:
     """Freeze the § by itself; a second click finds it frozen and changes nothing."""
     meeting, facts, one, version = _found(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)
     form = FreezeForm()
-    if form.validate_on_submit() and form.does(
+    if form.validate_on_submit() and form.run_service(
         freezing.freeze_immediate,
-        actor=acting(),
+        actor=require_actor(),
         meeting=meeting,
         paragraph_id=one.id,
         version=form.version.data or "",
     ):
-        return see_done(
+        return flash_and_redirect(
             f"{one.label} är låst och kan justeras.", "minutes.immediate", day=day, number=number
         )
     return _page(meeting, facts, one, version, wrong=form)
@@ -193,14 +193,14 @@ def freeze_immediate(day: date, number: int) -> Answer:
 
 @pages.post(f"{_PAGE}/las-upp")
 @requires(policies.FREEZE_MINUTES)
-def unlock_immediate(day: date, number: int) -> Answer:
+def unlock_immediate(day: date, number: int) -> ViewResponse:
     """Open the § again; the signatures given no longer hold (rule UNL)."""
     meeting, facts, one, version = _found(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)
     form = UnlockParagraphForm(prefix="las-upp-")
-    if form.submits(services.unlock_immediate, meeting=meeting, paragraph_id=one.id):
+    if form.run_on_submit(services.unlock_immediate, meeting=meeting, paragraph_id=one.id):
         sentence = f"{one.label} är upplåst. Lås den igen när den är ändrad."
-        return see_done(sentence, "minutes.edit", day=day, place=one.place)
+        return flash_and_redirect(sentence, "minutes.edit", day=day, place=one.place)
     return _page(meeting, facts, one, version, wrong=form)
 
 
@@ -210,8 +210,8 @@ def _page(
     one: ParagraphFacts,
     version: MinutesVersion | None,
     wrong: Form | None = None,
-) -> Answer:
-    actor = acting()
+) -> ViewResponse:
+    actor = require_actor()
     office = actor.may(policies.FREEZE_MINUTES, meeting)
     done = version is not None and not version.waiting
     if version is None:
@@ -233,7 +233,7 @@ def _page(
         may_freeze=office and version is None and facts.writable,
         may_write=facts.writable and actor.may(policies.WRITE_MINUTES, meeting),
         may_extract=done and actor.may(policies.TAKE_EXTRACTS, meeting),
-        again=UnlockParagraphForm.or_empty(wrong, "las-upp-")
+        again=UnlockParagraphForm.submitted_or_blank(wrong, "las-upp-")
         if office and version is not None and not done
         else None,
         signs=version is not None and version.waits_for(actor.person_id),
@@ -248,7 +248,7 @@ def _draft(
 ) -> dict[str, Any]:
     """Return the § as it would be frozen now, with what stops it."""
     context = freezing.immediate_context(db.session(), facts, one)
-    form = FreezeForm.or_empty(wrong)
+    form = FreezeForm.submitted_or_blank(wrong)
     form.version.data = freezing.fingerprint_of(context)
     found = stops(immediate_problems(facts, one))
     return {
@@ -268,7 +268,9 @@ def unstated(paragraphs: Iterable[ParagraphFacts]) -> list[dict[str, Any]]:
         {"text": f"{one.label}: {link.text}", "href": link.href, "kind": "warning"}
         for one in paragraphs
         if one.case_id and one.clauses and not put_off_whole(one)
-        for link in registry.decision_unstated(db.session(), one.case_id, acting(), one.clauses)
+        for link in registry.decision_unstated(
+            db.session(), one.case_id, require_actor(), one.clauses
+        )
         if link
     ]
 
@@ -284,7 +286,7 @@ def _listed(meeting: Meeting, one: ParagraphFacts, problem: Problem) -> dict[str
 
 @pages.get("/<day:day>/lydelse/<int:version_id>")
 @requires(policies.READ_VOIDED)
-def voided(day: date, version_id: int) -> Answer:
+def voided(day: date, version_id: int) -> ViewResponse:
     """Show a version that was unlocked, as it was frozen, and say that it does not hold (UNL)."""
     version = _voided(day, version_id)
     template = "minutes/voided_whole.html"
@@ -297,7 +299,7 @@ def voided(day: date, version_id: int) -> Answer:
 
 @pages.get("/<day:day>/lydelse/<int:version_id>.docx")
 @requires(policies.READ_VOIDED)
-def voided_word(day: date, version_id: int) -> Answer:
+def voided_word(day: date, version_id: int) -> ViewResponse:
     """Give the Word document that no longer holds."""
     return _file(_voided(day, version_id).file_version, prefix="galler-inte-")
 
@@ -305,11 +307,13 @@ def voided_word(day: date, version_id: int) -> Answer:
 def _voided(day: date, version_id: int) -> MinutesVersion:
     """Return a voided version of this very meeting; 404 for any other."""
     version = queries.version(db.session(), version_id)
-    own = version.meeting.day == day and acting().may(policies.READ_VOIDED, version)
+    own = version.meeting.day == day and require_actor().may(policies.READ_VOIDED, version)
     if not own or version.voided_at is None:
         raise NotFound
     return version
 
 
-def _file(file: FileVersion, prefix: str = "") -> Answer:
-    return download(documents.content(file), filename=f"{prefix}{file.filename}", media_type=DOCX)
+def _file(file: FileVersion, prefix: str = "") -> ViewResponse:
+    return download(
+        documents.read_content(file), filename=f"{prefix}{file.filename}", media_type=DOCX
+    )

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 from flask import flash, render_template, request, url_for
 
 from app.kernel import db
-from app.kernel.authz import acting, requires
-from app.kernel.web import BOTH, Answer
+from app.kernel.authz import require_actor, requires
+from app.kernel.web import GET_POST, ViewResponse
 from app.meetings import queries as meetings
 from app.meetings.domain import ItemKind, StandingPart
 from app.minutes import queries, routes, services
@@ -45,7 +45,7 @@ def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, An
         "form": AdjournmentForm(paragraph=paragraph.id),
         "quorum": facts.table.quorum(paragraph.place).reached,
         "election": election,
-        "panels": services.paragraph_panels(db.session(), facts, paragraph, acting()),
+        "panels": services.paragraph_panels(db.session(), facts, paragraph, require_actor()),
     }
 
 
@@ -54,26 +54,26 @@ def _chosen(facts: MinutesFacts, place: int) -> ParagraphFacts:
     return routes.paragraph_sent(facts) or routes.paragraph_at(facts, place)
 
 
-@routes.pages.route(f"{routes.ONE}/utfall", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/utfall", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def outcome(day: date, place: int) -> Answer:
+def outcome(day: date, place: int) -> ViewResponse:
     """Say what becomes of the matter; its att-sats is written into the decision."""
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     quorum = facts.table.quorum(one.place)
     chosen = request.args.get("utfall", "")  # what the chair has just found
     form = OutcomeForm.of(one, _coming(meeting), quorum=quorum.reached, chosen=chosen)
-    if form.submits(outcomes.set_outcome, meeting=meeting, paragraph_id=one.id):
+    if form.run_on_submit(outcomes.set_outcome, meeting=meeting, paragraph_id=one.id):
         sentence = f"Utfallet av {one.label} är angivet. Läs igenom beslutet."
         return routes.back_to_paragraph(sentence, day, one.place)
-    return form.rendered(
+    return form.render(
         "minutes/outcome.html",
         meeting=meeting,
         paragraph=one,
         back=routes.paragraph_address(day, one.place),
         quorum=quorum,
         body_name=facts.body_name,
-        beside=registry.beside(db.session(), one.case_id, acting()),
+        beside=registry.beside(db.session(), one.case_id, require_actor()),
         returns=one.case_id is not None and any(registry.returns_itself(db.session(), one.case_id)),
     )
 
@@ -86,22 +86,22 @@ def _coming(meeting: Meeting) -> Sequence[date]:
     ]
 
 
-@routes.pages.route(f"{routes.ONE}/ajournering", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/ajournering", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def adjourn(day: date, place: int) -> Answer:
+def adjourn(day: date, place: int) -> ViewResponse:
     """Tell when the meeting was adjourned at a §."""
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     form = AdjournmentForm(paragraph=one.id)
-    if form.submits(session_services.adjourn, meeting=meeting, paragraph_id=one.id):
+    if form.run_on_submit(session_services.adjourn, meeting=meeting, paragraph_id=one.id):
         return routes.back_to_paragraph("Ajourneringen är antecknad.", day, one.place)
     back = routes.paragraph_address(day, one.place)
-    return form.rendered("minutes/adjournment.html", meeting=meeting, paragraph=one, back=back)
+    return form.render("minutes/adjournment.html", meeting=meeting, paragraph=one, back=back)
 
 
 @routes.pages.post(f"{routes.ONE}/ajournering/<int:adjournment_id>/ta-bort")
 @requires(WRITE_MINUTES)
-def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
+def remove_adjournment(day: date, place: int, adjournment_id: int) -> ViewResponse:
     """Take an adjournment out of the minutes."""
     meeting, facts = routes.opened(day)
     routes.do(session_services.remove_adjournment, meeting, adjournment_id=adjournment_id)
@@ -110,7 +110,7 @@ def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
 
 @routes.pages.post(f"{routes.ONE}/dorrar")
 @requires(WRITE_MINUTES)
-def closed_doors(day: date, place: int) -> Answer:
+def closed_doors(day: date, place: int) -> ViewResponse:
     """Say whether the matter was dealt with behind closed doors."""
     meeting, facts = routes.opened(day)
     one = _chosen(facts, place)
@@ -121,9 +121,9 @@ def closed_doors(day: date, place: int) -> Answer:
     )
 
 
-@routes.pages.route(f"{routes.ONE}/omedelbart", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/omedelbart", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def declare_immediate(day: date, place: int) -> Answer:
+def declare_immediate(day: date, place: int) -> ViewResponse:
     """Ask, then declare a § attested at once; its number is given now (rules IMM, NUM)."""
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
@@ -143,9 +143,9 @@ def declare_immediate(day: date, place: int) -> Answer:
     )
 
 
-@routes.pages.route(f"{routes.ONE}/val", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/val", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def election(day: date, place: int) -> Answer:
+def election(day: date, place: int) -> ViewResponse:
     """Compose the att-sats of an election and add it to the decision."""
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
@@ -153,20 +153,20 @@ def election(day: date, place: int) -> Answer:
     asked = {"office": item.election_of, "term": item.election_term} if item else {}
     form = ElectionForm(data=asked, paragraph=one.id)
     if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
+        with form.catch_domain_errors(), db.transaction() as session:
             names = (form.people.data or "").splitlines()
-            clause = election_clause(names, **form.given_but("paragraph", "people"))
+            clause = election_clause(names, **form.service_kwargs_except("paragraph", "people"))
             services.add_clause(
-                session, actor=acting(), meeting=meeting, paragraph_id=one.id, clause=clause
+                session, actor=require_actor(), meeting=meeting, paragraph_id=one.id, clause=clause
             )
         if not form.summary_errors:
             return routes.back_to_paragraph("Valet är inskrivet i beslutet.", day, one.place)
-    return form.rendered("minutes/election.html", meeting=meeting, paragraph=one)
+    return form.render("minutes/election.html", meeting=meeting, paragraph=one)
 
 
-@routes.pages.route("/<day:day>/narvaro/jav", methods=BOTH)
+@routes.pages.route("/<day:day>/narvaro/jav", methods=GET_POST)
 @requires(WRITE_MINUTES)
-def recusal(day: date) -> Answer:
+def recusal(day: date) -> ViewResponse:
     """Write down a matter of recusal with who serves instead; links fill in person and ground."""
     meeting, facts = routes.being_written(day)
     person, paragraph = _asked(facts)
@@ -178,7 +178,9 @@ def recusal(day: date) -> Answer:
         ground=request.args.get("grund", "")[:LONG_GROUND],
     )
     if form.validate_on_submit() and (
-        made := form.makes(changes.recuse, actor=acting(), meeting=meeting, **form.given)
+        made := form.run_for_result(
+            changes.recuse, actor=require_actor(), meeting=meeting, **form.service_kwargs
+        )
     ):
         return _recused(meeting, form, made.question)
     return _page(meeting, facts, paragraph, form)
@@ -212,7 +214,7 @@ def substitute_words(table: PresenceTable, person: Attendee, place: int, *, firs
     return f"{person.with_where}{turn}{left}"
 
 
-def _recused(meeting: Meeting, form: RecusalForm, question: str) -> Answer:
+def _recused(meeting: Meeting, form: RecusalForm, question: str) -> ViewResponse:
     """Go back to the §, say who leads it now, and where the law is silent."""
     facts = queries.minutes_whole(db.session(), meeting.id)
     paragraph = facts.by_id(form.from_paragraph.data)
@@ -233,12 +235,12 @@ def _recused(meeting: Meeting, form: RecusalForm, question: str) -> Answer:
 
 def _page(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts | None, form: RecusalForm
-) -> Answer:
+) -> ViewResponse:
     day = meeting.day
     back = url_for("minutes.attendance", day=day)
     if paragraph is not None:
         back = routes.paragraph_address(day, paragraph.place)
-    return form.rendered(
+    return form.render(
         "minutes/recusal.html",
         meeting=meeting,
         paragraph=paragraph,

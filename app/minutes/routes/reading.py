@@ -16,9 +16,9 @@ from app.documents import domain
 from app.documents import services as documents
 from app.earlier import queries as earlier
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires, way
+from app.kernel.authz import require_actor, requires, url_if_allowed
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download, download_stored, see_done, see_other
+from app.kernel.web import ViewResponse, download, download_stored, flash_and_redirect, redirect_to
 from app.meetings.domain import MeetingState
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import policies, queries, routes, services
@@ -44,10 +44,10 @@ _EXTRACTS = "/<day:day>/utdrag"
 
 @routes.pages.get("/<day:day>/protokoll")
 @requires(policies.READ_MINUTES)
-def read(day: date) -> Answer:
+def read(day: date) -> ViewResponse:
     """Show the minutes: as they were frozen, or as they stand to those who write them."""
     meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     version = queries.current_version(session, meeting.id)
     if version is None:
         context = access.whole_context(session, queries.minutes_whole(session, meeting.id))
@@ -90,20 +90,22 @@ def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
 
 @routes.pages.get("/<day:day>/protokoll.docx")
 @requires(policies.READ_MINUTES)
-def word(day: date) -> Answer:
+def word(day: date) -> ViewResponse:
     """Give the Word document: signed, as it was frozen, or as it would be made now."""
     meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
     session = db.session()
     if version := queries.current_version(session, meeting.id):
         file = access.file_to_read(session, version)
-        return download(documents.content(file), filename=file.filename, media_type=domain.DOCX)
+        return download(
+            documents.read_content(file), filename=file.filename, media_type=domain.DOCX
+        )
     made = freezing.render_minutes(session, meeting.day, None)
     return download(made.rendered.content, filename=made.filename, media_type=domain.DOCX)
 
 
 @routes.pages.get("/beslut")
 @requires(policies.READ_DECISIONS)
-def latest_decisions() -> Answer:
+def latest_decisions() -> ViewResponse:
     """Show the list of the newest year that has decisions."""
     years = frozen.decision_years(db.session(), attested_only=_attested_only())
     return decisions(max(years, default=clock.today().year))
@@ -111,16 +113,16 @@ def latest_decisions() -> Answer:
 
 @routes.pages.get("/beslut/<int(fixed_digits=4):year>")
 @requires(policies.READ_DECISIONS)
-def decisions(year: int) -> Answer:
+def decisions(year: int) -> ViewResponse:
     """Show every § of the year with its decision (Beslutsförteckning)."""
     if not date.min.year < year <= date.max.year:
         raise NotFound
     session, attested_only = db.session(), _attested_only()
-    may = partial(acting().may, READ_MEETINGS)  # of a committee's, its own members read
+    may = partial(require_actor().may, READ_MEETINGS)  # of a committee's, its own members read
     rows = [*filter(may, frozen.decisions(session, year=year, attested_only=attested_only))]
     missing = writing.unlisted_numbers(session, year=year, attested_only=attested_only)
     years = frozen.decision_years(session, attested_only=attested_only)
-    whole = bool(way("registry.index"))
+    whole = bool(url_if_allowed("registry.index"))
     before = (
         [*filter(may, earlier.decisions(session, year, whole=whole))] if years.get(year) else []
     )
@@ -176,7 +178,7 @@ def _listed(
 
 
 def _attested_only() -> bool:
-    return not acting().may(policies.READ_UNATTESTED_DECISIONS)
+    return not require_actor().may(policies.READ_UNATTESTED_DECISIONS)
 
 
 def shorten(text: str) -> str:
@@ -188,41 +190,45 @@ def shorten(text: str) -> str:
 
 @routes.pages.get("/<day:day>/las")
 @requires(policies.FREEZE_MINUTES)
-def freeze(day: date) -> Answer:
+def freeze(day: date) -> ViewResponse:
     """Show what is missing, or the button."""
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     if queries.current_version(db.session(), meeting.id) is not None:
-        return see_other("signing.attestation", day=day)
+        return redirect_to("signing.attestation", day=day)
     return _page(meeting, FreezeForm())
 
 
 @routes.pages.post("/<day:day>/las")
 @requires(policies.FREEZE_MINUTES)
-def do_freeze(day: date) -> Answer:
+def do_freeze(day: date) -> ViewResponse:
     """Freeze the minutes; a second click finds them frozen and changes nothing."""
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     form = FreezeForm()
-    if form.submits(freezing.freeze, meeting=meeting):
-        return see_done("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
+    if form.run_on_submit(freezing.freeze, meeting=meeting):
+        return flash_and_redirect(
+            "Protokollet är låst och kan justeras.", "signing.attestation", day=day
+        )
     return _page(meeting, form)
 
 
 @routes.pages.post("/<day:day>/osparat/<int:number>")
 @requires(policies.FREEZE_MINUTES)
-def dismiss_unsaved(day: date, number: int) -> Answer:
+def dismiss_unsaved(day: date, number: int) -> ViewResponse:
     """Take away a text that was never saved and that nobody needs."""
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     routes.do(dismiss, meeting, unsaved_id=number)
-    return see_done("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
+    return flash_and_redirect(
+        "Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day
+    )
 
 
-def _page(meeting: Meeting, form: FreezeForm) -> Answer:
+def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     session = db.session()
     facts = queries.minutes_whole(session, meeting.id)
     problems = [*freezing.to_freeze_first(session, facts), *freezing.missing(session, facts)]
     problems += freezing.without_seat(session, facts)
     form.version.data = freezing.fingerprint(session, facts)
-    return form.rendered(
+    return form.render(
         "minutes/freeze.html",
         meeting=meeting,
         facts=facts,
@@ -240,7 +246,7 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
 
 @routes.pages.get(_EXTRACTS)
 @requires(policies.TAKE_EXTRACTS)
-def extracts(day: date) -> Answer:
+def extracts(day: date) -> ViewResponse:
     """Show the §§ to choose from and the extracts that have been taken."""
     meeting = _attested(day)
     return _extracts_page(meeting, _extract_form(meeting))
@@ -248,40 +254,43 @@ def extracts(day: date) -> Answer:
 
 @routes.pages.get(f"{_EXTRACTS}/<int:number>")
 @requires(policies.TAKE_EXTRACTS)
-def extract(day: date, number: int) -> Answer:
+def extract(day: date, number: int) -> ViewResponse:
     """Show the extract of one § as it will read, with the button that makes it."""
     meeting = _attested(day)
     if number not in {row["tal"] for row in _paragraphs(meeting)}:
         raise NotFound
     _, context = services.extract_data(
-        db.session(), actor=acting(), meeting=meeting, numbers=[number]
+        db.session(), actor=require_actor(), meeting=meeting, numbers=[number]
     )
     return render_template("minutes/extract.html", meeting=meeting, number=number, d=context)
 
 
 @routes.pages.post(_EXTRACTS)
 @requires(policies.TAKE_EXTRACTS)
-def make_extract(day: date) -> Answer:
+def make_extract(day: date) -> ViewResponse:
     """Make the extract as a Word document and register it."""
     meeting = _attested(day)
     form = _extract_form(meeting)
     if form.validate_on_submit() and (
-        made := form.makes(
-            services.make_extract, actor=acting(), meeting=meeting, numbers=form.numbers.data or []
+        made := form.run_for_result(
+            services.make_extract,
+            actor=require_actor(),
+            meeting=meeting,
+            numbers=form.numbers.data or [],
         )
     ):
         sentence = f"Utdraget av {made.paragraphs} är klart och registrerat i diariet."
-        return see_done(sentence, "minutes.extracts", day=day)
+        return flash_and_redirect(sentence, "minutes.extracts", day=day)
     return _extracts_page(meeting, form)
 
 
 @routes.pages.get(f"{_EXTRACTS}/fil/<int:extract_id>.docx")
 @requires(policies.TAKE_EXTRACTS)
-def extract_file(day: date, extract_id: int) -> Answer:
+def extract_file(day: date, extract_id: int) -> ViewResponse:
     """Give an extract that has been taken."""
     meeting = _attested(day)
     taken = {one.id: one.file_version for one in frozen.extracts(db.session(), meeting.id)}
-    return download_stored(db.required(taken.get(extract_id)))
+    return download_stored(db.or_404(taken.get(extract_id)))
 
 
 def _attested(day: date) -> Meeting:
@@ -303,7 +312,7 @@ def _extract_form(meeting: Meeting) -> ExtractForm:
     return form
 
 
-def _extracts_page(meeting: Meeting, form: ExtractForm) -> Answer:
-    return form.rendered(
+def _extracts_page(meeting: Meeting, form: ExtractForm) -> ViewResponse:
+    return form.render(
         "minutes/extracts.html", meeting=meeting, taken=frozen.extracts(db.session(), meeting.id)
     )

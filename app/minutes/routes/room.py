@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any
 from flask import Response, flash, jsonify, make_response, render_template, request, url_for
 
 from app.kernel import clock, db, ui
-from app.kernel.authz import acting, authorize, requires
-from app.kernel.errors import DomainError, sentence
-from app.kernel.web import Answer, saved, see_other, unsaved, wants_json
-from app.kernel.words import clock_words
+from app.kernel.authz import authorize, require_actor, requires
+from app.kernel.errors import DomainError, format_error
+from app.kernel.web import ViewResponse, autosave_failed, autosave_ok, redirect_to, wants_json
+from app.kernel.words import format_time
 from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, MeetingState, StandingPart
 from app.meetings.policies import READ_MEETINGS
@@ -127,20 +127,22 @@ def _links(meeting: Meeting, paragraph: ParagraphFacts) -> list[tuple[str, str]]
 
 @routes.pages.get(_PAGE)
 @requires(WRITE_MINUTES)
-def room(day: date) -> Answer:
+def room(day: date) -> ViewResponse:
     """Show the § that is dealt with."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
-        return see_other("minutes.attendance", day=day)
+        return redirect_to("minutes.attendance", day=day)
     here = RoomView(meeting)
     if not here.facts.writable:
-        return see_other("signing.attestation", day=day)
+        return redirect_to("signing.attestation", day=day)
     if not here.facts.paragraphs:
-        return see_other("minutes.add_paragraph", day=day)
+        return redirect_to("minutes.add_paragraph", day=day)
     return _page(here, here.paragraph)
 
 
-def _page(here: RoomView, paragraph: ParagraphFacts, form: ParagraphForm | None = None) -> Answer:
+def _page(
+    here: RoomView, paragraph: ParagraphFacts, form: ParagraphForm | None = None
+) -> ViewResponse:
     page = render_template(
         "minutes/room.html", rows=here.rows(paragraph), **here.sheet(paragraph, form)
     )
@@ -149,7 +151,7 @@ def _page(here: RoomView, paragraph: ParagraphFacts, form: ParagraphForm | None 
 
 @routes.pages.post(_PAGE)
 @requires(WRITE_MINUTES)
-def room_save(day: date) -> Answer:
+def room_save(day: date) -> ViewResponse:
     """Save the § and go where the button says; autosave only saves."""
     meeting, facts = routes.opened(day)
     form = ParagraphForm()
@@ -162,19 +164,19 @@ def room_save(day: date) -> Answer:
 
     def go(session: Session) -> None:
         if target:
-            access.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
+            access.go_to(session, actor=require_actor(), meeting=meeting, paragraph_id=target)
 
     if paragraph.immediate_version is not None and not wants_json():  # nothing to save (rule IMM)
         with db.transaction() as session:
             go(session)
-        return see_other("minutes.room", day=day)
-    if not form.act_on_rows(act):
+        return redirect_to("minutes.room", day=day)
+    if not form.apply_row_action(act):
         row = editor.save_typed(meeting, paragraph, form, confirmed=act in _BY_HAND, also=go)
         if row is not None:
-            done = saved(form, version=row.version_id) if wants_json() else None
-            return done or see_other("minutes.room", day=day)
+            done = autosave_ok(form, version=row.version_id) if wants_json() else None
+            return done or redirect_to("minutes.room", day=day)
     if wants_json():
-        return unsaved(form)
+        return autosave_failed(form)
     return _page(RoomView(meeting), paragraph, form)
 
 
@@ -191,13 +193,13 @@ def _target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int 
 
 @routes.pages.post(f"{_PAGE}/ga")
 @requires(WRITE_MINUTES)
-def room_go(day: date) -> Answer:
+def room_go(day: date) -> ViewResponse:
     """Take up a §; a script gets it back as it stands now, with the list of §§."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     wanted = request.form.get("paragraph", 0, type=int)
     routes.do(access.go_to, meeting, paragraph_id=wanted)
     if not wants_json():
-        return see_other("minutes.room", day=day)
+        return redirect_to("minutes.room", day=day)
     here = RoomView(meeting)
     rows = render_template("minutes/_room_list.html", rows=here.rows(here.paragraph))
     return jsonify(sheets=_sheets(here, [here.paragraph]), rows=rows)
@@ -205,7 +207,7 @@ def room_go(day: date) -> Answer:
 
 @routes.pages.get(f"{_PAGE}/paragrafer.json")
 @requires(WRITE_MINUTES)
-def room_sheets(day: date) -> Answer:
+def room_sheets(day: date) -> ViewResponse:
     """Give a script every §, so that one can go on writing when the network has gone."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     here = RoomView(meeting)
@@ -224,11 +226,11 @@ _LEAD = "/<day:day>/motet/led"
 
 @routes.pages.get(_LEAD)
 @requires(WRITE_MINUTES)
-def lead(day: date) -> Answer:
+def lead(day: date) -> ViewResponse:
     """Show the chair the § that is dealt with: the proposal, the motions, the words to say."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is not MeetingState.IN_SESSION:
-        return see_other("minutes.room", day=day)
+        return redirect_to("minutes.room", day=day)
     return render_template(
         "minutes/lead.html", tag=_tag_of(meeting), seen=_seen(), **_before_the_chair(meeting)
     )
@@ -243,7 +245,7 @@ def lead_state(day: date) -> Response:
 
 
 def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
-    here, actor = RoomView(meeting), acting()
+    here, actor = RoomView(meeting), require_actor()
     facts, paragraph = here.facts, here.paragraph
     notes = [
         note for answer in own_notes(db.session(), meeting.id, actor.person_id) for note in answer
@@ -275,16 +277,16 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
 
 @routes.pages.post(_LEAD)
 @requires(WRITE_MINUTES)
-def lead_on(day: date) -> Answer:
+def lead_on(day: date) -> ViewResponse:
     """Write in what the chair found, or go to another §."""
     meeting, facts = routes.opened(day)
     paragraph = routes.paragraph_sent(facts)
     if paragraph is None:
-        return see_other("minutes.lead", day=day)
+        return redirect_to("minutes.lead", day=day)
     act, follows = request.form.get("do", ""), Consequence()
     try:
         with db.transaction() as session:
-            at = AtParagraph(session, acting(), meeting, paragraph.id)
+            at = AtParagraph(session, require_actor(), meeting, paragraph.id)
             if act in set(Side):
                 follows = at.save_finding(Side(act), request.form.get("asked"))
             elif act == "undo":
@@ -293,19 +295,19 @@ def lead_on(day: date) -> Answer:
             elif act in {Outcome.NOTED, Outcome.DECIDED}:
                 at.set_outcome(Outcome(act))
             elif target := _target_of(facts, paragraph, act):
-                access.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
+                access.go_to(session, actor=require_actor(), meeting=meeting, paragraph_id=target)
     except DomainError as error:
-        flash(sentence(error), "error")
+        flash(format_error(error), "error")
     if not follows.by_hand:
-        return see_other("minutes.lead", day=day)
+        return redirect_to("minutes.lead", day=day)
     if follows.outcome is Outcome.REFERRED_BACK:
         flash("Skriv varför ärendet återremitteras.", "info")
         asked = {"utfall": follows.outcome, **routes.FROM_LEADING}
-        return see_other("minutes.outcome", day=day, place=paragraph.place, **asked)
+        return redirect_to("minutes.outcome", day=day, place=paragraph.place, **asked)
     if act == Side.NO:  # an amendment won: the page points it out, and may have more to ask
-        return see_other("minutes.lead", day=day)
+        return redirect_to("minutes.lead", day=day)
     flash("Skriv in hur beslutet lyder.", "info")
-    return see_other("minutes.room", day=day)
+    return redirect_to("minutes.room", day=day)
 
 
 _WALL_PAGE = "/<day:day>/motet/vagg"
@@ -320,7 +322,7 @@ def _meeting(day: date) -> Meeting:
 
 @routes.pages.get(_WALL_PAGE)
 @requires(READ_MEETINGS)
-def wall(day: date) -> Answer:
+def wall(day: date) -> ViewResponse:
     """Show the § that is dealt with, for everybody in the room."""
     meeting = _meeting(day)
     return render_template(
@@ -378,12 +380,12 @@ def _ended(meeting: Meeting) -> str:
         return "Sammanträdet är inställt"
     minutes = whole.minutes_of(db.session(), meeting.id)
     at = minutes.closed_at if minutes else None
-    return f"Sammanträdet avslutades kl. {clock_words(at)}" if at else "Sammanträdet är avslutat"
+    return f"Sammanträdet avslutades kl. {format_time(at)}" if at else "Sammanträdet är avslutat"
 
 
 def _at(meeting: Meeting) -> Wall | None:
     room = room_of(db.session(), meeting.id)
     facts = queries.minutes_whole(db.session(), meeting.id)
     paragraph = facts.paragraph(room.paragraph_id) if room else None
-    reader_id = acting().person_id
+    reader_id = require_actor().person_id
     return wall_of(facts, paragraph.place, reader_id) if paragraph else None

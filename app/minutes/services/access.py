@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 
-note = history.Noting("minutes")
+note = history.Recorder("minutes")
 
 
 def writable(session: Session, meeting: Meeting) -> Minutes:

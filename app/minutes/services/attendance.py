@@ -12,7 +12,7 @@ from app.accounts import queries as accounts_queries
 from app.accounts import services as accounts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import counted
+from app.kernel.words import pluralize
 from app.meetings.domain import ReplyAnswer
 from app.meetings.queries import ReplyRow
 from app.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
@@ -93,7 +93,7 @@ def set_attendance(
     _check_seats(rows, _all_marks(rows, known))
     changed = [mark for mark in known if _apply(rows[mark.attendance_id], mark)]
     if changed:
-        who = counted(len(changed), "en person", "personer")
+        who = pluralize(len(changed), "en person", "personer")
         note_roster(session, actor, meeting, "attendance", f"ändrade närvaron för {who}")
 
 

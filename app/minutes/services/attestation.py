@@ -16,10 +16,10 @@ from app.documents import services as documents
 from app.documents.engine import Value
 from app.kernel import clock, history, occasion
 from app.kernel.actor import Actor, Role
-from app.kernel.audit import Finding, Verified
+from app.kernel.audit import Finding, Verification
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent
@@ -92,7 +92,7 @@ def sign(
         method=proof.method,
         attested_on=proof.attested_on,
         registered_at=clock.now(),
-        registered_by=actor.name if actor else history.SYSTEM,
+        registered_by=actor.name if actor else history.SYSTEM_NAME,
         scan_id=proof.scan_id,
         assurance=proof.assurance,
         evidence_id=proof.evidence_id,
@@ -165,7 +165,7 @@ def own_signer(actor: Actor | None, version: MinutesVersion, person_id: int) -> 
 def _check_bytes_and_day(version: MinutesVersion, sha256: str, attested_on: date) -> None:
     if sha256 != version.sha256:
         raise DomainError("attest.other_bytes")
-    frozen_on = clock.day_of(version.frozen_at)
+    frozen_on = clock.local_date(version.frozen_at)
     if attested_on < frozen_on:
         raise DomainError("attest.before_freezing", field="attested_on", day=frozen_on.isoformat())
     if attested_on > clock.today():
@@ -300,11 +300,11 @@ def extract_data(
         attested=days,
         posted=" ".join(filter(None, notice_sentence(session, version.id))),
         certified_by=_certifier(actor),
-        town_and_day=f"{town} den {day_words(clock.today())}",
+        town_and_day=f"{town} den {format_day(clock.today())}",
     )
     context["rattelser"] = _notes(session, held, numbers)
     if version.paragraph_id is not None:
-        context["justerat"] = f"Paragrafen justerades omedelbart den {day_words(max(days))}."
+        context["justerat"] = f"Paragrafen justerades omedelbart den {format_day(max(days))}."
     return version, context
 
 
@@ -366,7 +366,7 @@ def make_extract(
         file_version_id=file_version.id,
         paragraphs=span,
         made_at=clock.now(),
-        made_by=actor.name if actor else history.SYSTEM,
+        made_by=actor.name if actor else history.SYSTEM_NAME,
     )
     session.add(made)
     sentence = f"gjorde ett protokollsutdrag, {span}"
@@ -386,7 +386,7 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> docume
     rows = versions[0].data["paragrafer"] if versions else []
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
     _, context = extract_data(session, actor=None, meeting=meeting, numbers=numbers)
-    rendered = documents.fill(session, kinds.PROTOKOLLSUTDRAG, context)
+    rendered = documents.render_document(session, kinds.PROTOKOLLSUTDRAG, context)
     return documents.RenderedFile(extract_filename(day, numbers), rendered)
 
 
@@ -394,7 +394,7 @@ def extract_filename(day: date, numbers: Sequence[int]) -> str:
     """Return "protokollsutdrag-2016-11-18-p62.docx"."""
     chosen = sorted(set(numbers))
     last = f"-{chosen[-1]}" if len(chosen) > 1 else ""
-    return f"protokollsutdrag-{occasion.address_of(day)}-p{chosen[0]}{last}.docx"
+    return f"protokollsutdrag-{occasion.date_slug(day)}-p{chosen[0]}{last}.docx"
 
 
 def _check_numbers(numbers: Sequence[int], known: Sequence[int]) -> None:
@@ -412,13 +412,15 @@ def _certifier(actor: Actor | None) -> tuple[str, str]:
     return actor.name, domain.ROLE_WORDS[held[0]] if held else ""
 
 
-def verify_minutes(session: Session) -> list[Verified]:
+def verify_minutes(session: Session) -> list[Verification]:
     """Look whether every frozen version and every signature is what it was (rule ATT)."""
     versions, given = frozen_versions(session), signatures(session)
     wrong = (*_wrong_versions(session, versions, given), *_without_version(versions))
     return [
-        Verified(f"{len(versions)} låsta protokoll", wrong),
-        Verified(f"{len(given)} underskrifter", tuple(_wrong_signatures(session, versions, given))),
+        Verification(f"{len(versions)} låsta protokoll", wrong),
+        Verification(
+            f"{len(given)} underskrifter", tuple(_wrong_signatures(session, versions, given))
+        ),
     ]
 
 
@@ -440,7 +442,7 @@ def _wrong_versions(
             in_log = by_paragraph.get(one.paragraph_id, one.sha256)
         if in_log != one.sha256:
             yield Finding(place, f"{what} har en annan kontrollsumma än den som loggen har.")
-        if documents.fault(one.sha256):
+        if documents.describe_file_damage(one.sha256):
             yield Finding(place, f"{what}: filen är inte längre den som undertecknades.")
         lacking = len(one.signers) - sum(each.minutes_version_id == one.id for each in given)
         if holds and not one.paragraph_id and one.meeting.state in ATTESTED and lacking > 0:

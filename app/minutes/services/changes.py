@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
-from app.kernel.db import required
+from app.kernel.db import or_404
 from app.kernel.errors import DomainError
 from app.minutes import queries
 from app.minutes.domain import attending, terms
@@ -97,7 +97,7 @@ def _check_duty(
     if made.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
         raise DomainError("minutes.only_board_attests", field="kind")
     facts = queries.minutes_whole(session, meeting.id)
-    person, change = required(facts.attendee(row.id)), placed(facts, made)
+    person, change = or_404(facts.attendee(row.id)), placed(facts, made)
     does = _DOES[made.kind]
     away = attending.places_away(facts.table, person, change)
     if away:
@@ -236,7 +236,7 @@ def recuse(
         question=question,
     )
     facts = queries.minutes_whole(session, meeting.id)
-    person, change = required(facts.attendee(row.id)), placed(facts, made)
+    person, change = or_404(facts.attendee(row.id)), placed(facts, made)
     _check_once(facts, person, change)
     if substitute_id is not None:
         _let_serve(session, meeting, facts, person, change, substitute_id, made)

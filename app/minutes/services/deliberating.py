@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from app.kernel import editing
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict
-from app.kernel.words import clock_words, listed
+from app.kernel.words import format_time, join_words
 from app.meetings.domain.agenda import moved
 from app.minutes import models, queries
 from app.minutes.domain import acts, ballots, motions
@@ -102,8 +102,10 @@ class LockedParagraph:
             row = session.get_one(_ROWS[part], mine.id)
             if mine == theirs:
                 return row
-            if version != editing.mark(theirs):
-                raise EditConflict(self._both(mine, theirs), version=editing.mark(theirs))
+            if version != editing.content_version(theirs):
+                raise EditConflict(
+                    self._both(mine, theirs), version=editing.content_version(theirs)
+                )
         write(row)
         session.add(row)
         session.flush()
@@ -214,7 +216,7 @@ def checked_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Ball
     kept = _election(ballot) if ballot.kind is BallotKind.ELECTION else _question(ballot)
     wrong = [person.name for person in ballots.not_entitled(facts, place, kept)]
     if wrong:
-        raise DomainError("ballot.not_serving", name=listed(wrong))
+        raise DomainError("ballot.not_serving", name=join_words(wrong))
     _check_strangers(facts, kept)
     if kept.majority is not Majority.SIMPLE and not facts.charter.qualified_majorities.strip():
         raise DomainError("ballot.majority_not_in_charter", field="majority")  # rule F15
@@ -272,7 +274,7 @@ def _decided(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFact
     if not found.tie:
         return replace(ballot, casting=None, lot_fell_on="")
     if ballot.lot_fell_on and ballot.lot_fell_on not in found.tied:
-        raise DomainError("ballot.lot_outside", field="lot_fell_on", names=listed(found.tied))
+        raise DomainError("ballot.lot_outside", field="lot_fell_on", names=join_words(found.tied))
     return ballot
 
 
@@ -330,7 +332,7 @@ def _refuse_outsiders(
     allowed = {person.id for person in may}
     wrong = [key for key in wanted if key not in allowed]
     if wrong:
-        raise DomainError(code, field=field, name=listed(facts.names(wrong)) or _STRANGER)
+        raise DomainError(code, field=field, name=join_words(facts.names(wrong)) or _STRANGER)
 
 
 def save_proposition(
@@ -465,7 +467,7 @@ def set_not_taking_part(
 
 def _refuse_those_in(code: str, facts: MinutesFacts, wrong: set[int]) -> None:
     if names := facts.names(wrong):
-        raise DomainError(code, field="people", name=listed(names))
+        raise DomainError(code, field="people", name=join_words(names))
 
 
 def save_dissent(
@@ -506,9 +508,9 @@ def _check_dissent(at: LockedParagraph, dissent: DissentFacts) -> None:
     if dissent.attendee_id in others:
         raise DomainError("dissent.twice", field="person")
     if not acts.in_time(facts, dissent.notified_at):
-        when = f"från kl. {clock_words(facts.opened_at or facts.starts_at)}"
+        when = f"från kl. {format_time(facts.opened_at or facts.starts_at)}"
         if facts.closed_at:
-            when = f"{when.removeprefix('från ')}–{clock_words(facts.closed_at)}"
+            when = f"{when.removeprefix('från ')}–{format_time(facts.closed_at)}"
         raise DomainError("dissent.late", field="notified_at", when=when)
     if dissent.motion_id not in {None, *(one.id for one in happened.motions)}:
         raise DomainError("dissent.motion_gone", field="motion")

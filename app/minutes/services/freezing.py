@@ -80,7 +80,7 @@ def fingerprint_of(context: Mapping[str, Any]) -> str:
 def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
     """Return what stands in the §§ on the page, and not in the Word document that is signed."""
     context = access.whole_context(session, facts)
-    return documents.lacking(session, PROTOKOLL, context, among=context["paragrafer"])
+    return documents.list_omitted_texts(session, PROTOKOLL, context, among=context["paragrafer"])
 
 
 def freeze(
@@ -150,7 +150,7 @@ def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> Mi
         actor,
         PROTOKOLL,
         access.whole_context(session, facts),
-        filename=f"protokoll-{occasion.address_of(facts.held_on)}.docx",
+        filename=f"protokoll-{occasion.date_slug(facts.held_on)}.docx",
         signed_by=signers(facts),
         meeting_id=facts.meeting_id,
     )
@@ -171,7 +171,7 @@ def _give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None 
     if not rows:
         return
     series = series_of(meeting.body_id, meeting.held_on.year)
-    first = counters.take(session, counter_name(series), count=len(rows))
+    first = counters.allocate(session, counter_name(series), count=len(rows))
     for number, row in enumerate(rows, start=first):
         # Beside the version count: a number is no conflict for one who writes.
         session.execute(
@@ -194,7 +194,7 @@ def _add_version(
     """Make the document to sign, as the next version of the whole minutes or of one §."""
     earlier = versions(session, meeting_id, paragraph_id)
     after = earlier[-1].file_version if earlier else None
-    file_version = documents.make(
+    file_version = documents.render_and_store(
         session, kind, context, actor=actor, filename=filename, after=after
     )
     made = MinutesVersion(
@@ -204,7 +204,7 @@ def _add_version(
         file_version_id=file_version.id,
         sha256=file_version.sha256,
         frozen_at=clock.now(),
-        frozen_by=actor.name if actor else history.SYSTEM,
+        frozen_by=actor.name if actor else history.SYSTEM_NAME,
         signers=[
             Signer(person_id=one.person_id, role=one.role, name=one.name) for one in signed_by
         ],
@@ -267,10 +267,10 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> docum
     frozen = queries.current_version(session, meeting.id)
     filename = f"protokoll-{day.isoformat()}.docx"
     if frozen is not None:
-        content = documents.content(frozen.file_version)
+        content = documents.read_content(frozen.file_version)
         return documents.RenderedFile(filename, Rendered(content, frozen.sha256, ()))
     facts = queries.minutes_whole(session, meeting.id)
-    rendered = documents.fill(session, PROTOKOLL, access.whole_context(session, facts))
+    rendered = documents.render_document(session, PROTOKOLL, access.whole_context(session, facts))
     return documents.RenderedFile(f"utkast-{filename}", rendered)
 
 
@@ -325,7 +325,7 @@ def freeze_immediate(
         actor,
         OMEDELBAR_JUSTERING,
         context,
-        filename=f"omedelbart-justerad-{occasion.address_of(facts.held_on)}-p{one.number}.docx",
+        filename=f"omedelbart-justerad-{occasion.date_slug(facts.held_on)}-p{one.number}.docx",
         signed_by=signers_at(facts, one.place),
         meeting_id=meeting.id,
         paragraph_id=one.id,

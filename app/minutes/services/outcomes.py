@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import WaitingReason
@@ -144,7 +144,7 @@ def _check(facts: MinutesFacts, here: ParagraphFacts, ending: outcomes.Ending) -
     if ending.outcome is Outcome.REFERRED_BACK and not ending.reason:
         raise DomainError("outcome.no_reason", field="reason")
     if ending.until is not None and ending.until <= facts.held_on:
-        raise DomainError("outcome.day_passed", field="until", day=day_words(facts.held_on))
+        raise DomainError("outcome.day_passed", field="until", day=format_day(facts.held_on))
 
 
 def write_ending(paragraph: Paragraph, ending: outcomes.Ending) -> None:
@@ -228,7 +228,7 @@ def _wait(
         case_id=one.case_id,
         presenter=one.presenter,
         not_before=back.ending.until,
-        told=f"{one.label}, {day_words(facts.held_on)}",
+        told=f"{one.label}, {format_day(facts.held_on)}",
         earlier_item_id=one.agenda_item_id,
         source=f"paragraph:{one.id}{which}",
     )

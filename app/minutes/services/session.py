@@ -13,7 +13,7 @@ from app.association import queries as association_queries
 from app.kernel import clock
 from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.words import clock_words
+from app.kernel.words import format_time
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
 from app.meetings.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
@@ -217,7 +217,7 @@ def close_meeting(
         actor=actor,
         meeting=meeting,
         event=MeetingEvent.CLOSE,
-        sentence=f"avslutade sammanträdet kl. {clock_words(closed_at)}",
+        sentence=f"avslutade sammanträdet kl. {format_time(closed_at)}",
     )
     minutes.closed_at, minutes.closed_on = closed_at, ended
     _write_closing(session, meeting, _closing(meeting, minutes))
@@ -238,7 +238,7 @@ def check_closing(
         return Hours.of(meeting.held_on, opened_at, closed_at, closed_on).ends_on
     except DomainError as error:
         field = "closed_on" if error.field == "ends_on" else "closed_at"
-        opened = clock_words(opened_at)
+        opened = format_time(opened_at)
         raise DomainError("minutes.closed_before_opened", field=field, opened=opened) from None
 
 
@@ -248,10 +248,10 @@ def refuse_ahead(session: Session, *, meeting: Meeting) -> None:
     Raises:
         DomainError: ``minutes.closed_ahead`` on ``closed_at``.
     """
-    minutes, now = writable(session, meeting), clock.local()
+    minutes, now = writable(session, meeting), clock.local_now()
     hours = meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on)
     if minutes.closed_at is not None and hours.ahead(now):
-        at = f"{now.date().isoformat()} kl. {clock_words(now.time())}"
+        at = f"{now.date().isoformat()} kl. {format_time(now.time())}"
         raise DomainError("minutes.closed_ahead", field="closed_at", now=at)
 
 
@@ -353,8 +353,8 @@ def _check(session: Session, meeting: Meeting, minutes: Minutes, made: Adjournme
         raise DomainError(
             fault,
             field="starts_at" if fault in {"break.before_opening", "break.overlaps"} else "ends_at",
-            opened=clock_words(minutes.opened_at) if minutes.opened_at else "",
-            closed=clock_words(minutes.closed_at) if minutes.closed_at else "",
+            opened=format_time(minutes.opened_at) if minutes.opened_at else "",
+            closed=format_time(minutes.closed_at) if minutes.closed_at else "",
         )
 
 

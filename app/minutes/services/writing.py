@@ -10,11 +10,11 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.documents.engine import is_marked_up, prose_lines
+from app.documents.engine import has_markup, parse_prose_lines
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.texts import att_clauses
+from app.kernel.texts import split_att_clauses
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind, StandingPart
@@ -66,9 +66,9 @@ def save_paragraph(
         "dispatch_to": dispatch_to.strip(),
         "kind": kind or paragraph.kind,
     }
-    decision = att_clauses(clauses)
+    decision = split_att_clauses(clauses)
     touched = paragraph.from_proposal and (confirmed or decision != paragraph.texts)
-    texts = editing.both_clauses(decision, paragraph.texts)
+    texts = editing.pair_clauses(decision, paragraph.texts)
     earlier = editing.save(session, paragraph, values, version=version, labels=_LABELS, texts=texts)
     if earlier:
         _mark_up(paragraph, earlier["before"])
@@ -113,10 +113,12 @@ _LABELS = {
 def _mark_up(paragraph: Paragraph, changed: Container[str]) -> None:
     """Note whether the texts that have been changed are written with marks."""
     if "background" in changed:
-        paragraph.marked_up = is_marked_up(paragraph.background)
+        paragraph.marked_up = has_markup(paragraph.background)
     if "notes" in changed:
         notes = paragraph.notes
-        paragraph.notes_marked_up = prose_lines(notes, marked=True) != prose_lines(notes)
+        paragraph.notes_marked_up = parse_prose_lines(notes, marked=True) != parse_prose_lines(
+            notes
+        )
 
 
 def write_clauses(paragraph: Paragraph, texts: Sequence[str]) -> None:
@@ -141,7 +143,7 @@ def _note_once(
     place.
     """
     own = ("minutes.saved", actor.user_id if actor else None)
-    for latest in history.events(session, paragraph, limit=1):
+    for latest in history.list_entries(session, paragraph, limit=1):
         if (latest.action, latest.user_id) == own and clock.now() - latest.at < _SAME_SITTING:
             return
     sentence = f"skrev i paragrafen ”{paragraph.heading}”"
@@ -246,7 +248,7 @@ def remove_paragraph(
     if whole.happened_at(session, paragraph.id):
         raise DomainError("minutes.used_in_deliberations")
     paragraph_leaving(session, paragraph.id)
-    history.note(
+    history.record(
         session,
         actor=actor,
         action="minutes.paragraph_removed",

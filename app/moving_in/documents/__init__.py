@@ -3,7 +3,7 @@
 import zipfile
 from io import BytesIO
 
-from app.documents.domain import MAX_UPLOAD, clean_filename, extension_of
+from app.documents.domain import MAX_UPLOAD_SIZE, clean_filename, get_extension
 from app.kernel import tables
 from app.kernel.errors import DomainError
 from app.moving_in.documents import plain, word
@@ -29,7 +29,7 @@ def read(filename: str, content: bytes) -> Source:
     name = kept(clean_filename(filename))
     if not content:
         raise DomainError("documents.empty", name=name)
-    if len(content) > MAX_UPLOAD:
+    if len(content) > MAX_UPLOAD_SIZE:
         raise too_large(name, len(content))
     try:
         source = _by_content(name, content)
@@ -38,9 +38,9 @@ def read(filename: str, content: bytes) -> Source:
     except Exception as error:  # a broken file breaks its readers in any way
         raise DomainError("moving_in.not_a_document", name=name) from error
     if source is None:
-        if extension_of(name) in {"zip", "7z", "rar"}:
+        if get_extension(name) in {"zip", "7z", "rar"}:
             raise DomainError("moving_in.packed", name=name)
-        if instead := _INSTEAD.get(extension_of(name)):
+        if instead := _INSTEAD.get(get_extension(name)):
             raise DomainError("moving_in.other_format", name=name, instead=instead)
         raise DomainError("moving_in.not_a_document", name=name)
     if source.form is not SourceFormat.PDF and not source.text.strip():
@@ -60,13 +60,13 @@ def is_left_over(filename: str) -> bool:
 
 
 def _by_content(name: str, content: bytes) -> Source | None:
-    if content.startswith(tables.OLE):
-        if tables.ENCRYPTED in content:
+    if content.startswith(tables.OLE_MAGIC):
+        if tables.ENCRYPTED_MARKER in content:
             raise DomainError("documents.locked", name=name)
         return None
-    if content.startswith(_PICTURES) or extension_of(name) == "svg":
+    if content.startswith(_PICTURES) or get_extension(name) == "svg":
         raise DomainError("moving_in.picture", name=name)
-    if content.startswith(tables.PACKED):
+    if content.startswith(tables.ZIP_MAGIC):
         return _packed(name, content)
     if b"%PDF-" in content[:1024]:
         from app.moving_in.documents import pdf  # noqa: PLC0415 -- only PDFs pay for its library

@@ -11,7 +11,7 @@ from typing import Any
 import pypdfium2
 import pypdfium2.raw as pdfium
 
-from app.documents.pdf.drawing import ONE_AT_A_TIME, opened
+from app.documents.pdf.drawing import PDFIUM_LOCK, open_pdf
 from app.kernel.errors import DomainError
 from app.moving_in.documents import pdf_tables
 from app.moving_in.documents.pdf_lines import Letter, Letters, lines_of, paragraphs_of
@@ -40,9 +40,9 @@ class _Page:
 
 def read(name: str, content: bytes) -> source.Source:
     """Return what stands on every page; nothing for a page that is a picture."""
-    with ONE_AT_A_TIME:
+    with PDFIUM_LOCK:
         try:
-            document = opened(content)
+            document = open_pdf(content)
         except pypdfium2.PdfiumError as error:
             if "password" in str(error).lower():
                 raise DomainError("documents.locked", name=name) from error

@@ -12,12 +12,12 @@ _A_MAIL = re.compile(rb"(?im)^MIME-Version: ")
 
 def read(name: str, content: bytes) -> source.Source | None:
     """Return the text line by line and as a table; None for what is no plain text."""
-    text = tables.plain_text(_of_a_mail(content) or tables.decoded(content))
+    text = tables.as_plain_text(_of_a_mail(content) or tables.decode_text(content))
     if text is None:
         return None
-    if text.count("\n") > tables.MOST_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1):
+    if text.count("\n") > tables.MAX_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1):
         raise _too_long(name)
-    text, rows = tables.separated(text)
+    text, rows = tables.parse_delimited(text)
     lines = tuple(
         source.SourceParagraph(line) for line in map(source.kept, text.split("\n")) if line
     )
@@ -30,7 +30,7 @@ def read(name: str, content: bytes) -> source.Source | None:
 def read_workbook(name: str, content: bytes) -> source.Source:
     """Return a table for each sheet that holds something."""
     try:
-        found = map(_table, tables.workbook(content))
+        found = map(_table, tables.read_workbook(content))
     except tables.TooManyRowsError:
         raise _too_long(name) from None
     return source.Source(

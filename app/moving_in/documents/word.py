@@ -4,7 +4,7 @@ import re
 import zipfile
 from collections.abc import Iterator
 
-from app.documents.engine.blocks import inside, text_of
+from app.documents.engine.blocks import extract_text, iter_nearest
 from app.documents.engine.package import Element
 from app.kernel.safe_xml import parse_untrusted_xml
 from app.moving_in.domain import source
@@ -57,7 +57,7 @@ class _Reader:
         self._begun: set[tuple[str | None, int]] = set()
 
     def blocks(self, parent: Element) -> Iterator[source.SourceParagraph | source.SourceTable]:
-        for one in inside(parent, f"{_W}p", f"{_W}tbl"):
+        for one in iter_nearest(parent, f"{_W}p", f"{_W}tbl"):
             if one.tag == f"{_W}tbl":
                 if (table := source.table_of(self._rows(one))).lines:
                     yield table
@@ -74,9 +74,9 @@ class _Reader:
 
     def _rows(self, table: Element) -> Iterator[list[source.SourceCell]]:
         above: list[source.SourceCell] = []
-        for row in inside(table, f"{_W}tr"):
+        for row in iter_nearest(table, f"{_W}tr"):
             cells = [source.SourceCell()] * min(int(_value(row, "trPr/gridBefore") or 0), 63)
-            for cell in inside(row, f"{_W}tc"):
+            for cell in iter_nearest(row, f"{_W}tc"):
                 goes_on = _value(cell, "tcPr/vMerge") not in {None, "restart"}
                 cells.append(
                     above[len(cells)] if goes_on and above[len(cells) :] else self._cell(cell)
@@ -97,10 +97,12 @@ class _Reader:
 
     def _paragraph(self, paragraph: Element) -> source.SourceParagraph:
         styles = self._chain(_value(paragraph, "pPr/pStyle"))
-        runs = [run for run in inside(paragraph, f"{_W}r") if run.findtext(f"{_W}t", "").strip()]
+        runs = [
+            run for run in iter_nearest(paragraph, f"{_W}r") if run.findtext(f"{_W}t", "").strip()
+        ]
         names = [(_value(style, "name") or "").lower() for style in styles]
         return source.SourceParagraph(
-            source.kept(text_of(paragraph)),
+            source.kept(extract_text(paragraph)),
             label=self._label([paragraph, *styles]),
             bold=bool(runs) and all(self._is_bold(run, styles) for run in runs),
             heading=any(name.startswith(("heading", "rubrik", "title")) for name in names),

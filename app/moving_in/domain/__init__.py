@@ -1,9 +1,9 @@
 """What offices' files say, in plain shapes, and the rules that read facts out of them. Pure."""
 
-from app.kernel.actor import office, permission
+from app.kernel.actor import is_office, permission
 from app.moving_in.domain import calendar, initiatives, minutes, people, register
 
-MOVE_IN = permission("moving_in.move_in", office)
+MOVE_IN = permission("moving_in.move_in", is_office)
 
 SENTENCES = {
     **calendar.SENTENCES,

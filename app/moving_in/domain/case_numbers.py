@@ -24,10 +24,10 @@ def case_number_in(cell: SourceCell) -> str:
     """Return a cell's case number; Excel makes the first of a month of one such as 2025-02."""
     if isinstance(cell.value, date) and cell.value.day == 1:
         return f"{cell.value:%Y-%m}"
-    text = re.sub(r"^(?i:dnr)[.:]?\s*|^[-–]$", "", texts.one_line(cell.text)).replace("–", "-")
+    text = re.sub(r"^(?i:dnr)[.:]?\s*|^[-–]$", "", texts.clean_line(cell.text)).replace("–", "-")
     month = _AS_A_MONTH.fullmatch(text)
     if month or _AS_A_FIRST.fullmatch(text) or is_a_lost_day(text):
-        with suppress(reading.UnreadableError):
+        with suppress(reading.ParseError):
             return f"{day_of(f'1 {month[1]}' if month else text):%Y-%m}"
     return text
 

@@ -79,7 +79,9 @@ def unit_in(*texts: str) -> str:
 
 def ore(text: str, unit: str = "") -> int | str:
     """Return an amount; ``unit`` is what a bare number is in."""
-    return times.or_text(reading.ore, f"{text} {unit}" if unit and text[-1].isdigit() else text)
+    return times.or_text(
+        reading.parse_ore, f"{text} {unit}" if unit and text[-1].isdigit() else text
+    )
 
 
 def has_money(text: str) -> bool:

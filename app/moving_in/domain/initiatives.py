@@ -8,7 +8,7 @@ from typing import Any
 from app.agreements.domain.earlier_grants import EarlierGrant
 from app.applications.domain import DIRECTION_WORDS, InitiativeDirection
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 from app.moving_in.domain import grant_tables, grant_texts
 from app.moving_in.domain.grant_facts import Amount, Facts
 from app.moving_in.domain.rows import Context, Field, Group, ImportRow, Type, plain, taken
@@ -153,7 +153,7 @@ def _amounts(facts: Facts) -> Iterator[ImportRow]:
     amounts: list[Amount] = facts.amounts or [(None, "")]
     for year, ore in amounts:
         if year is None and len(years) > 1:
-            whole = kronor(ore) if isinstance(ore, int) else ore or "beloppet"
+            whole = format_kronor(ore) if isinstance(ore, int) else ore or "beloppet"
             doubts = {"ore": f"Fördela {whole} på åren."}
             yield from (ImportRow(AMOUNT.name, {"year": one}, doubts=doubts) for one in years)
             continue

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from app.kernel.actor import Role
 from app.kernel.finding import MASKED
-from app.kernel.texts import folded
+from app.kernel.texts import fold_for_search
 from app.moving_in.domain.rows import Context
 from app.moving_in.domain.source import key
 
@@ -94,7 +94,7 @@ _GONE = "\0"  # stands for what has been recognised
 
 def mentions(line: str, context: Context) -> list[Mention]:
     """Return what a line mentions, in its order."""
-    text = folded(line)
+    text = fold_for_search(line)
     found: list[Mention] = []
     for about, pattern, meaning in _patterns(context):
         for one in re.finditer(pattern, text):
@@ -114,7 +114,7 @@ def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
     yield About.TELEPHONE, r"(?<![\w-])(?:(?:\+|\(?0)\d(?:[ ()/-]{0,3}\d){6,12}|7\d{8})(?!\d)", ""
     yield About.NOTHING, _REPLACED, ""
     for name in sorted(context.members, key=len, reverse=True):
-        yield About.MEMBER, rf"(?i)\b{re.escape(folded(name))}\b", name
+        yield About.MEMBER, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
     for name, pattern in _STATE.items():
         yield About.MEMBER, rf"\b(?:{pattern})\b", name
     for number, word in enumerate(_ORDINALS, start=1):
@@ -126,7 +126,7 @@ def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
     yield About.MEMBER, rf"\b(?:{_PUBLIC})\b", ""
     yield About.NAME, r"(?i)\b(?:vakan[st]\w*|(?:ej|inte) (?:utsedd|tillsatt|vald))\b", VACANT
     for name in context.bodies:
-        yield About.BODY, rf"(?i)\b{re.escape(folded(name))}\b", name
+        yield About.BODY, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
     yield About.BODY, rf"(?i)\b(?:{_BODIES})\b", ""
     yield About.NOTHING, _NO_NAME, ""
     yield About.ORDER, r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/-]|:\d)", ""
@@ -223,6 +223,6 @@ def body_named(text: str, context: Context) -> str:
 
 def gaps(line: str, found: Sequence[Mention]) -> list[str]:
     """Return what stands before each mention, and last what follows them."""
-    text = folded(line)
+    text = fold_for_search(line)
     edges = [(0, 0), *((one.start, one.end) for one in found), (len(text), len(text))]
     return [text[before[1] : after[0]] for before, after in pairwise(edges)]

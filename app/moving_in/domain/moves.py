@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any
 
-from app.kernel.texts import clean
+from app.kernel.texts import clean_text
 from app.moving_in.domain.rows import Field, Group, ImportRow, Type, settled, texts
 
 
@@ -76,7 +76,9 @@ def corrected(
         if at not in given:
             return row
         unticked = {f.name: "" for f in groups[row.group].fields if f.type is Type.YES}
-        typed = {name: clean(text) for name, text in given[at].values.items() if name in row.values}
+        typed = {
+            name: clean_text(text) for name, text in given[at].values.items() if name in row.values
+        }
         sent = {k: text for k, text in (unticked | typed).items() if k not in given[at].untouched}
         changed = {name for name, text in sent.items() if text != row.values[name]}
         doubts = {name: text for name, text in row.doubts.items() if name not in changed}

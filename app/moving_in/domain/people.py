@@ -10,8 +10,8 @@ from typing import Any
 
 from app.association.domain import ROLE_WORDS, BodyKind, PartyType
 from app.kernel.actor import Role
-from app.kernel.texts import folded, one_line
-from app.kernel.words import listed
+from app.kernel.texts import clean_line, fold_for_search
+from app.kernel.words import join_words
 from app.moving_in.domain import mentions as told
 from app.moving_in.domain import people_lists
 from app.moving_in.domain.mentions import About
@@ -89,7 +89,9 @@ def _lost(source: Source, entries: Sequence[Mentioned]) -> str:
         one for one in dict.fromkeys(re.findall(r"[\w.'+-]+@[\w.-]*\w", text)) if one not in got
     ]
     return (
-        f"Filen har också {listed(found[:5])}, som ingen har fått. Saknas någon?" if found else ""
+        f"Filen har också {join_words(found[:5])}, som ingen har fått. Saknas någon?"
+        if found
+        else ""
     )
 
 
@@ -102,9 +104,9 @@ def _row(entry: Mentioned, once: Facts, context: Context) -> ImportRow:
         role = Role.SUBSTITUTE
     body = told.body_named(facts.get(About.BODY, context.board), context)
     body = "" if role in OUTSIDE or not role else body
-    member = told.member_named(one_line(folded(facts.get(About.MEMBER, ""))), context)
+    member = told.member_named(clean_line(fold_for_search(facts.get(About.MEMBER, ""))), context)
     email = facts.get(About.EMAIL, "")
-    given, family, sure = told.name_parts(one_line(facts.get(About.NAME, "")), email)
+    given, family, sure = told.name_parts(clean_line(facts.get(About.NAME, "")), email)
     values: dict[str, Any] = {
         "given_name": given,
         "family_name": family,

@@ -11,8 +11,8 @@ from typing import Any
 from app.association.domain import pattern_as_written
 from app.kernel import reading
 from app.kernel.clock import today
-from app.kernel.texts import one_line
-from app.kernel.words import listed
+from app.kernel.texts import clean_line
+from app.kernel.words import join_words
 from app.moving_in.domain import register_outline, times
 from app.moving_in.domain.case_numbers import case_number_in, is_a_lost_day
 from app.moving_in.domain.heads import Head, heads, synonyms
@@ -219,7 +219,7 @@ def read(source: Source, _context: Context) -> Iterator[ImportRow]:
         yield ImportRow("numbering", {"pattern": pattern}, told, extra={"year": latest})
     rows.sort(key=lambda row: (_read(row) or (0, 0))[:2])
     rows[1:] = [_after(before, one) for before, one in pairwise(rows)]
-    if unread := listed(list(dict.fromkeys(name for head in found for name in _unread(head)))):
+    if unread := join_words(list(dict.fromkeys(name for head in found for name in _unread(head)))):
         doubt = {"": f"Det som står under {unread} följer inte med. Spara filen om det behövs."}
         rows[:1] = [one.doubted(doubt) for one in rows[:1]]
     yield from rows
@@ -239,7 +239,7 @@ def _unread(head: Head) -> Iterator[str]:
     for column, cell in enumerate(head.line.cells):
         filled = any(line.at(column).text for line in head.below)
         if cell.text and filled and column not in head.columns.values():
-            yield f"”{one_line(cell.text)}”"
+            yield f"”{clean_line(cell.text)}”"
 
 
 def _odd_ones_marked(rows: Sequence[ImportRow]) -> list[ImportRow]:
@@ -255,7 +255,7 @@ def _number(head: Head, line: SourceLine) -> str:
     text = case_number_in(cell)
     if text.isdecimal() and len(text) < len("2025"):
         title = " ".join([head.table.name, *(one.text for one in head.above)])
-        day = times.or_text(reading.day, _dated(head, line).text)
+        day = times.or_text(reading.parse_date, _dated(head, line).text)
         year = head.text(line, "year").replace(" ", "")  # "2 025"
         years = re.findall(r"\b(?:19|20)\d\d\b", f"{year} {title} {day}")
         return case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text)) if years else text
@@ -278,7 +278,7 @@ def _dated(head: Head, line: SourceLine) -> SourceCell:
 
 def _case(number: str, lines: Sequence[tuple[Head, SourceLine]]) -> ImportRow:
     def cell(name: str) -> str:
-        return next(filter(None, (one_line(head.text(line, name)) for head, line in lines)), "")
+        return next(filter(None, (clean_line(head.text(line, name)) for head, line in lines)), "")
 
     head, first = lines[0]
     heading, doubts = cell("heading") or cell("both") or cell("content"), {}
@@ -293,7 +293,10 @@ def _case(number: str, lines: Sequence[tuple[Head, SourceLine]]) -> ImportRow:
     if not ("counterpart" in head.columns and _has_parties(head)):
         came = records[0] if records and records[0]["direction"] == "in" else None
         counterpart = came["counterpart"] if came else counterpart if not records else ""
-    others = {one_line(head.text(line, "heading")) for head, line in lines} - {"", cell("heading")}
+    others = {clean_line(head.text(line, "heading")) for head, line in lines} - {
+        "",
+        cell("heading"),
+    }
     if others and not shared:
         doubts["heading"] = f"Samma nummer har också ärendemeningen ”{min(others)}”."
     closed, closed_on = _closing(cell("closed_on") or cell("state"), doubts)
@@ -339,7 +342,7 @@ def _closing(state: str, doubts: dict[str, str]) -> tuple[bool, str]:
 def _speaks_of_secrecy(lines: Sequence[tuple[Head, SourceLine]]) -> str:
     """Return a remark or a title that does, where no column is meant for it (rule O3)."""
     cells = (
-        one_line(cell.text)
+        clean_line(cell.text)
         for head, line in lines
         for column, cell in enumerate(line.cells)
         if column != head.columns.get("secrecy")
@@ -366,11 +369,11 @@ def _records(head: Head, line: SourceLine, heading: str) -> list[ImportRow]:
 def _record(head: Head, line: SourceLine, heading: str) -> ImportRow | None:
     """Return the record on a line; None when the line only names the case."""
     day, doubts = _dated(head, line), {}
-    content = one_line(head.text(line, "content") or head.text(line, "both"))
+    content = clean_line(head.text(line, "content") or head.text(line, "both"))
     if not day.text and content in ("", heading):
         return None
     if "content" not in head.columns:
-        content = (content or one_line(head.text(line, "heading"))).removeprefix(f"{heading}: ")
+        content = (content or clean_line(head.text(line, "heading"))).removeprefix(f"{heading}: ")
     direction = _direction(head, line)
     names = ("party", "receiver" if direction == "out" else "sender")
     party = next(filter(None, (head.text(line, name) for name in names)), "")
@@ -382,7 +385,7 @@ def _record(head: Head, line: SourceLine, heading: str) -> ImportRow | None:
             f"Avsändare eller mottagare saknas och sparas som ”{UNKNOWN_PARTY}”."
         )
     values = {
-        "dated": times.or_text(reading.day, day.text),
+        "dated": times.or_text(reading.parse_date, day.text),
         "direction": direction,
         "counterpart": party,
     }

@@ -10,7 +10,7 @@ from enum import StrEnum
 from typing import Any
 
 from app.kernel import finding, money, reading
-from app.kernel.texts import clean, one_line
+from app.kernel.texts import clean_line, clean_text
 from app.moving_in.domain.source import key
 
 
@@ -134,8 +134,8 @@ def written(one: Field, value: Any) -> str:
     if one.type is Type.YES:
         return "ja" if value else ""
     if one.type is Type.MONEY:
-        return money.kronor(value)
-    return "\n".join(map(one_line, value)) if one.type is Type.LINES else str(plain(value))
+        return money.format_kronor(value)
+    return "\n".join(map(clean_line, value)) if one.type is Type.LINES else str(plain(value))
 
 
 def texts(group: Group, row: ImportRow) -> dict[str, str]:
@@ -150,7 +150,7 @@ def day_of(text: str) -> date:
     """Read a day, also the number that Excel shows for one when it has lost its format."""
     if re.fullmatch(r"[3-5]\d{4}", text):
         return date(1899, 12, 30) + timedelta(days=int(text))
-    return reading.day(text)
+    return reading.parse_date(text)
 
 
 _EITHER_WAY = re.compile(r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}")  # 10/1/2024
@@ -162,16 +162,16 @@ _EMPTY: Mapping[Type, Any] = {
     Type.YES: False,
 }
 _READERS: Mapping[Type, Callable[[str], Any]] = {
-    Type.TEXT: one_line,
-    Type.LONG: clean,
-    Type.LINES: lambda text: tuple(filter(None, map(one_line, text.split("\n")))),
+    Type.TEXT: clean_line,
+    Type.LONG: clean_text,
+    Type.LINES: lambda text: tuple(filter(None, map(clean_line, text.split("\n")))),
     Type.DAY: day_of,
-    Type.CLOCK: reading.clock,
-    Type.WHOLE: lambda text: reading.whole(text.strip("§ ")),
-    Type.MONEY: reading.ore,
+    Type.CLOCK: reading.parse_time,
+    Type.WHOLE: lambda text: reading.parse_integer(text.strip("§ ")),
+    Type.MONEY: reading.parse_ore,
     Type.YES: lambda text: key(text) not in _NO,
-    Type.EMAIL: reading.email,
-    Type.TELEPHONE: reading.telephone,
+    Type.EMAIL: reading.parse_email,
+    Type.TELEPHONE: reading.parse_phone,
 }
 
 
@@ -181,7 +181,7 @@ def _typed(one: Field, text: str) -> Any:
     for value, words in one.choices.items():
         if key(text) in {key(value), key(words)}:
             return str(value)
-    raise reading.UnreadableError(f"Det står ”{text}”. Välj i listan vad som menas.")
+    raise reading.ParseError(f"Det står ”{text}”. Välj i listan vad som menas.")
 
 
 def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
@@ -190,11 +190,11 @@ def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
     values, unread, faults, telephones = {}, {}, {}, []
     doubts = dict(row.doubts)
     for one, given in zip(group.fields, texts(group, row).values(), strict=True):
-        text = clean(_CONTROL.sub("", clean(given)))
+        text = clean_text(_CONTROL.sub("", clean_text(given)))
         if one.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
             telephones.append(text)
         else:
-            text = finding.without_numbers(text)
+            text = finding.mask_personal_numbers(text)
         if one.type is Type.DAY and _EITHER_WAY.fullmatch(text):
             doubts[one.name] = f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
         values[one.name] = _EMPTY.get(one.type)
@@ -203,7 +203,7 @@ def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
                 values[one.name] = _typed(one, text)
             elif one.required:
                 faults[one.name] = f"Fyll i {one.label[0].lower()}{one.label[1:]}."
-        except reading.UnreadableError as error:
+        except reading.ParseError as error:
             unread[one.name], faults[one.name] = text, str(error)
     return replace(
         row,
@@ -229,4 +229,4 @@ def _masked_data(data: Any) -> Any:
         return {name: _masked_data(value) for name, value in data.items()}
     if isinstance(data, list | tuple):
         return [_masked_data(value) for value in data]
-    return finding.without_numbers(data) if isinstance(data, str) else data
+    return finding.mask_personal_numbers(data) if isinstance(data, str) else data

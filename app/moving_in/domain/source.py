@@ -9,7 +9,7 @@ from datetime import date, datetime, time
 from enum import StrEnum
 
 from app.kernel.finding import MASKED, personal_number_spans
-from app.kernel.texts import clean, folded
+from app.kernel.texts import clean_text, fold_for_search
 
 Stored = str | int | float | bool | date | datetime | time | None
 SECRECY = re.compile(
@@ -181,7 +181,7 @@ def kept(text: str) -> str:
     One mobile number in ten passes for a personnummer when it is written in one piece. Those stay
     until it is known which field they belong to.
     """
-    text = _AT.sub("@", clean(text))
+    text = _AT.sub("@", clean_text(text))
     for start, end in reversed(personal_number_spans(text)):
         named = _A_NUMBER_S_NAME.search(text[max(0, start - _NEAR) : start].lower())
         if named or not _AS_A_TELEPHONE.fullmatch(text, start, end):
@@ -229,4 +229,4 @@ def _kept_cell(given: SourceCell | str, *, masked: bool) -> SourceCell:
 
 def key(text: str) -> str:
     """Return a name as names are compared: "Fr.o.m." and "FR O M" are both "from"."""
-    return re.sub(r"[^\w§]|_", "", folded(text).casefold())
+    return re.sub(r"[^\w§]|_", "", fold_for_search(text).casefold())

@@ -10,7 +10,7 @@ from datetime import date, time
 from typing import TypeVar
 
 from app.kernel import reading
-from app.kernel.texts import folded
+from app.kernel.texts import fold_for_search
 
 T = TypeVar("T")
 
@@ -51,14 +51,14 @@ _NOON = 12
 
 def flat(text: str) -> str:
     """Return text with one sort of dash and of space; tabs and line breaks are kept."""
-    return re.sub(r"[^\S\t\n]+", " ", folded(text)).strip()
+    return re.sub(r"[^\S\t\n]+", " ", fold_for_search(text)).strip()
 
 
 def or_text(read: Callable[[str], T], text: str) -> T | str:
     """Return what a reader makes of a text, or the text, whose fault the page will name."""
     try:
         return read(text)
-    except reading.UnreadableError:
+    except reading.ParseError:
         return text
 
 
@@ -71,7 +71,7 @@ def year_in(*texts: str) -> int | None:
 def day(text: str, year: int | None = None) -> date | str:
     """Return the day that a text is, in ``year`` when it names none."""
     whole = f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text  # as Excel shows it
-    return or_text(lambda typed: reading.day(typed, year=year), whole)
+    return or_text(lambda typed: reading.parse_date(typed, year=year), whole)
 
 
 def bound(text: str, *, last: bool, year: int | None = None) -> date | str:
@@ -97,7 +97,7 @@ def period(found: re.Match[str]) -> tuple[date | str, date | str]:
 def clock(text: str) -> time | str:
     """Return the time of day that a text is, also as Outlook in English writes it."""
     typed, half = re.subn(r" ?[ap]m$", "", text.lower())
-    read = or_text(reading.clock, typed)
+    read = or_text(reading.parse_time, typed)
     if half and isinstance(read, time):
         return read.replace(hour=read.hour % _NOON + _NOON * text.lower().endswith("pm"))
     return read

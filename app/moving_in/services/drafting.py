@@ -9,8 +9,8 @@ from sqlalchemy.orm import Session
 from app.documents.domain import clean_filename
 from app.kernel import clock
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError, sentence
-from app.kernel.finding import without_numbers
+from app.kernel.errors import DomainError, format_error
+from app.kernel.finding import mask_personal_numbers
 from app.moving_in import documents, queries
 from app.moving_in.domain import moves, strays
 from app.moving_in.domain.rows import Context, ImportRow
@@ -35,7 +35,7 @@ class Reading:
 
 def read(filename: str, content: bytes, context: Context, kind: Kind | None = None) -> Reading:
     """Read a file as a kind, or as the one that it looks most like."""
-    name = without_numbers(clean_filename(filename))
+    name = mask_personal_numbers(clean_filename(filename))
     try:
         source = documents.read(name, content)
         chosen, kind = kind, kind or _recognised(source)
@@ -45,14 +45,14 @@ def read(filename: str, content: bytes, context: Context, kind: Kind | None = No
         if not kind or not rows:
             raise _nothing_in(source, kind)
     except DomainError as error:
-        return Reading(name, refusal=sentence(error))
+        return Reading(name, refusal=format_error(error))
     return Reading(name, kind, rows, content if kind.keeps_file else b"")
 
 
 def too_large(filename: str, size: int) -> Reading:
     """Return the refusal of a file that was never sent."""
-    name = without_numbers(clean_filename(filename))
-    return Reading(name, refusal=sentence(documents.too_large(name, size)))
+    name = mask_personal_numbers(clean_filename(filename))
+    return Reading(name, refusal=format_error(documents.too_large(name, size)))
 
 
 def _recognised(source: Source) -> Kind | None:

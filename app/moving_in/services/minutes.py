@@ -35,7 +35,7 @@ def _save(saving: Saving, row: ImportRow) -> None:
     session, facts = saving.session, minutes.facts_of(row)
     body_id, year = _body_id(session, row), facts.held_on.year
     series = counter_name(series_of(body_id, year))
-    counters.locked(session, series)  # no § is given between the question and the answer
+    counters.lock(session, series)  # no § is given between the question and the answer
     numbers = {one.number for one in facts.paragraphs}
     if given := numbers & own.numbers_in(session, body_id, year):
         raise DomainError(
@@ -64,7 +64,7 @@ def _take_back(session: Session, _actor: Actor | None, made: Made) -> None:
         session.delete(one)
     for body_id, year in series:
         name = counter_name(series_of(body_id, year))
-        counters.fall_back(session, name, partial(_highest, session, body_id, year))
+        counters.release_imported(session, name, partial(_highest, session, body_id, year))
 
 
 KIND = Kind(

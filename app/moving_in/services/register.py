@@ -76,7 +76,7 @@ def _known(saving: Saving, row: ImportRow) -> str:
                 f"Förbundet har redan valt mönstret {pattern_as_written(pattern)}. Det ändras inte."
             )
         year = clock.today().year
-        if row.extra.get("year", year) < year and counters.last(saving.session, series(year)):
+        if row.extra.get("year", year) < year and counters.get_last(saving.session, series(year)):
             return "Årets ärenden har redan nummer, så ett äldre diarium ändrar inte mönstret."
         return (
             "Så numreras ärendena redan." if pattern_as_written(pattern) == row["pattern"] else ""
@@ -145,7 +145,7 @@ def _open(saving: Saving, row: ImportRow) -> Case:
     )
     closed = f", där det avslutades {row['closed_on']}" if row["closed_on"] else ""
     sentence = f"flyttade in ärendet från det tidigare diariet{closed}"
-    history.note(session, actor=actor, action="registry.move_in", subject=case, sentence=sentence)
+    history.record(session, actor=actor, action="registry.move_in", subject=case, sentence=sentence)
     if row["closed"] or closed:
         registry.close_case(session, actor=actor, case_id=case.id)
     return case

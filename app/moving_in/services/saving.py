@@ -15,9 +15,9 @@ from app.accounts import queries as accounts
 from app.accounts.services.sessions import actor_of
 from app.kernel import causes, db, history, storage
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError, sentence, sentences
+from app.kernel.errors import DomainError, format_error, format_reasons
 from app.kernel.settings import settings
-from app.kernel.words import counted, listed
+from app.kernel.words import join_words, pluralize
 from app.moving_in import queries
 from app.moving_in.domain import moves
 from app.moving_in.models import Move, MovePart
@@ -25,7 +25,7 @@ from app.moving_in.services.drafting import draft, in_order
 from app.moving_in.services.kind import Kind, Saving
 
 log = logging.getLogger(__name__)
-note = history.Noting("moving_in")
+note = history.Recorder("moving_in")
 
 Refusals = Mapping[tuple[int, int], Mapping[str, str]]
 """By part and row: the sentence for each field, "" for the whole row."""
@@ -129,7 +129,7 @@ def _save_part(
                 part.saved += groups[row.group].counted
         except DomainError as error:
             name = error.field if error.field in row.values else ""
-            refusals[part.id, n] = {name or "": " ".join(sentences(error))}
+            refusals[part.id, n] = {name or "": " ".join(format_reasons(error))}
     return refusals
 
 
@@ -138,8 +138,8 @@ def brought(move: Move) -> str:
     rows: Counter[str] = Counter()
     for part, kind in in_order(move):
         rows[kind.label.lower()] += part.saved
-    return listed(
-        [f"{label} ({counted(n, 'en ny rad', 'nya rader')})" for label, n in rows.items()]
+    return join_words(
+        [f"{label} ({pluralize(n, 'en ny rad', 'nya rader')})" for label, n in rows.items()]
     )
 
 
@@ -149,7 +149,7 @@ def keep_refusals(session: Session, *, move_id: int, error: DomainError) -> None
     if move.state not in {moves.MoveState.DRAFT, moves.MoveState.SAVING}:
         return
     refusals = error.refusals if isinstance(error, RowsRefusedError) else {}
-    move.state, move.trouble = moves.MoveState.DRAFT, sentence(error)
+    move.state, move.trouble = moves.MoveState.DRAFT, format_error(error)
     for part in move.parts:
         part.rows = [
             {**row, "refused": refusals.get((part.id, n), {})} for n, row in enumerate(part.rows)
@@ -178,12 +178,12 @@ def save_next() -> None:
     try:
         _save_waiting(move_id)
     except Exception as error:
-        if causes.explained(error, None):  # the server lacks something: tried again next round
+        if causes.explain_error(error, None):  # the server lacks something: tried again next round
             raise
         if not isinstance(error, DomainError):
             log.exception("Inflyttning %s kunde inte sparas.", move_id)
         why = error if isinstance(error, DomainError) else DomainError("moving_in.failed")
-        with db.own_transaction() as session:
+        with db.new_transaction() as session:
             keep_refusals(session, move_id=move_id, error=why)
     finally:
         _progress_file(move_id).unlink(missing_ok=True)
@@ -196,8 +196,8 @@ def _save_waiting(move_id: int) -> None:
                 storage.make_directory(settings().storage_dir)  # a new installation has none
                 _progress_file(move_id).write_text(str(done))
 
-    with db.own_transaction() as session:
+    with db.new_transaction() as session:
         move = queries.move(session, move_id, locked=True)
         if move.state is moves.MoveState.SAVING:
-            actor = actor_of(accounts.user(session, db.required(move.user_id)))
+            actor = actor_of(accounts.user(session, db.or_404(move.user_id)))
             save(session, actor=actor, move=move, advanced=advanced)

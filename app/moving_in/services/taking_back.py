@@ -99,11 +99,11 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
         for kind in _kinds(move):
             kind.take_back(session, actor, move.made)
         for table in _tables(move):
-            if table.name not in append_only.SEALED:
+            if table.name not in append_only.SEALED_TABLES:
                 _remove(session, actor, table, move.made[table.name])
         cases, records = (move.made.get(name, ()) for name in ("case_file", "record"))
         registry.strike(session, actor=actor, case_ids=cases, record_ids=records)
-        did = f"tog tillbaka inflyttningen {clock.day_of(move.changed_at)} av {brought(move)}"
+        did = f"tog tillbaka inflyttningen {clock.local_date(move.changed_at)} av {brought(move)}"
         note(session, actor, move, "take_back", did)
     move.made = {
         name: [*move.made.get(name, ()), *made.get(name, ())] for name in {*move.made, *made}
@@ -118,7 +118,7 @@ def take_back_file(session: Session, *, actor: Actor | None, move_id: int, part_
         DomainError: it is not saved, or something builds on it, another of the files too.
     """
     move = queries.move(session, move_id, locked=True)
-    part = db.required(next((one for one in move.parts if one.id == part_id and one.made), None))
+    part = db.or_404(next((one for one in move.parts if one.id == part_id and one.made), None))
     own = queries.key_sets(part.made)
     move.made = {
         name: [key for key in keys if not queries.key_sets({name: [key]}) & own]

@@ -10,7 +10,7 @@ from reportlab.lib.utils import ImageReader, simpleSplit
 from reportlab.pdfbase.pdfmetrics import stringWidth
 from reportlab.pdfgen.canvas import Canvas
 
-from app.documents.domain import decoded
+from app.documents.domain import decode_text
 
 MARGIN = 57.0  # points, 20 mm
 BODY, BOLD, MONO = "Helvetica", "Helvetica-Bold", "Courier"
@@ -94,7 +94,7 @@ def text_sheets(content: bytes) -> bytes:
     canvas = new_canvas()
     room = A4[0] - 2 * MARGIN
     y = top = A4[1] - MARGIN - _TEXT_SIZE
-    for line in (decoded(content) or "").splitlines() or [""]:
+    for line in (decode_text(content) or "").splitlines() or [""]:
         plain = shown(line.expandtabs(_TAB))
         for part in simpleSplit(plain, MONO, _TEXT_SIZE, room) or [""]:
             if y < MARGIN:

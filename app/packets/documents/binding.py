@@ -12,7 +12,7 @@ from reportlab.pdfbase.pdfmetrics import stringWidth
 from reportlab.pdfgen.canvas import Canvas
 
 from app.kernel import clock
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.packets.documents import BODY, BOLD, MARGIN, block, finished, new_canvas, shown
 from app.packets.documents.joining import About, Joiner, Link, Source, opened
 from app.packets.domain import Contents, Mark, PacketChapter, first_pages, marks
@@ -58,7 +58,7 @@ def _head(canvas: Canvas, contents: Contents, made_at: datetime) -> float:
     if contents.summons_version is None:
         y = block(canvas, "Utkast. Kallelsen är inte skickad.", BOLD, 13, y - 8)
     local = made_at.astimezone(clock.STOCKHOLM)
-    day = day_words(local.date())
+    day = format_day(local.date())
     canvas.setFont(BODY, 9)
     canvas.drawString(MARGIN, MARGIN - 18, f"Sammanställt den {day} kl. {local:%H.%M}")
     return block(canvas, "Innehåll", BOLD, 15, y - 22) - 2

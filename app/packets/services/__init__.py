@@ -29,7 +29,7 @@ def summons_as_word(session: Session, meeting: Meeting) -> bytes:
     """Return the summons as a Word document: as it was sent, or a draft."""
     sent = meetings.last_document(session, meeting.id)
     if sent and sent.file_version:
-        return documents.content(sent.file_version)
+        return documents.read_content(sent.file_version)
     return meeting_services.draft_summons(session, meeting).content
 
 
@@ -59,9 +59,9 @@ def contents_of(session: Session, meeting: Meeting) -> Contents:
 def _chapters(papers: meetings.Papers) -> Iterable[PacketChapter]:
     for item in papers.items:
         yield PacketChapter(
-            item.label, item.heading, tuple(db.part(Paper, row) for row in item.annexes)
+            item.label, item.heading, tuple(db.from_row(Paper, row) for row in item.annexes)
         )
-    loose = tuple(db.part(Paper, row) for row in papers.annexes if row.item_id is None)
+    loose = tuple(db.from_row(Paper, row) for row in papers.annexes if row.item_id is None)
     if loose:
         yield PacketChapter("", WITHOUT_ITEM, loose)
 
@@ -73,7 +73,7 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
         DomainError: ``packets.nothing_to_make`` when the agenda is empty.
     """
     meetings.lock_meeting(session, meeting.id)
-    waiting = queries.newest(session, meeting.id, states=machine.UNDER_WAY)
+    waiting = queries.newest(session, meeting.id, states=machine.ACTIVE_JOB_STATES)
     if waiting is not None:
         return waiting
     contents = contents_of(session, meeting)
@@ -83,7 +83,7 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
     packet = Packet(
         meeting_id=meeting.id,
         asked_at=now,
-        asked_by=actor.name if actor else history.SYSTEM,
+        asked_by=actor.name if actor else history.SYSTEM_NAME,
         fingerprint=contents.fingerprint(),
         of_draft=contents.summons_version is None,
         total_papers=1 + len(contents.papers),
@@ -91,7 +91,7 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
     )
     session.add(packet)
     sentence = "beställde hela handlingspaketet som PDF"
-    history.note(session, actor=actor, action="packet.asked", subject=meeting, sentence=sentence)
+    history.record(session, actor=actor, action="packet.asked", subject=meeting, sentence=sentence)
     return packet
 
 

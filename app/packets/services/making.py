@@ -16,16 +16,16 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.documents import services as documents
-from app.documents.domain import PDF, extension_of
-from app.documents.pdf import PdfLater, PdfUnavailable, to_pdf
-from app.documents.pdf.shown import PdfDamaged, as_shown
+from app.documents.domain import PDF, get_extension
+from app.documents.pdf import ConversionError, ConverterUnavailableError, to_pdf
+from app.documents.pdf.shown import PdfDamaged, flatten_pdf
 from app.kernel import clock, db, errors
 from app.kernel.machine import JobState
-from app.kernel.making import Jobs, Turn
-from app.kernel.occasion import address_of
-from app.kernel.settings import full_address
-from app.kernel.storage import folder as folder_for
-from app.kernel.storage import storage
+from app.kernel.making import JobQueue, Lease
+from app.kernel.occasion import date_slug
+from app.kernel.settings import absolute_url
+from app.kernel.storage import get_storage
+from app.kernel.storage import temp_directory as folder_for
 from app.meetings import queries as meetings
 from app.meetings.queries.by_link import waiting_for_packet
 from app.meetings.services import by_link
@@ -35,7 +35,7 @@ from app.packets.documents import binding, joining
 from app.packets.domain import OFFICE, Contents, Paper, Way, way_of
 from app.packets.models import Packet, PdfCopy
 from app.packets.services import ask, contents_of, summons_as_word
-from app.release.services.files import look_at_next
+from app.release.services.files import scan_next_file
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -63,10 +63,10 @@ def part_of(paper: Paper, held_on: date, folder: Path) -> binding.PaperPdf:
     path = folder / f"{paper.number}.pdf"
     try:
         return _part(_pdf(paper), paper.stamp, path)
-    except PdfUnavailable as error:
-        if isinstance(error, PdfLater) and error.code != _NO_PART:
+    except ConversionError as error:
+        if isinstance(error, ConverterUnavailableError) and error.code != _NO_PART:
             raise
-        reason = errors.sentence(error)
+        reason = errors.format_error(error)
     except joining.Unreadable as error:
         reason = _LOCKED if error.locked else _DAMAGED
     except PdfDamaged:
@@ -76,8 +76,8 @@ def part_of(paper: Paper, held_on: date, folder: Path) -> binding.PaperPdf:
     except (OSError, ValueError):
         log.exception("Filen till %s gick inte att läsa.", paper.stamp)
         reason = _GONE
-    address = ANNEX_PATH.format(day=address_of(held_on), number=paper.number)
-    sheet = pdf.notice_sheet(paper.name, reason, where=WHERE, address=full_address(address))
+    address = ANNEX_PATH.format(day=date_slug(held_on), number=paper.number)
+    sheet = pdf.notice_sheet(paper.name, reason, where=WHERE, address=absolute_url(address))
     return _part(sheet, paper.stamp, path, left_out=True)
 
 
@@ -95,13 +95,13 @@ def _pdf(paper: Paper) -> bytes:
     way = way_of(paper.media_type)
     if way is Way.NONE:
         raise _CannotShow(_UNKNOWN)
-    content = documents.content(paper)
+    content = documents.read_content(paper)
     if way is Way.OFFICE:
-        return as_shown(office_pdf(content, f".{extension_of(paper.filename)}"))
+        return flatten_pdf(office_pdf(content, f".{get_extension(paper.filename)}"))
     if way is Way.TEXT:
         return pdf.text_sheets(content)
     if way is Way.AS_IT_IS:
-        return as_shown(content)
+        return flatten_pdf(content)
     try:
         return pdf.image_sheet(content)
     except ValueError:
@@ -114,26 +114,26 @@ def office_pdf(content: bytes, suffix: str) -> bytes:
     with db.new_session(read_only=True) as session:
         kept = queries.copy_of(session, sha256)
     if kept is not None:
-        return storage().get(kept)
+        return get_storage().get(kept)
     made = to_pdf(content, suffix=suffix)
-    _keep(sha256, storage().put(made))
+    _keep(sha256, get_storage().put(made))
     return made
 
 
 def _keep(source: str, made: str) -> None:
-    with suppress(IntegrityError), db.own_transaction() as session:  # another worker may be first
+    with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
         session.add(PdfCopy(source_sha256=source, pdf_sha256=made))
 
 
-packets = Jobs(Packet)
+packets = JobQueue(Packet)
 
 
 def make_next() -> bool:
     """Make the packet that has waited longest; returns False when none was due."""
-    return packets.work_on_next(_make)
+    return packets.run_next(_make)
 
 
-def _make(turn: Turn) -> None:
+def _make(turn: Lease) -> None:
     with db.new_session(read_only=True) as session:
         meeting_id = session.get_one(Packet, turn.row_id).meeting_id
         meeting = meetings.meeting(session, meeting_id)
@@ -144,7 +144,7 @@ def _make(turn: Turn) -> None:
         packet.of_draft = contents.summons_version is None
         packet.done_papers = 0
         packet.total_papers = 1 + len(contents.papers)
-    while awaited and look_at_next():  # no annex goes by mail before it has been looked through
+    while awaited and scan_next_file():  # no annex goes by mail before it has been looked through
         _save_progress(turn, 0)
     with folder_for("packet") as folder, TemporaryFile() as file:
         summons = _part(office_pdf(word, ".docx"), "", folder / "kallelse.pdf")
@@ -157,13 +157,13 @@ def _make(turn: Turn) -> None:
         _finish(turn, contents, file, pages=pages, left_out=sum(p.left_out for p in parts))
 
 
-def _save_progress(turn: Turn, done: int) -> None:
+def _save_progress(turn: Lease, done: int) -> None:
     with packets.locked(turn) as (_, packet):
         packet.done_papers = done
-        packet.claimed_until = clock.now() + packets.lease
+        packet.claimed_until = clock.now() + packets.lease_duration
 
 
-def _finish(turn: Turn, contents: Contents, file: BinaryIO, *, pages: int, left_out: int) -> None:
+def _finish(turn: Lease, contents: Contents, file: BinaryIO, *, pages: int, left_out: int) -> None:
     """Store the packet as the next version of the meeting's packet, in the same commit as DONE."""
     with packets.locked(turn) as (session, packet):
         before = queries.newest(session, packet.meeting_id, states={JobState.DONE})
@@ -208,10 +208,12 @@ def copy_next() -> None:
         found = queries.not_copied(session, OFFICE, but, clock.today())
         if found is None:
             return
-        sha256, suffix = found.sha256, f".{extension_of(found.filename)}"
-        content = documents.content(found)
+        sha256, suffix = found.sha256, f".{get_extension(found.filename)}"
+        content = documents.read_content(found)
     try:
         office_pdf(content, suffix)
-    except PdfUnavailable as error:
-        _left_alone[sha256] = now + _AGAIN if isinstance(error, PdfLater) else math.inf
-        log.warning("En bilaga kan inte visas bland handlingarna. %s", errors.sentence(error))
+    except ConversionError as error:
+        _left_alone[sha256] = (
+            now + _AGAIN if isinstance(error, ConverterUnavailableError) else math.inf
+        )
+        log.warning("En bilaga kan inte visas bland handlingarna. %s", errors.format_error(error))

@@ -9,8 +9,8 @@ from app.applications.policies import HANDLE_APPLICATION
 from app.applications.routes import ONE, POST, filled, see_page, view
 from app.documents import kinds
 from app.kernel import db
-from app.kernel.authz import acting
-from app.kernel.web import BOTH, Answer, see_other
+from app.kernel.authz import require_actor
+from app.kernel.web import GET_POST, ViewResponse, redirect_to
 from app.preparation.forms import AgendaForm
 from app.preparation.services import agenda, briefs
 from app.rulings import queries as ruling_queries
@@ -20,13 +20,13 @@ from app.rulings.services.proposals import agenda_notices, worded
 
 
 @view(f"{ONE}/forslag/tjansteskrivelse", HANDLE_APPLICATION)
-def proposal_document(found: Application, _: Access) -> Answer:
+def proposal_document(found: Application, _: Access) -> ViewResponse:
     """Download the official letter to the board in Word, from the saved proposal."""
     return filled(kinds.TJANSTESKRIVELSE, briefs.official_letter(db.session(), found))
 
 
-@view(f"{ONE}/dagordning", HANDLE_APPLICATION, BOTH)
-def put_on_agenda(found: Application, access: Access) -> Answer:
+@view(f"{ONE}/dagordning", HANDLE_APPLICATION, GET_POST)
+def put_on_agenda(found: Application, access: Access) -> ViewResponse:
     """Choose the meeting and put the case on its agenda."""
     session = db.session()
     ahead, standing = proposals.meetings_ahead(session), proposals.standing_on(session, found)
@@ -34,15 +34,15 @@ def put_on_agenda(found: Application, access: Access) -> Answer:
     here = {one.meeting_id for one in standing}
     on_agenda = found.state is ApplicationState.ON_AGENDA
     form.offer([one for one in ahead if one.meeting_id in here] if on_agenda else ahead)
-    if form.validate_on_submit() and form.does(_place, form, found):
+    if form.validate_on_submit() and form.run_service(_place, form, found):
         done = "Ärendet står på dagordningen med förslaget."
         for text, category in agenda_notices(db.session(), found, done, placed=True):
             flash(text, category)
-        return see_other("applications.put_on_agenda", application_id=found.id)
+        return redirect_to("applications.put_on_agenda", application_id=found.id)
     row = ruling_queries.proposal(session, found.id)
     ruling = ruling_queries.ruling_of(row) if row else None
     years = frame_queries.room(session, application=found, ruling=ruling)
-    return form.rendered(
+    return form.render(
         "preparation/put_on_agenda.html",
         application=found,
         row=row,
@@ -56,12 +56,14 @@ def put_on_agenda(found: Application, access: Access) -> Answer:
 
 
 def _place(session: Session, form: AgendaForm, application: Application) -> None:
-    papers = [agenda.brief_paper(session, acting(), application)] if form.with_brief.data else []
+    papers = (
+        [agenda.brief_paper(session, require_actor(), application)] if form.with_brief.data else []
+    )
     if form.with_application.data:
         papers += agenda.application_paper(session, application)
     agenda.put_on_agenda(
         session,
-        actor=acting(),
+        actor=require_actor(),
         application_id=application.id,
         meeting_id=form.meeting_id.data,
         background=form.background.data or "",
@@ -71,9 +73,9 @@ def _place(session: Session, form: AgendaForm, application: Application) -> None
 
 
 @view(f"{ONE}/dagordning/ta-av", HANDLE_APPLICATION, POST)
-def take_off_agenda(found: Application, _: Access) -> Answer:
+def take_off_agenda(found: Application, _: Access) -> ViewResponse:
     """Take the case off the agenda."""
     with db.transaction() as session:
-        agenda.take_off_agenda(session, actor=acting(), application_id=found.id)
+        agenda.take_off_agenda(session, actor=require_actor(), application_id=found.id)
     done = "Ärendet är borttaget från dagordningen och åter klart för styrelsen."
     return see_page("applications.put_on_agenda", found.id, done)

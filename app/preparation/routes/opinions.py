@@ -10,10 +10,10 @@ from app.applications import queries as application_queries
 from app.applications.models import Application, Opinion, Preparation
 from app.applications.routes import ONE, opened, pages, see_page
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import VersionForm
-from app.kernel.web import BOTH, Answer, saved, unsaved, wants_json
+from app.kernel.web import GET_POST, ViewResponse, autosave_failed, autosave_ok, wants_json
 from app.preparation import queries
 from app.preparation.domain import Ground
 from app.preparation.forms import OpinionForm
@@ -34,9 +34,9 @@ _ONE = f"{ONE}/beredning/yttrande"
 
 @pages.get("/yttranden")
 @requires(policies.GIVE_OPINION)
-def opinions() -> Answer:
+def opinions() -> ViewResponse:
     """List what the person is asked to give an opinion about, what waits first."""
-    asked = queries.asked_of(db.session(), acting().person_id, clock.today())
+    asked = queries.asked_of(db.session(), require_actor().person_id, clock.today())
     waiting = [row for row in asked if row.waits]
     waiting.sort(key=lambda row: (row.by_when is None, row.by_when))
     return render_template(
@@ -78,7 +78,7 @@ def _desk(application_id: int) -> _Desk:
     session = db.session()
     application, access = opened(application_id, policies.GIVE_OPINION)
     standing = queries.standing(session, application_id)
-    own = queries.own_opinions(session, standing, acting().person_id) if standing else []
+    own = queries.own_opinions(session, standing, require_actor().person_id) if standing else []
     if standing is None or not own:
         raise NotFound
     wanted = request.args.get("medlem", type=int)
@@ -87,44 +87,46 @@ def _desk(application_id: int) -> _Desk:
     return _Desk(application, access, standing, own, chosen)
 
 
-@pages.route(_ONE, methods=BOTH)
+@pages.route(_ONE, methods=GET_POST)
 @requires(policies.GIVE_OPINION)
-def opinion(application_id: int) -> Answer:
+def opinion(application_id: int) -> ViewResponse:
     """Show the application in short and the person's organisation's opinion, and save it."""
     try:
         desk = _desk(application_id)
     except NotFound:  # her list and her letter lead here also when another group has taken over
         opened(application_id, policies.GIVE_OPINION)
         now = queries.standing(db.session(), application_id)
-        if now is None or wants_json() or policies.sits_in(acting(), now.body_id):
+        if now is None or wants_json() or policies.sits_in(require_actor(), now.body_id):
             raise
         flash(f"Ansökan har lämnats till {now.group} för beredning.", "info")
         return see_page("applications.preparation", application_id)
     form = OpinionForm.for_opinion(desk.chosen)
     if form.validate_on_submit():
-        for _ in form.tries():
+        for _ in form.save_attempts():
             save = form.explaining(notifications.letter_place(desk.application), save_opinion)
-            row = form.makes(save, actor=acting(), opinion_id=desk.chosen.id, **form.given)
+            row = form.run_for_result(
+                save, actor=require_actor(), opinion_id=desk.chosen.id, **form.service_kwargs
+            )
         if row and request.form.get("do") == "send":
             _check_before_reading(desk.application, row, form)
         if row and not form.summary_errors:
             return _after_saving(application_id, row, form)
     if form.summary_errors and wants_json():
-        return unsaved(form)
+        return autosave_failed(form)
     return _opinion_page(desk, form)
 
 
 def _check_before_reading(application: Application, row: Opinion, form: OpinionForm) -> None:
     """Say what is missing where it is written; the draft is saved as it stands."""
-    form.builds_on(row.version_id)
+    form.rebase_on(row.version_id)
     if not row.ground:
-        with form.refusals():
+        with form.catch_domain_errors():
             check_whole(row, application)
 
 
-def _after_saving(application_id: int, row: Opinion, form: OpinionForm) -> Answer:
+def _after_saving(application_id: int, row: Opinion, form: OpinionForm) -> ViewResponse:
     if wants_json():
-        return saved(form, version=row.version_id)
+        return autosave_ok(form, version=row.version_id)
     if request.form.get("do") == "send":
         return see_page("applications.opinion_send", application_id, opinion_id=row.id)
     told = "Utkastet är sparat. Bara ni som företräder medlemmen ser det."
@@ -132,9 +134,9 @@ def _after_saving(application_id: int, row: Opinion, form: OpinionForm) -> Answe
     return see_page("applications.opinion", application_id, told, medlem=member)
 
 
-def _opinion_page(desk: _Desk, form: OpinionForm) -> Answer:
-    session, application, actor = db.session(), desk.application, acting()
-    return form.rendered(
+def _opinion_page(desk: _Desk, form: OpinionForm) -> ViewResponse:
+    session, application, actor = db.session(), desk.application, require_actor()
+    return form.render(
         "preparation/opinion.html",
         desk=desk,
         application=application,
@@ -154,19 +156,19 @@ def _opinion_page(desk: _Desk, form: OpinionForm) -> Answer:
     )
 
 
-@pages.route(f"{_ONE}/<int:opinion_id>/skicka", methods=BOTH)
+@pages.route(f"{_ONE}/<int:opinion_id>/skicka", methods=GET_POST)
 @requires(policies.GIVE_OPINION)
-def opinion_send(application_id: int, opinion_id: int) -> Answer:
+def opinion_send(application_id: int, opinion_id: int) -> ViewResponse:
     """Show what is about to be sent and locked, and send it."""
     desk = _desk(application_id)
-    row = db.required({one.id: one for one in desk.own}.get(opinion_id))
+    row = db.or_404({one.id: one for one in desk.own}.get(opinion_id))
     form = VersionForm(version=row.version_id)
-    if form.overtaken():
+    if form.is_stale():
         return see_page("applications.opinion_send", application_id, opinion_id=row.id)
     give = partial(recuse, ground=Ground(row.ground), text=row.text) if row.ground else send_opinion
-    if form.submits(give, opinion_id=row.id):
+    if form.run_on_submit(give, opinion_id=row.id):
         told = _SENT if row.state is domain.OpinionState.SENT else _RECUSED
         member = row.member_organisation_id
         return see_page("applications.opinion", application_id, told, medlem=member)
     page = "preparation/opinion_send.html"
-    return form.rendered(page, application=desk.application, opinion=row)
+    return form.render(page, application=desk.application, opinion=row)

@@ -15,12 +15,12 @@ from app.applications.queries import access
 from app.association import queries as association
 from app.association.domain import BodyKind
 from app.kernel import clock, db
-from app.kernel.actor import auditor, office
-from app.kernel.authz import acting, requires
+from app.kernel.actor import is_auditor, is_office
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.forms import Form, chosen_id
-from app.kernel.web import BOTH, Answer, see_done, see_other
-from app.kernel.words import counted
+from app.kernel.forms import Form, coerce_id
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.words import pluralize
 from app.preparation import queries
 from app.preparation.documents import report_context
 from app.preparation.forms import (
@@ -47,16 +47,16 @@ _ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPAR
 
 @routes.pages.get(_PAGE)
 @requires(READ_PREPARATION)
-def preparation(application_id: int) -> Answer:
+def preparation(application_id: int) -> ViewResponse:
     """Show every round: who has answered, what they said, where the group stands."""
     return _preparation_page(*routes.opened(application_id, READ_PREPARATION), Form())
 
 
-def _preparation_page(application: Application, access: Access, form: Form) -> Answer:
-    session, actor = db.session(), acting()
+def _preparation_page(application: Application, access: Access, form: Form) -> ViewResponse:
+    session, actor = db.session(), require_actor()
     found = queries.rounds(session, application.id)
     shown = [(one, may_see(session, actor=actor, access=access, round_=one)) for one in found]
-    return form.rendered(
+    return form.render(
         "preparation/preparation.html",
         application=application,
         state_word=OFFICE_WORDS[application.state],
@@ -81,17 +81,17 @@ def _groups() -> list[Body]:
     return [body for body in found if body.kind is BodyKind.PREPARATORY]
 
 
-@routes.pages.route(f"{_PAGE}/ny", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/ny", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
-def prepare(application_id: int) -> Answer:
+def prepare(application_id: int) -> ViewResponse:
     """Choose which group prepares the application, and by when."""
     application = _in_state(application_id, *_ASSIGNABLE)
     groups = _groups()
     form = AssignForm.for_bodies(groups)
     if form.validate_on_submit() and (
-        made := form.makes(
+        made := form.run_for_result(
             services.assign,
-            actor=acting(),
+            actor=require_actor(),
             application_id=application_id,
             body_id=int(form.body_id.data),
             meets_on=form.meets_on.data,
@@ -100,11 +100,11 @@ def prepare(application_id: int) -> Answer:
         )
     ):
         asked = len(made.opinions)
-        words = counted(asked, "en medlem", "medlemmar")
+        words = pluralize(asked, "en medlem", "medlemmar")
         told = f"Ansökan bereds nu, och {words} är ombedda att yttra sig."
         return routes.see_page("applications.preparation", application_id, told)
     session, today = db.session(), clock.today()
-    return form.rendered(
+    return form.render(
         "preparation/prepare.html",
         application=application,
         groups=groups,
@@ -115,16 +115,16 @@ def prepare(application_id: int) -> Answer:
     )
 
 
-@routes.pages.route(f"{_PAGE}/tid", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/tid", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
-def preparation_times(application_id: int) -> Answer:
+def preparation_times(application_id: int) -> ViewResponse:
     """Move the group's meeting or the last day for opinions."""
     application, standing = _open_round(application_id)
     form = TimesForm(obj=standing)
-    if form.submits(services.reschedule, application_id=application_id):
+    if form.run_on_submit(services.reschedule, application_id=application_id):
         return routes.see_page("applications.preparation", application_id, "Tiden är ändrad.")
     page = "preparation/preparation_times.html"
-    return form.rendered(page, application=application, standing=standing)
+    return form.render(page, application=application, standing=standing)
 
 
 def _open_round(application_id: int) -> tuple[Application, Preparation]:
@@ -136,63 +136,63 @@ def _open_round(application_id: int) -> tuple[Application, Preparation]:
     return application, standing
 
 
-@routes.pages.route(f"{_PAGE}/stallningstagande", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/stallningstagande", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
-def position(application_id: int) -> Answer:
+def position(application_id: int) -> ViewResponse:
     """Write where the group stands, beside what its members have said."""
     application, standing = _open_round(application_id)
     form = PositionForm.for_round(standing)
     if form.saves(services.set_position, application):
         told = "Gruppens ställningstagande är sparat."
         return routes.see_page("applications.preparation", application_id, told)
-    return form.rendered("preparation/position.html", application=application, standing=standing)
+    return form.render("preparation/position.html", application=application, standing=standing)
 
 
-@routes.pages.route(f"{_PAGE}/utan", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/utan", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
-def preparation_skip(application_id: int) -> Answer:
+def preparation_skip(application_id: int) -> ViewResponse:
     """Ask why, then send the application on to the board without preparation."""
     application = _in_state(application_id, ApplicationState.REGISTERED)
     form = ReasonForm()
     if form.saves(services.go_without, application):
         told = "Ansökan är klar för styrelsen, utan beredning."
         return routes.see_page("applications.workspace", application_id, told)
-    return form.rendered("preparation/preparation_skip.html", application=application)
+    return form.render("preparation/preparation_skip.html", application=application)
 
 
 @routes.view(f"{_PAGE}/klar", HANDLE_APPLICATION, routes.POST)
-def preparation_close(application: Application, access: Access) -> Answer:
+def preparation_close(application: Application, access: Access) -> ViewResponse:
     """End the preparation: the application is ready for the board."""
     form = Form()
-    if form.does(services.close, actor=acting(), application_id=application.id):
+    if form.run_service(services.close, actor=require_actor(), application_id=application.id):
         told = "Beredningen är klar. Ansökan väntar på att läggas på en dagordning."
         return routes.see_page("applications.workspace", application.id, told)
     return _preparation_page(application, access, form)
 
 
 @routes.view(f"{_PAGE}/ta-tillbaka", HANDLE_APPLICATION, routes.POST)
-def preparation_take_back(application: Application, access: Access) -> Answer:
+def preparation_take_back(application: Application, access: Access) -> ViewResponse:
     """Take the application back to its group."""
     form = Form()
-    if form.does(services.take_back, actor=acting(), application_id=application.id):
+    if form.run_service(services.take_back, actor=require_actor(), application_id=application.id):
         return routes.see_page("applications.preparation", application.id, "Ansökan bereds igen.")
     return _preparation_page(application, access, form)
 
 
-@routes.pages.route(f"{_PAGE}/underlag", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/underlag", methods=GET_POST)
 @requires(READ_PREPARATION)
-def preparation_brief(application_id: int) -> Answer:
+def preparation_brief(application_id: int) -> ViewResponse:
     """Show the brief to the board as things stand, and make it in Word for the office."""
     session = db.session()
     application, access = _briefed(application_id)
-    office = acting().may(HANDLE_APPLICATION, access)
+    office = require_actor().may(HANDLE_APPLICATION, access)
     form = Form()
-    if office and form.submits(make_brief, application_id=application_id):
+    if office and form.run_on_submit(make_brief, application_id=application_id):
         told = "Underlaget är gjort och registrerat i ärendet."
         return routes.see_page("applications.preparation_brief", application_id, told)
     stored_brief = queries.stored_brief(session, application.case_id or 0)
     shown = brief(session, application)
-    return form.rendered(
+    return form.render(
         "preparation/brief.html",
         application=application,
         d=shown,
@@ -207,14 +207,16 @@ def _briefed(application_id: int) -> tuple[Application, Access]:
     session = db.session()
     application, access = routes.opened(application_id, READ_PREPARATION)
     latest = queries.standing(session, application_id)
-    if latest is not None and not may_see(session, actor=acting(), access=access, round_=latest):
+    if latest is not None and not may_see(
+        session, actor=require_actor(), access=access, round_=latest
+    ):
         raise NotFound
     return application, access
 
 
 @routes.pages.get(f"{_PAGE}/underlag.docx")
 @requires(READ_PREPARATION)
-def preparation_document(application_id: int) -> Answer:
+def preparation_document(application_id: int) -> ViewResponse:
     """Give the latest brief as it was made."""
     application, _ = _briefed(application_id)
     return routes.stored(queries.stored_brief(db.session(), application.case_id or 0))
@@ -227,14 +229,14 @@ _ONE = f"{_LIST}/<int:meeting_id>"
 def _read(meeting_id: int) -> GroupMeeting:
     """Return a meeting for somebody who may read it; another group's does not exist."""
     found = queries.group_meeting(db.session(), meeting_id)
-    if not acting().may(READ_GROUPS, found.body_id):
+    if not require_actor().may(READ_GROUPS, found.body_id):
         raise NotFound
     return found
 
 
 def _hidden(rounds: Iterable[Preparation]) -> frozenset[int]:
     """Return the rounds whose outcome waits for the person's own opinion (rule PREP)."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     if actor.may(KEEP_GROUPS):
         return frozenset()
     return frozenset(
@@ -254,10 +256,10 @@ def _reported(meeting_id: int) -> GroupMeeting:
 
 @routes.pages.get(_LIST)
 @requires(READ_GROUPS)
-def group_meetings() -> Answer:
+def group_meetings() -> ViewResponse:
     """List the meetings of the groups that the person may read of."""
-    session, actor = db.session(), acting()
-    everything = office(actor, None) or auditor(actor, None)
+    session, actor = db.session(), require_actor()
+    everything = is_office(actor, None) or is_auditor(actor, None)
     own = [body_id for _, body_id in sorted(actor.seats, key=str) if body_id is not None]
     return render_template(
         "preparation/group_meetings.html",
@@ -268,47 +270,49 @@ def group_meetings() -> Answer:
     )
 
 
-@routes.pages.route(f"{_LIST}/ny", methods=BOTH)
+@routes.pages.route(f"{_LIST}/ny", methods=GET_POST)
 @requires(KEEP_GROUPS)
-def group_meeting_new() -> Answer:
+def group_meeting_new() -> ViewResponse:
     """Note a meeting of a group."""
     form = NewMeetingForm.for_bodies(_groups())
     if form.validate_on_submit() and (
-        made := form.makes(
+        made := form.run_for_result(
             meetings.create_meeting,
-            actor=acting(),
+            actor=require_actor(),
             body_id=int(form.body_id.data),
             held_on=form.held_on.data or clock.today(),
             place=form.place.data or "",
         )
     ):
-        return see_done("Mötet är upplagt.", "applications.group_meeting", meeting_id=made.id)
-    return form.rendered("preparation/group_meeting_new.html")
+        return flash_and_redirect(
+            "Mötet är upplagt.", "applications.group_meeting", meeting_id=made.id
+        )
+    return form.render("preparation/group_meeting_new.html")
 
 
-@routes.pages.route(_ONE, methods=BOTH)
+@routes.pages.route(_ONE, methods=GET_POST)
 @requires(READ_GROUPS)
-def group_meeting(meeting_id: int) -> Answer:
+def group_meeting(meeting_id: int) -> ViewResponse:
     """Show a group's meeting, and save the office's notes from it."""
     meeting = _read(meeting_id)
-    keeper = acting().may(KEEP_GROUPS)
+    keeper = require_actor().may(KEEP_GROUPS)
     if request.method == "POST" and not keeper:
         raise NotFound
     seats = association.seats_at(db.session(), body_id=meeting.body_id, day=meeting.held_on)
     form = GroupMeetingForm.for_meeting(meeting, seats)
     save = form.explaining(notes_place(meeting_id), meetings.save_meeting)
-    if form.submits(save, meeting_id=meeting_id):
+    if form.run_on_submit(save, meeting_id=meeting_id):
         told = "Anteckningarna är sparade."
-        return see_done(told, "applications.group_meeting", meeting_id=meeting_id)
+        return flash_and_redirect(told, "applications.group_meeting", meeting_id=meeting_id)
     return _meeting_page(meeting, form, keeper=keeper)
 
 
-def _meeting_page(meeting: GroupMeeting, form: GroupMeetingForm, *, keeper: bool) -> Answer:
+def _meeting_page(meeting: GroupMeeting, form: GroupMeetingForm, *, keeper: bool) -> ViewResponse:
     session = db.session()
     rounds = queries.treated(session, meeting.id)
 
     addable = queries.addable(session, meeting) if keeper else []
-    return form.rendered(
+    return form.render(
         "preparation/group_meeting.html",
         meeting=meeting,
         keeper=keeper,
@@ -320,29 +324,29 @@ def _meeting_page(meeting: GroupMeeting, form: GroupMeetingForm, *, keeper: bool
 
 @routes.pages.post(f"{_ONE}/arende")
 @requires(KEEP_GROUPS)
-def group_matter(meeting_id: int) -> Answer:
+def group_matter(meeting_id: int) -> ViewResponse:
     """Take a matter up in the meeting, or off it."""
     do, _, number = request.form.get("do", "").partition(":")
     chosen = number or request.form.get("preparation_id", "")
     act = meetings.remove_matter if do == "remove" else meetings.add_matter
     with db.transaction() as session:
-        act(session, actor=acting(), meeting_id=meeting_id, preparation_id=chosen_id(chosen))
-    return see_other("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
+        act(session, actor=require_actor(), meeting_id=meeting_id, preparation_id=coerce_id(chosen))
+    return redirect_to("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
 
 
-@routes.pages.route(f"{_ONE}/rapport", methods=BOTH)
+@routes.pages.route(f"{_ONE}/rapport", methods=GET_POST)
 @requires(READ_GROUPS)
-def group_report(meeting_id: int) -> Answer:
+def group_report(meeting_id: int) -> ViewResponse:
     """Show the group's report as things stand, and make it in Word for the office."""
     meeting = _reported(meeting_id)
-    keeper = acting().may(KEEP_GROUPS)
+    keeper = require_actor().may(KEEP_GROUPS)
     form = Form()
-    if keeper and form.submits(meetings.make_report, meeting_id=meeting_id):
+    if keeper and form.run_on_submit(meetings.make_report, meeting_id=meeting_id):
         told = "Rapporten är gjord och registrerad."
-        return see_done(told, "applications.group_report", meeting_id=meeting_id)
+        return flash_and_redirect(told, "applications.group_report", meeting_id=meeting_id)
     file = meeting.file_version
     shown = report_context(db.session(), meeting)
-    return form.rendered(
+    return form.render(
         "preparation/group_report.html",
         meeting=meeting,
         d=shown,
@@ -354,6 +358,6 @@ def group_report(meeting_id: int) -> Answer:
 
 @routes.pages.get(f"{_ONE}/rapport.docx")
 @requires(READ_GROUPS)
-def group_report_file(meeting_id: int) -> Answer:
+def group_report_file(meeting_id: int) -> ViewResponse:
     """Give the group's report as it was made."""
     return routes.stored(_reported(meeting_id).file_version)

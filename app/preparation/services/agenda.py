@@ -52,7 +52,9 @@ def put_on_agenda(
     if not placed:
         waits = application_queries.access(session, application).completion_open
         facts = domain.ApplicationFacts(completion_open=waits, proposal_made=row is not None)
-        domain.APPLICATION_MACHINE.next(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
+        domain.APPLICATION_MACHINE.next_state(
+            application.state, ApplicationEvent.PUT_ON_AGENDA, facts
+        )
     meeting = next((m for m in meetings_ahead(session) if m.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("board.no_such_meeting", field="meeting_id")

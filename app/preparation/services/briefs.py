@@ -92,7 +92,7 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
     earlier = queries.stored_brief(session, application.case_id)
     if earlier is not None and earlier.data == context:
         return earlier
-    made = documents.make(
+    made = documents.render_and_store(
         session,
         kinds.BEREDNINGSUNDERLAG,
         context,

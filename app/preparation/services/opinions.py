@@ -17,9 +17,9 @@ from app.association.domain import BodyKind
 from app.documents import services as documents
 from app.documents.kinds import GRUPPRAPPORT
 from app.kernel import clock, editing, history
-from app.kernel.actor import Actor, auditor, office
+from app.kernel.actor import Actor, is_auditor, is_office
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 from app.preparation import documents as preparation_documents
 from app.preparation import queries
 from app.preparation.domain import (
@@ -95,7 +95,9 @@ def save_opinion(
     ]
     if editing.save(session, found, values, version=version, texts=texts):
         sentence = f"skrev på yttrandet från {found.organisation}"
-        history.note(session, actor=actor, action="opinion.save", subject=found, sentence=sentence)
+        history.record(
+            session, actor=actor, action="opinion.save", subject=found, sentence=sentence
+        )
     return found
 
 
@@ -157,7 +159,7 @@ def may_see(session: Session, *, actor: Actor, access: Access, round_: Preparati
     """
     mine = _members(session, actor, round_.body_id)
     return sees_opinions(
-        unbound=office(actor, None) or auditor(actor, None),
+        unbound=is_office(actor, None) or is_auditor(actor, None),
         own=[one.state for one in round_.opinions if one.member_organisation_id in mine],
         others_open=any(one.state is OpinionState.OPEN for one in round_.opinions)
         and not actor.may(policies.READ_AS_BOARD, access),
@@ -188,7 +190,7 @@ def shown(value: Stance | int | str | None) -> str:
     """Return a stance, an amount or a text as it stands beside somebody else's."""
     if isinstance(value, Stance):
         return domain.STANCE_WORDS[value]
-    return kronor(value, unit=False) if isinstance(value, int) else value or ""
+    return format_kronor(value, unit=False) if isinstance(value, int) else value or ""
 
 
 def _ensure_as_read(found: Opinion, version: int) -> None:
@@ -206,13 +208,13 @@ def _give(
     member = found.organisation
     sent = event is OpinionEvent.SEND
     sentence = f"lämnade yttrandet från {member}" if sent else f"anmälde jäv för {member}"
-    history.Stepping(OPINION_MACHINE)(session, actor, found, event, sentence)
+    history.Transitioner(OPINION_MACHINE)(session, actor, found, event, sentence)
     note(session, actor, application, f"opinion_{event}", sentence, member=member)
     what = "Yttrande" if sent else "Anmälan om jäv"
     news(session, actor, application, f"{what} från {member}: {application.name}", "/beredning")
 
 
-_note = history.Noting("group_meeting")
+_note = history.Recorder("group_meeting")
 
 
 _LABELS = {
@@ -367,7 +369,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
     if not meeting.present:
         raise DomainError("group.nobody_present")
     context = preparation_documents.report_context(session, meeting)
-    version = meeting.file_version = documents.make(
+    version = meeting.file_version = documents.render_and_store(
         session,
         GRUPPRAPPORT,
         context,

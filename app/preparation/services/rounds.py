@@ -18,7 +18,7 @@ from app.association import queries as association
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.preparation import domain
 from app.preparation import queries as rows
 from app.preparation.domain import Sitting
@@ -45,8 +45,8 @@ def ask(
         and earlier
         and earlier.ends_on
     ):
-        ends = f" Insatsen är beviljad till och med den {day_words(earlier.ends_on)}."
-    due = f" senast den {day_words(by_when)}" if by_when else ""
+        ends = f" Insatsen är beviljad till och med den {format_day(earlier.ends_on)}."
+    due = f" senast den {format_day(by_when)}" if by_when else ""
     return notifications.mail(
         session,
         application,
@@ -202,7 +202,7 @@ def set_position(
     if "position" in earlier["before"]:
         found.position_at = clock.now() if stance else None
     sentence = f"skrev in ställningstagandet från {found.body.name}"
-    history.note(
+    history.record(
         session, actor=actor, action="preparation.position", subject=found, sentence=sentence
     )
     return found

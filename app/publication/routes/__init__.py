@@ -14,14 +14,14 @@ from wtforms.validators import InputRequired
 
 from app.association import queries as association
 from app.kernel import clock, db, occasion, ui
-from app.kernel.actor import Actor, Permission, auditor, office, permission
-from app.kernel.actor import board as seated
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.actor import Actor, Permission, is_auditor, is_office, permission
+from app.kernel.actor import is_board as seated
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.forms import Day, Form
+from app.kernel.forms import DateField, Form
 from app.kernel.hooks import Task
-from app.kernel.web import Answer, download_stored, see_done
-from app.kernel.words import listed, moment_words
+from app.kernel.web import ViewResponse, download_stored, flash_and_redirect
+from app.kernel.words import format_datetime, join_words
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.meetings.policies import in_its_body
@@ -39,9 +39,9 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 # See where and how long a meeting's minutes are announced, and the proofs.
-READ_POSTINGS = permission("publication.read", office, (seated, in_its_body), auditor)
+READ_POSTINGS = permission("publication.read", is_office, (seated, in_its_body), is_auditor)
 # Register what was put up or taken down by hand, put a broken notice up anew.
-POST_NOTICES = permission("publication.post", office)
+POST_NOTICES = permission("publication.post", is_office)
 
 
 SHOWN, HIDDEN = "visades", "visades-inte"
@@ -50,13 +50,13 @@ SHOWN, HIDDEN = "visades", "visades-inte"
 class PostingForm(Form):
     """The day when the notice was put up on a physical board, or anew."""
 
-    posted_on = Day("Dagen då anslaget sattes upp", "Ange den dag då anslaget sattes upp.")
+    posted_on = DateField("Dagen då anslaget sattes upp", "Ange den dag då anslaget sattes upp.")
 
 
 class TakenDownForm(Form):
     """The day when the notice was taken down from a physical board."""
 
-    taken_down_on = Day("Dagen då anslaget togs ned", "Ange den dag då anslaget togs ned.")
+    taken_down_on = DateField("Dagen då anslaget togs ned", "Ange den dag då anslaget togs ned.")
 
 
 class ShownForm(Form):
@@ -90,7 +90,7 @@ def _meeting(day: date, needed: Permission) -> tuple[Meeting, list[AttestedMinut
 
 @pages.get("")
 @requires(READ_POSTINGS)
-def board(day: date) -> Answer:
+def board(day: date) -> ViewResponse:
     """Show every board that the charter names, with its notice or what is left to do."""
     return _page(*_meeting(day, READ_POSTINGS), {})
 
@@ -98,7 +98,7 @@ def board(day: date) -> Answer:
 @pages.post("/tavla/<int:board_id>/paragraf/<int:paragraph_id>")
 @pages.post("/tavla/<int:board_id>")
 @requires(POST_NOTICES)
-def put_up(day: date, board_id: int, paragraph_id: int | None = None) -> Answer:
+def put_up(day: date, board_id: int, paragraph_id: int | None = None) -> ViewResponse:
     """Register that the notice was put up on a physical board; of one § alone, or of the whole."""
     name = _missing_name(board_id, paragraph_id)
     form = PostingForm(prefix=f"{name}-")
@@ -117,7 +117,7 @@ def _missing_name(board_id: int, paragraph_id: int | None) -> str:
 
 @pages.post(f"{_ONE}/pa-nytt")
 @requires(POST_NOTICES)
-def put_up_anew(day: date, posting_id: int) -> Answer:
+def put_up_anew(day: date, posting_id: int) -> ViewResponse:
     """Put a broken notice up anew."""
     form = PostingForm(prefix=f"anslag-{posting_id}-")
     act = partial(services.post_anew, posting_id=posting_id, posted_on=_day(form.posted_on))
@@ -127,7 +127,7 @@ def put_up_anew(day: date, posting_id: int) -> Answer:
 
 @pages.post(f"{_ONE}/visades")
 @requires(POST_NOTICES)
-def was_shown(day: date, posting_id: int) -> Answer:
+def was_shown(day: date, posting_id: int) -> ViewResponse:
     """Take the office's answer to whether a notice was shown all the time (rule K20)."""
     form = ShownForm(prefix=f"visades-{posting_id}-")
     shown = form.answer.data == SHOWN
@@ -142,7 +142,7 @@ def was_shown(day: date, posting_id: int) -> Answer:
 
 @pages.post(f"{_ONE}/nedtaget")
 @requires(POST_NOTICES)
-def taken_down(day: date, posting_id: int) -> Answer:
+def taken_down(day: date, posting_id: int) -> ViewResponse:
     """Register that the notice was taken down from a physical board."""
     form = TakenDownForm(prefix=f"ned-{posting_id}-")
     down_on = _day(form.taken_down_on)
@@ -152,7 +152,7 @@ def taken_down(day: date, posting_id: int) -> Answer:
 
 @pages.post(f"{_ONE}/brutet")
 @requires(POST_NOTICES)
-def broken(day: date, posting_id: int) -> Answer:
+def broken(day: date, posting_id: int) -> ViewResponse:
     """Note that a notice was not shown for the whole time."""
     act = partial(services.mark_broken, posting_id=posting_id)
     words = "Det är noterat. Sätt upp anslaget på nytt."
@@ -163,43 +163,45 @@ def _day(field: Any) -> date:
     return field.data or clock.today()
 
 
-def _do(day: date, form: Form, name: str, act: Callable[..., object], done: str) -> Answer:
+def _do(day: date, form: Form, name: str, act: Callable[..., object], done: str) -> ViewResponse:
     """Do one act from the page, and show the page again when it is refused."""
     meeting, attested = _meeting(day, POST_NOTICES)
-    if form.validate_on_submit() and form.does(act, actor=acting(), meeting_id=meeting.id):
-        return see_done(done, "publication.board", day=day)
+    if form.validate_on_submit() and form.run_service(
+        act, actor=require_actor(), meeting_id=meeting.id
+    ):
+        return flash_and_redirect(done, "publication.board", day=day)
     return _page(meeting, attested, {name: form})
 
 
 @pages.get(f"{_ONE}/bevis")
 @requires(READ_POSTINGS)
-def proof(day: date, posting_id: int) -> Answer:
+def proof(day: date, posting_id: int) -> ViewResponse:
     """Show the proof of posting for one board."""
     return _proof_page(day, posting_id, "proof")
 
 
 @pages.get(f"{_ONE}/anslagstid")
 @requires(READ_POSTINGS)
-def closing(day: date, posting_id: int) -> Answer:
+def closing(day: date, posting_id: int) -> ViewResponse:
     """Show the proof of how long the notice was up on one board."""
     return _proof_page(day, posting_id, "closing_proof")
 
 
 @pages.get(f"{_ONE}/bevis.docx")
 @requires(READ_POSTINGS)
-def proof_file(day: date, posting_id: int) -> Answer:
+def proof_file(day: date, posting_id: int) -> ViewResponse:
     """Give the proof of posting as it was made."""
     return download_stored(_proof(day, posting_id, "proof")[2])
 
 
 @pages.get(f"{_ONE}/anslagstid.docx")
 @requires(READ_POSTINGS)
-def closing_file(day: date, posting_id: int) -> Answer:
+def closing_file(day: date, posting_id: int) -> ViewResponse:
     """Give the proof of how long the notice was up as it was made."""
     return download_stored(_proof(day, posting_id, "closing_proof")[2])
 
 
-def _proof_page(day: date, posting_id: int, which: str) -> Answer:
+def _proof_page(day: date, posting_id: int, which: str) -> ViewResponse:
     meeting, found, file = _proof(day, posting_id, which)
     shown = {"meeting": meeting, "posting": found, "d": file.data, "closing": which != "proof"}
     return render_template("publication/proof.html", **shown)
@@ -208,10 +210,12 @@ def _proof_page(day: date, posting_id: int, which: str) -> Answer:
 def _proof(day: date, posting_id: int, which: str) -> tuple[Meeting, Posting, FileVersion]:
     meeting, _ = _meeting(day, READ_POSTINGS)
     found = queries.posting(db.session(), meeting_id=meeting.id, posting_id=posting_id)
-    return meeting, found, db.required(getattr(found, which))
+    return meeting, found, db.or_404(getattr(found, which))
 
 
-def _page(meeting: Meeting, attested: list[AttestedMinutes], forms: dict[str, Form]) -> Answer:
+def _page(
+    meeting: Meeting, attested: list[AttestedMinutes], forms: dict[str, Form]
+) -> ViewResponse:
     wrong = next((form for form in forms.values() if form.summary_errors), None)
     page = render_template(
         "publication/board.html",
@@ -225,7 +229,7 @@ def _page(meeting: Meeting, attested: list[AttestedMinutes], forms: dict[str, Fo
 
 def _group(minutes: AttestedMinutes, forms: dict[str, Form]) -> dict[str, Any]:
     """Return what one attested version has on the boards: the whole minutes, or one § alone."""
-    session, office = db.session(), acting().may(POST_NOTICES)
+    session, office = db.session(), require_actor().may(POST_NOTICES)
     due = domain.post_by(minutes.attested_on)
     meeting_id, paragraph_id = minutes.meeting_id, minutes.paragraph_id
     return {
@@ -272,7 +276,7 @@ def _row(posting: Posting, forms: dict[str, Form], *, office: bool) -> dict[str,
 def _pauses(seen: domain.Shown) -> list[list[str]]:
     """Return the longer times when the notice was not seen, as rows (rule K20)."""
     return [
-        [ui.moment(one.begins), ui.moment(one.ends), domain.duration(one.length)]
+        [ui.date_and_time(one.begins), ui.date_and_time(one.ends), domain.duration(one.length)]
         for one in seen.notable
     ]
 
@@ -337,7 +341,7 @@ def notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
 def _next_text(waiting: Sequence[queries.WaitingBoard]) -> str:
     if not any(row.paragraph_id is None for row in waiting):
         return ""
-    names = listed(dict.fromkeys(row.board_name for row in waiting))
+    names = join_words(dict.fromkeys(row.board_name for row in waiting))
     return f"Protokollet är justerat. Sätt upp anslaget på {names}."
 
 
@@ -349,7 +353,7 @@ def _waiting(
     if meeting.state is not MeetingState.ATTESTED and not immediate:
         return []
     rows = queries.waiting_boards(session, clock.today())
-    return [row for row in rows if occasion.address_of(row.held_on) == meeting.day.address]
+    return [row for row in rows if occasion.date_slug(row.held_on) == meeting.day.slug]
 
 
 def _lack(session: Session, row: queries.WaitingBoard, href: str) -> PanelLack:
@@ -399,10 +403,12 @@ def _see_to(one: Posting, unseen: Sequence[domain.Pause], today: date) -> Task |
     where = f"{one.notice_board.name} för protokollet från den {ui.long_date(day)}"
     if unseen:
         text = f"Svara på om anslaget visades på {where}"
-        return Task(text, href, clock.day_of(unseen[0].ends), f"inte sett {domain.between(unseen)}")
+        return Task(
+            text, href, clock.local_date(unseen[0].ends), f"inte sett {domain.between(unseen)}"
+        )
     if one.broken_at is not None:
         text = f"Anslaget måste sättas upp på nytt på {where}"
-        return Task(text, href, clock.day_of(one.broken_at), "överklagandetiden är bruten")
+        return Task(text, href, clock.local_date(one.broken_at), "överklagandetiden är bruten")
     if not one.notice_board.digital and one.take_down_on <= today:
         return Task(f"Ta ned anslaget på {where}", href, domain.by_hand_on(one.take_down_on))
     return None
@@ -413,8 +419,8 @@ def _out_of_reach() -> Iterator[Task]:
     since = public.window().out_of_reach_since
     if since is not None and clock.now() - since >= _A_WHILE:
         text = f"Se efter att anslagstavlan går att läsa på {proving.board_address()}"
-        rule = f"servern når inte sidan sedan {moment_words(since)}"
-        yield Task(text, url_for("notices.index"), clock.day_of(since), rule)
+        rule = f"servern når inte sidan sedan {format_datetime(since)}"
+        yield Task(text, url_for("notices.index"), clock.local_date(since), rule)
 
 
 def _put_up(session: Session, row: queries.WaitingBoard) -> Task:

@@ -28,7 +28,7 @@ from app.association import queries as association
 from app.kernel import causes, clock, db, settings, ui
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer
+from app.kernel.web import ViewResponse
 from app.publication import domain, queries, services
 from app.publication.services import proving
 from app.publication.services.proving import Window
@@ -50,18 +50,18 @@ def lead_of(posting: queries.NoticeRow) -> str:
 
 def facts_of(posting: queries.NoticeRow) -> list[tuple[str, str]]:
     """Return everything that a notice has to tell (rule K19)."""
-    days = [ui.swedish_date(date.fromisoformat(day)) for day in posting.dates.split("–")]
+    days = [ui.full_date(date.fromisoformat(day)) for day in posting.dates.split("–")]
     return [
         ("Organ", posting.body_name),
         ("Sammanträdesdatum", " till ".join(days)),
         ("Paragraf" if posting.immediate else "Paragrafer", posting.paragraphs),
         (
             "Paragrafen justerad" if posting.immediate else "Protokollet justerat",
-            ui.swedish_date(posting.attested_on),
+            ui.full_date(posting.attested_on),
         ),
-        ("Anslaget sätts upp", ui.swedish_date(posting.posted_on)),
-        ("Sista dag för överklagande", ui.swedish_date(posting.last_day)),
-        ("Anslaget tas ned", ui.swedish_date(posting.take_down_on)),
+        ("Anslaget sätts upp", ui.full_date(posting.posted_on)),
+        ("Sista dag för överklagande", ui.full_date(posting.last_day)),
+        ("Anslaget tas ned", ui.full_date(posting.take_down_on)),
         ("Protokollet förvaras hos", posting.kept_at),
     ]
 
@@ -104,7 +104,7 @@ def _meeting(one: queries.MeetingNotice, number: str, page: str) -> FeedEntry:
     off = "Inställt: " if one.cancelled else ""
     return FeedEntry(
         id=_id(number, "sammantrade", one.id),
-        title=f"{off}{one.body_name} sammanträder {ui.swedish_date(one.held_on)}",
+        title=f"{off}{one.body_name} sammanträder {ui.full_date(one.held_on)}",
         href=f"{page}#sammantraden",
         published=at,
         updated=_moment(one.told_at) if one.told_at else at,
@@ -118,7 +118,7 @@ def _id(number: str, *parts: object) -> str:
 
 
 def _absolute(endpoint: str, **values: Any) -> str:
-    return settings.full_address(url_for(endpoint, **values))
+    return settings.absolute_url(url_for(endpoint, **values))
 
 
 def _moment(at: datetime) -> str:
@@ -166,14 +166,14 @@ def _go_on(app: Flask, listening: socket.socket | None) -> None:
             with app.app_context():
                 proving.keep_watch(window(), listening)
         except SQLAlchemyError as error:
-            reason = causes.explained(error, app.extensions["settings"])
+            reason = causes.explain_error(error, app.extensions["settings"])
             log.warning("Anslagstavlan kunde inte bevakas. %s", reason or error)
         time.sleep(EVERY.total_seconds())
 
 
 @notices.get("")
 @requires(PUBLIC)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show the notices that are up, and the meetings that the board is summoned to (rule K18)."""
     session, today = db.session(), clock.today()
     notices = queries.notices(session, today)
@@ -197,7 +197,7 @@ def _readable(session: Session, postings: Collection[int]) -> dict[int, PanelLin
 
 @notices.get("/flode.xml")
 @requires(PUBLIC)
-def feed() -> Answer:
+def feed() -> ViewResponse:
     """Give the same notices as an Atom feed (RFC 4287)."""
     session, today = db.session(), clock.today()
     head = association.get_association(session)
@@ -223,7 +223,7 @@ def feed() -> Answer:
 
 @notices.get("/<int:posting_id>")
 @requires(PUBLIC)
-def show(posting_id: int) -> Answer:
+def show(posting_id: int) -> ViewResponse:
     """Show one notice as long as it is up, and then what it was about when that is published."""
     session = db.session()
     reading = _readable(session, [posting_id]).get(posting_id)
@@ -243,7 +243,7 @@ def show(posting_id: int) -> Answer:
 
 @site.get("/tillganglighet")
 @requires(PUBLIC)
-def accessibility() -> Answer:
+def accessibility() -> ViewResponse:
     """Show how accessible the pages are and where to complain (rule DOS)."""
     return render_template("publication/accessibility.html")
 

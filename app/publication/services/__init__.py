@@ -17,10 +17,10 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.kernel import clock, history, pace
 from app.kernel.actor import Actor
-from app.kernel.audit import Finding, Verified
+from app.kernel.audit import Finding, Verification
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook, PanelLink
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.meetings.services import step
@@ -39,7 +39,7 @@ def _note(
     session: Session, actor: Actor | None, meeting_id: int, action: str, sentence: str, **more: Any
 ) -> None:
     meeting = meetings.meeting(session, meeting_id)
-    history.Noting("publication")(session, actor, meeting, action, sentence, **more)
+    history.Recorder("publication")(session, actor, meeting, action, sentence, **more)
 
 
 def _locked(session: Session, meeting_id: int, posting_id: int) -> Posting:
@@ -179,7 +179,7 @@ def announced_sentence(session: Session, version_id: int) -> str:
     if not postings:
         return ""
     first = min(one.posted_on for one in postings)
-    return f"Justeringen tillkännagavs på förbundets anslagstavla den {day_words(first)}."
+    return f"Justeringen tillkännagavs på förbundets anslagstavla den {format_day(first)}."
 
 
 def appeal_ends(session: Session, record_id: int) -> date | None:
@@ -217,7 +217,7 @@ def _put_up(
         attested_on=minutes.attested_on,
         **asdict(days),
         posted_at=clock.now(),
-        posted_by=actor.name if actor else history.SYSTEM,
+        posted_by=actor.name if actor else history.SYSTEM_NAME,
         kept_at=minutes.kept_at,
     )
     session.add(made)
@@ -259,7 +259,7 @@ def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pause
     broken = [one.id for one in up if one.broken_at is not None]
     marked = queries.marked_by_machine(session, broken) if broken else set()
     asked = [one for one in up if one.broken_at is None or one.id in marked]
-    if not asked or not pace.steady():
+    if not asked or not pace.is_steady():
         return {}
     found = _unseen(session, asked)
     for one in asked:
@@ -337,7 +337,7 @@ def take_down_due(session: Session) -> None:
         for one in queries.still_up(session)
         if one.notice_board.digital and one.broken_at is None and one.take_down_on <= today
     ]
-    if not due or not pace.steady():
+    if not due or not pace.is_steady():
         return
     asked = unanswered(session, due)
     for one in due:
@@ -417,7 +417,7 @@ _PROVED = {
 }
 
 
-def verify_postings(session: Session) -> list[Verified]:
+def verify_postings(session: Session) -> list[Verification]:
     """Look whether the days of every notice are those it was put up with (rules K19, K20)."""
     told = queries.logged_postings(session)
     postings = queries.every_posting(session)
@@ -431,7 +431,7 @@ def verify_postings(session: Session) -> list[Verified]:
         Finding(f"posting {number}", "Anslaget finns i loggen men har tagits bort.")
         for number in gone
     ]
-    return [Verified(f"{len(postings)} anslag", tuple(findings))]
+    return [Verification(f"{len(postings)} anslag", tuple(findings))]
 
 
 def _wrong(one: Posting, told: str | None) -> Iterator[str]:
@@ -441,7 +441,7 @@ def _wrong(one: Posting, told: str | None) -> Iterator[str]:
             f"dagarna stämmer inte, anslaget den {one.posted_on.isoformat()} ska sitta till och "
             f"med den {days.last_day.isoformat()}."
         )
-    if one.posted_on > clock.day_of(one.posted_at):
+    if one.posted_on > clock.local_date(one.posted_at):
         yield "dagen för anslaget ligger efter den dag då det registrerades."
     down = one.taken_down_at
     if down and not one.broken_at and down < domain.midnight(one.take_down_on):

@@ -27,10 +27,10 @@ from app.documents import kinds
 from app.documents import services as documents
 from app.documents.engine import Rendered
 from app.kernel import clock, db, history, outbox, pace
-from app.kernel.actor import OFFICE, Actor, Role
+from app.kernel.actor import OFFICE_ROLES, Actor, Role
 from app.kernel.errors import DomainError
-from app.kernel.settings import full_address, settings
-from app.kernel.words import day_words, moment_words
+from app.kernel.settings import absolute_url, settings
+from app.kernel.words import format_datetime, format_day
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
@@ -45,7 +45,7 @@ BOARD_PATH = "/anslagstavla"
 
 def board_address() -> str:
     """Return where the digital board is read."""
-    return full_address(BOARD_PATH)
+    return absolute_url(BOARD_PATH)
 
 
 def attested_behind(session: Session, posting: Posting) -> AttestedMinutes:
@@ -111,7 +111,7 @@ def prove_closing(
         posting,
         minutes,
         down_on=down_on,
-        down_by=actor.name if actor else history.SYSTEM,
+        down_by=actor.name if actor else history.SYSTEM_NAME,
         address=board_address(),
         signed_by=_official(session, actor),
         shown=shown(session, posting),
@@ -133,7 +133,7 @@ def prove_closing(
 def _vouched(session: Session, posting: Posting) -> list[str]:
     """Tell who answers for that the notice was shown while nobody noted it."""
     return [
-        f"{row.by} har den {day_words(clock.day_of(row.at))} intygat att "
+        f"{row.by} har den {format_day(clock.local_date(row.at))} intygat att "
         f"anslaget visades {domain.between([domain.Pause(row.begins, row.ends)])}."
         for row in queries.vouched(session, posting.posted_at)
         if row.begins < domain.midnight(posting.take_down_on)
@@ -146,7 +146,7 @@ def _name(posting: Posting) -> str:
 
 def _official(session: Session, actor: Actor | None) -> tuple[str, str]:
     """Return who certifies: whoever at the office acted, or the director when nobody did."""
-    held = [role for role in Role if actor and role in actor.roles & OFFICE]
+    held = [role for role in Role if actor and role in actor.roles & OFFICE_ROLES]
     if actor and held:
         return actor.name, ROLE_WORDS[held[0]]
     office = association.office_at(session, clock.today())
@@ -166,7 +166,9 @@ def render_proof(session: Session, day: date, _paragraph: int | None) -> documen
     file = postings[-1].proof if postings else None
     if file is None:
         raise DomainError("posting.nothing_posted")
-    return documents.RenderedFile(file.filename, Rendered(documents.content(file), file.sha256, ()))
+    return documents.RenderedFile(
+        file.filename, Rendered(documents.read_content(file), file.sha256, ())
+    )
 
 
 OURSELVES = "Klubba"  # what a look of our own says that it is
@@ -263,7 +265,7 @@ def queue_warning_when_unseen(session: Session) -> None:
     """
     now, today = clock.now(), clock.today()
     up = queries.notices(session, today)
-    if not up or not pace.settled():
+    if not up or not pace.is_settled():
         return
     last = queries.last_watch(session, now)
     posted_at = min(one.posted_at for one in up)
@@ -280,7 +282,7 @@ def queue_warning_when_unseen(session: Session) -> None:
             heading=_HEADING,
             body=_BODY.format(
                 name=name,
-                since=moment_words(since),
+                since=format_datetime(since),
                 link=board_address(),
                 association=association.get_association(session).name,
             ),
@@ -350,8 +352,8 @@ def keep_watch(own: Window, listening: socket.socket | None = None) -> None:
     at = clock.now() if found is Look.SHOWN else own.read_at
     if found is not Look.SHOWN:
         log.warning("Den publika anslagstavlan visade inte sina anslag.")
-    if at is not None and pace.steady():
-        with db.own_transaction() as session:
+    if at is not None and pace.is_steady():
+        with db.new_transaction() as session:
             note_seen(session, at=at)
 
 

@@ -7,19 +7,19 @@ from sqlalchemy.orm import Session
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.finding import WHAT_WORDS, Find, personal_number_spans
+from app.kernel.finding import KIND_LABELS, SensitiveFinding, personal_number_spans
 from app.release import queries
-from app.release.models import Release
+from app.release.models import FindingApproval
 
 
-def still_inside(
+def approve_or_list_findings(
     session: Session,
     *,
     actor: Actor | None,
-    finds: Iterable[Find],
+    findings: Iterable[SensitiveFinding],
     reason: str = "",
-    is_none: bool = False,
-) -> list[Find]:
+    is_false_positive: bool = False,
+) -> list[SensitiveFinding]:
     """Approve all findings if a reason is given; return those that remain unapproved.
 
     Approvals are stored, so the user is not asked again. Set ``is_false_positive`` when the reason
@@ -28,28 +28,28 @@ def still_inside(
     Raises:
         DomainError: ``release.holds_number`` on ``release_reason``.
     """
-    unapproved = queries.undecided(session, finds)
+    unapproved = queries.list_unapproved_findings(session, findings)
     if not unapproved or not reason.strip():
         return unapproved
     if personal_number_spans(reason):
         raise DomainError("release.holds_number", field="release_reason")
     for finding in unapproved:
-        label = WHAT_WORDS[finding.what]
+        label = KIND_LABELS[finding.what]
         message = (
             f"angav att det som ser ut som {label} i {finding.where} är något annat"
-            if is_none
+            if is_false_positive
             else f"lät {label} i {finding.where} gå ut"
         )
-        approval = Release(
-            key=queries.key_of(finding),
+        approval = FindingApproval(
+            key=queries.finding_key(finding),
             what=finding.what,
             found_in=finding.where,
             reason=reason.strip(),
             decided_at=clock.now(),
-            decided_by=actor.name if actor else history.SYSTEM,
+            decided_by=actor.name if actor else history.SYSTEM_NAME,
         )
         session.add(approval)
-        history.Noting("release")(
+        history.Recorder("release")(
             session, actor, approval, "let_out", f"{message}: {approval.reason}"
         )
     return []

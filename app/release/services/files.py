@@ -16,14 +16,14 @@ from sqlalchemy.exc import IntegrityError
 from app.documents import domain
 from app.documents import services as documents
 from app.documents.domain import CSV, PDF
-from app.documents.pdf.shown import as_shown, names_of_unseen
+from app.documents.pdf.shown import flatten_pdf, list_hidden_layers
 from app.kernel import clock, db
-from app.kernel.finding import What, in_text
+from app.kernel.finding import SensitiveKind, scan_text
 from app.kernel.safe_xml import parse_untrusted_xml
 from app.release import queries
-from app.release.models import FileLook
+from app.release.models import FileScan
 
-Seen = tuple[What, str, str]  # kind, location in the file, detail
+FileFinding = tuple[SensitiveKind, str, str]  # kind, location in the file, detail
 
 _MAX_PAGES = 500
 _MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
@@ -37,32 +37,32 @@ _TEXT_PARTS = re.compile(
 )
 
 
-def finds_in(content: bytes, media_type: str) -> list[Seen]:
+def scan_file(content: bytes, media_type: str) -> list[FileFinding]:
     """Return, without duplicates, the findings that need approval before the file is sent."""
     reader = _SCANNERS.get(media_type)
     try:
         return list(dict.fromkeys(reader(content))) if reader else []
     except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
-        return [(What.UNREAD, "", "")]
+        return [(SensitiveKind.UNREAD, "", "")]
 
 
-def _scan_text(text: str, place: str = "") -> Iterator[Seen]:
-    for finding in in_text(text, place="", where=""):
+def _scan_text(text: str, place: str = "") -> Iterator[FileFinding]:
+    for finding in scan_text(text, place="", where=""):
         yield finding.what, place, finding.text
 
 
-def _scan_pdf(content: bytes) -> Iterator[Seen]:
+def _scan_pdf(content: bytes) -> Iterator[FileFinding]:
     with pikepdf.open(BytesIO(content)) as pdf:
-        for name in names_of_unseen(pdf):
-            yield What.HIDDEN, "", f"lagret {name}"
+        for name in list_hidden_layers(pdf):
+            yield SensitiveKind.HIDDEN, "", f"lagret {name}"
         for number, page in enumerate(pdf.pages, start=1):
             if any(map(_is_note, page.get("/Annots", ()))):
-                yield What.COMMENT, f"sidan {number}", ""
-    pages = pypdf.PdfReader(BytesIO(as_shown(content))).pages
+                yield SensitiveKind.COMMENT, f"sidan {number}", ""
+    pages = pypdf.PdfReader(BytesIO(flatten_pdf(content))).pages
     for number, text in enumerate((page.extract_text() for page in pages[:_MAX_PAGES]), start=1):
         yield from _scan_text(text, f"sidan {number}")
     if len(pages) > _MAX_PAGES:
-        yield What.UNREAD, f"från sidan {_MAX_PAGES + 1}", ""
+        yield SensitiveKind.UNREAD, f"från sidan {_MAX_PAGES + 1}", ""
 
 
 def _is_note(annotation: Any) -> bool:
@@ -72,24 +72,24 @@ def _is_note(annotation: Any) -> bool:
     )
 
 
-def _scan_office(content: bytes) -> Iterator[Seen]:
+def _scan_office(content: bytes) -> Iterator[FileFinding]:
     with zipfile.ZipFile(BytesIO(content)) as archive:
         for part in archive.infolist():
             if not _TEXT_PARTS.fullmatch(part.filename):
                 continue
             if part.file_size > _MAX_PART_SIZE:
-                yield What.UNREAD, "", ""
+                yield SensitiveKind.UNREAD, "", ""
                 continue
             yield from _scan_xml_part(part.filename, parse_untrusted_xml(archive.read(part)))
 
 
-def _scan_xml_part(name: str, root: etree._Element) -> Iterator[Seen]:
+def _scan_xml_part(name: str, root: etree._Element) -> Iterator[FileFinding]:
     elements = list(root.iter("*"))
     tags = [etree.QName(element).localname for element in elements]
     if count := sum(tag in _COMMENT_TAGS for tag in tags):
-        yield What.COMMENT, "", f"{count} st."
+        yield SensitiveKind.COMMENT, "", f"{count} st."
     if _TRACKED_CHANGE_TAGS.intersection(tags) and not name.startswith("xl/"):
-        yield What.TRACKED, "", ""
+        yield SensitiveKind.TRACKED, "", ""
     yield from _scan_hidden(name, root, elements)
     for element in elements:
         # Excel keeps text in a shared string table; such a cell's value is only an index.
@@ -102,22 +102,24 @@ def _is_shared_string_index(element: etree._Element) -> bool:
     return etree.QName(element).localname == "v" and parent is not None and parent.get("t") == "s"
 
 
-def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]) -> Iterator[Seen]:
+def _scan_hidden(
+    name: str, root: etree._Element, elements: list[etree._Element]
+) -> Iterator[FileFinding]:
     """Yield hidden text, sheets, rows, columns and slides, and speaker notes."""
     if root.get("show") == "0":
-        yield What.HIDDEN, "", "en bild som inte visas"
+        yield SensitiveKind.HIDDEN, "", "en bild som inte visas"
     if name.startswith("ppt/notesSlides/"):
         notes = "".join(map(str, root.itertext())).strip()
         if notes and not notes.isdecimal():
-            yield What.HIDDEN, "", "anteckningar till en bild"
+            yield SensitiveKind.HIDDEN, "", "anteckningar till en bild"
     for element in elements:
         tag = etree.QName(element).localname
         if tag == "sheet" and element.get("state") in {"hidden", "veryHidden"}:
-            yield What.HIDDEN, "", f"bladet {element.get('name')}"
+            yield SensitiveKind.HIDDEN, "", f"bladet {element.get('name')}"
         elif tag in {"row", "col"} and element.get("hidden") in {"1", "true"}:
-            yield What.HIDDEN, "", "rader eller kolumner"
+            yield SensitiveKind.HIDDEN, "", "rader eller kolumner"
         elif tag == "vanish" and name.startswith("word/") and _hides_text(element):
-            yield What.HIDDEN, "", "text"
+            yield SensitiveKind.HIDDEN, "", "text"
 
 
 def _hides_text(vanish: etree._Element) -> bool:
@@ -128,8 +130,8 @@ def _hides_text(vanish: etree._Element) -> bool:
     return run is not None and bool("".join(map(str, run.itertext())).strip())
 
 
-def _scan_plain_text(content: bytes) -> Iterator[Seen]:
-    yield from _scan_text(domain.decoded(content) or content.decode("cp1252", "replace"))
+def _scan_plain_text(content: bytes) -> Iterator[FileFinding]:
+    yield from _scan_text(domain.decode_text(content) or content.decode("cp1252", "replace"))
 
 
 _SCANNERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
@@ -144,19 +146,19 @@ _SCANNERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
 _MAX_AGE = timedelta(days=60)  # older files have already been sent
 
 
-def look_at_next() -> bool:
+def scan_next_file() -> bool:
     """Scan the newest upload that has not been scanned; False if there is none."""
     with db.new_session(read_only=True) as session:
-        file = queries.not_looked_at(session, _SCANNERS, since=clock.now() - _MAX_AGE)
+        file = queries.find_unscanned_file(session, _SCANNERS, since=clock.now() - _MAX_AGE)
         if file is None:
             return False
         sha256, media_type = file.sha256, file.media_type
         try:
-            content = documents.content(file)
+            content = documents.read_content(file)
         except (OSError, ValueError):  # missing or changed on disk; the backup reports that
             content = b""
-    findings = finds_in(content, media_type) if content else [(What.UNREAD, "", "")]
-    with suppress(IntegrityError), db.own_transaction() as session:  # another worker may be first
+    findings = scan_file(content, media_type) if content else [(SensitiveKind.UNREAD, "", "")]
+    with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
         rows = [list(finding) for finding in findings]
-        session.add(FileLook(sha256=sha256, looked_at=clock.now(), finds=rows))
+        session.add(FileScan(sha256=sha256, looked_at=clock.now(), finds=rows))
     return True

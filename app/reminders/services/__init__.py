@@ -38,7 +38,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
 from app.kernel.hooks import Hook
-from app.kernel.occasion import at_work
+from app.kernel.occasion import is_office_hours
 from app.kernel.outbox import queue_mail
 from app.reminders import queries
 from app.reminders.domain import USUAL_DAYS, is_time, next_day
@@ -113,7 +113,7 @@ def _next_day(one: Awaited, last: date | None, today: date) -> date | None:
 
 def send_due(session: Session) -> None:
     """Send the reminders whose time has come; what the worker does now and then."""
-    if not at_work(clock.now()):
+    if not is_office_hours(clock.now()):
         return
     today = clock.today()
     for found in standings(session):
@@ -192,7 +192,7 @@ def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
             subject_id=one.key[1],
             sent_on=today,
             sent_at=clock.now(),
-            sent_by=actor.name if actor else history.SYSTEM,
+            sent_by=actor.name if actor else history.SYSTEM_NAME,
             people=", ".join(people),
             heading=letter.heading,
             text=letter.text,
@@ -204,7 +204,7 @@ def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
     return len(people)
 
 
-_note = history.Noting("reminder")
+_note = history.Recorder("reminder")
 
 
 def stop(session: Session, *, actor: Actor, keys: Sequence[queries.Key], wanted: bool) -> None:

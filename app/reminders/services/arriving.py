@@ -7,8 +7,8 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.kernel import clock
-from app.kernel.actor import Actor, office
-from app.kernel.occasion import at_work
+from app.kernel.actor import Actor, is_office
+from app.kernel.occasion import is_office_hours
 from app.kernel.outbox import queue_mail
 from app.kernel.settings import settings
 from app.reminders import queries
@@ -21,7 +21,7 @@ def arrived(session: Session, *, actor: Actor | None, text: str, place: str) -> 
 
     ``text`` is the line of the letter, and ``place`` the path of the page that deals with it.
     """
-    if actor is None or not office(actor, None):
+    if actor is None or not is_office(actor, None):
         session.add(Arrival(came_at=clock.now(), text=text, place=place))
 
 
@@ -42,7 +42,11 @@ def mail_office(session: Session) -> None:
     """
     now = clock.now()
     found = queries.arrivals(session)
-    if not found or not at_work(now) or not is_time_for_news([one.came_at for one in found], now):
+    if (
+        not found
+        or not is_office_hours(now)
+        or not is_time_for_news([one.came_at for one in found], now)
+    ):
         return
     if association.charter(session).arrivals_by_mail:
         base, name = settings().base_url.rstrip("/"), association.get_association(session).name

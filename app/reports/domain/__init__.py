@@ -7,12 +7,12 @@ from enum import StrEnum
 
 from app.agreements.domain import ReportDay
 from app.followup.domain import owner, owns
-from app.kernel.actor import auditor, board, office, permission
-from app.kernel.machine import Machine, Transition
+from app.kernel.actor import is_auditor, is_board, is_office, permission
+from app.kernel.machine import StateMachine, Transition
 
-SEE_ALL = permission("reports.see_all", office, board, auditor)
-WRITE_REPORT = permission("reports.write", office, (owner, owns))
-HANDLE_REPORTS = permission("reports.handle", office)
+SEE_ALL = permission("reports.see_all", is_office, is_board, is_auditor)
+WRITE_REPORT = permission("reports.write", is_office, (owner, owns))
+HANDLE_REPORTS = permission("reports.handle", is_office)
 
 
 class ReportState(StrEnum):
@@ -41,7 +41,7 @@ class ReportEvent(StrEnum):
 
 
 WRITTEN_IN = (ReportState.DRAFT, ReportState.RETURNED, ReportState.CORRECTING)
-REPORT_MACHINE: Machine[ReportState, ReportEvent, None] = Machine(
+REPORT_MACHINE: StateMachine[ReportState, ReportEvent, None] = StateMachine(
     "report",
     ReportState.DRAFT,
     [

@@ -15,8 +15,8 @@ from app.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Me
 from app.figures.domain import goals as judging
 from app.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.figures.domain.showing import number
-from app.kernel.errors import DomainError, sentence
-from app.kernel.money import kronor
+from app.kernel.errors import DomainError, format_error
+from app.kernel.money import format_kronor
 from app.reports.domain import Period
 
 
@@ -45,7 +45,7 @@ class Question:
         if value is None:
             return ""
         if self.sort is Sort.MONEY:
-            return kronor(value, unit=False)
+            return format_kronor(value, unit=False)
         return self.choices.get(value, str(value))
 
 
@@ -393,7 +393,7 @@ def _forecast(sheet: Sheet) -> Iterator[DomainError]:
     year = sheet.forecast_year
     used = sum(sheet.count(name) for name, line in sheet.lines.items() if line.year == year)
     if "forecast" in sheet.questions and sheet.answers.get("forecast", used) < used:
-        yield DomainError("report.forecast", field="forecast", year=year, used=kronor(used))
+        yield DomainError("report.forecast", field="forecast", year=year, used=format_kronor(used))
 
 
 def money_remarks(sheet: Sheet) -> Iterator[str]:
@@ -401,10 +401,11 @@ def money_remarks(sheet: Sheet) -> Iterator[str]:
     for name, line in sheet.lines.items():
         before = sheet.used_before.get((line.text, line.year), 0)
         if (over := sheet.count(name) - line.ore) > 0:
-            yield f"{line.text} {line.year}: {kronor(over)} mer än beviljat är använt."
+            yield f"{line.text} {line.year}: {format_kronor(over)} mer än beviljat är använt."
         if sheet.answers.get(name, before) < before:
             yield (
-                f"{line.text} {line.year}: beloppet är lägre än förra rapportens {kronor(before)}. "
+                f"{line.text} {line.year}: beloppet är lägre än förra "
+                f"rapportens {format_kronor(before)}. "
                 "Det ska gälla hela året hittills."
             )
 
@@ -440,14 +441,16 @@ def live_texts(sheet: Sheet, unread: Mapping[str, str]) -> dict[str, str]:
         }
         found[name] = number(sum(row))
     found["referred"] = number(domain.total(sheet.counts, Measure.REFERRED))
-    found["used"] = kronor(domain.total(sheet.counts, Measure.USED))
+    found["used"] = format_kronor(domain.total(sheet.counts, Measure.USED))
     checks = {"flow": _flow(sheet), "reasons": _reasons(sheet), "referrers": _referrers(sheet)}
     checks["forecast"] = _forecast(sheet)
     for key in sheet.goals:
         result = sheet.result(key)
         found[key] = f"Resultat: {result.words}" if result.value is not None else ""
         checks[key] = (one for one in _goal(sheet, key) if one.code not in _NOT_YET)
-    found |= {f"{name}-wrong": "\n".join(map(sentence, wrong)) for name, wrong in checks.items()}
+    found |= {
+        f"{name}-wrong": "\n".join(map(format_error, wrong)) for name, wrong in checks.items()
+    }
     found["used-wrong"] = "\n".join(money_remarks(sheet))
     for table, rows in _TABLES.items():
         said = [

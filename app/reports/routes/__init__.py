@@ -11,10 +11,18 @@ from app.figures.domain import GENDERS
 from app.followup import queries as followup
 from app.followup.domain import READ_INITIATIVE
 from app.kernel import clock, db, history, web
-from app.kernel.authz import acting, authorize, requires
-from app.kernel.errors import sentence
-from app.kernel.partly import wrong_in
-from app.kernel.web import BOTH, Answer, saved, see_done, see_other, unsaved, wants_json
+from app.kernel.authz import authorize, require_actor, requires
+from app.kernel.errors import format_error
+from app.kernel.partly import list_invalid_fields
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    autosave_failed,
+    autosave_ok,
+    flash_and_redirect,
+    redirect_to,
+    wants_json,
+)
 from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries, services
 from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, closed
@@ -31,14 +39,14 @@ pages = Blueprint(
 def _opened(initiative_id: int, *, to_write: bool = False) -> Schedule:
     """Return the reports of an initiative; somebody else's do not exist."""
     session = db.session()
-    found = followup.initiative_for(session, acting(), initiative_id, READ_INITIATIVE)
+    found = followup.initiative_for(session, require_actor(), initiative_id, READ_INITIATIVE)
     if to_write:
         authorize(WRITE_REPORT, queries.writers(session, found))
     return queries.schedule(session, found)
 
 
 def _writes(own: Schedule) -> bool:
-    return acting().may(WRITE_REPORT, queries.writers(db.session(), own.initiative))
+    return require_actor().may(WRITE_REPORT, queries.writers(db.session(), own.initiative))
 
 
 def _closed(own: Schedule, number: int) -> str:
@@ -50,13 +58,15 @@ def _version(own: Schedule, number: int) -> int:
 
 
 def _does(form: ActForm, act: Callable[..., None], own: Schedule, number: int, **more: Any) -> bool:
-    return form.does(act, actor=acting(), initiative=own.initiative, number=number, **more)
+    return form.run_service(
+        act, actor=require_actor(), initiative=own.initiative, number=number, **more
+    )
 
 
 def _readable(own: Schedule, number: int) -> list[ReportVersion]:
     """Return the sent versions; what may be secret is for the owner and the register (rule O3)."""
     versions = own.rows[number].versions if number in own.rows else []
-    opens = acting().may(READ_REGISTER) or _writes(own)
+    opens = require_actor().may(READ_REGISTER) or _writes(own)
     return (
         versions if opens or not queries.is_marked(db.session(), own.initiative, versions) else []
     )
@@ -64,16 +74,16 @@ def _readable(own: Schedule, number: int) -> list[ReportVersion]:
 
 @pages.get("")
 @requires(READ_INITIATIVE)
-def report(initiative_id: int, number: int) -> Answer:
+def report(initiative_id: int, number: int) -> ViewResponse:
     """Show a report; the owner who comes from a letter lands in the form."""
     own = _opened(initiative_id)
     awaited = own.period(number).owed and not _closed(own, number)
-    if awaited and _writes(own) and not acting().may(HANDLE_REPORTS):
-        return see_other("reports.write", initiative_id=initiative_id, number=number)
+    if awaited and _writes(own) and not require_actor().may(HANDLE_REPORTS):
+        return redirect_to("reports.write", initiative_id=initiative_id, number=number)
     return _page(own, number, ActForm())
 
 
-def _page(own: Schedule, number: int, form: ActForm) -> Answer:
+def _page(own: Schedule, number: int, form: ActForm) -> ViewResponse:
     session, period, row = db.session(), own.period(number), own.rows.get(number)
     versions, writes = _readable(own, number), _writes(own)
     form.version.data = _version(own, number)
@@ -82,7 +92,7 @@ def _page(own: Schedule, number: int, form: ActForm) -> Answer:
     if len(versions) > 1:
         sheet = replace(queries.sheet(session, own, number), answers=versions[-1].answers)
         changed = changes(sheet, versions[-2].answers)
-    return form.rendered(
+    return form.render(
         "reports/report.html",
         initiative=own.initiative,
         period=period,
@@ -94,50 +104,54 @@ def _page(own: Schedule, number: int, form: ActForm) -> Answer:
         first=next((one for one in own.periods if one.unsent), None),
         closed=SENTENCES.get(_closed(own, number)),
         writes=writes,
-        handles=acting().may(HANDLE_REPORTS),
-        events=history.events(session, row) if row and (writes or versions) else (),
+        handles=require_actor().may(HANDLE_REPORTS),
+        events=history.list_entries(session, row) if row and (writes or versions) else (),
         today=clock.today(),
     )
 
 
-@pages.route("/skriv", methods=BOTH)
+@pages.route("/skriv", methods=GET_POST)
 @requires(WRITE_REPORT)
-def write(initiative_id: int, number: int) -> Answer:
+def write(initiative_id: int, number: int) -> ViewResponse:
     """Let a report be written; each save is answered with its sums and what does not add up."""
     own = _opened(initiative_id, to_write=True)
     here = {"initiative_id": initiative_id, "number": number}
     if request.method != "POST" and _closed(own, number):
-        return see_other("reports.report", **here)
+        return redirect_to("reports.report", **here)
     sheet = queries.sheet(db.session(), own, number)
     form, row = report_form(sheet, _version(own, number)), None
     if form.validate_on_submit():
-        for _ in form.tries():
-            row = form.makes(
+        for _ in form.save_attempts():
+            row = form.run_for_result(
                 services.save,
-                actor=acting(),
+                actor=require_actor(),
                 initiative=own.initiative,
                 number=number,
-                version=form.seen,
+                version=form.expected_version,
                 answers=form.data,
             )
-    unread = {one["name"]: one["text"] for one in (*form.left, *wrong_in(form))}
+    unread = {
+        one["name"]: one["text"] for one in (*form.skipped_fields, *list_invalid_fields(form))
+    }
     if row and wants_json():
         told = live_texts(replace(sheet, answers=row.answers), unread)
         others = "Någon annan har också skrivit. Ladda om sidan."
-        told["others-wrong"] = others if form.lacks_theirs else ""
-        return saved(form, version=row.version_id, told=told)
+        told["others-wrong"] = others if form.is_page_outdated else ""
+        return autosave_ok(form, version=row.version_id, told=told)
     if row and request.form.get("do") == "check":
-        return see_other("reports.check", **here)
+        return redirect_to("reports.check", **here)
     if row:
-        return see_done("Rapporten är sparad, men inte inskickad.", "reports.write", **here)
+        return flash_and_redirect(
+            "Rapporten är sparad, men inte inskickad.", "reports.write", **here
+        )
     if wants_json():
-        return unsaved(form)
+        return autosave_failed(form)
     typed = {
         name: value
         for name, value in form.data.items()
         if value is not None and not form[name].errors
     }
-    return form.rendered(
+    return form.render(
         "reports/write.html",
         initiative=own.initiative,
         period=sheet.period,
@@ -148,28 +162,32 @@ def write(initiative_id: int, number: int) -> Answer:
     )
 
 
-@pages.route("/skicka", methods=BOTH)
+@pages.route("/skicka", methods=GET_POST)
 @requires(WRITE_REPORT)
-def check(initiative_id: int, number: int) -> Answer:
+def check(initiative_id: int, number: int) -> ViewResponse:
     """Show the report as it will be read, with what is missing, and send it."""
     own = _opened(initiative_id, to_write=True)
     here = {"initiative_id": initiative_id, "number": number}
     if _closed(own, number):
-        return see_other("reports.report", **here)
+        return redirect_to("reports.report", **here)
     form = ActForm()
-    if form.validate_on_submit() and _does(form, services.send, own, number, version=form.seen):
-        return see_done("Rapporten är inskickad och diarieförd.", "reports.report", **here)
+    if form.validate_on_submit() and _does(
+        form, services.send, own, number, version=form.expected_version
+    ):
+        return flash_and_redirect(
+            "Rapporten är inskickad och diarieförd.", "reports.report", **here
+        )
     session, today = db.session(), clock.today()
     sheet, head = queries.sheet(session, own, number), association.get_association(session)
     serial = own.sent[number].number + 1 if number in own.sent else 1
     form.version.data = _version(own, number)
-    return form.rendered(
+    return form.render(
         "reports/check.html",
         initiative=own.initiative,
         period=sheet.period,
-        faults=[(one.field, sentence(one)) for one in faults(sheet)],
+        faults=[(one.field, format_error(one)) for one in faults(sheet)],
         d=documents.report_context(
-            sheet, own.initiative, head, by=acting().name, serial=serial, today=today
+            sheet, own.initiative, head, by=require_actor().name, serial=serial, today=today
         ),
         today=today,
     )
@@ -177,33 +195,33 @@ def check(initiative_id: int, number: int) -> Answer:
 
 @pages.post("/ratta")
 @requires(WRITE_REPORT)
-def correct(initiative_id: int, number: int) -> Answer:
+def correct(initiative_id: int, number: int) -> ViewResponse:
     """Begin a correction, or give it up."""
     own, form = _opened(initiative_id, to_write=True), ActForm()
     drops = request.form.get("do") == "drop"
     act = services.drop_correction if drops else services.correct
-    if not _does(form, act, own, number, version=form.seen):
+    if not _does(form, act, own, number, version=form.expected_version):
         return _page(own, number, form)
-    return see_other(
+    return redirect_to(
         "reports.report" if drops else "reports.write", initiative_id=initiative_id, number=number
     )
 
 
 @pages.post("")
 @requires(HANDLE_REPORTS)
-def handle(initiative_id: int, number: int) -> Answer:
+def handle(initiative_id: int, number: int) -> ViewResponse:
     """Accept a report, send it back, do without it or ask for it again."""
     own, form = _opened(initiative_id), ActForm()
-    read, why = {"version": form.seen}, {"reason": form.reason.data}
+    read, why = {"version": form.expected_version}, {"reason": form.reason.data}
     acts: dict[str, tuple[Callable[..., None], Mapping[str, object], str]] = {
         "accept": (services.accept, read, "är godkänd"),
         "return": (services.send_back, {**read, **why}, "är återsänd"),
         "waive": (services.waive, why, "väntas inte längre"),
         "ask": (services.ask_again, read, "väntas igen"),
     }
-    act, values, done = db.required(acts.get(request.form.get("do", "")))
+    act, values, done = db.or_404(acts.get(request.form.get("do", "")))
     if form.validate_on_submit() and _does(form, act, own, number, **values):
-        return see_done(
+        return flash_and_redirect(
             f"{own.period(number).name}en om {own.initiative.name} {done}.", "results.index"
         )
     return _page(own, number, form)
@@ -211,7 +229,7 @@ def handle(initiative_id: int, number: int) -> Answer:
 
 @pages.get("/version-<int:serial>.docx")
 @requires(READ_INITIATIVE)
-def word(initiative_id: int, number: int, serial: int) -> Answer:
+def word(initiative_id: int, number: int, serial: int) -> ViewResponse:
     """Give a version as it was registered."""
     files = {one.number: one.file_version for one in _readable(_opened(initiative_id), number)}
-    return web.download_stored(db.required(files.get(serial)))
+    return web.download_stored(db.or_404(files.get(serial)))

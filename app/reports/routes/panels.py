@@ -103,7 +103,7 @@ def _results(found: SoFar | None) -> InitiativePanel | None:
         set() if found.results.least else {"resultat", "kommentar"}
     )
     goals = [
-        {name: finding.without_numbers(row[name]) for name in shown}
+        {name: finding.mask_personal_numbers(row[name]) for name in shown}
         for row in map(documents.goal_row, found.goals)
     ]
     if found.results.least:

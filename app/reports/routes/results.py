@@ -10,11 +10,11 @@ from app.documents.domain import DOCX
 from app.documents.kinds.reports import LAGET
 from app.figures import queries as figures
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, sentence
-from app.kernel.spreadsheets import XLSX, Row, as_xlsx
-from app.kernel.web import Answer, download, see_done, see_other, year_tabs
-from app.kernel.words import counted
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import DomainError, format_error
+from app.kernel.spreadsheets import XLSX_MIMETYPE, Row, to_xlsx
+from app.kernel.web import ViewResponse, download, flash_and_redirect, redirect_to, year_tabs
+from app.kernel.words import pluralize
 from app.reminders import queries as sent_reminders
 from app.reminders import services as reminders
 from app.reports import documents, queries
@@ -54,10 +54,10 @@ def _year_nav(every: Sequence[queries.Schedule], endpoint: str) -> list[dict[str
 
 @pages.get("")
 @requires(SEE_ALL)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Show initiatives by periods, and for the office what to read and whom to remind."""
     session, today = db.session(), clock.today()
-    every, handles = queries.every_schedule(session), acting().may(HANDLE_REPORTS)
+    every, handles = queries.every_schedule(session), require_actor().may(HANDLE_REPORTS)
     year = _year(every)
     rows = [
         (
@@ -98,16 +98,18 @@ def index() -> Answer:
 
 @pages.post("/paminn")
 @requires(HANDLE_REPORTS)
-def remind() -> Answer:
+def remind() -> ViewResponse:
     """Remind the owners of some initiatives now."""
     keys = [("initiative", one) for one in request.form.getlist("insats", type=int)]
     try:
         with db.transaction() as session:
-            letters = reminders.send(session, actor=acting(), keys=keys)
+            letters = reminders.send(session, actor=require_actor(), keys=keys)
     except DomainError as error:
-        flash(sentence(error), "error")
-        return see_other("results.index")
-    return see_done(counted(letters, "Ett brev är skickat.", "brev är skickade."), "results.index")
+        flash(format_error(error), "error")
+        return redirect_to("results.index")
+    return flash_and_redirect(
+        pluralize(letters, "Ett brev är skickat.", "brev är skickade."), "results.index"
+    )
 
 
 def _situation(every: Sequence[queries.Schedule], *, exact: bool = False) -> queries.Situation:
@@ -125,9 +127,9 @@ def _context(found: queries.Situation) -> documents.Context:
 
 @pages.get("/laget")
 @requires(SEE_ALL)
-def situation() -> Answer:
+def situation() -> ViewResponse:
     """Show Läget i insatserna."""
-    every, handles = queries.every_schedule(db.session()), acting().may(HANDLE_REPORTS)
+    every, handles = queries.every_schedule(db.session()), require_actor().may(HANDLE_REPORTS)
     found = _situation(every, exact=handles)
     return render_template(
         "reports/situation.html",
@@ -142,22 +144,22 @@ def situation() -> Answer:
 
 @pages.get("/laget.docx")
 @requires(SEE_ALL)
-def word() -> Answer:
+def word() -> ViewResponse:
     """Give Läget i insatserna as a paper for the board."""
     context = _context(_situation(queries.every_schedule(db.session())))
-    made = files.fill(db.session(), LAGET, context)
+    made = files.render_document(db.session(), LAGET, context)
     return download(made.content, filename=documents.filename(context["rubrik"]), media_type=DOCX)
 
 
-def _workbook(title: str, table: Iterable[Row]) -> Answer:
+def _workbook(title: str, table: Iterable[Row]) -> ViewResponse:
     head, *rows = table
-    content = as_xlsx(title, [str(one) for one in head], rows, made_on=clock.today())
-    return download(content, filename=documents.filename(title, "xlsx"), media_type=XLSX)
+    content = to_xlsx(title, [str(one) for one in head], rows, made_on=clock.today())
+    return download(content, filename=documents.filename(title, "xlsx"), media_type=XLSX_MIMETYPE)
 
 
 @pages.get("/laget.xlsx")
 @requires(SEE_ALL)
-def excel() -> Answer:
+def excel() -> ViewResponse:
     """Give a row for each initiative."""
     found = _situation(queries.every_schedule(db.session()))
     return _workbook(f"Läget i insatserna {found.year}", documents.situation_table(found))
@@ -165,7 +167,7 @@ def excel() -> Answer:
 
 @pages.get("/diagram.xlsx")
 @requires(SEE_ALL)
-def charts() -> Answer:
+def charts() -> ViewResponse:
     """Give the tables of the charts."""
     found = _situation(queries.every_schedule(db.session()))
     return _workbook(f"Orsaker och remittenter {found.year}", documents.charts_table(found))
@@ -173,7 +175,7 @@ def charts() -> Answer:
 
 @pages.get("/siffror.xlsx")
 @requires(HANDLE_REPORTS)
-def every_figure() -> Answer:
+def every_figure() -> ViewResponse:
     """Give the office every figure of all years, with nothing hidden."""
     session = db.session()
     every = queries.every_schedule(session)

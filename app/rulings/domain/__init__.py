@@ -19,9 +19,9 @@ from app.applications.domain.budget import ASSOCIATION, TOGETHER, ApplicationBud
 from app.applications.domain.changes import Change, Grant, Line, Topic
 from app.kernel import money
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
-from app.kernel.texts import att_clauses
-from app.kernel.words import day_words, listed
+from app.kernel.money import format_kronor
+from app.kernel.texts import split_att_clauses
+from app.kernel.words import format_day, join_words
 
 DECISION_WORDS = {
     DecisionKind.GRANT: "Bevilja",
@@ -141,7 +141,7 @@ class Ruling:
 
 
 def _sums(pairs: Iterable[tuple[int, int]]) -> dict[int, int]:
-    return {key: ore for key, ore in money.summed(pairs).items() if ore}
+    return {key: ore for key, ore in money.sum_by_key(pairs).items() if ore}
 
 
 def applied_lines(budget: ApplicationBudget, *, in_one: bool = False) -> tuple[AppliedLine, ...]:
@@ -204,7 +204,9 @@ def cell_errors(lines: Iterable[AppliedLine], amounts: Amounts) -> dict[Cell, Do
     """Return what is wrong with each amount: no line and year above what is applied (rule PART)."""
     applied = in_full(lines)
     return {
-        cell: DomainError(wrong, field=cell_name(*cell), applied=kronor(applied.get(cell, 0)))
+        cell: DomainError(
+            wrong, field=cell_name(*cell), applied=format_kronor(applied.get(cell, 0))
+        )
         for cell, ore in amounts.items()
         if (wrong := _wrong(ore, applied.get(cell, 0)))
     }
@@ -259,7 +261,7 @@ def tidied(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
     return Ruling(
         kind=kind,
         amounts=amounts,
-        conditions=att_clauses(ruling.conditions) if kind in GRANTING else (),
+        conditions=split_att_clauses(ruling.conditions) if kind in GRANTING else (),
         reasons=ruling.reasons.strip()
         if kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
         else "",
@@ -363,7 +365,7 @@ def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
     """Yield att-satser that can be read alone: each says what held and what holds instead."""
     before, what = change.before, f"insatsen {name}"
     if change.topic is Topic.CANCEL:
-        first = day_words(before.starts_on)
+        first = format_day(before.starts_on)
         yield f"godkänna att {what}, som skulle ha börjat den {first}, ställs in"
     if after.owner_words != before.owner_words:
         yield (
@@ -373,27 +375,27 @@ def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
     yield from _other_days(before, after, what)
     more = after.total - before.total
     if more > 0:
-        yield f"bevilja {after.owner} ytterligare högst {kronor(more)} för {what}"
+        yield f"bevilja {after.owner} ytterligare högst {format_kronor(more)} för {what}"
     if (moved := changes.difference(before, after)) and after.lines:
-        yield f"ändra beloppen för {what}: " + listed(
-            f"{text} {year} från {kronor(before.amounts.get((text, year), 0))} till "
-            f"{kronor(after.amounts.get((text, year), 0))}"
+        yield f"ändra beloppen för {what}: " + join_words(
+            f"{text} {year} från {format_kronor(before.amounts.get((text, year), 0))} till "
+            f"{format_kronor(after.amounts.get((text, year), 0))}"
             for text, year in moved
         )
     if more < 0:
-        yield f"återföra {kronor(-more)} till ramen för insatser"
+        yield f"återföra {format_kronor(-more)} till ramen för insatser"
     if more:
-        sums = f"från {kronor(before.total)} till {kronor(after.total)}"
+        sums = f"från {format_kronor(before.total)} till {format_kronor(after.total)}"
         yield f"det sammanlagda beviljade beloppet därmed ändras {sums}"
     else:
-        yield f"det sammanlagda beviljade beloppet, {kronor(before.total)}, är oförändrat"
+        yield f"det sammanlagda beviljade beloppet, {format_kronor(before.total)}, är oförändrat"
 
 
 def _other_days(before: Grant, after: Grant, what: str) -> Iterable[str]:
     if after.starts_on != before.starts_on:
-        days = f"från den {day_words(before.starts_on)} till den {day_words(after.starts_on)}"
+        days = f"från den {format_day(before.starts_on)} till den {format_day(after.starts_on)}"
         yield f"flytta starten för {what} {days}"
-    days = f"den {day_words(after.ends_on)} i stället för den {day_words(before.ends_on)}"
+    days = f"den {format_day(after.ends_on)} i stället för den {format_day(before.ends_on)}"
     if after.ends_on > before.ends_on:
         yield f"förlänga {what} så att den slutar {days}"
     elif after.ends_on < before.ends_on:
@@ -403,7 +405,7 @@ def _other_days(before: Grant, after: Grant, what: str) -> Iterable[str]:
 def _grant(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
     yield from _prolong(matter)
     if ruling.total:
-        amount = f"medfinansiering med högst {kronor(ruling.total)}"
+        amount = f"medfinansiering med högst {format_kronor(ruling.total)}"
         yield (
             f"bevilja {matter.organisation} {amount} för insatsen {matter.name}"
             f"{_period(matter)}{_by_year(ruling)}"
@@ -415,7 +417,7 @@ def _grant_in_part(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine])
     yield from _prolong(matter)
     yield (
         f"bevilja ansökan från {matter.organisation} om medfinansiering av insatsen {matter.name} "
-        f"till en del, med högst {kronor(ruling.total)}{_period(matter)}{_by_year(ruling)}, "
+        f"till en del, med högst {format_kronor(ruling.total)}{_period(matter)}{_by_year(ruling)}, "
         "och i övrigt avslå den"
     )
     yield from _rest(ruling, lines)
@@ -423,7 +425,7 @@ def _grant_in_part(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine])
 
 def _prolong(matter: Matter) -> Iterable[str]:
     if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
-        yield f"förlänga insatsen {matter.name} till och med den {day_words(matter.ends_on)}"
+        yield f"förlänga insatsen {matter.name} till och med den {format_day(matter.ends_on)}"
     elif matter.kind is ApplicationKind.CHANGE:
         yield f"godkänna den sökta ändringen av insatsen {matter.name}"
 
@@ -432,7 +434,7 @@ def _rest(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
     texts = {line.position: line.text for line in lines}
     shares = [(texts.get(position, ""), ore) for position, ore in ruling.by_line.items()]
     if len(shares) > 1:
-        named = listed(f"{text} med {kronor(ore)}" for text, ore in shares)
+        named = join_words(f"{text} med {format_kronor(ore)}" for text, ore in shares)
         yield f"fördela beloppet på {named}"
     yield from _conditions(ruling)
 
@@ -463,7 +465,9 @@ def _refer_back(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) 
 
 def _table(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     when = (
-        f"sammanträdet den {day_words(ruling.table_to)}" if ruling.table_to else "nästa sammanträde"
+        f"sammanträdet den {format_day(ruling.table_to)}"
+        if ruling.table_to
+        else "nästa sammanträde"
     )
     yield f"bordlägga ärendet till {when}"
 
@@ -473,12 +477,12 @@ def asked(matter: Matter, applied_ore: int) -> str:
     if matter.change:
         what = changes.TOPIC_WORDS[matter.change.topic].lower()
         return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {what}."
-    amount = f"{kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
+    amount = f"{format_kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
     if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
         more = f" och om {amount}" if applied_ore else ""
         return (
             f"{matter.organisation} ansöker om förlängning av insatsen {matter.name} till och med "
-            f"den {day_words(matter.ends_on)}{more}."
+            f"den {format_day(matter.ends_on)}{more}."
         )
     if matter.kind is ApplicationKind.CHANGE and not applied_ore:
         return f"{matter.organisation} ansöker om ändring av insatsen {matter.name}."
@@ -496,7 +500,9 @@ def _by_year(ruling: Ruling) -> str:
     years = ruling.by_year
     if len(years) < 2:  # noqa: PLR2004 -- one amount needs no sharing out
         return ""
-    return ", fördelat med " + listed(f"{kronor(ore)} {year}" for year, ore in years.items())
+    return ", fördelat med " + join_words(
+        f"{format_kronor(ore)} {year}" for year, ore in years.items()
+    )
 
 
 def inside(sentence: str) -> str:
@@ -530,5 +536,5 @@ OUTCOME_SENTENCES = {
 
 def in_short(ruling: Ruling) -> str:
     """Return a ruling in a line: "Bevilja till en del, 300 000 kr"."""
-    amount = f", {money.kronor(ruling.total)}" if ruling.total else ""
+    amount = f", {money.format_kronor(ruling.total)}" if ruling.total else ""
     return f"{DECISION_WORDS[ruling.kind]}{amount}"

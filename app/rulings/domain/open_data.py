@@ -8,7 +8,7 @@ from typing import Any
 
 from app.applications import domain
 from app.applications.domain import ApplicationKind, InitiativeDirection, changes, form
-from app.kernel.money import kronor, to_kronor
+from app.kernel.money import format_kronor, to_kronor
 from app.kernel.spreadsheets import Cell, Ore
 
 CURRENCY = "SEK"
@@ -16,7 +16,7 @@ CURRENCY = "SEK"
 
 def amount_stands(ore: int, text: str) -> bool:
     """Say whether a text tells an amount, and not only a longer one that holds its figures."""
-    figures = r"\s?".join(kronor(abs(ore), unit=False).split())
+    figures = r"\s?".join(format_kronor(abs(ore), unit=False).split())
     return not ore or bool(re.search(rf"(?<!\d)(?<!\d\s){figures}(?!\s?\d)", text))
 
 

@@ -45,9 +45,7 @@ def rulings(session: Session, application_id: int) -> Sequence[ApplicationDecisi
         .options(selectinload(ApplicationDecision.lines))
         .order_by(ApplicationDecision.round.desc(), ApplicationDecision.stage.desc())
     )
-    return db.remembered(
-        session, f"rulings of {application_id}", lambda: session.scalars(asked).all()
-    )
+    return db.memoize(session, f"rulings of {application_id}", lambda: session.scalars(asked).all())
 
 
 def ruling_row(
@@ -107,12 +105,12 @@ def ruling_of(row: ApplicationDecision) -> domain.Ruling:
 
 def matter_of(application: Application) -> domain.Matter:
     """Return what a ruling about the application names."""
-    return db.part(domain.Matter, application, change=application.form.change)
+    return db.from_row(domain.Matter, application, change=application.form.change)
 
 
 def lines_of(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
     """Return what is applied for, by line and year; a page that only reads asks once."""
-    return db.remembered(
+    return db.memoize(
         session, f"lines of {application_id}", lambda: _lines(session, application_id)
     )
 

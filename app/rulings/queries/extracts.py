@@ -15,7 +15,7 @@ from app.rulings.models import ApplicationDecision, DecisionLetter, RecordedDeci
 
 
 def list_decision_letters(session: Session, case_ids: Sequence[int]) -> list[LetterRow]:
-    return db.read(
+    return db.fetch_all(
         session,
         LetterRow,
         select(
@@ -36,7 +36,7 @@ def list_decision_letters(session: Session, case_ids: Sequence[int]) -> list[Let
 
 def list_applicant_contacts(session: Session) -> list[Known]:
     """List each collaborator's address under the application's name, the newest first."""
-    return db.read(
+    return db.fetch_all(
         session,
         Known,
         select(Application.name, Application.organisation, Person.email)

@@ -130,19 +130,21 @@ def _row(
         raise ValueError(application.id)  # the database does not let it happen
     return Granted(
         number=number,
-        name=finding.without_numbers(application.name) if is_open else _UNNAMED,
-        organisation=finding.without_numbers(application.organisation) if is_open else "",
+        name=finding.mask_personal_numbers(application.name) if is_open else _UNNAMED,
+        organisation=finding.mask_personal_numbers(application.organisation) if is_open else "",
         organisation_number=application.organisation_number if is_open else "",
         kind=application.kind,
         direction=application.direction,
-        summary=finding.without_numbers(summary) if _stands(summary, application, left) else "",
+        summary=finding.mask_personal_numbers(summary)
+        if _stands(summary, application, left)
+        else "",
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
         municipalities=tuple(head.get("municipalities") or ()),
         applied_ore=_amount(application.applied_ore, application, left),
         granted_ore=0 if application.declined_on else _amount(granted_ore, application, left),
         declined_on=application.declined_on,
         topic=application.topic,
-        applicant=finding.without_numbers(application.applicant) if is_open else "",
+        applicant=finding.mask_personal_numbers(application.applicant) if is_open else "",
         decided_on=day,
         paragraph_label=application.paragraph_label,
         starts_on=application.starts_on,

@@ -11,7 +11,7 @@ from app.applications.policies import HANDLE_APPLICATION
 from app.applications.routes import ONE, view
 from app.kernel import db, money
 from app.kernel.errors import DomainError
-from app.kernel.web import BOTH, Answer, see_done, see_other
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.rulings import queries
 from app.rulings.domain import DECISION_WORDS, AppliedLine, Ruling, in_full, same_words, tidied
 from app.rulings.forms import RulingForm, ruling_form
@@ -46,15 +46,15 @@ def _amounts(before: Ruling, after: Ruling, lines: Sequence[AppliedLine]) -> lis
     return [
         (
             f"{texts.get(position, 'Belopp')} {year}",
-            money.kronor(before.amounts.get((year, position), 0)),
-            money.kronor(after.amounts.get((year, position), 0)),
+            money.format_kronor(before.amounts.get((year, position), 0)),
+            money.format_kronor(after.amounts.get((year, position), 0)),
         )
         for year, position in sorted({*before.amounts, *after.amounts})
     ]
 
 
-@view(f"{ONE}/forslag", HANDLE_APPLICATION, BOTH)
-def proposal(found: Application, _: Access) -> Answer:
+@view(f"{ONE}/forslag", HANDLE_APPLICATION, GET_POST)
+def proposal(found: Application, _: Access) -> ViewResponse:
     """Write the proposal; its att-satser are shown before it is saved."""
     row = queries.proposal(db.session(), found.id)
     form = _form(found, row)
@@ -62,7 +62,7 @@ def proposal(found: Application, _: Access) -> Answer:
         done = "Förslaget är sparat."
         for text, category in agenda_notices(db.session(), found, done):
             flash(text, category)
-        return see_other("applications.put_on_agenda", application_id=found.id)
+        return redirect_to("applications.put_on_agenda", application_id=found.id)
     may = found.state in proposals.PROPOSABLE
     return _ruling_page("rulings/proposal.html", found, form, may=may, row=row)
 
@@ -88,12 +88,12 @@ def _form(
 
 def _ruling_page(
     template: str, application: Application, form: RulingForm, **values: object
-) -> Answer:
+) -> ViewResponse:
     """Show the form with the att-satser and the room in the frame that it would mean."""
     session = db.session()
     ruling = _previewed(application, form)
     years = frame_queries.room(session, application=application, ruling=ruling)
-    return form.rendered(
+    return form.render(
         template,
         application=application,
         lines=form.lines,
@@ -117,19 +117,21 @@ def _previewed(application: Application, form: RulingForm) -> Ruling | None:
         return proposals.checked(db.session(), application, form.ruling)
     except DomainError as error:
         if form.is_submitted() and not form.what_number.data:
-            form.refuse(error)
+            form.add_domain_error(error)
         return None
 
 
-@view(f"{ONE}/beslut", HANDLE_APPLICATION, BOTH)
-def decision(found: Application, _: Access) -> Answer:
+@view(f"{ONE}/beslut", HANDLE_APPLICATION, GET_POST)
+def decision(found: Application, _: Access) -> ViewResponse:
     """State what the board decided; it takes effect when the § is attested (rule DEC)."""
     session = db.session()
     row, stated = queries.proposal(session, found.id), queries.decision(session, found.id)
     form = _form(found, stated, instead=row)
     ground = form.ground.data or ""
     if _saves(form) and (made := form.saves(decisions.state_decision, found, ground=ground)):
-        return see_done(_what_follows(made), "applications.decision", application_id=found.id)
+        return flash_and_redirect(
+            _what_follows(made), "applications.decision", application_id=found.id
+        )
     on_agenda = found.state is ApplicationState.ON_AGENDA
     proposed = queries.ruling_of(row) if row else None
     attested = queries.waiting_paragraph(session, found) if on_agenda else None

@@ -5,8 +5,8 @@ from flask import request
 from app.applications.policies import MANAGE_FRAME, SEE_MONEY
 from app.applications.routes import pages
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires
-from app.kernel.web import Answer, see_done
+from app.kernel.authz import require_actor, requires
+from app.kernel.web import ViewResponse, flash_and_redirect
 from app.registry.services import places_of
 from app.rulings.forms import FrameForm
 from app.rulings.queries import frame as frame_queries
@@ -15,7 +15,7 @@ from app.rulings.services import frame as frame_services
 
 @pages.get("/ram")
 @requires(SEE_MONEY)
-def frame() -> Answer:
+def frame() -> ViewResponse:
     """Show the room this year and the next three; the office writes the frames."""
     year = request.args.get("ar", type=int) or clock.today().year
     row = frame_queries.frame_of(db.session(), year)
@@ -24,26 +24,28 @@ def frame() -> Answer:
 
 @pages.post("/ram")
 @requires(MANAGE_FRAME)
-def set_frame() -> Answer:
+def set_frame() -> ViewResponse:
     """Write the frame of a year."""
     form = FrameForm()
-    if form.submits(frame_services.set_frame, year=form.year.data or 0):
-        return see_done(f"Ramen för {form.year.data} är sparad.", "applications.frame")
+    if form.run_on_submit(frame_services.set_frame, year=form.year.data or 0):
+        return flash_and_redirect(f"Ramen för {form.year.data} är sparad.", "applications.frame")
     return _page(form)
 
 
-def _page(form: FrameForm) -> Answer:
+def _page(form: FrameForm) -> ViewResponse:
     session = db.session()
     frames = frame_queries.frames(session)
     looked_at = {clock.today().year - 1, request.args.get("ar", type=int)}
     known = {*(one.year for one in frames), *frame_queries.frame_facts(session).decided}
     years = frame_queries.room(session, also=known & looked_at)
     decided = frame_queries.decided_for(session, [one.year for one in years])
-    return form.rendered(
+    return form.render(
         "rulings/frame.html",
         frame=years,
         frames=frames,
         decisions=decided,
-        places=places_of(session, acting(), {one.application.decision_cited for one in decided}),
-        may_write=acting().may(MANAGE_FRAME),
+        places=places_of(
+            session, require_actor(), {one.application.decision_cited for one in decided}
+        ),
+        may_write=require_actor().may(MANAGE_FRAME),
     )

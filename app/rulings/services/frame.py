@@ -8,7 +8,7 @@ from app.kernel.errors import DomainError
 from app.rulings.models import FundFrame
 from app.rulings.queries import frame as frame_queries
 
-_note = history.Noting("frame")
+_note = history.Recorder("frame")
 
 
 _FIRST_YEAR, _LAST_YEAR = 2004, 2100  # the law on coordination is from 2003
@@ -56,8 +56,8 @@ def write_frame(
     if found is None:
         session.add(found := FundFrame(year=year))
     before = found.ore
-    texts = [("ore", "Ram", money.kronor(ore), money.kronor(before or 0))]
+    texts = [("ore", "Ram", money.format_kronor(ore), money.format_kronor(before or 0))]
     if editing.save(session, found, {"ore": ore, "source": source}, version=version, texts=texts):
-        sentence = f"satte ramen för {year} till {money.kronor(ore)}"
+        sentence = f"satte ramen för {year} till {money.format_kronor(ore)}"
         _note(session, actor, found, "set", sentence, before=before, source=source)
     return found

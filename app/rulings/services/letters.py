@@ -16,7 +16,7 @@ from app.documents import services as documents
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import counted
+from app.kernel.words import pluralize
 from app.registry import services as registry
 from app.registry.domain import RecordDirection
 from app.rulings import documents as papers
@@ -65,7 +65,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     row, context = letter(session, application)
     if queries.letter(session, row.id) is not None:
         raise DomainError("agreement.letter_sent")
-    file = documents.make(
+    file = documents.render_and_store(
         session,
         kinds.BESLUTSMEDDELANDE,
         context,
@@ -99,7 +99,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     content = f"Beslutsmeddelande, {context['beslutet']}"
     put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     sentence = (
-        f"skickade beslutsmeddelandet till {counted(count, 'en person', 'personer')}"
+        f"skickade beslutsmeddelandet till {pluralize(count, 'en person', 'personer')}"
         if count
         else "registrerade beslutsmeddelandet, som skickas på papper"
     )

@@ -11,7 +11,7 @@ from app.applications.services import IN_DECISION, note, refuse_personal_numbers
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.registry import services as registry
 from app.registry.domain import MeetingAhead
 from app.rulings import domain, queries
@@ -60,7 +60,7 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
     if ruling.table_to:
         day = queries.board_day(session, application.id) or clock.today()
         if ruling.table_to <= day:
-            raise DomainError("grant.table_to_passed", field="table_to", day=day_words(day))
+            raise DomainError("grant.table_to_passed", field="table_to", day=format_day(day))
     attested = bool(application.topic and queries.waiting_paragraph(session, application))
     ruling = domain.with_end(ruling, queries.matter_of(application), attested=attested)
     refuse_personal_numbers(
@@ -108,7 +108,7 @@ def write_ruling(
     row.conditions = "\n".join(ruling.conditions)
     row.refer_to, row.table_to, row.ends_on = ruling.refer_to, ruling.table_to, ruling.ends_on
     row.written_at = clock.now()
-    row.written_by = actor.name if actor else history.SYSTEM
+    row.written_by = actor.name if actor else history.SYSTEM_NAME
     texts = {line.position: line.text for line in queries.lines_of(session, application.id)}
     row.lines = []
     session.flush()  # the old rows leave before the new ones take their places

@@ -16,11 +16,11 @@ from sqlalchemy.orm import Session
 from app.documents import services as documents
 from app.kernel import clock, conditions, health, history
 from app.kernel.actor import Actor
-from app.kernel.audit import Finding, Verified
-from app.kernel.errors import DomainError, sentence
-from app.kernel.health import Condition, HealthState
+from app.kernel.audit import Finding, Verification
+from app.kernel.errors import DomainError, format_error
+from app.kernel.health import CheckResult, HealthState
 from app.kernel.hooks import Hook
-from app.kernel.machine import JobState, from_the_start
+from app.kernel.machine import JobState, reset_attempts
 from app.kernel.settings import settings
 from app.sealing import queries
 from app.sealing.domain import SealCheck
@@ -29,7 +29,7 @@ from app.sealing.models import PdfExport
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
-sealed_now: Hook[[Session, PdfExport], None] = Hook("sealing.sealed_now")
+pdf_stored: Hook[[Session, PdfExport], None] = Hook("sealing.sealed_now")
 """Called when a requested PDF is stored, sealed or not, in the transaction that finishes the job.
 
 Subscribers recognise their documents by ``export.source_id``. They may write but not commit.
@@ -41,14 +41,14 @@ may_read_pdf: Hook[[Session, Actor | None, PdfExport], bool] = Hook("sealing.may
 The package that requested the PDF subscribes. If no subscriber returns True, access is denied.
 """
 
-sealing_name: Hook[[Session], str] = Hook("sealing.sealing_name")
+certificate_name: Hook[[Session], str] = Hook("sealing.sealing_name")
 """Returns the association's name, for a self-issued certificate."""
 
 
-def ask(session: Session, *, source: FileVersion, sealed: bool) -> PdfExport:
+def request_pdf(session: Session, *, source: FileVersion, sealed: bool) -> PdfExport:
     """Queue a PDF/A export of a file version. Idempotent: an existing export is returned."""
     session.flush()
-    existing = queries.export_of(session, source.id, sealed=sealed)
+    existing = queries.find_export(session, source.id, sealed=sealed)
     if existing is not None:
         return existing
     now = clock.now()
@@ -58,22 +58,22 @@ def ask(session: Session, *, source: FileVersion, sealed: bool) -> PdfExport:
     return export
 
 
-def ask_again(session: Session, *, actor: Actor | None, export: PdfExport) -> None:
+def retry_export(session: Session, *, actor: Actor | None, export: PdfExport) -> None:
     """Requeue a failed export.
 
     Raises:
         DomainError: ``sealing.not_failed`` if it is in progress or done.
     """
-    export = queries.export_for_update(session, export.id)
+    export = queries.get_export_for_update(session, export.id)
     if export.state is not JobState.FAILED:
         raise DomainError("sealing.not_failed")
     export.state = JobState.QUEUED
     export.failed_because = ""
-    export.tries = from_the_start(export.tries)
+    export.tries = reset_attempts(export.tries)
     export.finished_at = None
     export.claimed_until = clock.now()
     message = f"bad om PDF av {export.source.filename} på nytt"
-    history.Noting("sealing")(session, actor, export, "asked_again", message)
+    history.Recorder("sealing")(session, actor, export, "asked_again", message)
 
 
 def may_read(session: Session, actor: Actor | None, export: PdfExport) -> bool:
@@ -81,9 +81,9 @@ def may_read(session: Session, actor: Actor | None, export: PdfExport) -> bool:
     return any(may_read_pdf(session, actor, export))
 
 
-def name_of_association(session: Session) -> str:
+def get_association_name(session: Session) -> str:
     """Return the name to put in a self-issued certificate."""
-    return next((name for name in sealing_name(session) if name), "Klubba")
+    return next((name for name in certificate_name(session) if name), "Klubba")
 
 
 def prepare_key(session: Session) -> str:
@@ -94,11 +94,11 @@ def prepare_key(session: Session) -> str:
     """
     from app.sealing.services import keys  # noqa: PLC0415 -- keeps web processes small
 
-    key = keys.seal_key(name_of_association(session))
+    key = keys.get_seal_key(get_association_name(session))
     return f"Sigill av {key.holder}, giltigt till {key.expires_at.date()}."
 
 
-def expires_on() -> datetime | None:
+def get_certificate_expiry() -> datetime | None:
     """Return when the configured certificate expires (UTC).
 
     None for a self-issued certificate, which is renewed automatically, and for an unreadable key
@@ -107,60 +107,65 @@ def expires_on() -> datetime | None:
     from app.sealing.services import keys  # noqa: PLC0415 -- keeps web processes small
 
     try:
-        return keys.expires_on()
+        return keys.get_certificate_expiry()
     except DomainError:
         return None
 
 
-PART = "Sigill"
+HEALTH_COMPONENT = "Sigill"
 _EXPIRY_WARNING = timedelta(days=60)
 _TIMEOUT = 5.0  # seconds
 
 
-@health.part(PART)
-def seal() -> Iterator[Condition]:
+@health.component(HEALTH_COMPONENT)
+def check_health() -> Iterator[CheckResult]:
     """Health check: the key is readable and valid, and the timestamp authority is reachable."""
     config = settings().seal
     if config.key_file:
         yield _check_key_file(config.key_file)
     elif settings().production and not config.self_made:
         message = "Ingen nyckel är inställd: det som ska förseglas blir ingen PDF."
-        yield Condition(PART, HealthState.STOPPED, message, "Ange KLUBBA_SEAL_KEY.")
+        yield CheckResult(HEALTH_COMPONENT, HealthState.STOPPED, message, "Ange KLUBBA_SEAL_KEY.")
     else:
-        yield Condition(PART, HealthState.RIGHT, "Förbundets egen nyckel används.")
+        yield CheckResult(HEALTH_COMPONENT, HealthState.RIGHT, "Förbundets egen nyckel används.")
     if config.timestamp_url:
         yield from _check_timestamp_authority(config.timestamp_url)
 
 
-def _check_key_file(file: Path) -> Condition:
+def _check_key_file(file: Path) -> CheckResult:
     from app.sealing.services import keys  # noqa: PLC0415 -- keeps web processes small
 
     try:
-        expires_at = keys.read(file).expires_at
+        expires_at = keys.load_key_file(file).expires_at
     except DomainError as error:
-        return Condition(PART, HealthState.STOPPED, sentence(error))
-    day = clock.day_of(expires_at)
+        return CheckResult(HEALTH_COMPONENT, HealthState.STOPPED, format_error(error))
+    day = clock.local_date(expires_at)
     if expires_at <= clock.now():
         message = f"Certifikatet slutade gälla {day}: inget kan förseglas."
-        return Condition(PART, HealthState.STOPPED, message, "Skaffa ett nytt certifikat.")
+        return CheckResult(
+            HEALTH_COMPONENT, HealthState.STOPPED, message, "Skaffa ett nytt certifikat."
+        )
     message = f"Certifikatet gäller till och med {day}."
     if expires_at - clock.now() < _EXPIRY_WARNING:
-        return Condition(
-            PART, HealthState.WARNING, message, "Skaffa ett nytt certifikat före den dagen."
+        return CheckResult(
+            HEALTH_COMPONENT,
+            HealthState.WARNING,
+            message,
+            "Skaffa ett nytt certifikat före den dagen.",
         )
-    return Condition(PART, HealthState.RIGHT, message)
+    return CheckResult(HEALTH_COMPONENT, HealthState.RIGHT, message)
 
 
-def _check_timestamp_authority(url: str) -> Iterator[Condition]:
+def _check_timestamp_authority(url: str) -> Iterator[CheckResult]:
     """Report an unreachable timestamp authority. We request no timestamp, so any reply will do."""
     try:
         urlopen(url, timeout=_TIMEOUT).close()  # noqa: S310 -- the settings take http(s) only
     except HTTPError as error:
         error.close()
     except OSError as error:
-        diagnosis = conditions.trouble(error, host=urlsplit(url).hostname or url)
+        diagnosis = conditions.explain_connection_error(error, host=urlsplit(url).hostname or url)
         message = f"Tjänsten för tidsstämplar kan inte nås. {diagnosis.sentence}"
-        yield Condition(PART, HealthState.STOPPED, message, diagnosis.advice)
+        yield CheckResult(HEALTH_COMPONENT, HealthState.STOPPED, message, diagnosis.advice)
 
 
 _SIGNATURE_MARKER = b"/ByteRange"
@@ -183,25 +188,27 @@ def check_seal(content: bytes) -> SealCheck:
     # Imported lazily: the libraries would add tens of megabytes to every web process.
     from app.sealing.services import keys, pades  # noqa: PLC0415
 
-    return pades.examine(content, roots=keys.trusted(), holder=keys.known_holder())
+    return pades.verify(content, roots=keys.get_trust_roots(), holder=keys.get_expected_holder())
 
 
-def verify_pdfs(session: Session) -> list[Verified]:
+def verify_pdfs(session: Session) -> list[Verification]:
     """Audit all generated PDFs: their bytes, their seals and their source documents."""
-    pdfs = queries.finished(session)
+    pdfs = queries.list_finished(session)
     sealed_count = sum(pdf.sealed for pdf in pdfs)
     findings = tuple(
         Finding(f"pdf_export {pdf.id}", message) for pdf in pdfs for message in _faults(pdf)
     )
     return [
-        Verified(f"{len(pdfs)} PDF-filer för arkivet, varav {sealed_count} med sigill", findings)
+        Verification(
+            f"{len(pdfs)} PDF-filer för arkivet, varav {sealed_count} med sigill", findings
+        )
     ]
 
 
 def _faults(pdf: queries.FinishedPdf) -> Iterator[str]:
     name = pdf.stored.filename
     try:
-        content = documents.content(pdf.stored)
+        content = documents.read_content(pdf.stored)
     except FileNotFoundError:
         yield f"Filen {name} finns inte längre."
         return
@@ -212,11 +219,11 @@ def _faults(pdf: queries.FinishedPdf) -> Iterator[str]:
         yield f"Sigillet på {name} håller inte. {check.fault}"
     if (pdf.stored.data or {}).get("source_sha256") != pdf.source.sha256:
         yield f"Filen {name} är inte gjord av det dokument som den hör till."
-    elif not made_of(content, pdf.source.sha256):
+    elif not is_generated_from(content, pdf.source.sha256):
         yield f"Filen {name} säger själv att den är gjord av ett annat dokument."
 
 
-def made_of(content: bytes, source_sha256: str) -> bool:
+def is_generated_from(content: bytes, source_sha256: str) -> bool:
     """Tell whether the PDF's identifier, which the seal covers, names this source document.
 
     The first half of the identifier is the start of the source's SHA-256 (see ``to_archival_pdf``).

@@ -40,7 +40,7 @@ class SealKey:
     @property
     def holder(self) -> str:
         """The certificate's organisation, or its common name if it has none."""
-        return holder_of(self.certificate)
+        return get_holder(self.certificate)
 
     @property
     def expires_at(self) -> datetime:
@@ -48,13 +48,13 @@ class SealKey:
         return self.certificate.not_valid_after_utc
 
 
-def existing(folder: Path) -> x509.Certificate | None:
+def load_ca_certificate(folder: Path) -> x509.Certificate | None:
     """Return the self-issued CA's certificate, or None if it has not been created."""
     file = folder / _CA_FILENAME
-    return _load(file)[1] if file.exists() else None
+    return _load_key_pair(file)[1] if file.exists() else None
 
 
-def seal_of(folder: Path, name: str, now: datetime, ahead: timedelta) -> SealKey:
+def ensure_self_issued_key(folder: Path, name: str, now: datetime, ahead: timedelta) -> SealKey:
     """Return the self-issued seal key, creating the CA and issuing a certificate as needed.
 
     The certificate is renewed ``ahead`` of its expiry. Safe to call from two processes at once.
@@ -70,7 +70,7 @@ def seal_of(folder: Path, name: str, now: datetime, ahead: timedelta) -> SealKey
     if not certificate.not_valid_before_utc <= now < certificate.not_valid_after_utc - ahead:
         key, certificate = issue()
         _write_temp_file(file, key, certificate).replace(file)
-        storage.flush_names(folder)
+        storage.fsync_directory(folder)
     return SealKey(key, certificate, (authority,))
 
 
@@ -84,8 +84,8 @@ def _load_or_create(file: Path, create: Callable[[], _KeyPair]) -> _KeyPair:
             pass
         finally:
             temp_file.unlink()
-        storage.flush_names(file.parent)
-    return _load(file)
+        storage.fsync_directory(file.parent)
+    return _load_key_pair(file)
 
 
 def _write_temp_file(
@@ -107,7 +107,7 @@ def _write_temp_file(
     return Path(name)
 
 
-def _load(file: Path) -> _KeyPair:
+def _load_key_pair(file: Path) -> _KeyPair:
     content = file.read_bytes()
     key = serialization.load_pem_private_key(content, None)
     if not isinstance(key, ec.EllipticCurvePrivateKey):
@@ -115,7 +115,7 @@ def _load(file: Path) -> _KeyPair:
     return key, x509.load_pem_x509_certificate(content)
 
 
-def _named(organisation: str, common_name: str) -> x509.Name:
+def _x509_name(organisation: str, common_name: str) -> x509.Name:
     return x509.Name(
         [
             x509.NameAttribute(NameOID.COUNTRY_NAME, "SE"),
@@ -131,11 +131,11 @@ def _truncate(name: str) -> str:
 
 def _new_authority(name: str) -> _KeyPair:
     key = ec.generate_private_key(_CURVE)
-    subject = _named(name, f"Egen utfärdare för {name}")
+    subject = _x509_name(name, f"Egen utfärdare för {name}")
     certificate = (
-        _begun(subject, subject, key, _CA_VALID_FROM, _CA_VALID_UNTIL)
+        _certificate_builder(subject, subject, key, _CA_VALID_FROM, _CA_VALID_UNTIL)
         .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
-        .add_extension(_usage(authority=True), critical=True)
+        .add_extension(_key_usage(authority=True), critical=True)
         .sign(key, hashes.SHA256())
     )
     return key, certificate
@@ -148,22 +148,22 @@ def _new_seal(
     issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(authority_key.public_key())
     valid_from = now - timedelta(days=1)  # clocks of those who check may be a little slow
     certificate = (
-        _begun(
-            _named(name, f"{name}, sigill"),
+        _certificate_builder(
+            _x509_name(name, f"{name}, sigill"),
             authority.subject,
             key,
             valid_from,
             valid_from + _SEAL_VALIDITY,
         )
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
-        .add_extension(_usage(authority=False), critical=True)
+        .add_extension(_key_usage(authority=False), critical=True)
         .add_extension(issuer, critical=False)
         .sign(authority_key, hashes.SHA256())
     )
     return key, certificate
 
 
-def _begun(
+def _certificate_builder(
     subject: x509.Name,
     issuer: x509.Name,
     key: ec.EllipticCurvePrivateKey,
@@ -182,7 +182,7 @@ def _begun(
     )
 
 
-def _usage(*, authority: bool) -> x509.KeyUsage:
+def _key_usage(*, authority: bool) -> x509.KeyUsage:
     return x509.KeyUsage(
         digital_signature=not authority,
         content_commitment=not authority,
@@ -196,10 +196,10 @@ def _usage(*, authority: bool) -> x509.KeyUsage:
     )
 
 
-RENEWED_BEFORE = timedelta(days=60)
+RENEWAL_MARGIN = timedelta(days=60)
 
 
-def holder_of(certificate: x509.Certificate) -> str:
+def get_holder(certificate: x509.Certificate) -> str:
     """Return the certificate's organisation, else its common name, else ""."""
     for oid in (NameOID.ORGANIZATION_NAME, NameOID.COMMON_NAME):
         attributes = certificate.subject.get_attributes_for_oid(oid)
@@ -208,7 +208,7 @@ def holder_of(certificate: x509.Certificate) -> str:
     return ""
 
 
-def seal_key(name: str) -> SealKey:
+def get_seal_key(name: str) -> SealKey:
     """Return the configured key, or a self-issued one for the association called ``name``.
 
     Raises:
@@ -216,19 +216,19 @@ def seal_key(name: str) -> SealKey:
             if the file or its password is wrong, ``sealing.key_expired`` outside its validity.
     """
     file = settings().seal.key_file
-    key = read(file) if file else _self_issued_key(name)
+    key = load_key_file(file) if file else _self_issued_key(name)
     if not key.certificate.not_valid_before_utc <= clock.now() < key.expires_at:
         raise DomainError("sealing.key_expired")
     return key
 
 
-def expires_on() -> datetime | None:
+def get_certificate_expiry() -> datetime | None:
     """Return when the configured certificate expires; None for a self-issued one."""
     file = settings().seal.key_file
-    return read(file).expires_at if file else None
+    return load_key_file(file).expires_at if file else None
 
 
-def trusted() -> tuple[x509.Certificate, ...]:
+def get_trust_roots() -> tuple[x509.Certificate, ...]:
     """Return the root certificates that the association's seals must chain to.
 
     These are the trust file's certificates, else the top of the key file's chain, else the
@@ -238,29 +238,29 @@ def trusted() -> tuple[x509.Certificate, ...]:
     if config.trust_file:
         return tuple(x509.load_pem_x509_certificates(config.trust_file.read_bytes()))
     if config.key_file:
-        return (_root_of(read(config.key_file)),)
-    authority = existing(_key_dir())
+        return (_find_root(load_key_file(config.key_file)),)
+    authority = load_ca_certificate(_key_dir())
     return (authority,) if authority else ()
 
 
-def known_holder() -> str:
+def get_expected_holder() -> str:
     """Return the signer name that seals must have; "" if any trusted signer is accepted."""
     file = settings().seal.key_file
-    return read(file).holder if file else ""
+    return load_key_file(file).holder if file else ""
 
 
 def _self_issued_key(name: str) -> SealKey:
     config = settings()
     if config.production and not config.seal.self_made:
         raise DomainError("sealing.no_key")
-    return seal_of(_key_dir(), name, clock.now(), RENEWED_BEFORE)
+    return ensure_self_issued_key(_key_dir(), name, clock.now(), RENEWAL_MARGIN)
 
 
 def _key_dir() -> Path:
     return settings().storage_dir.parent / "seal"
 
 
-def read(file: Path) -> SealKey:
+def load_key_file(file: Path) -> SealKey:
     """Load a PEM or PKCS #12 key file, cached until the file changes."""
     try:
         return _parse_key_file(file, file.stat().st_mtime_ns, settings().seal.password)
@@ -295,7 +295,7 @@ def _split_chain(key: PrivateKeyTypes, certificates: list[x509.Certificate]) -> 
     return SealKey(key, own[0], tuple(cert for cert in certificates if cert != own[0]))
 
 
-def _root_of(key: SealKey) -> x509.Certificate:
+def _find_root(key: SealKey) -> x509.Certificate:
     """Follow the issuer chain as far as the key file has it."""
     current = key.certificate
     for _ in key.others:

@@ -10,41 +10,41 @@ from sqlalchemy import ColumnElement
 
 from app.documents import services as documents
 from app.documents.domain import PDF
-from app.documents.pdf import PdfUnavailable, to_archival_pdf
+from app.documents.pdf import ConversionError, to_archival_pdf
 from app.kernel import clock, db, history
 from app.kernel.errors import DomainError
-from app.kernel.machine import JobState, Passing
-from app.kernel.making import Jobs, Turn
+from app.kernel.machine import JobState, ServiceUnavailableError
+from app.kernel.making import JobQueue, Lease
 from app.kernel.settings import settings
 from app.sealing import queries
 from app.sealing.models import PdfExport
-from app.sealing.services import check_seal, name_of_association, pades, sealed_now
-from app.sealing.services.keys import SealKey, seal_key
+from app.sealing.services import check_seal, get_association_name, pades, pdf_stored
+from app.sealing.services.keys import SealKey, get_seal_key
 
 log = logging.getLogger(__name__)
 
 
-class _ExportQueue(Jobs[PdfExport]):
-    def alike(self, error: Passing) -> ColumnElement[bool]:
+class _ExportQueue(JobQueue[PdfExport]):
+    def blocked_by(self, error: ServiceUnavailableError) -> ColumnElement[bool]:
         """Select the jobs that the error also blocks: all for conversion, else the sealed ones."""
-        blocks_all = isinstance(error, PdfUnavailable)
-        return super().alike(error) if blocks_all else PdfExport.sealed.is_(True)
+        blocks_all = isinstance(error, ConversionError)
+        return super().blocked_by(error) if blocks_all else PdfExport.sealed.is_(True)
 
 
-exports = _ExportQueue(PdfExport)
+export_queue = _ExportQueue(PdfExport)
 
 
-def make_next() -> bool:
+def run_next_export() -> bool:
     """Generate the oldest queued PDF; False if none was due."""
-    return exports.work_on_next(_make)
+    return export_queue.run_next(_run_export)
 
 
-def _make(lease: Turn) -> None:
+def _run_export(lease: Lease) -> None:
     with db.new_session(read_only=True) as session:
-        export = queries.export(session, lease.row_id)
-        association_name = name_of_association(session)
+        export = queries.get_export(session, lease.row_id)
+        association_name = get_association_name(session)
         sealed, suffix = export.sealed, PurePath(export.source.filename).suffix
-        content, title = documents.content(export.source), export.source.document.title
+        content, title = documents.read_content(export.source), export.source.document.title
     key = _load_key(association_name) if sealed else None
     pdf = to_archival_pdf(content, suffix=suffix or ".docx", title=title)
     _finish(lease, _seal_and_verify(pdf, key) if key else pdf, key.holder if key else "")
@@ -53,9 +53,9 @@ def _make(lease: Turn) -> None:
 def _load_key(name: str) -> SealKey:
     """Load the seal key. A missing or expired key is a server problem, so the job is retried."""
     try:
-        return seal_key(name)
+        return get_seal_key(name)
     except DomainError as error:
-        raise Passing(error.code) from error
+        raise ServiceUnavailableError(error.code) from error
 
 
 def _seal_and_verify(content: bytes, key: SealKey) -> bytes:
@@ -70,9 +70,9 @@ def _seal_and_verify(content: bytes, key: SealKey) -> bytes:
     return sealed_pdf
 
 
-def _finish(lease: Turn, content: bytes, sealed_by: str) -> None:
+def _finish(lease: Lease, content: bytes, sealed_by: str) -> None:
     """Store the PDF and notify subscribers, in the transaction that sets the state to DONE."""
-    with exports.locked(lease) as (session, export):
+    with export_queue.locked(lease) as (session, export):
         source = export.source
         stored = documents.store(
             session,
@@ -91,6 +91,6 @@ def _finish(lease: Turn, content: bytes, sealed_by: str) -> None:
         if sealed_by:
             message = f"förseglade {stored.filename} med sigill av {sealed_by}"
             checksums = {"sha256": stored.sha256, "source_sha256": source.sha256}
-            history.Noting("sealing")(session, None, export, "sealed", message, **checksums)
+            history.Recorder("sealing")(session, None, export, "sealed", message, **checksums)
         session.flush()
-        sealed_now(session, export)
+        pdf_stored(session, export)

@@ -34,18 +34,18 @@ from pyhanko.sign.validation.status import PdfSignatureStatus, SignatureCoverage
 from pyhanko_certvalidator import ValidationContext
 from pyhanko_certvalidator.registry import SimpleCertificateStore
 
-from app.documents.pdf.archival import saved_as_packed
+from app.documents.pdf.archival import save_without_recompressing
 from app.kernel.errors import DomainError
-from app.kernel.machine import Passing
+from app.kernel.machine import ServiceUnavailableError
 from app.sealing.domain import SealCheck
-from app.sealing.services.keys import SealKey, holder_of
+from app.sealing.services.keys import SealKey, get_holder
 
-FIELD = "Sigill"
+FIELD_NAME = "Sigill"
 _ACCESSIBLE_NAME = "Förbundets elektroniska sigill"
 _ANNOTATION_FLAGS = 132  # Locked | Print, as PDF/A requires of annotations
 
 
-def with_field(content: bytes) -> bytes:
+def add_signature_field(content: bytes) -> bytes:
     """Add an empty, invisible signature field to the first page of a tagged PDF.
 
     PDF/UA-1 (ISO 14289-1, 7.18) requires every form field to be in the structure tree and its page
@@ -62,7 +62,7 @@ def with_field(content: bytes) -> bytes:
         field = pdf.make_indirect(
             pikepdf.Dictionary(
                 FT=pikepdf.Name.Sig,
-                T=pikepdf.String(FIELD),
+                T=pikepdf.String(FIELD_NAME),
                 TU=pikepdf.String(_ACCESSIBLE_NAME),
                 Type=pikepdf.Name.Annot,
                 Subtype=pikepdf.Name.Widget,
@@ -76,7 +76,7 @@ def with_field(content: bytes) -> bytes:
         page.Tabs = pikepdf.Name.S
         pdf.Root.AcroForm = pikepdf.Dictionary(Fields=pikepdf.Array([field]), SigFlags=3)
         _tag_field(pdf, field, page, key)
-        return saved_as_packed(pdf)
+        return save_without_recompressing(pdf)
 
 
 def _allocate_parent_key(pdf: pikepdf.Pdf) -> int:
@@ -150,50 +150,50 @@ def seal(content: bytes, *, key: SealKey, moment: datetime, timestamp_url: str =
     """
     sealer = _Sealer(
         PdfSignatureMetadata(
-            field_name=FIELD,
+            field_name=FIELD_NAME,
             subfilter=SigSeedSubFilter.PADES,
             md_algorithm="sha256",
             name=key.holder,
             certify=True,
             docmdp_permissions=MDPPerm.NO_CHANGES,
         ),
-        signer_of(key),
+        build_signer(key),
         timestamper=HTTPTimeStamper(timestamp_url, timeout=20) if timestamp_url else None,
     )
     sealer.moment = moment
     try:
-        writer = _MetadataPreservingWriter(BytesIO(with_field(content)))
-        sealed = _apart(lambda: sealer.sign_pdf(writer, existing_fields_only=True))
+        writer = _MetadataPreservingWriter(BytesIO(add_signature_field(content)))
+        sealed = _run_in_thread(lambda: sealer.sign_pdf(writer, existing_fields_only=True))
     except (TimestampRequestError, OSError) as error:
-        raise Passing("sealing.no_timestamp") from error
+        raise ServiceUnavailableError("sealing.no_timestamp") from error
     except (SigningError, PdfError, ValueError, pikepdf.PdfError) as error:
         raise DomainError("sealing.not_sealed") from error
     return bytes(sealed.getvalue())
 
 
-def signer_of(key: SealKey) -> SimpleSigner:
+def build_signer(key: SealKey) -> SimpleSigner:
     """Convert the key to a pyHanko signer."""
     store = SimpleCertificateStore()  # type: ignore[no-untyped-call]
-    store.register_multiple([asn1(certificate) for certificate in key.others])
+    store.register_multiple([to_asn1(certificate) for certificate in key.others])
     private_der = key.key.private_bytes(
         serialization.Encoding.DER,
         serialization.PrivateFormat.PKCS8,
         serialization.NoEncryption(),
     )
     return SimpleSigner(
-        signing_cert=asn1(key.certificate),
+        signing_cert=to_asn1(key.certificate),
         signing_key=asn1_keys.PrivateKeyInfo.load(private_der),
         cert_registry=store,
         embed_roots=False,  # verifiers already have the roots they trust; embed nothing unused
     )
 
 
-def asn1(certificate: x509.Certificate) -> asn1_x509.Certificate:
+def to_asn1(certificate: x509.Certificate) -> asn1_x509.Certificate:
     """Convert a certificate to the asn1crypto type that pyHanko uses."""
     return asn1_x509.Certificate.load(certificate.public_bytes(serialization.Encoding.DER))
 
 
-def examine(content: bytes, *, roots: tuple[x509.Certificate, ...], holder: str = "") -> SealCheck:
+def verify(content: bytes, *, roots: tuple[x509.Certificate, ...], holder: str = "") -> SealCheck:
     """Verify a PDF's seal. ``holder`` is the only signer accepted; "" accepts any trusted one.
 
     The certificate must have been valid at the sealing time: the timestamp's, or without one the
@@ -216,8 +216,8 @@ def _verify_signature(
 ) -> SealCheck:
     signature.compute_integrity_info(skip_diff=True)  # type: ignore[no-untyped-call]
     covers_file = signature.coverage is SignatureCoverageLevel.ENTIRE_FILE
-    signer = holder_of(x509.load_der_x509_certificate(signature.signer_cert.dump()))
-    sealed_at = _moment(signature)
+    signer = get_holder(x509.load_der_x509_certificate(signature.signer_cert.dump()))
+    sealed_at = _signing_time(signature)
 
     def verdict(fault: str) -> SealCheck:
         return SealCheck(
@@ -229,13 +229,13 @@ def _verify_signature(
     if sealed_at is None:
         return verdict("Sigillet säger inte när filen förseglades.")
     try:
-        status = _validated(signature, roots, sealed_at)
+        status = _validate_signature(signature, roots, sealed_at)
     except (SignatureValidationError, ValueError):
         return verdict("Sigillet är skadat.")
-    return verdict(_fault(status, whole=covers_file, own=holder in {"", signer}))
+    return verdict(_describe_fault(status, whole=covers_file, own=holder in {"", signer}))
 
 
-def _moment(signature: EmbeddedPdfSignature) -> datetime | None:
+def _signing_time(signature: EmbeddedPdfSignature) -> datetime | None:
     """Return the timestamp's time, else the signer's self-reported time, else None."""
     token = next(extract_tst_data_iter(signature.signer_info, signed=False), None)
     if token is not None:
@@ -245,26 +245,26 @@ def _moment(signature: EmbeddedPdfSignature) -> datetime | None:
     return signed_at.astimezone(UTC) if isinstance(signed_at, datetime) else None
 
 
-def _validated(
+def _validate_signature(
     signature: EmbeddedPdfSignature, roots: tuple[x509.Certificate, ...], at: datetime
 ) -> PdfSignatureStatus:
     context = ValidationContext(
-        trust_roots=[asn1(root) for root in roots], allow_fetching=False, moment=at
+        trust_roots=[to_asn1(root) for root in roots], allow_fetching=False, moment=at
     )
-    return _apart(
+    return _run_in_thread(
         lambda: validate_pdf_signature(
             signature, context, key_usage_settings=_KEY_USAGE, skip_diff=True
         )
     )
 
 
-def _apart(function: Callable[[], R]) -> R:
+def _run_in_thread(function: Callable[[], R]) -> R:
     """Run in a separate thread: pyHanko starts an event loop, and a thread can have only one."""
     with ThreadPoolExecutor(1) as pool:
         return pool.submit(function).result()
 
 
-def _fault(status: PdfSignatureStatus, *, whole: bool, own: bool) -> str:
+def _describe_fault(status: PdfSignatureStatus, *, whole: bool, own: bool) -> str:
     """Return the most serious problem as a Swedish message, or ""."""
     if not status.intact:
         return "Filen har ändrats efter att den förseglades."

@@ -17,7 +17,7 @@ from app.association.models import Body
 from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.db import Statement, prepared
-from app.kernel.lemmas import WordToken, tokens
+from app.kernel.lemmas import WordToken, tokenize
 from app.registry import queries as registry
 from app.search.domain import Kind, Span, Told
 from app.search.models import SearchEntry, SearchFilling, SearchWord
@@ -39,7 +39,7 @@ class Found(NamedTuple):
 
 def wanted(session: Session, text: str) -> list[WordToken]:
     """Return the words that are looked for; a case number as the register writes it."""
-    return list(islice(tokens(registry.sought(session, text)), _MOST_WORDS))
+    return list(islice(tokenize(registry.sought(session, text)), _MOST_WORDS))
 
 
 def find(
@@ -60,12 +60,14 @@ def find(
     bodies = tuple(session.scalars(select(Body.id).order_by(Body.id)))
     shape, today = (actor, bodies, tuple(map(_way, words))), clock.today()
     said = {name: value for place, word in enumerate(words) for name, value in _values(place, word)}
-    ((every,),) = db.rows(session, _kinds_found(*shape, today=today, **said))
+    ((every,),) = db.fetch_rows(session, _kinds_found(*shape, today=today, **said))
     numbers = Counter({Kind(kind): n for kind, n in Counter((every or "").split()).items()})
     end = most = page * PAGE
     while True:
         most *= _FORMS
-        rows = list(db.rows(session, _hits(*shape, tuple(kinds), today=today, most=most, **said)))
+        rows = list(
+            db.fetch_rows(session, _hits(*shape, tuple(kinds), today=today, most=most, **said))
+        )
         things = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
         if len(things) >= end or len(rows) < most:
             return Found(list(_summaries(session, things[end - PAGE : end])), numbers)
@@ -207,7 +209,7 @@ def spans(text: str, words: Sequence[WordToken]) -> list[Span]:
     )
     return [
         (one.start, one.end)
-        for one in tokens(text)
+        for one in tokenize(text)
         if keys.intersection(one.keys + one.parts) or one.keys[0].startswith(beginnings)
     ]
 

@@ -22,8 +22,8 @@ from app.economy.models import PaymentRequest
 from app.followup.models import Initiative
 from app.kernel import clock
 from app.kernel.db import Base
-from app.kernel.money import kronor
-from app.kernel.occasion import number_in_day
+from app.kernel.money import format_kronor
+from app.kernel.occasion import format_meeting_number
 from app.kernel.words import capfirst
 from app.meetings.models import AgendaItem, Meeting, ProposalClause, Summons
 from app.minutes.domain.facts import WRITING_STATES
@@ -71,7 +71,7 @@ def _clauses(
 
 
 def _of_meeting(body: str, day: Any) -> str:
-    return f"{body} {day.isoformat()}{number_in_day(day)}"
+    return f"{body} {day.isoformat()}{format_meeting_number(day)}"
 
 
 def _meetings(session: Session, ids: Ids) -> Iterator[Told]:
@@ -183,7 +183,7 @@ def _per_capsulam(session: Session, ids: Ids) -> Iterator[Told]:
         .where(PerCapsulamDecision.id.in_(ids))
     )
     for one, case_number in session.execute(rows):
-        day = one.decided_on or clock.day_of(one.created_at)
+        day = one.decided_on or clock.local_date(one.created_at)
         text = _texts(*one.clauses, one.background, case_number)
         yield Told(one.id, one.heading, day, one.label, text=text, draft=one.decided_on is None)
 
@@ -213,9 +213,9 @@ def _applications(session: Session, ids: Ids) -> Iterator[Told]:
         select(Application, Case.number).outerjoin(Application.case).where(Application.id.in_(ids))
     )
     for one, number in session.execute(rows):
-        day = clock.day_of(one.submitted_at or one.created_at)
+        day = clock.local_date(one.submitted_at or one.created_at)
         answers = _answers(sent[one.id]) if one.id in sent else ()
-        sums = [kronor(ore) for ore in (one.applied_ore, one.granted_ore) if ore]
+        sums = [format_kronor(ore) for ore in (one.applied_ore, one.granted_ore) if ore]
         text = _texts(*answers, one.organisation_number, *sums)
         heading = one.name or "Ansökan utan namn"
         yield Told(one.id, heading, day, number or "", one.organisation, text)
@@ -230,7 +230,7 @@ def _answers(sent: Submission) -> Iterator[str]:
 def _initiatives(session: Session, ids: Ids) -> Iterator[Told]:
     rows = select(Initiative, Case.number).join(Initiative.case).where(Initiative.id.in_(ids))
     for one, number in session.execute(rows):
-        text = _texts(*_strings(one.goals), kronor(one.granted_ore))
+        text = _texts(*_strings(one.goals), format_kronor(one.granted_ore))
         yield Told(one.id, one.name, one.starts_on, number, one.owner, text)
 
 
@@ -242,7 +242,7 @@ def _reports(session: Session, ids: Ids) -> Iterator[Told]:
         for version in session.scalars(sent.limit(1)):
             words = [text for name, text in version.answers.items() if is_prose(name)]
             heading, place = f"{one.period.title}: {found.name}", (found.id, one.number)
-            day = clock.day_of(version.file_version.created_at)
+            day = clock.local_date(version.file_version.created_at)
             yield Told(one.id, heading, day, note=found.owner, text=_texts(*words), place=place)
 
 

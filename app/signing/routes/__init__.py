@@ -11,12 +11,19 @@ from sqlalchemy.orm import Session
 from app.accounts import queries as accounts
 from app.documents import queries as files
 from app.kernel import clock, db
-from app.kernel.actor import Actor, office, permission
-from app.kernel.authz import acting, authorize, current_actor, requires
+from app.kernel.actor import Actor, is_office, permission
+from app.kernel.authz import authorize, current_actor, require_actor, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
-from app.kernel.web import BOTH, Answer, View, download_stored, see_done, see_other
-from app.kernel.words import counted
+from app.kernel.web import (
+    GET_POST,
+    View,
+    ViewResponse,
+    download_stored,
+    flash_and_redirect,
+    redirect_to,
+)
+from app.kernel.words import pluralize
 from app.meetings import queries as meetings
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries as minutes
@@ -44,7 +51,7 @@ IMMEDIATE = "/<day:day>/justering/paragraf/<int:number>"
 # See a frozen version, who has signed it, how and when; its signers always.
 READ_SIGNING = permission("signing.read", *READ_IMMEDIATE.grants)
 # Register what was signed on paper, send the document to a service and take it back.
-HANDLE_SIGNING = permission("signing.handle", office)
+HANDLE_SIGNING = permission("signing.handle", is_office)
 
 
 def both(below: str = "", *, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
@@ -67,7 +74,7 @@ def frozen_version(day: date, number: int | None) -> MinutesVersion:
             _lead_to_the_review(meeting)
         # Asked of the version's own meeting, which is this one: it need not be loaded again.
         allowed = found is not None and READ_MINUTES.allows(actor, found.meeting)
-        if found is not None and found.is_signer(acting().person_id):
+        if found is not None and found.is_signer(require_actor().person_id):
             authorize(READ_SIGNING, found)
             return found
         authorize(READ_MEETINGS, meeting)
@@ -93,12 +100,12 @@ def _lead_to_the_review(meeting: Meeting) -> None:
     before = minutes.voided_versions(db.session(), meeting.id)
     actor = current_actor()
     if before and (
-        HANDLE_SIGNING.allows(actor, before[0]) or before[0].is_signer(acting().person_id)
+        HANDLE_SIGNING.allows(actor, before[0]) or before[0].is_signer(require_actor().person_id)
     ):
         authorize(READ_SIGNING, before[0])
         if request.method == "POST":
             flash("Inget är sparat, för protokollet har låsts upp.", "warning")
-        abort(see_other("review.newest", day=meeting.day))
+        abort(redirect_to("review.newest", day=meeting.day))
 
 
 def where(day: date, number: int | None) -> dict[str, Any]:
@@ -106,15 +113,15 @@ def where(day: date, number: int | None) -> dict[str, Any]:
     return {"day": day} if number is None else {"day": day, "number": number}
 
 
-def back(sentence: str, day: date, number: int | None, kind: str = "success") -> Answer:
+def back(sentence: str, day: date, number: int | None, kind: str = "success") -> ViewResponse:
     """Go back to the page of signing, where the sentence stands above."""
     flash(sentence, kind)
-    return see_other("signing.attestation", **where(day, number))
+    return redirect_to("signing.attestation", **where(day, number))
 
 
-def page(version: MinutesVersion, refused: Form | None = None) -> Answer:
+def page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
     """Return the page, with 422 when a form was refused."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     meeting, waiting, number = version.meeting, version.waiting, version.paragraph_number
     office, whole = actor.may(HANDLE_SIGNING, version), number is None
     asks = bool(waiting) and office
@@ -137,11 +144,13 @@ def page(version: MinutesVersion, refused: Form | None = None) -> Answer:
         **_outside(version, office=office),
         signed=version.signature_of(actor.person_id) is not None,
         paper=_paper(refused, version) if asks else None,
-        printed=sealing.export_of(session, version.file_version_id, sealed=False) if asks else None,
-        returned=SignedForm.or_empty(refused, "undertecknad-"),
-        again=UnlockForm.or_empty(refused, "las-upp-") if asks and whole else None,
+        printed=sealing.find_export(session, version.file_version_id, sealed=False)
+        if asks
+        else None,
+        returned=SignedForm.submitted_or_blank(refused, "undertecknad-"),
+        again=UnlockForm.submitted_or_blank(refused, "las-upp-") if asks and whole else None,
         document=document,
-        sealed=sealing.export_of(session, document.id, sealed=True) if document else None,
+        sealed=sealing.find_export(session, document.id, sealed=True) if document else None,
         wrong=wrong,
         unsaved=minutes.unsaved(session, meeting.id) if office and whole else [],
         voided=minutes.voided_versions(session, meeting.id) if office and whole else [],
@@ -155,7 +164,7 @@ def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
     offered = ways.configured().offered
     found = queries.requests_of(db.session(), version.id) if offered.asks_outside else ()
     open_ = [one for one in found if one.finished_at is None]
-    person = acting().person_id
+    person = require_actor().person_id
     remote, upload = offered.remote, offered.upload
     return {
         "explained": {method.value: words for method, words in domain.METHOD_EXPLAINED.items()},
@@ -173,10 +182,10 @@ def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
 
 def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
     """Return what only somebody whose signature is waited for sees."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     if not version.waits_for(actor.person_id):
         return {"sign": None}
-    form = ApproveForm.or_empty(refused)
+    form = ApproveForm.submitted_or_blank(refused)
     form.sha256.data = version.sha256  # the bytes that this page shows
     said = [row for rows in minutes_services.own_comments(session, version, actor) for row in rows]
     return {
@@ -189,7 +198,7 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
 
 
 def _paper(refused: Form | None, version: MinutesVersion) -> PaperForm:
-    form = PaperForm.or_empty(refused, "papper-").choose_from(version)
+    form = PaperForm.submitted_or_blank(refused, "papper-").choose_from(version)
     if form is not refused:
         form.attested_on.data = clock.today()
     form.sha256.data = version.sha256
@@ -218,46 +227,48 @@ def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
 
 @both()
 @requires(READ_SIGNING)
-def attestation(day: date, number: int | None = None) -> Answer:
+def attestation(day: date, number: int | None = None) -> ViewResponse:
     """Show who has signed, and the form to the one who is to sign."""
     return page(frozen_version(day, number))
 
 
 @both(methods=["POST"])
 @requires(ATTEST_MINUTES)
-def approve(day: date, number: int | None = None) -> Answer:
+def approve(day: date, number: int | None = None) -> ViewResponse:
     """Sign in the tool."""
     version = frozen_version(day, number)
     authorize(ATTEST_MINUTES, version)
     form = ApproveForm()
-    if form.submits(services.sign_in_tool, version_id=version.id):
+    if form.run_on_submit(services.sign_in_tool, version_id=version.id):
         what = "protokollet" if number is None else "paragrafen"
-        return see_done(f"Du har justerat {what}.", _signed_text(version), **where(day, number))
+        return flash_and_redirect(
+            f"Du har justerat {what}.", _signed_text(version), **where(day, number)
+        )
     return page(frozen_version(day, number), form)
 
 
 def _signed_text(version: MinutesVersion) -> str:
     """Return the page of what has been signed, or of the signing to whoever only came to sign."""
-    if not acting().may(READ_MINUTES, version.meeting):
+    if not require_actor().may(READ_MINUTES, version.meeting):
         return "signing.attestation"
     return "minutes.read" if version.paragraph_id is None else "minutes.immediate"
 
 
 @both("/papper", methods=["POST"])
 @requires(HANDLE_SIGNING)
-def register_paper(day: date, number: int | None = None) -> Answer:
+def register_paper(day: date, number: int | None = None) -> ViewResponse:
     """Register what one or several have signed on paper."""
     version = handled_version(day, number)
     form = PaperForm(prefix="papper-").choose_from(version)
     if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
+        with form.catch_domain_errors(), db.transaction() as session:
             _ask_before_the_last(form, version, number)
             made = services.register_paper(
-                session, actor=acting(), version_id=version.id, **form.given
+                session, actor=require_actor(), version_id=version.id, **form.service_kwargs
             )
         if not form.summary_errors:
             return back(
-                counted(
+                pluralize(
                     len(made), "Underskriften är registrerad.", "underskrifter är registrerade."
                 ),
                 day,
@@ -276,24 +287,24 @@ def _ask_before_the_last(form: PaperForm, version: MinutesVersion, number: int |
 
 @both("/pdf", methods=["POST"])
 @requires(HANDLE_SIGNING)
-def ask_for_pdf(day: date, number: int | None = None) -> Answer:
+def ask_for_pdf(day: date, number: int | None = None) -> ViewResponse:
     """Have a PDF made of the frozen document, to print and sign."""
     version = handled_version(day, number)
     with db.transaction() as session:
         services.ask_for_print(session, version_id=version.id)
     anchor = "signeringstjanst" if request.form.get("till") == "signeringstjanst" else "papper"
-    return see_other("signing.attestation", **where(day, number), _anchor=anchor)
+    return redirect_to("signing.attestation", **where(day, number), _anchor=anchor)
 
 
 @pages.post(f"{WHOLE}/las-upp")
 @requires(FREEZE_MINUTES)
-def unlock(day: date) -> Answer:
+def unlock(day: date) -> ViewResponse:
     """Open the minutes again; the signatures given no longer hold (rule UNL)."""
     version = frozen_version(day, None)
     authorize(FREEZE_MINUTES, version.meeting)
     form = UnlockForm(prefix="las-upp-")
-    if form.submits(minutes_services.unlock, meeting=version.meeting):
-        return see_done(
+    if form.run_on_submit(minutes_services.unlock, meeting=version.meeting):
+        return flash_and_redirect(
             "Protokollet är upplåst. Lås det igen när det är ändrat.", "meetings.workspace", day=day
         )
     return page(version, form)
@@ -301,7 +312,7 @@ def unlock(day: date) -> Answer:
 
 @both("/underskrift/<int:person_id>")
 @requires(READ_SIGNING)
-def scan(day: date, person_id: int, number: int | None = None) -> Answer:
+def scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
     """Give the file that shows a signature: the scanned page, or what a service returned."""
     version = frozen_version(day, number)
     given = version.signature_of(person_id)
@@ -310,21 +321,21 @@ def scan(day: date, person_id: int, number: int | None = None) -> Answer:
         wanted = request.args.get("fil", len(kept), type=int)
         file = next((one for one in kept if one.number == wanted), kept[-1])
     elif given is not None and given.evidence_id:
-        file = files.file_version(db.session(), given.evidence_id)
+        file = files.get_file_version(db.session(), given.evidence_id)
     else:
         raise NotFound
     return download_stored(file)
 
 
-@both("/underskrift/<int:person_id>/byt", methods=BOTH)
+@both("/underskrift/<int:person_id>/byt", methods=GET_POST)
 @requires(HANDLE_SIGNING)
-def replace_scan(day: date, person_id: int, number: int | None = None) -> Answer:
+def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
     """Ask for another scan of what was signed on paper, and keep it beside the first."""
     version = handled_version(day, number)
     kept, form = services.scans(db.session(), version, person_id), ReplaceForm()
-    if form.submits(services.replace_scan, version_id=version.id, person_id=person_id):
+    if form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id):
         return back("Filen är bytt. Den förra finns kvar.", day, number)
-    return form.rendered(
+    return form.render(
         "signing/replace_scan.html",
         kept=kept,
         at=where(day, number),
@@ -335,17 +346,17 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> Answer
 
 @both("/last.docx")
 @requires(READ_SIGNING)
-def frozen_word(day: date, number: int | None = None) -> Answer:
+def frozen_word(day: date, number: int | None = None) -> ViewResponse:
     """Give the very file that everybody signs."""
     return download_stored(frozen_version(day, number).file_version)
 
 
 @both("/justerat.docx")
 @requires(READ_SIGNING)
-def word(day: date, number: int | None = None) -> Answer:
+def word(day: date, number: int | None = None) -> ViewResponse:
     """Give the Word document with the signatures filled in."""
     version = frozen_version(day, number)
-    return download_stored(db.required(queries.attested_document(db.session(), version.id)))
+    return download_stored(db.or_404(queries.attested_document(db.session(), version.id)))
 
 
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:

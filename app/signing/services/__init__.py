@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from app.minutes.models import Attestation, MinutesVersion, Signer
     from app.sealing.models import PdfExport
 
-note = history.Noting("signing")
+note = history.Recorder("signing")
 
 
 def cancel(
@@ -222,7 +222,9 @@ def scans(session: Session, version: MinutesVersion, person_id: int) -> list[Fil
     given = version.signature_of(person_id)
     if given is None or given.scan_id is None:
         raise NotFound
-    return list(files.versions(session, files.file_version(session, given.scan_id).document_id))
+    return list(
+        files.list_versions(session, files.get_file_version(session, given.scan_id).document_id)
+    )
 
 
 def replace_scan(
@@ -276,7 +278,7 @@ def make_attested_document(
     """
     found = queries.attested_document(session, attested.version_id)
     made = found or _make(session, actor, attested.version_id)
-    sealing.ask(session, source=made, sealed=True)
+    sealing.request_pdf(session, source=made, sealed=True)
 
 
 def _make(session: Session, actor: Actor | None, version_id: int) -> FileVersion:
@@ -288,7 +290,9 @@ def _make(session: Session, actor: Actor | None, version_id: int) -> FileVersion
     properties = attested_properties(context, title=source.document.title, created=last)
     name = PurePosixPath(source.filename)
     filename = f"{name.stem}-justerat{name.suffix}"
-    made = documents.make(session, kind, context, properties, actor=actor, filename=filename)
+    made = documents.render_and_store(
+        session, kind, context, properties, actor=actor, filename=filename
+    )
     session.add(AttestedDocument(minutes_version_id=version.id, file_version_id=made.id))
     sentence = "fyllde i underskrifterna i protokollet"
     note(session, None, version, "attested_document", sentence, sha256=made.sha256)
@@ -298,4 +302,4 @@ def _make(session: Session, actor: Actor | None, version_id: int) -> FileVersion
 def ask_for_print(session: Session, *, version_id: int) -> None:
     """Have a PDF made of the frozen file, to print and sign on paper; safe to ask again."""
     version = minutes.version(session, version_id)
-    sealing.ask(session, source=version.file_version, sealed=False)
+    sealing.request_pdf(session, source=version.file_version, sealed=False)

@@ -21,7 +21,7 @@ from app.documents import services as documents
 from app.kernel import clock, db, errors
 from app.kernel.errors import DomainError
 from app.kernel.machine import JobState
-from app.kernel.making import TakenOver, Turn, Turns
+from app.kernel.making import Lease, LeaseLost, LeaseQueue
 from app.minutes import queries as minutes
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.services import open_version
@@ -66,7 +66,7 @@ def answer_remote(session: Session, *, reference: str, answer: Mapping[str, Any]
             _accept(session, request, answer)
     except DomainError as error:
         session.refresh(request)
-        end(session, request, SigningState.FAILED, errors.sentence(error))
+        end(session, request, SigningState.FAILED, errors.format_error(error))
     return request
 
 
@@ -105,7 +105,7 @@ def _order_of(
         title=version.file_version.document.title,
         filename=file.filename,
         sha256=file.sha256,
-        content=documents.content(file),
+        content=documents.read_content(file),
         file_id=file.id,
         signers=tuple(ToSign(one.person_id, one.name, one.person.email or "") for one in wanted),
         return_to=return_to,
@@ -122,7 +122,7 @@ def _remote_settings() -> RemoteSettings:
 log = logging.getLogger(__name__)
 
 
-requests = Turns(
+requests = LeaseQueue(
     SigningRequest,
     open=and_(
         SigningRequest.state.in_(domain.OPEN), SigningRequest.method == AttestationMethod.UPLOADED
@@ -134,24 +134,24 @@ requests = Turns(
 
 def work_on_next() -> bool:
     """Do the next thing about one request that is due; returns False when there was none."""
-    with db.own_transaction() as session:
-        taken = requests.take(session)
+    with db.new_transaction() as session:
+        taken = requests.acquire(session)
     if taken is None:
         return False
-    requests.quietly(taken[0], lambda: _work_and_keep_faults(taken[0]))
+    requests.run_ignoring_lost_lease(taken[0], lambda: _work_and_keep_faults(taken[0]))
     return True
 
 
-def _work_and_keep_faults(turn: Turn) -> None:
+def _work_and_keep_faults(turn: Lease) -> None:
     """Do the next thing; whatever goes wrong is told on the page, or tried again."""
     try:
         _work(turn)
-    except TakenOver:
+    except LeaseLost:
         raise
     except ServiceDown as error:
-        _later(turn, errors.sentence(error))
+        _later(turn, errors.format_error(error))
     except DomainError as error:
-        _fail(turn, errors.sentence(error))
+        _fail(turn, errors.format_error(error))
     except Exception:
         log.exception(
             "Underskriften %s hos tjänsten gick inte att hämta och hämtas igen.", turn.row_id
@@ -159,7 +159,7 @@ def _work_and_keep_faults(turn: Turn) -> None:
         _later(turn, "Något gick fel. Klubba försöker igen om en stund.")
 
 
-def _work(turn: Turn) -> None:
+def _work(turn: Lease) -> None:
     service = _service()
     with db.new_session(read_only=True) as session:
         state, order = _order(session, turn)
@@ -186,7 +186,7 @@ def _service() -> Upload:
     return Upload(found.offered.upload, found.token)
 
 
-def _order(session: Session, turn: Turn) -> tuple[SigningState, Order | None]:
+def _order(session: Session, turn: Lease) -> tuple[SigningState, Order | None]:
     """Return the state, and what is sent; None while its PDF is being made."""
     request = queries.request(session, turn.row_id)
     sent = _pdf(session, request)
@@ -198,16 +198,16 @@ def _order(session: Session, turn: Turn) -> tuple[SigningState, Order | None]:
 
 def _pdf(session: Session, request: SigningRequest) -> FileVersion | None:
     if request.sent_id is not None:
-        return files.file_version(session, request.sent_id)
+        return files.get_file_version(session, request.sent_id)
     version = minutes.version(session, request.minutes_version_id)
-    export = sealing_queries.export_of(session, version.file_version_id, sealed=False)
+    export = sealing_queries.find_export(session, version.file_version_id, sealed=False)
     return export.file_version if export else None
 
 
-def _wait_for_pdf(turn: Turn) -> None:
+def _wait_for_pdf(turn: Lease) -> None:
     with requests.locked(turn) as (session, request):
         version = minutes.version(session, request.minutes_version_id)
-        export = sealing.ask(session, source=version.file_version, sealed=False)
+        export = sealing.request_pdf(session, source=version.file_version, sealed=False)
         if export.state is JobState.FAILED:
             end(session, request, SigningState.FAILED, export.failed_because)
         else:
@@ -215,7 +215,7 @@ def _wait_for_pdf(turn: Turn) -> None:
             request.next_at = clock.now() + domain.again_after(0)
 
 
-def _finish(turn: Turn, proven: Proven) -> None:
+def _finish(turn: Lease, proven: Proven) -> None:
     """Put every signature and finish the request in the same commit."""
     with requests.locked(turn) as (session, request):
         version = open_version(session, request.minutes_version_id)
@@ -236,12 +236,12 @@ def _next(request: SigningRequest, *, tries: int) -> None:
     request.next_at = clock.now() + domain.again_after(tries)
 
 
-def _later(turn: Turn, trouble: str) -> None:
+def _later(turn: Lease, trouble: str) -> None:
     with requests.locked(turn) as (_, request):
         _next(request, tries=request.tries + 1)
         request.trouble = trouble
 
 
-def _fail(turn: Turn, because: str) -> None:
+def _fail(turn: Lease, because: str) -> None:
     with requests.locked(turn) as (session, request):
         end(session, request, SigningState.FAILED, because)

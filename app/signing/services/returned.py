@@ -13,10 +13,10 @@ from sqlalchemy.orm import Session
 from app.documents import queries as files
 from app.documents import services as documents
 from app.documents.domain import PDF
-from app.documents.pdf.comparing import PdfComparison, UnreadablePdf, compare
+from app.documents.pdf.comparing import PdfComparison, UnreadablePdf, compare_pdfs
 from app.kernel import clock
 from app.kernel.actor import Actor
-from app.kernel.audit import Finding, Verified
+from app.kernel.audit import Finding, Verification
 from app.kernel.errors import DomainError, NotFound
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.services import open_version
@@ -43,12 +43,12 @@ def receive_signed(
     """
     version = open_version(session, version_id)
     services.refuse_while_sent(session, version.id)
-    made = sealing.export_of(session, version.file_version_id, sealed=False)
+    made = sealing.find_export(session, version.file_version_id, sealed=False)
     if made is None or made.file_version is None:
         raise DomainError("signing.no_pdf")
     if documents.check_upload(filename, content) != PDF:
         raise DomainError("signing.returned_kind", field="file")
-    compared = _compared(documents.content(made.file_version), content)
+    compared = _compared(documents.read_content(made.file_version), content)
     people = {one.person_id: one.name for one in version.waiting}
     found = as_returned(compared.pages, compared.added, _seals(content), people)
     kept = documents.store(
@@ -68,7 +68,7 @@ def receive_signed(
 
 def _compared(sent: bytes, returned: bytes) -> PdfComparison:
     try:
-        compared = compare(sent, returned)
+        compared = compare_pdfs(sent, returned)
     except UnreadablePdf as error:
         raise DomainError("signing.returned_other", field="file") from error
     changed = [page.number for page in compared.pages if page.gone or not page.same]
@@ -89,7 +89,7 @@ def _seals(content: bytes) -> list[Checked]:
 
 def received(session: Session, version_id: int, file_id: int) -> tuple[FileVersion, Returned]:
     """Return a signed PDF of a version and what it showed; raises NotFound."""
-    file = files.file_version(session, file_id)
+    file = files.get_file_version(session, file_id)
     data = dict(file.data or {})
     if data.pop("minutes_version", None) != version_id:
         raise NotFound
@@ -127,7 +127,7 @@ def accept_signed(
     )
 
 
-def verify(session: Session) -> Iterable[Verified]:
+def verify(session: Session) -> Iterable[Verification]:
     """Say whether every frozen file still has the bytes that were signed, and the rest (rule ATT).
 
     A signature over the digest must hold the digest of its version; a signed PDF must begin with
@@ -136,11 +136,11 @@ def verify(session: Session) -> Iterable[Verified]:
     versions = queries.signed_versions(session)
     attested = queries.attested_documents(session)
     evidence = queries.evidence(session)
-    yield Verified(
+    yield Verification(
         f"{len(versions)} låsta filer som har justerats",
         tuple(finding for version in versions for finding in _frozen(version)),
     )
-    yield Verified(
+    yield Verification(
         f"{len(attested)} dokument med underskrifterna ifyllda",
         tuple(
             Finding(f"attested_document {one.id}", fault)
@@ -148,7 +148,7 @@ def verify(session: Session) -> Iterable[Verified]:
             for fault in _changed(one.file_version)
         ),
     )
-    yield Verified(
+    yield Verification(
         f"{len(evidence)} filer som visar en underskrift",
         tuple(
             Finding(f"attestation {one.attestation_id}", fault)
@@ -166,17 +166,21 @@ def _frozen(version: MinutesVersion) -> Iterator[Finding]:
 
 
 def _changed(file: FileVersion) -> list[str]:
-    return [f"Filen {file.filename} är ändrad eller borta."] if documents.fault(file.sha256) else []
+    return (
+        [f"Filen {file.filename} är ändrad eller borta."]
+        if documents.describe_file_damage(file.sha256)
+        else []
+    )
 
 
 def _evidence(one: Evidenced) -> Iterator[str]:
     if faults := _changed(one.file):
         yield from faults
     elif one.sent is not None:
-        begun = hashlib.sha256(documents.content(one.file)[: one.sent.size]).hexdigest()
+        begun = hashlib.sha256(documents.read_content(one.file)[: one.sent.size]).hexdigest()
         if begun != one.sent.sha256:
             yield "Den undertecknade filen är inte det protokoll som skickades till tjänsten."
-    elif one.by_digest and _digest(documents.content(one.file)) != one.sha256:
+    elif one.by_digest and _digest(documents.read_content(one.file)) != one.sha256:
         yield "Underskriften gäller en annan fil än den låsta."
 
 

@@ -270,7 +270,7 @@ class Upload:
 
 def _day(checked: Checked) -> date:
     """Return the day that the signature says, unless it lies ahead."""
-    told = clock.day_of(checked.at) if checked.at else clock.today()
+    told = clock.local_date(checked.at) if checked.at else clock.today()
     return min(told, clock.today())
 
 

@@ -5,11 +5,11 @@ from enum import StrEnum
 
 from app.figures.domain.showing import percent
 from app.kernel import finding
-from app.kernel.actor import auditor, board, office, permission
+from app.kernel.actor import is_auditor, is_board, is_office, permission
 from app.kernel.errors import DomainError
 
-SEE_GOALS = permission("social_accounts.see", office, board, auditor)
-EDIT_GOALS = permission("social_accounts.edit", office)
+SEE_GOALS = permission("social_accounts.see", is_office, is_board, is_auditor)
+EDIT_GOALS = permission("social_accounts.edit", is_office)
 
 
 class GoalDocument(StrEnum):
@@ -92,7 +92,7 @@ _SHARES = (
 def check_texts(**texts: str) -> None:
     """Refuse a personnummer, and per cent that the numbers beside it contradict (rule SHARE)."""
     for field, text in texts.items():
-        if numbers := finding.numbers_shown(text):
+        if numbers := finding.truncated_personal_numbers(text):
             raise DomainError("social.personal_number", field=field, number=numbers[0])
         for found in (one for pattern in _SHARES for one in pattern.finditer(text)):
             right = percent(int(found["part"]), int(found["whole"]))

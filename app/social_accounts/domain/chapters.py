@@ -7,7 +7,7 @@ from app.figures.domain import Gender, showing
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table
 from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, GoalVerdict, JudgedGoal
 from app.figures.domain.prose import ProseField
-from app.kernel.words import counted
+from app.kernel.words import pluralize
 from app.social_accounts.domain import gender
 from app.social_accounts.domain.examples import PARTS
 from app.social_accounts.domain.goals import ASKED, NOTHING, Area, goals_in
@@ -36,7 +36,7 @@ def summary(goals: Sequence[JudgedGoal]) -> str:
     if len(goals) == 1:
         return "Målet är uppnått." if reached else "Målet är inte uppnått."
     said = f"{reached} av {len(goals)} mål är {'uppnått' if reached == 1 else 'uppnådda'}."
-    rest = counted(left, "Ett mål är inte bedömt.", "mål är inte bedömda.")
+    rest = pluralize(left, "Ett mål är inte bedömt.", "mål är inte bedömda.")
     return f"{said} {rest}" if left else said
 
 

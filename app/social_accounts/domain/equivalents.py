@@ -7,8 +7,8 @@ from datetime import date
 
 from app.figures.domain import Gender, showing
 from app.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, Unit, count_cell
-from app.kernel.money import HARD_SPACE
-from app.kernel.words import day_words, listed
+from app.kernel.money import NBSP
+from app.kernel.words import format_day, join_words
 from app.social_accounts.domain.goals import NOTHING, Reading
 
 NATION, OURS = "Riket", "Förbundets kommuner"
@@ -97,9 +97,9 @@ def _whole_months(figures: Figures, places: Collection[str], year: int) -> list[
 
 def months_words(year: int, months: Sequence[int]) -> str:
     """Return "januari–juni 2020"."""
-    names = [day_words(date(year, one, 1), "MMMM") for one in months]
+    names = [format_day(date(year, one, 1), "MMMM") for one in months]
     unbroken = len(months) > 1 and months[-1] - months[0] == len(months) - 1
-    return f"{f'{names[0]}–{names[-1]}' if unbroken else listed(names)} {year}"
+    return f"{f'{names[0]}–{names[-1]}' if unbroken else join_words(names)} {year}"
 
 
 def _tenths(value: int) -> str:
@@ -109,7 +109,7 @@ def _tenths(value: int) -> str:
 def _share(found: Mean | None) -> Cell:
     if found is None:
         return Cell("–")
-    return Cell(f"{_tenths(found.tenths)}{HARD_SPACE}%", found.tenths, Unit.PER_MILLE)
+    return Cell(f"{_tenths(found.tenths)}{NBSP}%", found.tenths, Unit.PER_MILLE)
 
 
 def _counts(found: Mean | None) -> list[Cell]:
@@ -189,7 +189,7 @@ def contents(figures: Figures) -> Table:
         months = sorted({(year, month) for _, _, year, month in own})
         span = (months_words(year, [month]) for year, month in (months[0], months[-1]))
         parted = {whom for _, whom, _, _ in own}
-        whom = listed(word for one, word in _WHOM.items() if one in parted).capitalize()
+        whom = join_words(word for one, word in _WHOM.items() if one in parted).capitalize()
         cells = (*map(Cell, span), Cell(str(len(months)), len(months)), Cell(whom))
         rows.append(Row(region, region, cells))
     columns = ("Kommun", "Från", "Till och med", "Månader", "Kön")
@@ -203,7 +203,7 @@ def reading(figures: Figures, places: Collection[str], year: int) -> Reading:
     if not (now and before):
         return NOTHING
     count, inhabitants = map(showing.number, now.monthly)
-    where = f" i {listed(ours)}" if len(ours) < len(places) else ""
+    where = f" i {join_words(ours)}" if len(ours) < len(places) else ""
     return Reading(
         f"{count} av {inhabitants} invånare{where} ({_share(now).text}) "
         f"{months_words(year, months)}, mot {_share(before).text} året innan",

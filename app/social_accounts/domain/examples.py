@@ -5,8 +5,8 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.kernel.actor import Actor, Role, has_role, office, permission
-from app.kernel.machine import Machine, Transition
+from app.kernel.actor import Actor, Role, has_role, is_office, permission
+from app.kernel.machine import StateMachine, Transition
 
 PARTS = {
     "heading": "Rubrik",
@@ -56,7 +56,7 @@ def _second_person(is_writer: bool) -> str | None:  # noqa: FBT001 -- the machin
 
 
 _S = ExampleState
-MACHINE: Machine[ExampleState, Event, bool] = Machine(
+MACHINE: StateMachine[ExampleState, Event, bool] = StateMachine(
     "example",
     _S.DRAFT,
     [
@@ -75,7 +75,7 @@ def _asked_of_chair(_actor: Actor | None, obj: object | None) -> bool:
 
 CHAIRS = frozenset({Role.CHAIR, Role.VICE_CHAIR})
 chair = has_role(*CHAIRS)
-READ_EXAMPLE = permission("social_accounts.read_example", office, (chair, _asked_of_chair))
+READ_EXAMPLE = permission("social_accounts.read_example", is_office, (chair, _asked_of_chair))
 
 
 def task(actor: Actor, access: Access) -> str:
@@ -83,7 +83,7 @@ def task(actor: Actor, access: Access) -> str:
     wrote = actor.person_id in access.writers
     if access.state is _S.RETURNED:
         return "Skriv om ett gott exempel där någon kan kännas igen" if wrote else ""
-    asked = chair if access.asks_chair else office
+    asked = chair if access.asks_chair else is_office
     return (
         "Läs ett gott exempel: kan någon kännas igen?" if asked(actor, None) and not wrote else ""
     )

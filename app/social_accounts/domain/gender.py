@@ -7,7 +7,7 @@ from app.figures.domain.exhibits import Cell, Row, Table
 from app.figures.domain.goals import GoalResult
 from app.figures.domain.showing import HIDDEN, percent, share
 from app.kernel.errors import DomainError
-from app.kernel.money import HARD_SPACE
+from app.kernel.money import NBSP
 from app.social_accounts.domain import goals
 from app.social_accounts.domain.goals import Reading, Yardstick
 
@@ -73,7 +73,7 @@ def typed(source: str, numbers: Mapping[str, int | None]) -> Pair | None:
 def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
     """Judge by the per cent that are printed: 40–60, or at most 20 points apart (rule EVEN)."""
     apart = is_difference(source)
-    rule = f"Högst {MOST_POINTS} procentenheters skillnad" if apart else f"40–60{HARD_SPACE}%"
+    rule = f"Högst {MOST_POINTS} procentenheters skillnad" if apart else f"40–60{NBSP}%"
     if pair is None:
         return Compared(name, "–", "–", rule, None)
     both = pair.women + pair.men

@@ -9,7 +9,7 @@ from app.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.figures.domain.showing import number
 from app.kernel import reading
 from app.kernel.errors import DomainError
-from app.kernel.money import HARD_SPACE
+from app.kernel.money import NBSP
 
 
 class Scale(StrEnum):
@@ -107,7 +107,7 @@ class Aim:
     @property
     def target_words(self) -> str:
         """Return "Minst 40 %", "Högst 85" or "Ja"."""
-        unit = f"{HARD_SPACE}%" if self.yardstick.scale is Scale.SHARE else ""
+        unit = f"{NBSP}%" if self.yardstick.scale is Scale.SHARE else ""
         bound = BOUND_WORDS.get(self.bound)
         return f"{bound} {number(self.target)}{unit}" if bound else "Ja"
 
@@ -167,8 +167,8 @@ def typed(goal: Aim, least: int) -> Reading:
 
 def _counted(text: str) -> Reading:
     try:
-        value = reading.whole(text)
-    except reading.UnreadableError:
+        value = reading.parse_integer(text)
+    except reading.ParseError:
         value = -1
     if value < 0 or "%" in text or "procent" in text.lower():
         raise DomainError("social.no_number", field="result")

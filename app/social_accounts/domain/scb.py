@@ -13,7 +13,7 @@ from functools import lru_cache
 from app.figures.domain import GENDERS, Gender
 from app.figures.domain.showing import number
 from app.kernel.errors import DomainError
-from app.kernel.texts import folded, one_line
+from app.kernel.texts import clean_line, fold_for_search
 from app.social_accounts.domain import equivalents
 from app.social_accounts.domain.equivalents import NATION, Figures, Key, among
 
@@ -235,7 +235,9 @@ def read(rows: _Rows, places: Collection[str]) -> Understood:
     Raises:
         DomainError: on ``file``, naming what is missing or cannot be right.
     """
-    months = _by_month([[one_line(folded(cell)) for cell in row] for row in rows], places)
+    months = _by_month(
+        [[clean_line(fold_for_search(cell)) for cell in row] for row in rows], places
+    )
     regions = list(dict.fromkeys(key[0] for key in months))
     ours, remarks = among(regions, places), []
     if len(regions) > MOST_REGIONS:

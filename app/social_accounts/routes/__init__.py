@@ -7,10 +7,10 @@ from flask import Blueprint, render_template, request, url_for
 
 from app.figures.domain.prose import ProseField
 from app.kernel import clock, db, history
-from app.kernel.authz import acting, requires
-from app.kernel.forms import Form, chosen_id
-from app.kernel.web import BOTH, Answer, see_done, see_other, year_tabs
-from app.kernel.words import counted, listed
+from app.kernel.authz import require_actor, requires
+from app.kernel.forms import Form, coerce_id
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, year_tabs
+from app.kernel.words import join_words, pluralize
 from app.social_accounts import forms, queries, services
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, USUAL_AREAS, chapters, goals
 from app.social_accounts.models import GoalYear
@@ -37,35 +37,35 @@ _COMES_FROM = {
 
 def begun(year: int) -> GoalYear:
     """Return a year's goals; raises NotFound."""
-    return db.required(queries.plan(db.session(), year))
+    return db.or_404(queries.plan(db.session(), year))
 
 
 def one_of(rows: Iterable[R], row_id: int) -> R:
     """Return a row of the year; raises NotFound."""
-    return db.required(next((one for one in rows if one.id == row_id), None))
+    return db.or_404(next((one for one in rows if one.id == row_id), None))
 
 
 def frame(year: int, plan: GoalYear | None) -> dict[str, Any]:
     """Return what the year's tabs have alike."""
     here = request.view_args or {}
     years = year_tabs(queries.years(db.session(), year), year, str(request.endpoint), **here)
-    office = acting().may(EDIT_GOALS)
+    office = require_actor().may(EDIT_GOALS)
     may_edit = office and not (plan and plan.final_at)
     return {"year": year, "years": years, "plan": plan, "office": office, "may_edit": may_edit}
 
 
 @pages.get("/mal")
 @requires(SEE_GOALS)
-def this_year() -> Answer:
+def this_year() -> ViewResponse:
     """Go to the year that is."""
-    return see_other("social_accounts.year", year=clock.today().year)
+    return redirect_to("social_accounts.year", year=clock.today().year)
 
 
 def _starts(year: int) -> dict[str, tuple[str, str]]:
     before = queries.last_before(db.session(), year)
     found = {
-        "styrkort": ("Fyra målområden för ett styrkort", listed(USUAL_AREAS["styrkort"])),
-        "bokslut": ("Fem målområden för ett socialt bokslut", listed(USUAL_AREAS["bokslut"])),
+        "styrkort": ("Fyra målområden för ett styrkort", join_words(USUAL_AREAS["styrkort"])),
+        "bokslut": ("Fem målområden för ett socialt bokslut", join_words(USUAL_AREAS["bokslut"])),
     }
     if before is None:
         return found
@@ -102,17 +102,17 @@ def _warnings(sources: queries.Sources) -> Iterator[str]:
     if sources.runs:
         yield f"År {sources.year} är inte slut."
     if sources.awaited:
-        yield f"Alla rapporter för året har inte kommit in från {listed(sources.awaited)}."
+        yield f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}."
     if unjudged := sum(one.even is None for one in sources.measures):
-        yield f"{counted(unjudged, 'Ett mått', 'mått')} räknas inte i jämställdhetsindexet."
+        yield f"{pluralize(unjudged, 'Ett mått', 'mått')} räknas inte i jämställdhetsindexet."
     if left := len(queries.examples(sources.session, sources.year)) - len(sources.examples):
         many = "goda exempel är inte godkända"
-        yield f"{counted(left, 'Ett gott exempel är inte godkänt', many)} och kommer inte med."
+        yield f"{pluralize(left, 'Ett gott exempel är inte godkänt', many)} och kommer inte med."
 
 
 @pages.get(YEAR)
 @requires(SEE_GOALS)
-def year(year: int) -> Answer:
+def year(year: int) -> ViewResponse:
     """Show a year's goals with their results."""
     session = db.session()
     plan = queries.plan(session, year)
@@ -121,7 +121,7 @@ def year(year: int) -> Answer:
         form = forms.StartForm(start=next(iter(starts)))
         form.start.choices = {key: name for key, (name, _) in starts.items()}
         helps = {key: f"{text}." for key, (_, text) in starts.items()}
-        return form.rendered("social_accounts/begin.html", helps=helps, **frame(year, None))
+        return form.render("social_accounts/begin.html", helps=helps, **frame(year, None))
     areas, values = queries.areas(session, year), frame(year, plan)
     return render_template(
         "social_accounts/year.html",
@@ -133,51 +133,55 @@ def year(year: int) -> Answer:
         lack=goals.lack,
         outdated=values["office"] and plan.final_at and queries.is_outdated(session, plan),
         # The log keeps earlier results as they were typed, small groups too.
-        events=history.events(session, plan) if values["office"] else (),
+        events=history.list_entries(session, plan) if values["office"] else (),
         **values,
     )
 
 
 @pages.post(f"{YEAR}/borja")
 @requires(EDIT_GOALS)
-def begin(year: int) -> Answer:
+def begin(year: int) -> ViewResponse:
     """Begin a year."""
     with db.transaction() as session:
-        services.begin(session, actor=acting(), year=year, start=request.form.get("start", ""))
-    return see_done(f"Målen för {year} är påbörjade.", ".year", year=year)
+        services.begin(
+            session, actor=require_actor(), year=year, start=request.form.get("start", "")
+        )
+    return flash_and_redirect(f"Målen för {year} är påbörjade.", ".year", year=year)
 
 
-@pages.route(f"{YEAR}/omraden/nytt", methods=BOTH)
-@pages.route(f"{YEAR}/omraden/<int:area_id>", methods=BOTH)
+@pages.route(f"{YEAR}/omraden/nytt", methods=GET_POST)
+@pages.route(f"{YEAR}/omraden/<int:area_id>", methods=GET_POST)
 @requires(EDIT_GOALS)
-def area(year: int, area_id: int | None = None) -> Answer:
+def area(year: int, area_id: int | None = None) -> ViewResponse:
     """Add or change an area."""
     plan = begun(year)
     row = None if area_id is None else one_of(plan.areas, area_id)
     form = forms.AreaForm.among(plan.areas, row)
-    if form.submits(services.save_area, plan=plan, area=row):
-        return see_done("Målområdet är sparat.", ".year", year=year)
-    return form.rendered("social_accounts/area.html", year=year, area=row, fields=_fields(plan))
+    if form.run_on_submit(services.save_area, plan=plan, area=row):
+        return flash_and_redirect("Målområdet är sparat.", ".year", year=year)
+    return form.render("social_accounts/area.html", year=year, area=row, fields=_fields(plan))
 
 
 @pages.post(f"{YEAR}/omraden/<int:area_id>/ta-bort")
 @requires(EDIT_GOALS)
-def remove_area(year: int, area_id: int) -> Answer:
+def remove_area(year: int, area_id: int) -> ViewResponse:
     """Remove an area without goals."""
     with db.transaction() as session:
         plan = begun(year)
-        services.remove_area(session, actor=acting(), plan=plan, area=one_of(plan.areas, area_id))
-    return see_done("Målområdet är borttaget.", ".year", year=year)
+        services.remove_area(
+            session, actor=require_actor(), plan=plan, area=one_of(plan.areas, area_id)
+        )
+    return flash_and_redirect("Målområdet är borttaget.", ".year", year=year)
 
 
-@pages.route(f"{YEAR}/nytt", methods=BOTH)
-@pages.route(f"{YEAR}/<int:goal_id>", methods=BOTH)
+@pages.route(f"{YEAR}/nytt", methods=GET_POST)
+@pages.route(f"{YEAR}/<int:goal_id>", methods=GET_POST)
 @requires(EDIT_GOALS)
-def goal(year: int, goal_id: int | None = None) -> Answer:
+def goal(year: int, goal_id: int | None = None) -> ViewResponse:
     """Add or change a goal."""
     plan = begun(year)
     row = None if goal_id is None else one_of(plan.goals, goal_id)
-    area_id = row.area_id if row else chosen_id(request.args.get("omrade"))
+    area_id = row.area_id if row else coerce_id(request.args.get("omrade"))
     form = forms.GoalForm.among(
         one_of(plan.areas, area_id).goals if row else [], row, area_id=area_id
     )
@@ -186,35 +190,37 @@ def goal(year: int, goal_id: int | None = None) -> Answer:
     offered = goals.YARDSTICKS | queries.questions(db.session(), year)
     form.offer(offered if own.keys() <= offered.keys() else offered | own)
     if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
+        with form.catch_domain_errors(), db.transaction() as session:
             services.save_goal(
                 session,
-                actor=acting(),
+                actor=require_actor(),
                 plan=plan,
                 area=one_of(plan.areas, form.area_id.data),
                 aim=form.aim(),
                 goal=row,
-                version=form.seen,
-                place=form.given.get("place"),
+                version=form.expected_version,
+                place=form.service_kwargs.get("place"),
             )
         if not form.summary_errors:
-            return see_done("Målet är sparat.", ".year", year=year)
-    return form.rendered("social_accounts/goal.html", year=year, goal=row)
+            return flash_and_redirect("Målet är sparat.", ".year", year=year)
+    return form.render("social_accounts/goal.html", year=year, goal=row)
 
 
 @pages.post(f"{YEAR}/<int:goal_id>/ta-bort")
 @requires(EDIT_GOALS)
-def remove_goal(year: int, goal_id: int) -> Answer:
+def remove_goal(year: int, goal_id: int) -> ViewResponse:
     """Remove a goal."""
     with db.transaction() as session:
         plan = begun(year)
-        services.remove_goal(session, actor=acting(), plan=plan, goal=one_of(plan.goals, goal_id))
-    return see_done("Målet är borttaget.", ".year", year=year)
+        services.remove_goal(
+            session, actor=require_actor(), plan=plan, goal=one_of(plan.goals, goal_id)
+        )
+    return flash_and_redirect("Målet är borttaget.", ".year", year=year)
 
 
-@pages.route(f"{YEAR}/<int:goal_id>/resultat", methods=BOTH)
+@pages.route(f"{YEAR}/<int:goal_id>/resultat", methods=GET_POST)
 @requires(EDIT_GOALS)
-def result(year: int, goal_id: int) -> Answer:
+def result(year: int, goal_id: int) -> ViewResponse:
     """Comment a goal, and type its result where Klubba has none."""
     plan = begun(year)
     row = one_of(plan.goals, goal_id)
@@ -224,10 +230,10 @@ def result(year: int, goal_id: int) -> Answer:
     if by.origin != goals.TYPED:
         del form.result
     typed = form.data.get("result") or ""
-    if form.submits(services.follow_up, plan=plan, goal=row, result=typed):
-        return see_done("Uppföljningen är sparad.", ".year", year=year)
+    if form.run_on_submit(services.follow_up, plan=plan, goal=row, result=typed):
+        return flash_and_redirect("Uppföljningen är sparad.", ".year", year=year)
     outcome = goals.goals_in(queries.areas(db.session(), year))[plan.goals.index(row)]
-    return form.rendered(
+    return form.render(
         "social_accounts/result.html",
         year=year,
         goal=row,
@@ -239,32 +245,34 @@ def result(year: int, goal_id: int) -> Answer:
     )
 
 
-@pages.route(f"{YEAR}/inledning", methods=BOTH)
+@pages.route(f"{YEAR}/inledning", methods=GET_POST)
 @requires(EDIT_GOALS)
-def intro(year: int) -> Answer:
+def intro(year: int) -> ViewResponse:
     """Write the introduction of the socialt bokslut."""
     plan = begun(year)
     form = forms.IntroForm(obj=plan)
-    if form.submits(services.write_intro, plan=plan):
-        return see_done(
+    if form.run_on_submit(services.write_intro, plan=plan):
+        return flash_and_redirect(
             "Inledningen är sparad.", "social_documents.page", year=year, name="socialt-bokslut"
         )
-    return form.rendered("social_accounts/intro.html", year=year, fields=_fields(plan))
+    return form.render("social_accounts/intro.html", year=year, fields=_fields(plan))
 
 
-@pages.route(f"{YEAR}/gor-slutligt", methods=BOTH)
+@pages.route(f"{YEAR}/gor-slutligt", methods=GET_POST)
 @requires(EDIT_GOALS)
-def make_final(year: int) -> Answer:
+def make_final(year: int) -> ViewResponse:
     """Say what is missing, and freeze the year."""
     plan, form = begun(year), Form()
     if plan.final_at:
-        return see_other(".year", year=year)
-    if form.submits(services.make_final, plan=plan):
-        return see_done("Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year)
+        return redirect_to(".year", year=year)
+    if form.run_on_submit(services.make_final, plan=plan):
+        return flash_and_redirect(
+            "Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year
+        )
     sources = queries.Sources(db.session(), plan)
     areas = queries.live_areas(sources)
     remarks = remarks_on(sources, areas)
-    return form.rendered(
+    return form.render(
         "social_accounts/final.html",
         year=year,
         lacks=[*_lacks(plan, areas), *(one for one in remarks if "kind" not in one)],
@@ -273,11 +281,11 @@ def make_final(year: int) -> Answer:
     )
 
 
-@pages.route(f"{YEAR}/oppna", methods=BOTH)
+@pages.route(f"{YEAR}/oppna", methods=GET_POST)
 @requires(EDIT_GOALS)
-def reopen(year: int) -> Answer:
+def reopen(year: int) -> ViewResponse:
     """Open a final year again."""
     plan, form = begun(year), forms.ReopenForm()
-    if form.submits(services.reopen, plan=plan):
-        return see_done("Året är öppet för ändringar.", ".year", year=year)
-    return form.rendered("social_accounts/reopen.html", year=year)
+    if form.run_on_submit(services.reopen, plan=plan):
+        return flash_and_redirect("Året är öppet för ändringar.", ".year", year=year)
+    return form.render("social_accounts/reopen.html", year=year)

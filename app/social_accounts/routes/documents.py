@@ -14,7 +14,7 @@ from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, download, download_xlsx
+from app.kernel.web import ViewResponse, download, download_xlsx
 from app.social_accounts import queries, routes
 from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, GoalDocument
 from app.social_accounts.models import GoalYear
@@ -40,7 +40,7 @@ def _is_public(plan: GoalYear | None, document: GoalDocument) -> bool:
 
 @pages.get(f"{routes.YEAR}/{_NAME}")
 @requires(SEE_GOALS)
-def page(year: int, name: str) -> Answer:
+def page(year: int, name: str) -> ViewResponse:
     """Show a document."""
     session, document = db.session(), GoalDocument(name)
     plan, remarks = queries.plan(session, year), []
@@ -61,24 +61,24 @@ def page(year: int, name: str) -> Answer:
 
 @pages.get(f"{routes.YEAR}/{_NAME}.docx")
 @requires(SEE_GOALS)
-def word(year: int, name: str) -> Answer:
+def word(year: int, name: str) -> ViewResponse:
     """Answer with a document in Word."""
-    paper = db.required(queries.paper(db.session(), year, GoalDocument(name)))
+    paper = db.or_404(queries.paper(db.session(), year, GoalDocument(name)))
     content = figures.as_word(db.session(), paper)
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
 
 @pages.get(f"{routes.YEAR}/{_NAME}.xlsx")
 @requires(SEE_GOALS)
-def excel(year: int, name: str) -> Answer:
+def excel(year: int, name: str) -> ViewResponse:
     """Answer with a document's tables."""
-    paper = db.required(queries.paper(db.session(), year, GoalDocument(name)))
+    paper = db.or_404(queries.paper(db.session(), year, GoalDocument(name)))
     return download_xlsx(figures.as_workbook(paper.title, tables_in(paper.chapters)), paper.title)
 
 
 @pages.get(f"/resultat/{routes.NUMBER}/{_NAME}.docx")
 @requires(PUBLIC)
-def public_word(year: int, name: str) -> Answer:
+def public_word(year: int, name: str) -> ViewResponse:
     """Give everybody a final document that the association has chosen to show."""
     if not _is_public(routes.begun(year), GoalDocument(name)):
         raise NotFound

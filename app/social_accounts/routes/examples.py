@@ -7,10 +7,10 @@ from sqlalchemy.orm import Session
 
 from app.kernel import db, history
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, authorize, requires
+from app.kernel.authz import authorize, require_actor, requires
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
-from app.kernel.web import BOTH, Answer, see_done, see_other
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.social_accounts import forms, queries, routes
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, chapters, examples
 from app.social_accounts.domain.examples import READ_EXAMPLE, ExampleState
@@ -23,57 +23,59 @@ _ONE = f"{_LIST}/<int:example_id>"
 
 @pages.get(_LIST)
 @requires(SEE_GOALS)
-def index(year: int) -> Answer:
+def index(year: int) -> ViewResponse:
     """List what this reader may open, and show the examples that are passed."""
     every = queries.examples(db.session(), year)
     return render_template(
         "social_accounts/examples.html",
-        rows=[one for one in every if acting().may(READ_EXAMPLE, one.access)],
+        rows=[one for one in every if require_actor().may(READ_EXAMPLE, one.access)],
         passed=[chapters.example(one.texts) for one in every if one.state is ExampleState.PASSED],
         words=examples.STATE_WORDS,
         **routes.frame(year, queries.plan(db.session(), year)),
     )
 
 
-@pages.route(f"{_LIST}/nytt", methods=BOTH)
-@pages.route(f"{_ONE}/andra", methods=BOTH)
+@pages.route(f"{_LIST}/nytt", methods=GET_POST)
+@pages.route(f"{_ONE}/andra", methods=GET_POST)
 @requires(EDIT_GOALS)
-def write(year: int, example_id: int | None = None) -> Answer:
+def write(year: int, example_id: int | None = None) -> ViewResponse:
     """Write or change an example."""
     row = None if example_id is None else queries.example(db.session(), year, example_id)
     form = forms.ExampleForm(obj=row)
     if form.validate_on_submit() and (
-        made := form.makes(
+        made := form.run_for_result(
             services.write,
-            actor=acting(),
+            actor=require_actor(),
             year=year,
             texts=form.texts,
             example=row,
-            version=form.seen,
+            version=form.expected_version,
         )
     ):
-        return see_done("Exemplet är sparat.", ".example", year=year, example_id=made.id)
-    return form.rendered("social_accounts/write_example.html", year=year, example=row)
+        return flash_and_redirect("Exemplet är sparat.", ".example", year=year, example_id=made.id)
+    return form.render("social_accounts/write_example.html", year=year, example=row)
 
 
-@pages.route(_ONE, methods=BOTH)
+@pages.route(_ONE, methods=GET_POST)
 @requires(READ_EXAMPLE)
-def example(year: int, example_id: int) -> Answer:
+def example(year: int, example_id: int) -> ViewResponse:
     """Show an example with what may point somebody out, and take the second person's answer."""
-    session, actor = db.session(), acting()
+    session, actor = db.session(), require_actor()
     row = queries.example(session, year, example_id)
     if row.asks_chair and not actor.may(READ_EXAMPLE, row.access):  # two are asked, one answers
         why = f"{row.read_by.name} har redan svarat" if row.read_by else "Kansliet skriver om det"
         flash(f"Exemplet väntar inte på något svar. {why}.", "info")
-        return see_other(".index", year=year)
+        return redirect_to(".index", year=year)
     authorize(READ_EXAMPLE, row.access)
     form = forms.AnswerForm()
-    if form.submits(services.answer, example=row, recognisable=form.recognisable.data == "ja"):
+    if form.run_on_submit(
+        services.answer, example=row, recognisable=form.recognisable.data == "ja"
+    ):
         passed = row.state is ExampleState.PASSED
         said = "Exemplet är godkänt." if passed else "Exemplet har gått tillbaka till kansliet."
-        return see_done(said, ".index", year=year)
+        return flash_and_redirect(said, ".index", year=year)
     form.version.data = row.version_id  # of the text that is shown now
-    return form.rendered(
+    return form.render(
         "social_accounts/example.html",
         year=year,
         example=row,
@@ -83,30 +85,30 @@ def example(year: int, example_id: int) -> Answer:
         office=actor.may(EDIT_GOALS),
         may_answer=row.state is ExampleState.ASKED and actor.person_id not in row.access.writers,
         has_colleague=bool(queries.readers(session, row, chair=False)),
-        events=history.events(session, row),
+        events=history.list_entries(session, row),
     )
 
 
 @pages.post(f"{_ONE}/be-om-lasning")
 @requires(EDIT_GOALS)
-def ask(year: int, example_id: int) -> Answer:
+def ask(year: int, example_id: int) -> ViewResponse:
     """Ask a second person."""
     with db.transaction() as session:
         row = queries.example(session, year, example_id)
-        services.ask(session, actor=acting(), example=row, chair="chair" in request.form)
+        services.ask(session, actor=require_actor(), example=row, chair="chair" in request.form)
     whom = "ordföranden och vice ordföranden" if row.asks_chair else "dina kolleger"
     said = f"Exemplet står nu under Att göra hos {whom}, som också får e-post."
-    return see_done(said, ".example", year=year, example_id=example_id)
+    return flash_and_redirect(said, ".example", year=year, example_id=example_id)
 
 
-@pages.route(f"{_ONE}/ta-bort", methods=BOTH)
+@pages.route(f"{_ONE}/ta-bort", methods=GET_POST)
 @requires(EDIT_GOALS)
-def remove(year: int, example_id: int) -> Answer:
+def remove(year: int, example_id: int) -> ViewResponse:
     """Ask, and remove an example."""
     row, form = queries.example(db.session(), year, example_id), Form()
-    if form.submits(services.remove, example=row):
-        return see_done("Exemplet är borttaget.", ".index", year=year)
-    return form.rendered("social_accounts/remove_example.html", year=year, example=row)
+    if form.run_on_submit(services.remove, example=row):
+        return flash_and_redirect("Exemplet är borttaget.", ".index", year=year)
+    return form.render("social_accounts/remove_example.html", year=year, example=row)
 
 
 def example_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:

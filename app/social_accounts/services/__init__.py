@@ -14,7 +14,7 @@ from app.social_accounts import queries
 from app.social_accounts.domain import USUAL_AREAS, check_texts, gender, goals
 from app.social_accounts.models import GenderMeasure, GoalArea, GoalYear, YearGoal
 
-_note = history.Noting("social")
+_note = history.Recorder("social")
 R = TypeVar("R", GoalArea, YearGoal)
 LAST_YEAR = "förra"
 

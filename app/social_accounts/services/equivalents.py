@@ -6,13 +6,13 @@ from app.documents.domain import clean_filename
 from app.kernel import clock, history, tables
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.reading import UnreadableError
+from app.kernel.reading import ParseError
 from app.social_accounts import queries
 from app.social_accounts.domain import scb
 from app.social_accounts.models import EquivalentsFile
 
 MOST_BYTES = 5 * 1024 * 1024
-_note = history.Noting("equivalents")
+_note = history.Recorder("equivalents")
 
 
 def understood(content: bytes, ours: list[str]) -> scb.Understood:
@@ -20,8 +20,8 @@ def understood(content: bytes, ours: list[str]) -> scb.Understood:
     if len(content) > MOST_BYTES:
         raise DomainError("equivalents.too_large", field="file")
     try:
-        sheets = tables.sheets(content)
-    except UnreadableError as error:
+        sheets = tables.read_sheets(content)
+    except ParseError as error:
         raise DomainError("equivalents.not_read", field="file", why=str(error)) from None
     refusals = [DomainError("equivalents.no_table", field="file")]
     for sheet in sheets:

@@ -11,14 +11,14 @@ from app.social_accounts import domain, notifications, queries, services
 from app.social_accounts.domain.examples import MACHINE, PARTS, Event, ExampleState, pointed_out
 from app.social_accounts.models import GoodExample
 
-_note = history.Noting("example")
+_note = history.Recorder("example")
 
 
 def _advance(
     session: Session, actor: Actor, example: GoodExample, event: Event, sentence: str
 ) -> None:
     is_writer = actor.person_id in example.access.writers
-    history.Stepping(MACHINE)(session, actor, example, event, sentence, is_writer)
+    history.Transitioner(MACHINE)(session, actor, example, event, sentence, is_writer)
 
 
 def _refuse_frozen(session: Session, example: GoodExample) -> None:

@@ -7,9 +7,9 @@ from enum import StrEnum
 from app.books.domain.showing import printed
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, tables_in
 from app.figures.domain.prose import ProseField
-from app.kernel.actor import auditor, board, office, permission
+from app.kernel.actor import is_auditor, is_board, is_office, permission
 
-SEE_STATEMENTS = permission("statements.see", office, board, auditor)
+SEE_STATEMENTS = permission("statements.see", is_office, is_board, is_auditor)
 
 Exhibit = str | Table | Chart
 

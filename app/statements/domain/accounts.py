@@ -8,7 +8,7 @@ from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, BookLine, Stat
 from app.books.domain.outcome import BookOutcome
 from app.budget.domain.plan import LUMP, is_contribution
 from app.figures.domain.exhibits import Table
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.statements.domain import HEADINGS, Column, Exhibit, Item, heading, table, total
 
 _OF_THE_YEAR = {"opening", "direct", "equity_brought", "result"}  # which no balances tell
@@ -63,7 +63,7 @@ def period(booked: BookOutcome) -> str:
     """Write "2024", "jan–aug 2025" or "1 jan–20 dec 2025", as short as a column wants it."""
     if booked.whole_year:
         return str(booked.year)
-    month = day_words(booked.ends_on, "MMMM")[:3]
+    month = format_day(booked.ends_on, "MMMM")[:3]
     if (booked.ends_on + timedelta(days=1)).day > 1:
         return f"1 jan–{booked.ends_on.day} {month} {booked.year}"
     return f"{'jan' if booked.ends_on.month == 1 else f'jan–{month}'} {booked.year}"

@@ -12,8 +12,8 @@ from app.budget.domain.sharing import MemberShare
 from app.figures.domain import keeping
 from app.figures.domain.exhibits import RowWeight, Table
 from app.figures.domain.showing import number, percent
-from app.kernel.money import HARD_SPACE
-from app.kernel.words import listed
+from app.kernel.money import NBSP
+from app.kernel.words import join_words
 from app.statements.domain import FailedCheck, Frozen, operations
 
 _HALF_A_KRONA = 50
@@ -231,8 +231,8 @@ def _solidity(cells: Cells) -> Iterator[FailedCheck]:
         counted = percent(equity, assets.value)
         if (difference := abs(said.value - counted)) > 1:
             text = (
-                f"”{said.label}” ({said.where}) är {number(said.value)}{HARD_SPACE}%, men eget "
-                f"kapital är {number(counted)}{HARD_SPACE}% av ”{assets.label}” ({assets.where}). "
+                f"”{said.label}” ({said.where}) är {number(said.value)}{NBSP}%, men eget "
+                f"kapital är {number(counted)}{NBSP}% av ”{assets.label}” ({assets.where}). "
                 f"Skillnaden är {difference} procentenheter."
             )
             yield FailedCheck(f"ADD:{said.key}:{difference}", "ADD", text, stops=True)
@@ -371,7 +371,7 @@ def unsplit(tables: Iterable[Table], year: int) -> Iterator[FailedCheck]:
     if bare := [row.label for row in rows if row.cells[budget].value and not row.cells[0].value]:
         text = (
             f"{rounded(rest)} av kostnaderna för insatser står inte på någon insats, och på "
-            f"{listed(bare)} är ingenting bokfört. Kostnad per insats kan därför ge fel bild."
+            f"{join_words(bare)} är ingenting bokfört. Kostnad per insats kan därför ge fel bild."
         )
         yield FailedCheck(f"PAID:unnamed:{rest}", "PAID", text, f"/bokforing/{year}")
 
@@ -388,7 +388,7 @@ def unplaced(accounts: Sequence[str], href: str) -> FailedCheck:
     text = "En nyare bokföringsfil är inläst men används inte, så tabellerna visar den förra."
     if accounts:
         named = [*accounts[:5], f"{len(accounts) - 5} till"] if accounts[6:] else accounts
-        text += f" Det här har saldo men ingen rad: {listed(named)}."
+        text += f" Det här har saldo men ingen rad: {join_words(named)}."
     return FailedCheck(f"PLACE:{href}", "PLACE", text, href, stops=bool(accounts))
 
 
@@ -401,8 +401,8 @@ def large_equity(tables: Iterable[Table], limit: int) -> Iterator[FailedCheck]:
     if (over := equity.value - fees.value * limit // 100) > _HALF_A_KRONA:
         text = (
             f"”{equity.label}” ({equity.where}) är {rounded(equity.value)}, eller "
-            f"{percent(equity.value, fees.value)}{HARD_SPACE}% av ”{fees.label}” ({fees.where}), "
+            f"{percent(equity.value, fees.value)}{NBSP}% av ”{fees.label}” ({fees.where}), "
             f"{rounded(fees.value)}. Det är {rounded(over)} över förbundets gräns på "
-            f"{limit}{HARD_SPACE}%."
+            f"{limit}{NBSP}%."
         )
         yield FailedCheck(f"EQ:{over}", "EQ", text, equity.href)

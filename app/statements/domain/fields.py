@@ -7,7 +7,7 @@ from app.figures.domain.exhibits import Table
 from app.figures.domain.goals import summary
 from app.figures.domain.prose import ProseField
 from app.figures.domain.showing import number, percent, share
-from app.kernel.money import HARD_SPACE
+from app.kernel.money import NBSP
 from app.statements.domain.checks import LAST_YEAR, Cells
 from app.statements.domain.initiatives import Participation
 from app.statements.domain.operations import DEVIATION
@@ -60,7 +60,7 @@ def _money(ore: int | None) -> str | None:
 def _share(part: int | None, whole: int | None, of: str = "") -> str | None:
     if part is None or not whole:
         return None
-    return f"{number(percent(part, whole))}{HARD_SPACE}% {of}".strip()
+    return f"{number(percent(part, whole))}{NBSP}% {of}".strip()
 
 
 def of_books(tables: Iterable[Table]) -> Iterator[ProseField]:

@@ -8,7 +8,7 @@ from app.books.domain.outcome import is_year_end
 from app.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, count_cell
 from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, summary
 from app.figures.domain.showing import HIDDEN, number, share
-from app.kernel.words import day_words
+from app.kernel.words import format_day
 from app.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
 from app.statements.domain import UNKNOWN, Exhibit, MissingInput
 
@@ -143,7 +143,9 @@ def annex(found: Participation) -> tuple[Exhibit, ...]:
 
 def unsettled(found: Participation, until: date) -> Iterator[MissingInput]:
     """Yield the initiatives whose accepted reports do not reach the end of a document's period."""
-    what = f"hela {found.year}" if is_year_end(until) else f"hela tiden till den {day_words(until)}"
+    what = (
+        f"hela {found.year}" if is_year_end(until) else f"hela tiden till den {format_day(until)}"
+    )
     for one in found.initiatives:
         if one.settled_to < until:
             text = (

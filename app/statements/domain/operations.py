@@ -10,8 +10,8 @@ from app.books.domain.outcome import AccountPost, BookOutcome, KeyFigures
 from app.budget.domain import plan
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.figures.domain.showing import number
-from app.kernel.money import HARD_SPACE, summed
-from app.kernel.words import listed
+from app.kernel.money import NBSP, sum_by_key
+from app.kernel.words import join_words
 from app.statements.domain import HEADINGS, UNKNOWN, Column, Item, table, total
 from app.statements.domain.accounts import Books, initiative_key, period
 
@@ -84,7 +84,7 @@ def overview(years: Sequence[KeyFigures]) -> Table:
 
 def per_cent(value: int | None) -> Cell:
     """Return whole per cent."""
-    return UNKNOWN if value is None else Cell(f"{number(value)}{HARD_SPACE}%", value, Unit.PER_CENT)
+    return UNKNOWN if value is None else Cell(f"{number(value)}{NBSP}%", value, Unit.PER_CENT)
 
 
 def is_for_initiative(post: AccountPost) -> bool:
@@ -105,7 +105,7 @@ def _operations(
     lines: Mapping[str, BookLine], ore: Collection[tuple[str, int]], initiatives: int
 ) -> dict[str, int]:
     """Return the rows of the driftredovisning; what is spent has a minus."""
-    sums = summed((lines[key].section, value) for key, value in ore)
+    sums = sum_by_key((lines[key].section, value) for key, value in ore)
     fees = sum(value for key, value in ore if plan.is_contribution(key))
     spent = sums[StatementSection.COST] + sums[StatementSection.DEPRECIATION]
     net_cost = sums[StatementSection.INCOME] - fees - spent
@@ -233,7 +233,7 @@ def costs(
     budgeted, foreseen = (rows.filled(one) if one else None for one in expected)
     columns, remark = _beside(own, budgeted, foreseen, books, 1)
     if unsplit:
-        remark += f" Bokföringen för {listed(unsplit).lower()} är inte uppdelad på insatser."
+        remark += f" Bokföringen för {join_words(unsplit).lower()} är inte uppdelad på insatser."
     made = table("costs", HEADINGS["costs"], rows.items, columns, remark.strip())
     series = (0, 1) if budget else (0, len(columns) - 1) if books.before else (0,)
     return Chart(made, series, f"Staplar för vad varje insats har kostat {period(books.now)}.")
@@ -304,7 +304,7 @@ AMOUNTS = {
 
 def _by_account(booked: BookOutcome, amount: Amount, sign: int) -> Counter[str]:
     posts = filter(amount.counts, booked.posts)
-    return summed((one.called, sign * amount.counts(one) * one.ore) for one in posts)
+    return sum_by_key((one.called, sign * amount.counts(one) * one.ore) for one in posts)
 
 
 def accounts(books: Books, amount: Amount) -> Table:

@@ -8,13 +8,13 @@ from enum import StrEnum
 
 from app.figures.domain import GENDERS, Gender
 from app.followup.domain import owner, owns
-from app.kernel.actor import auditor, board, office, permission
+from app.kernel.actor import is_auditor, is_board, is_office, permission
 from app.kernel.errors import DomainError
-from app.kernel.machine import Machine, Transition
+from app.kernel.machine import StateMachine, Transition
 
-SEE_SURVEYS = permission("surveys.see", office, board, auditor)
-HANDLE_SURVEYS = permission("surveys.handle", office)
-HAND_OUT = permission("surveys.hand_out", office, (owner, owns))
+SEE_SURVEYS = permission("surveys.see", is_office, is_board, is_auditor)
+HANDLE_SURVEYS = permission("surveys.handle", is_office)
+HAND_OUT = permission("surveys.hand_out", is_office, (owner, owns))
 
 SENTENCES = {
     "survey.twice": "Det finns redan en enkät som heter så det året. Välj ett annat namn.",
@@ -170,7 +170,7 @@ def _has_time(facts: Readiness) -> str | None:
 
 
 # Rule ANON: nothing leads back to open, where two looks at the counts would tell one answer.
-SURVEY_MACHINE: Machine[SurveyState, SurveyEvent, Readiness] = Machine(
+SURVEY_MACHINE: StateMachine[SurveyState, SurveyEvent, Readiness] = StateMachine(
     "survey",
     SurveyState.DRAFT,
     [

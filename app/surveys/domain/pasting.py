@@ -132,8 +132,8 @@ def _number(cell: str) -> int:
     if cell in _NOTHING:
         return 0
     try:
-        number = reading.whole(re.sub(r"[.,]0{1,2}$", "", cell))
-    except reading.UnreadableError:
+        number = reading.parse_integer(re.sub(r"[.,]0{1,2}$", "", cell))
+    except reading.ParseError:
         number = -1
     if number < 0 or "%" in cell:
         raise DomainError("paste.number", cell=cell)

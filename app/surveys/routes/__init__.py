@@ -8,11 +8,11 @@ from sqlalchemy.orm import Session
 
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Task
-from app.kernel.web import BOTH, Answer, see_done, see_other
-from app.kernel.words import listed
+from app.kernel.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.words import join_words
 from app.surveys import domain, forms, queries, services
 from app.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState, counting
 from app.surveys.domain.wording import LANGUAGES, page_texts, question_texts
@@ -43,9 +43,11 @@ def address(survey: Survey, page: str = "survey", **values: Any) -> str:
     return url_for(f"surveys.{page}", year=survey.year, survey_id=survey.id, **values)
 
 
-def back(sentence: str, survey: Survey, page: str = "survey", **values: Any) -> Answer:
+def back(sentence: str, survey: Survey, page: str = "survey", **values: Any) -> ViewResponse:
     """Go on to a page about a survey, where the sentence says what was done."""
-    return see_done(sentence, f"surveys.{page}", year=survey.year, survey_id=survey.id, **values)
+    return flash_and_redirect(
+        sentence, f"surveys.{page}", year=survey.year, survey_id=survey.id, **values
+    )
 
 
 def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -68,16 +70,16 @@ def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
 
 @pages.get("")
 @requires(SEE_SURVEYS)
-def index() -> Answer:
+def index() -> ViewResponse:
     """List the surveys."""
     return render_template(
         "surveys/index.html", surveys=queries.every(db.session()), tags=domain.TAGS
     )
 
 
-@pages.route("/ny", methods=BOTH)
+@pages.route("/ny", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
-def new() -> Answer:
+def new() -> ViewResponse:
     """Make a survey from an earlier one, from the national questions, or from nothing."""
     earlier = {str(one.id): one for one in queries.every(db.session())}
     year = clock.today().year
@@ -91,21 +93,23 @@ def new() -> Answer:
     if form.validate_on_submit():
         named: dict[str, Any] = {"year": form.year.data, "title": form.title.data}
         if source := earlier.get(form.start.data):
-            made = form.makes(services.copy, actor=acting(), source=source, **named)
+            made = form.run_for_result(services.copy, actor=require_actor(), source=source, **named)
         else:
             national = form.start.data == "national"
-            made = form.makes(designing.start, actor=acting(), national=national, **named)
-    return back("Utkastet är skapat.", made) if made else form.rendered("surveys/new.html")
+            made = form.run_for_result(
+                designing.start, actor=require_actor(), national=national, **named
+            )
+    return back("Utkastet är skapat.", made) if made else form.render("surveys/new.html")
 
 
 @pages.get(SURVEY)
 @requires(SEE_SURVEYS)
-def survey(year: int, survey_id: int) -> Answer:
+def survey(year: int, survey_id: int) -> ViewResponse:
     """Show a survey: its groups, links and languages, and nothing of its answers (rule ANON)."""
     one, session = found(year, survey_id), db.session()
     facts, stops = services.readiness(one), []
     if one.state is SurveyState.DRAFT:
-        stops = domain.SURVEY_MACHINE.reasons(one.state, SurveyEvent.OPEN, facts)
+        stops = domain.SURVEY_MACHINE.blocking_reasons(one.state, SurveyEvent.OPEN, facts)
     linked = {link.initiative_id for link in one.invitations} - {None}
     running = queries.with_participants(session, year) if linked else []
     return render_template(
@@ -120,44 +124,44 @@ def survey(year: int, survey_id: int) -> Answer:
         languages=LANGUAGES,
         texts={*page_texts(one.intro), *question_texts(one.questions)},
         links=sorted(one.invitations, key=lambda link: list(one.groups).index(link.group)),
-        events=history.events(session, one),
+        events=history.list_entries(session, one),
     )
 
 
-@pages.route(f"{SURVEY}/uppgifter", methods=BOTH)
+@pages.route(f"{SURVEY}/uppgifter", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
-def details(year: int, survey_id: int) -> Answer:
+def details(year: int, survey_id: int) -> ViewResponse:
     """Change the name, the year, the introduction and the last day."""
     one = found(year, survey_id)
     form = forms.DetailsForm(obj=one)
-    if form.submits(services.describe, survey=one):
+    if form.run_on_submit(services.describe, survey=one):
         return back("Uppgifterna är sparade.", one)
-    return form.rendered("surveys/details.html", survey=one)
+    return form.render("surveys/details.html", survey=one)
 
 
-@pages.route(f"{SURVEY}/steg/<name>", methods=BOTH)
+@pages.route(f"{SURVEY}/steg/<name>", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
-def step(year: int, survey_id: int, name: str) -> Answer:
+def step(year: int, survey_id: int, name: str) -> ViewResponse:
     """Say what a step leads to, and take it."""
-    one, (event, done) = found(year, survey_id), db.required(_STEPS.get(name))
-    if event not in domain.SURVEY_MACHINE.allowed(one.state):
-        return see_other("surveys.survey", year=year, survey_id=survey_id)
+    one, (event, done) = found(year, survey_id), db.or_404(_STEPS.get(name))
+    if event not in domain.SURVEY_MACHINE.allowed_events(one.state):
+        return redirect_to("surveys.survey", year=year, survey_id=survey_id)
     if request.method != "POST":
         asked = services.readiness(one).asked if event is SurveyEvent.OPEN else one.groups
         unasked = [group.name for key, group in one.groups.items() if key not in asked]
         return render_template(
-            "surveys/step.html", survey=one, event=event, unasked=unasked and listed(unasked)
+            "surveys/step.html", survey=one, event=event, unasked=unasked and join_words(unasked)
         )
     with db.transaction() as session:
-        services.advance(session, actor=acting(), survey=one, event=event)
+        services.advance(session, actor=require_actor(), survey=one, event=event)
     if event is SurveyEvent.CLOSE:
-        db.forget_earlier_versions()  # two versions of a link's counts differ by one answer
+        db.truncate_wal()  # two versions of a link's counts differ by one answer
     return back(done, one)
 
 
-@pages.route(f"{SURVEY}/ta-bort", methods=BOTH)
+@pages.route(f"{SURVEY}/ta-bort", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
-def remove(year: int, survey_id: int) -> Answer:
+def remove(year: int, survey_id: int) -> ViewResponse:
     """Remove a survey that is not published."""
     one = found(year, survey_id)
     if request.method != "POST":
@@ -167,6 +171,6 @@ def remove(year: int, survey_id: int) -> Answer:
             event="remove" if one.state is SurveyState.DRAFT else "discard",
         )
     with db.transaction() as session:
-        services.remove(session, actor=acting(), survey=one)
-    db.forget_earlier_versions()
-    return see_done("Enkäten är borttagen.", "surveys.index")
+        services.remove(session, actor=require_actor(), survey=one)
+    db.truncate_wal()
+    return flash_and_redirect("Enkäten är borttagen.", "surveys.index")

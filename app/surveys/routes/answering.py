@@ -9,9 +9,9 @@ from flask import Blueprint, request
 from sqlalchemy.orm import Session
 
 from app.kernel import clock, db, ui
-from app.kernel.authz import PUBLIC, nameless, requires
+from app.kernel.authz import PUBLIC, anonymous_view, requires
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.web import Answer, see_other
+from app.kernel.web import ViewResponse, redirect_to
 from app.surveys import domain, queries
 from app.surveys.domain import Questionnaire, SurveyState, counting, wording
 from app.surveys.models import Survey
@@ -37,7 +37,7 @@ def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]
 
 
 def _link(session: Session, code: str) -> queries.Link:
-    return db.required(queries.link(session, code.lower().strip().rstrip(".,)")))  # as it is copied
+    return db.or_404(queries.link(session, code.lower().strip().rstrip(".,)")))  # as it is copied
 
 
 @lru_cache(maxsize=256)
@@ -58,20 +58,22 @@ def _page(name: str, link: queries.Link, **values: Any) -> str:
         _, asked = _standing(link.code)
     (association,) = ui.association_of_page()
     values |= shown(link, asked)
-    return ui.part(f"surveys/{name}.html", association=association, link=link, **values)
+    return ui.render_partial(f"surveys/{name}.html", association=association, link=link, **values)
 
 
 @pages.errorhandler(NotFound)
-def unknown(_error: NotFound) -> Answer:
+def unknown(_error: NotFound) -> ViewResponse:
     """Say in simple words that there is no such link."""
-    page = ui.part("surveys/unknown.html", say=wording.Voice(wording.SWEDISH, {}), languages=())
+    page = ui.render_partial(
+        "surveys/unknown.html", say=wording.Voice(wording.SWEDISH, {}), languages=()
+    )
     return page, HTTPStatus.NOT_FOUND
 
 
 @pages.get("/<code>")
 @requires(PUBLIC)
-@nameless
-def form(code: str) -> Answer:
+@anonymous_view
+def form(code: str) -> ViewResponse:
     """Show the questions; each page has a random number of its own, by which it counts once."""
     link = _link(db.session(), code)
     if link.state is not SurveyState.OPEN or domain.is_overdue(link.last_day, clock.today()):
@@ -81,8 +83,8 @@ def form(code: str) -> Answer:
 
 @pages.post("/<code>")
 @requires(PUBLIC)
-@nameless
-def send(code: str) -> Answer:
+@anonymous_view
+def send(code: str) -> ViewResponse:
     """Count what was answered; what is no answer to one of the questions is passed over."""
     sent = request.form
     ticket = sent.get("ticket") or secrets.token_hex(16)
@@ -98,12 +100,12 @@ def send(code: str) -> Answer:
     except DomainError:
         return _page("closed", _link(db.session(), code), lost=True), HTTPStatus.CONFLICT
     language = request.args.get("sprak")
-    return see_other("answering.thanks", code=code, sprak=language, igen=None if new else 1)
+    return redirect_to("answering.thanks", code=code, sprak=language, igen=None if new else 1)
 
 
 @pages.get("/<code>/tack")
 @requires(PUBLIC)
-@nameless
-def thanks(code: str) -> Answer:
+@anonymous_view
+def thanks(code: str) -> ViewResponse:
     """Thank, and be ready for the next person."""
     return _page("thanks", _link(db.session(), code), again="igen" in request.args)

@@ -16,9 +16,9 @@ from app.followup import queries as followup
 from app.followup.domain import InitiativePanel
 from app.kernel import clock, db, notation, settings, spreadsheets
 from app.kernel.actor import Actor
-from app.kernel.authz import acting, requires
+from app.kernel.authz import require_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import BOTH, Answer, download, download_xlsx
+from app.kernel.web import GET_POST, ViewResponse, download, download_xlsx
 from app.surveys import documents, domain, forms, queries, routes, services
 from app.surveys.domain import HAND_OUT, HANDLE_SURVEYS, SurveyState, counting, wording
 from app.surveys.routes.answering import shown
@@ -34,11 +34,11 @@ _LINK = f"{routes.SURVEY}/lank/<int:link_id>"
 def _link(year: int, survey_id: int, link_id: int) -> SurveyInvitation:
     """Return a link for the office, or for its initiative's owner once the survey has opened."""
     survey = routes.found(year, survey_id)
-    link = db.required(next((one for one in survey.invitations if one.id == link_id), None))
-    if not acting().may(HANDLE_SURVEYS):
+    link = db.or_404(next((one for one in survey.invitations if one.id == link_id), None))
+    if not require_actor().may(HANDLE_SURVEYS):
         if link.initiative_id is None or survey.state is SurveyState.DRAFT:
             raise NotFound
-        followup.initiative_for(db.session(), acting(), link.initiative_id, HAND_OUT)
+        followup.initiative_for(db.session(), require_actor(), link.initiative_id, HAND_OUT)
     return link
 
 
@@ -50,9 +50,9 @@ def panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativeP
     return None
 
 
-@routes.pages.route(f"{routes.SURVEY}/lank/ny", methods=BOTH)
+@routes.pages.route(f"{routes.SURVEY}/lank/ny", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
-def new_link(year: int, survey_id: int) -> Answer:
+def new_link(year: int, survey_id: int) -> ViewResponse:
     """Give a group one more link."""
     survey = routes.found(year, survey_id)
     asked = {one.group for one in survey.questions}
@@ -60,23 +60,25 @@ def new_link(year: int, survey_id: int) -> Answer:
     form.group.choices = {key: one.name for key, one in survey.groups.items() if key in asked}
     recent = (one for one in followup.every(db.session()) if one.ends_on.year >= year - 1)
     form.initiative_id.choices = {"0": "Ingen särskild"} | {str(one.id): one.name for one in recent}
-    if form.submits(services.invite, survey=survey, initiative_id=form.initiative_id.data or None):
+    if form.run_on_submit(
+        services.invite, survey=survey, initiative_id=form.initiative_id.data or None
+    ):
         return routes.back("Länken är skapad.", survey)
-    return form.rendered("surveys/new_link.html", survey=survey)
+    return form.render("surveys/new_link.html", survey=survey)
 
 
-@routes.pages.route(_LINK, methods=BOTH)
+@routes.pages.route(_LINK, methods=GET_POST)
 @requires(HAND_OUT)
-def link(year: int, survey_id: int, link_id: int) -> Answer:
+def link(year: int, survey_id: int, link_id: int) -> ViewResponse:
     """Show a link as a sheet to print, and take the number that have been asked."""
     import segno  # noqa: PLC0415 -- few pages need it, and it takes memory
 
     one = _link(year, survey_id, link_id)
     survey, form = one.survey, forms.AskedForm(obj=one)
-    if form.submits(services.set_asked, link=one):
+    if form.run_on_submit(services.set_asked, link=one):
         return routes.back("Antalet tillfrågade är sparat.", survey, "link", link_id=link_id)
-    target = settings.full_address(url_for("answering.form", code=one.code))
-    return form.rendered(
+    target = settings.absolute_url(url_for("answering.form", code=one.code))
+    return form.render(
         "surveys/link.html",
         survey=survey,
         link=one,
@@ -90,17 +92,17 @@ def link(year: int, survey_id: int, link_id: int) -> Answer:
 
 @routes.pages.post(f"{_LINK}/ta-bort")
 @requires(HANDLE_SURVEYS)
-def remove_link(year: int, survey_id: int, link_id: int) -> Answer:
+def remove_link(year: int, survey_id: int, link_id: int) -> ViewResponse:
     """Remove a link."""
     one = _link(year, survey_id, link_id)
     with db.transaction() as session:
-        services.remove_link(session, actor=acting(), link=one)
+        services.remove_link(session, actor=require_actor(), link=one)
     return routes.back("Länken är borttagen.", routes.found(year, survey_id))
 
 
 @routes.pages.get(f"{_LINK}/blankett.docx")
 @requires(HAND_OUT)
-def paper(year: int, survey_id: int, link_id: int) -> Answer:
+def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
     """Give the paper form, in one of the link's languages."""
     one, session = _link(year, survey_id, link_id), db.session()
     page = shown(one.survey, queries.questionnaire(session, survey_id, one.group))
@@ -115,30 +117,30 @@ def paper(year: int, survey_id: int, link_id: int) -> Answer:
     )
     language = page["say"].language
     name = f"Enkät {year} {one.label} {'' if language is wording.SWEDISH else language.name}"
-    content = files.fill(session, ENKAT, context).content
-    return download(content, filename=f"{notation.keys_for([name])[0]}.docx", media_type=DOCX)
+    content = files.render_document(session, ENKAT, context).content
+    return download(content, filename=f"{notation.unique_slugs([name])[0]}.docx", media_type=DOCX)
 
 
 @routes.pages.get(f"{_LINK}/rakneblad.xlsx")
 @requires(HANDLE_SURVEYS)
-def tally_sheet(year: int, survey_id: int, link_id: int) -> Answer:
+def tally_sheet(year: int, survey_id: int, link_id: int) -> ViewResponse:
     """Give an empty sheet to count paper forms on."""
     one = _link(year, survey_id, link_id)
     rows = documents.counting_rows(domain.questions_to(one.group, one.survey.questions))
     head = [one.label, *[""] * (max(map(len, rows)) - 1)]
-    content = spreadsheets.as_xlsx("Räkneblad", head, rows, made_on=clock.today())
-    name = notation.keys_for([f"Räkneblad {year} {one.label}"])[0]
+    content = spreadsheets.to_xlsx("Räkneblad", head, rows, made_on=clock.today())
+    name = notation.unique_slugs([f"Räkneblad {year} {one.label}"])[0]
     return download_xlsx(content, name)
 
 
-@routes.pages.route(f"{_LINK}/bunt/ny", methods=BOTH, defaults={"number": None})
-@routes.pages.route(f"{_LINK}/bunt/<int:number>", methods=BOTH)
+@routes.pages.route(f"{_LINK}/bunt/ny", methods=GET_POST, defaults={"number": None})
+@routes.pages.route(f"{_LINK}/bunt/<int:number>", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
-def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> Answer:
+def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewResponse:
     """Type in a bundle of paper forms, correct it, or remove it."""
-    one, actor = _link(year, survey_id, link_id), acting()
+    one, actor = _link(year, survey_id, link_id), require_actor()
     survey, bundles = one.survey, {kept.number: kept for kept in one.bundles}
-    kept = None if number is None else db.required(bundles.get(number))
+    kept = None if number is None else db.or_404(bundles.get(number))
     form = forms.BundleForm.of(
         survey.groups[one.group],
         domain.questions_to(one.group, survey.questions),
@@ -147,29 +149,35 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> Answe
     )
     pasted, done = form.take_pasted(), ""
     if kept and request.form.get("do") == "remove":
-        if form.does(answering.remove_bundle, actor=actor, bundle=kept):
+        if form.run_service(answering.remove_bundle, actor=actor, bundle=kept):
             done = f"Bunt {number} är borttagen."
     elif not pasted and form.validate_on_submit() and form.adds_up():
         done = _save(form, one, kept)
     if done:
         return routes.back(done, survey, "link", link_id=link_id)
-    return form.rendered(
+    return form.render(
         "surveys/bundle.html", survey=survey, link=one, bundle=kept, pasted=pasted, names=GENDERS
     )
 
 
 def _save(form: forms.BundleForm, one: SurveyInvitation, kept: SurveyBundle | None) -> str:
     """Save the form's counts, and return what was done; nothing when it was refused."""
-    counts, actor = form.counts, acting()
+    counts, actor = form.counts, require_actor()
     sheets = counting.sheets_in(counts)
     if kept:
-        form.does(
-            answering.correct_bundle, actor=actor, bundle=kept, counts=counts, version=form.seen
+        form.run_service(
+            answering.correct_bundle,
+            actor=actor,
+            bundle=kept,
+            counts=counts,
+            version=form.expected_version,
         )
         done = f"Bunt {kept.number} är rättad."
     else:
         ticket = form.ticket.data or ""
-        made = form.makes(answering.add_bundle, actor=actor, link=one, counts=counts, ticket=ticket)
+        made = form.run_for_result(
+            answering.add_bundle, actor=actor, link=one, counts=counts, ticket=ticket
+        )
         done = "Blanketten är räknad." if sheets == 1 else "Bunten var redan sparad."
         if made:
             done = f"Bunt {made.number} med {sheets} blanketter är sparad. Märk den med numret."

@@ -16,7 +16,7 @@ from app.surveys import domain, queries
 from app.surveys.domain import AskedQuestion, Group, SurveyEvent, SurveyState, counting
 from app.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
-note = history.Noting("survey")
+note = history.Recorder("survey")
 _LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"  # none that is taken for another on paper
 _CODE = 10
 _DONE = {
@@ -187,7 +187,9 @@ def advance(session: Session, *, actor: Actor, survey: Survey, event: SurveyEven
     """Open, close or publish a survey, or take its publishing back (rule ANON)."""
     queries.lock(session, survey)
     done = f"{_DONE[event]} enkäten {survey.title}"
-    history.Stepping(domain.SURVEY_MACHINE)(session, actor, survey, event, done, readiness(survey))
+    history.Transitioner(domain.SURVEY_MACHINE)(
+        session, actor, survey, event, done, readiness(survey)
+    )
     if event is SurveyEvent.OPEN:
         for link in survey.invitations:
             _lay_out(link)

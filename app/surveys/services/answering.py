@@ -53,7 +53,7 @@ def answer(
 def _added(session: Session, code: str, counts: Counts, ticket: str) -> dict[str, Any] | None:
     """Take a link's lock, and return its row with these counts too; None when it has them."""
     this = {"link": code}
-    so_far, earlier = db.required(session.connection().execute(_KEPT, this).first())
+    so_far, earlier = db.or_404(session.connection().execute(_KEPT, this).first())
     marks = counting.marked(earlier, ticket)
     return this | {"counts": counting.together(so_far, counts), "marks": marks} if marks else None
 

@@ -53,7 +53,7 @@ def save_group(session: Session, *, actor: Actor, survey: Survey, group: Group) 
 def remove_group(session: Session, *, actor: Actor, survey: Survey, key: str) -> None:
     """Remove a group with its questions and links; raises ``survey.not_draft``."""
     lock(session, survey, draft=True)
-    name = db.required(survey.groups.get(key)).name
+    name = db.or_404(survey.groups.get(key)).name
     gone = [("Fråga", one.text) for one in domain.questions_to(key, survey.questions)]
     survey.group_list = [one for one in survey.group_list if one["key"] != key]
     _keep(survey, [one for one in survey.question_rows if one.group != key])
@@ -84,7 +84,7 @@ def save_question(
         replace(q, positive=positive, indicator=indicator) for q in survey.questions
     ):
         lock(session, survey, draft=True)
-    group = db.required(survey.groups.get(question.group))
+    group = db.or_404(survey.groups.get(question.group))
     question = replace(question, key=question.key or _own_key())
     domain.check_question(question, survey.questions)
     row = next((one for one in survey.question_rows if one.key == question.key), None)
@@ -108,7 +108,7 @@ def save_question(
 def remove_question(session: Session, *, actor: Actor, survey: Survey, key: str) -> None:
     """Remove a question; raises ``survey.not_draft``."""
     lock(session, survey, draft=True)
-    row = db.required(next((one for one in survey.question_rows if one.key == key), None))
+    row = db.or_404(next((one for one in survey.question_rows if one.key == key), None))
     _keep(survey, [one for one in survey.question_rows if one is not row])
     note(session, actor, survey, "question_removed", f"tog bort frågan ”{row.text}”")
 

@@ -6,14 +6,14 @@ from datetime import date
 from enum import StrEnum
 
 from app.annual_report.domain import DocumentState, has_reached, path
-from app.kernel.actor import auditor, board, office, permission
-from app.kernel.words import day_words
+from app.kernel.actor import is_auditor, is_board, is_office, permission
+from app.kernel.words import format_day
 from app.planning.domain import NOT_OURS, Duty, DutyKind
 from app.statements.domain import PaperKind
 
-SEE_YEAR = permission("year.see", office, board, auditor)
-HANDLE_YEAR = permission("year.handle", office)
-AUDIT_YEAR = permission("year.audit", office, auditor)
+SEE_YEAR = permission("year.see", is_office, is_board, is_auditor)
+HANDLE_YEAR = permission("year.handle", is_office)
+AUDIT_YEAR = permission("year.audit", is_office, is_auditor)
 
 
 class Stage(StrEnum):
@@ -122,7 +122,7 @@ class Step:
         """Return the day as the stepper has it."""
         if self.day is None:
             return ""
-        words = day_words(self.day, "d MMM y").replace(".", "")
+        words = format_day(self.day, "d MMM y").replace(".", "")
         return words if self.state == "done" else f"senast {words}"
 
 

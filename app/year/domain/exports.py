@@ -16,9 +16,9 @@ from app.books.domain.outcome import AccountPost, BookOutcome, whole_kronor
 from app.budget.domain.plan import FRAME_LINES, BudgetPlan, is_contribution
 from app.figures.domain.exhibits import Cell, Row, Table
 from app.figures.domain.showing import number
-from app.kernel.actor import office, permission
-from app.kernel.money import HARD_SPACE
-from app.kernel.words import listed
+from app.kernel.actor import is_office, permission
+from app.kernel.money import NBSP
+from app.kernel.words import join_words
 
 
 class Kind(StrEnum):
@@ -278,10 +278,10 @@ def _accounts(posts: Iterable[AccountPost]) -> str:
     accounts = sorted({one.account for one in posts})
     if len(accounts) > _MOST_ACCOUNTS:
         return f"Bokfört på {len(accounts)} konton från {accounts[0]} till {accounts[-1]}."
-    return f"Bokfört på {listed(accounts)}." if accounts else ""
+    return f"Bokfört på {join_words(accounts)}." if accounts else ""
 
 
-EXPORT = permission("year.export", office)
+EXPORT = permission("year.export", is_office)
 
 SENTENCES = {
     "export.changed": "Värdet har ändrats sedan sidan öppnades. För över det nya värdet.",
@@ -322,7 +322,7 @@ class Value:
 
     def _words(self, raw: int | str) -> str:
         figure = self._figure(raw)
-        unit = f"{HARD_SPACE}{'tkr' if self.thousands else 'kr'}" * (self.field.kind is Kind.MONEY)
+        unit = f"{NBSP}{'tkr' if self.thousands else 'kr'}" * (self.field.kind is Kind.MONEY)
         return figure if isinstance(figure, str) else number(figure) + unit
 
     @property

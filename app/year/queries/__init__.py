@@ -89,7 +89,7 @@ def events(session: Session, year: int) -> Sequence[AuditEntry]:
     """Return the log of the year's budget, books, documents and duties, the newest first."""
     days = {"first": date(year, 1, 1), "last": date(year, 12, 31)}
     asked = _events(year=year, before=year - 1, after=year + 1, **days)
-    return db.ask(session, asked).scalars().all()
+    return db.execute(session, asked).scalars().all()
 
 
 @db.prepared
@@ -118,7 +118,7 @@ def _events(*, year: int, before: int, after: int, first: date, last: date) -> d
 def payments(session: Session, year: int) -> Sequence[Payment]:
     """Return what was paid during a year, and what was paid at another time of its grants."""
     asked = _payments(year=year, first=date(year, 1, 1), last=date(year, 12, 31))
-    return db.ask(session, asked).scalars().all()
+    return db.execute(session, asked).scalars().all()
 
 
 @db.prepared

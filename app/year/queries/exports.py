@@ -21,7 +21,7 @@ from app.followup import queries as followup
 from app.followup.domain import InitiativeState
 from app.followup.models import Initiative
 from app.kernel import clock, db
-from app.kernel.money import kronor, summed
+from app.kernel.money import format_kronor, sum_by_key
 from app.reports import queries as reports
 from app.statements import queries as statements
 from app.statements.domain.checks import OVERTAKEN
@@ -66,7 +66,7 @@ def value_rows(session: Session, name: str, year: int) -> dict[str, ExportValue]
 
 def value(session: Session, name: str, year: int, key: str) -> exports.Value:
     """Return one value; raises NotFound."""
-    return db.required(export(session, name, year).values.get(key))
+    return db.or_404(export(session, name, year).values.get(key))
 
 
 def export(session: Session, name: str, year: int) -> Export:
@@ -104,7 +104,7 @@ def _lacks_of_efforts(
     efforts = filter(exports.is_effort, outcome.costs if outcome else ())
     if loose := sum(one.ore for one in efforts if not (one.initiative_id or one.object_name)):
         yield (
-            f"{kronor(loose)} i insatskostnader är inte bokfört på någon enskild insats.",
+            f"{format_kronor(loose)} i insatskostnader är inte bokfört på någon enskild insats.",
             "books.year",
         )
 
@@ -137,7 +137,7 @@ def _projects(
     if outcome is None:
         return
     efforts = filter(exports.is_effort, outcome.costs)
-    booked = summed((one.object_name, one.ore) for one in efforts if not one.initiative_id)
+    booked = sum_by_key((one.object_name, one.ore) for one in efforts if not one.initiative_id)
     loose = booked.pop("", 0)
     for name, ore in sorted(booked.items()):
         facts = {"name": Fact(name, "Bokföringen."), "outcome": Fact(ore, of_books(outcome))}

@@ -17,10 +17,10 @@ from app.budget import queries as budget
 from app.budget.domain.plan import STATE_TAGS
 from app.budget.queries import known_year
 from app.kernel import clock, db
-from app.kernel.authz import acting, requires, way
+from app.kernel.authz import require_actor, requires, url_if_allowed
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, see_done, see_other, year_tabs
-from app.kernel.words import day_words, listed
+from app.kernel.web import ViewResponse, flash_and_redirect, redirect_to, year_tabs
+from app.kernel.words import format_day, join_words
 from app.planning import services as planning
 from app.planning.domain import NOT_OURS
 from app.statements import queries as statements
@@ -39,7 +39,7 @@ def opens(path: str, obj: object = None) -> str:
         endpoint, values = current_app.url_map.bind("").match(path)
     except HTTPException:
         return ""
-    return path if way(endpoint, obj, **values) else ""
+    return path if url_if_allowed(endpoint, obj, **values) else ""
 
 
 def document_link(document: YearDocument) -> PanelLink:
@@ -60,18 +60,18 @@ _WAIVER = f"/<int:year>/galler-inte/<any({', '.join(domain.DUTY_OF)}):stage>"
 
 @pages.get("")
 @requires(SEE_YEAR)
-def index() -> Answer:
+def index() -> ViewResponse:
     """Lead to the year that has something to do."""
     today = clock.today()
     near = [queries.of_year(db.session(), today.year + at).facts for at in (-1, 0, 1)]
-    return see_other("year.show", year=domain.most_pressing(near, today))
+    return redirect_to("year.show", year=domain.most_pressing(near, today))
 
 
 @pages.get("/<int:year>")
 @requires(SEE_YEAR)
-def show(year: int) -> Answer:
+def show(year: int) -> ViewResponse:
     """Show how far a year has come, and what is missing."""
-    session, handles = db.session(), acting().may(HANDLE_YEAR)
+    session, handles = db.session(), require_actor().may(HANDLE_YEAR)
     found = queries.of_year(session, known_year(year))
     locked = found.facts.reached(PaperKind.ANNUAL, life.DocumentState.PROPOSED)
     booked = locked or found.facts.booked_to is not None
@@ -99,7 +99,7 @@ def show(year: int) -> Answer:
         parts=parts(found, closing),
         waivable=now is not None and domain.can_be_waived(facts, now.stage),
         waived={one: domain.WAIVED_WORDS[one] for one in domain.waived(facts) if handles},
-        entries=queries.events(session, year) if acting().may(AUDIT_YEAR) else None,
+        entries=queries.events(session, year) if require_actor().may(AUDIT_YEAR) else None,
     )
 
 
@@ -154,13 +154,13 @@ def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> It
                 yield replace(want, text=text, kind="warning")
     owing = budget.contributions(db.session(), facts.year) if facts.today.year == facts.year else ()
     if unasked := [one.name for one in owing if one.to_request and not one.requested]:
-        text = f"Årets bidrag är inte begärt från {listed(unasked)}."
+        text = f"Årets bidrag är inte begärt från {join_words(unasked)}."
         yield Want(text, f"/bidrag/{facts.year}", "Begär medlemmarnas bidrag", "warning")
 
 
 @pages.post(_WAIVER)
 @requires(HANDLE_YEAR)
-def waive(year: int, stage: str) -> Answer:
+def waive(year: int, stage: str) -> ViewResponse:
     """Note that a step does not concern the association that year."""
     kind = domain.DUTY_OF[Stage(stage)]
     with db.transaction() as session:
@@ -168,28 +168,30 @@ def waive(year: int, stage: str) -> Answer:
         if allowed := domain.can_be_waived(facts, Stage(stage)):
             planning.mark_duty(
                 session,
-                actor=acting(),
+                actor=require_actor(),
                 year=domain.duty_year(year, kind),
                 kind=kind,
                 done_on=facts.today,
                 reference=NOT_OURS,
             )
     if allowed or facts.duties[kind].reference == NOT_OURS:
-        return see_done("Det är noterat.", "year.show", year=year)
+        return flash_and_redirect("Det är noterat.", "year.show", year=year)
     flash("Steget är redan påbörjat eller gjort, så det kan inte hoppas över.", "error")
-    return see_other("year.show", year=year)
+    return redirect_to("year.show", year=year)
 
 
 @pages.post(f"{_WAIVER}/angra")
 @requires(HANDLE_YEAR)
-def unwaive(year: int, stage: str) -> Answer:
+def unwaive(year: int, stage: str) -> ViewResponse:
     """Take back that a step does not concern the association; what is really done stays."""
     kind = domain.DUTY_OF[Stage(stage)]
     with db.transaction() as session:
         if queries.of_year(session, known_year(year)).facts.duties[kind].reference != NOT_OURS:
-            return see_other("year.show", year=year)
-        planning.unmark_duty(session, actor=acting(), year=domain.duty_year(year, kind), kind=kind)
-    return see_done("Noteringen är tillbakatagen.", "year.show", year=year)
+            return redirect_to("year.show", year=year)
+        planning.unmark_duty(
+            session, actor=require_actor(), year=domain.duty_year(year, kind), kind=kind
+        )
+    return flash_and_redirect("Noteringen är tillbakatagen.", "year.show", year=year)
 
 
 def _document(found: Year, kind: PaperKind) -> PanelLink:
@@ -197,7 +199,7 @@ def _document(found: Year, kind: PaperKind) -> PanelLink:
     if kind in found.documents:
         return document_link(found.documents[kind])
     in_time = kind is PaperKind.ANNUAL or not found.facts.is_over
-    path = life.path(kind, found.facts.year) if in_time and acting().may(HANDLE_YEAR) else ""
+    path = life.path(kind, found.facts.year) if in_time and require_actor().may(HANDLE_YEAR) else ""
     return PanelLink(life.KIND_WORDS[kind], path, state="Inte påbörjad")
 
 
@@ -216,7 +218,7 @@ def _before(found: Year) -> Iterator[PanelLink]:
     mark, word = STATE_TAGS[found.budgets[0].state] if found.budgets else ("", "Inte påbörjad")
     version = f"Version {found.budgets[0].number}" if found.budgets[1:] else ""
     yield PanelLink("Budget", f"/budget/{year}", version, word, mark)
-    yield PanelLink("Förbundets mål", way("social_accounts.year", year=year))
+    yield PanelLink("Förbundets mål", url_if_allowed("social_accounts.year", year=year))
     if talks:
         note = f"{sum(bool(one.answer) for one in talks.views)} av {len(talks.views)} har svarat"
         word, mark = ("Avslutat", "done") if talks.closed_on else ("Pågår", "current")
@@ -230,13 +232,13 @@ def _during(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
     facts, year = found.facts, found.facts.year
     yield PanelLink("Ekonomi", f"/ekonomi/{year}", "Budget, beviljat, bokfört och prognos")
     if facts.booked_to:
-        note = f"Inläst till och med den {day_words(facts.booked_to)}"
+        note = f"Inläst till och med den {format_day(facts.booked_to)}"
         yield PanelLink("Bokföring", f"/bokforing/{year}", note)
     else:
         yield PanelLink("Bokföring", "/bokforing", state="Inte inläst")
     if closing and closing.kind is PaperKind.INTERIM:
         yield _tables("Delårsbokslut", year, closing)
-    yield PanelLink("Indikatorer", way("indicators.year", year=year))
+    yield PanelLink("Indikatorer", url_if_allowed("indicators.year", year=year))
     if facts.wants_interim or PaperKind.INTERIM in found.documents:
         yield _document(found, PaperKind.INTERIM)
 
@@ -246,9 +248,11 @@ def _after(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
     if closing is None or closing.kind is PaperKind.ANNUAL:
         yield _tables("Bokslut", year, closing)
     yield _document(found, PaperKind.ANNUAL)
-    yield PanelLink("Revision", way("audit.show", year=year), "Underlag för revisorerna")
-    yield PanelLink("Uppföljning Finsam", way("exports.page", year=year, name="finsam"))
-    yield PanelLink("Räkenskapssammandrag till SCB", way("exports.page", year=year, name="scb"))
+    yield PanelLink("Revision", url_if_allowed("audit.show", year=year), "Underlag för revisorerna")
+    yield PanelLink("Uppföljning Finsam", url_if_allowed("exports.page", year=year, name="finsam"))
+    yield PanelLink(
+        "Räkenskapssammandrag till SCB", url_if_allowed("exports.page", year=year, name="scb")
+    )
 
 
 def parts(found: Year, closing: Statements | None) -> dict[str, list[PanelLink]]:

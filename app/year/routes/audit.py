@@ -12,10 +12,10 @@ from app.books.domain import showing
 from app.budget.queries import known_year
 from app.figures.services import as_workbook
 from app.kernel import db
-from app.kernel.authz import acting, requires, way
+from app.kernel.authz import require_actor, requires, url_if_allowed
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download_xlsx, year_tabs
-from app.kernel.words import day_words
+from app.kernel.web import ViewResponse, download_xlsx, year_tabs
+from app.kernel.words import format_day
 from app.minutes.domain.terms import ATTESTED
 from app.registry.services import places_of
 from app.statements import queries as statements
@@ -28,15 +28,15 @@ pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
 def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
     """Yield day, body and address of the year's minutes, and of those that adopt its report."""
     for one in queries.meetings_of(db.session(), year, also=adopted_on):
-        href = way("minutes.read", one, day=one.day) if one.state in ATTESTED else ""
+        href = url_if_allowed("minutes.read", one, day=one.day) if one.state in ATTESTED else ""
         yield one.held_on, one.body.name, href
     for old in queries.earlier_minutes_of(db.session(), year):
-        yield old.held_on, old.body.name, way("earlier.read", old, minutes_id=old.id)
+        yield old.held_on, old.body.name, url_if_allowed("earlier.read", old, minutes_id=old.id)
 
 
 @pages.get("")
 @requires(domain.AUDIT_YEAR)
-def show(year: int) -> Answer:
+def show(year: int) -> ViewResponse:
     """Show the frozen report, the balances, the payments with both persons, and the minutes."""
     session = db.session()
     written = documents.of_year(session, known_year(year))
@@ -44,7 +44,7 @@ def show(year: int) -> Answer:
     report = frozen.get(PaperKind.ANNUAL)
     booked, payments = statements.booked(session, year), queries.payments(session, year)
     cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
-    places = places_of(session, acting(), set(cited.values()))
+    places = places_of(session, require_actor(), set(cited.values()))
     return render_template(
         "year/audit.html",
         year=year,
@@ -57,7 +57,7 @@ def show(year: int) -> Answer:
         payments=payments,
         places={key: places.get(one, "") for key, one in cited.items()},
         minutes=[
-            {"text": f"{body} den {day_words(day)}", "href": href}
+            {"text": f"{body} den {format_day(day)}", "href": href}
             for day, body, href in sorted(_minutes(year, report.adopted_on if report else None))
         ],
     )
@@ -65,7 +65,7 @@ def show(year: int) -> Answer:
 
 @pages.get("/saldon.xlsx")
 @requires(domain.AUDIT_YEAR)
-def workbook(year: int) -> Answer:
+def workbook(year: int) -> ViewResponse:
     """Give the balances."""
     booked = books.outcome(db.session(), known_year(year))
     if booked is None:

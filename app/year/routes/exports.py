@@ -10,10 +10,18 @@ from app.annual_report.domain.outline import moved
 from app.budget.queries import known_year
 from app.figures import services as figures
 from app.kernel import clock, db, history
-from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, sentence
-from app.kernel.forms import Form, Money, Text, Whole
-from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other, wants_json, year_tabs
+from app.kernel.authz import require_actor, requires
+from app.kernel.errors import DomainError, format_error
+from app.kernel.forms import Form, MoneyField, TextField, WholeNumberField
+from app.kernel.web import (
+    GET_POST,
+    ViewResponse,
+    download_xlsx,
+    flash_and_redirect,
+    redirect_to,
+    wants_json,
+    year_tabs,
+)
 from app.year import services
 from app.year.domain import exports
 from app.year.domain.exports import TOOLS, Kind, Value
@@ -25,9 +33,11 @@ _LABEL = "Eget värde"
 _HELP = "Lämna tomt för att använda det som Klubba har."
 _NONE_BELOW = NumberRange(min=0, message="Ett antal är aldrig mindre än noll.")
 _FIELDS = {
-    Kind.MONEY: Money(_LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}"),
-    Kind.COUNT: Whole(_LABEL, [Optional(), _NONE_BELOW], description=_HELP),
-    Kind.TEXT: Text(_LABEL, limit=1000, description=_HELP),
+    Kind.MONEY: MoneyField(
+        _LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}"
+    ),
+    Kind.COUNT: WholeNumberField(_LABEL, [Optional(), _NONE_BELOW], description=_HELP),
+    Kind.TEXT: TextField(_LABEL, limit=1000, description=_HELP),
 }
 
 
@@ -37,7 +47,7 @@ class OwnForm(Form):
     own: Any
 
     @property
-    def given(self) -> dict[str, Any]:
+    def service_kwargs(self) -> dict[str, Any]:
         """Return it as it is stored."""
         return {"own": None if self.own.data in {None, ""} else str(self.own.data)}
 
@@ -51,7 +61,7 @@ def own_form(value: Value) -> OwnForm:
 
 @pages.get(_PAGE)
 @requires(exports.EXPORT)
-def page(year: int, name: str) -> Answer:
+def page(year: int, name: str) -> ViewResponse:
     """Show a year's values in the tool's order, each to be copied and ticked."""
     session = db.session()
     found, row = queries.export(session, name, known_year(year)), queries.tool_row(session, name)
@@ -76,43 +86,46 @@ def page(year: int, name: str) -> Answer:
             for key, one in TOOLS.items()
         ],
         years=year_tabs(years, year, ".page", name=name),
-        entries=history.events(session, row, limit=20) if row else (),
+        entries=history.list_entries(session, row, limit=20) if row else (),
     )
 
 
 @pages.post(f"{_PAGE}/bock/<key>")
 @requires(exports.EXPORT)
-def tick(year: int, name: str, key: str) -> Answer:
+def tick(year: int, name: str, key: str) -> ViewResponse:
     """Tick a value as it read on the page, or take the tick away."""
     carried = request.form.get("carried")
     try:
         with db.transaction() as session:
             services.tick(
-                session, actor=acting(), name=name, year=known_year(year), key=key, carried=carried
+                session,
+                actor=require_actor(),
+                name=name,
+                year=known_year(year),
+                key=key,
+                carried=carried,
             )
     except DomainError as error:
-        flash(sentence(error), "error")
-    return see_other("exports.page", year=year, name=name, _anchor=f"rad-{key}")
+        flash(format_error(error), "error")
+    return redirect_to("exports.page", year=year, name=name, _anchor=f"rad-{key}")
 
 
-@pages.route(f"{_PAGE}/varde/<key>", methods=BOTH)
+@pages.route(f"{_PAGE}/varde/<key>", methods=GET_POST)
 @requires(exports.EXPORT)
-def own(year: int, name: str, key: str) -> Answer:
+def own(year: int, name: str, key: str) -> ViewResponse:
     """Give a value that Klubba has not, or has otherwise."""
     value = queries.value(db.session(), name, known_year(year), key)
     form = own_form(value)
-    if form.submits(services.set_own, name=name, year=year, key=key):
-        return see_done(
+    if form.run_on_submit(services.set_own, name=name, year=year, key=key):
+        return flash_and_redirect(
             "Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}"
         )
-    return form.rendered(
-        "year/export_own.html", year=year, name=name, tool=TOOLS[name], value=value
-    )
+    return form.render("year/export_own.html", year=year, name=name, tool=TOOLS[name], value=value)
 
 
 @pages.get(f"{_PAGE}/ordning")
 @requires(exports.EXPORT)
-def order(year: int, name: str) -> Answer:
+def order(year: int, name: str) -> ViewResponse:
     """Show the order and the unit, which hold for all years."""
     layout = queries.layout(db.session(), name)
     return render_template(
@@ -122,25 +135,25 @@ def order(year: int, name: str) -> Answer:
 
 @pages.post(f"{_PAGE}/ordning")
 @requires(exports.EXPORT)
-def arrange(year: int, name: str) -> Answer:
+def arrange(year: int, name: str) -> ViewResponse:
     """Move a block or a field, or change the unit."""
     act, _, key = request.form.get("do", "").partition(":")
     with db.transaction() as session:
         if act == "unit":
-            services.set_unit(session, actor=acting(), name=name, thousands=key == "tkr")
+            services.set_unit(session, actor=require_actor(), name=name, thousands=key == "tkr")
         else:
             among = exports.siblings(TOOLS[name], queries.layout(session, name), key)
             dragged = request.form.get("order", "").split(",")
             keys = moved(among, key, -1 if act == "up" else 1) if among else dragged
-            services.arrange(session, actor=acting(), name=name, keys=keys)
+            services.arrange(session, actor=require_actor(), name=name, keys=keys)
     if wants_json():
         return "", 204
-    return see_other("exports.order", year=year, name=name, _anchor=f"rad-{key}" if key else None)
+    return redirect_to("exports.order", year=year, name=name, _anchor=f"rad-{key}" if key else None)
 
 
 @pages.get(f"{_PAGE}/uppgifter.xlsx")
 @requires(exports.EXPORT)
-def excel(year: int, name: str) -> Answer:
+def excel(year: int, name: str) -> ViewResponse:
     """Give the page as a workbook."""
     found = queries.export(db.session(), name, known_year(year))
     title = f"{TOOLS[name].title} {year}".replace(":", "")

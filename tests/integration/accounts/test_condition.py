@@ -8,7 +8,7 @@ from app.accounts.models import User
 from app.accounts.services import strong
 from app.accounts.services.strong import authenticator_apps
 from app.kernel.health import HealthState
-from app.kernel.hiding import box
+from app.kernel.hiding import get_fernet
 from tests.factories import people as factory
 from tests.support.second_factor import SECRET, enrol
 
@@ -21,7 +21,7 @@ def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
     (right,) = authenticator_apps()
     assert right.state is HealthState.RIGHT
 
-    totp.secret = box("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
+    totp.secret = get_fernet("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
     db_session.commit()
     (stopped,) = authenticator_apps()
     assert stopped.state is HealthState.STOPPED

@@ -17,7 +17,7 @@ from app.kernel import clock as kernel_clock
 from app.kernel import db
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.kernel.worker import now_and_then
+from app.kernel.worker import periodic_tasks
 from tests.conftest import Clock
 from tests.factories import people as factory
 from tests.support.html_client import HtmlClient, Page
@@ -373,7 +373,7 @@ def test_what_is_too_old_to_say_anything_is_tidied_away(
     clock.move(days=91)
     log_in(client)
     with db.committing(db_session):
-        now_and_then(db_session)
+        periodic_tasks(db_session)
     assert len(db_session.scalars(select(LoginSession)).all()) == 1
     assert db_session.scalars(select(LoginAttempt)).all() == []
 

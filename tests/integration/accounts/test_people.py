@@ -73,7 +73,7 @@ def test_facts_are_changed_and_the_former_ones_kept_in_the_log(
     form = page.form() | {"title": "kommunalråd"}
     assert client.post(f"{REGISTER}/{bo.id}/andra", data=form).status_code == 303
     assert db_session.get_one(Person, bo.id).title == "kommunalråd"
-    entry = history.events(db_session, bo)[0]
+    entry = history.list_entries(db_session, bo)[0]
     assert entry.sentence == "ändrade uppgifterna om Bo Berg"
     assert entry.details["before"]["title"] == ""
 
@@ -110,7 +110,7 @@ def test_two_who_write_the_same_thing_do_not_disturb_each_other(
     form = client.get(address).form() | {"title": "rektor"}
     assert client.post(address, data=form).status_code == 303
     assert client.post(address, data=form).status_code == 303
-    assert len(history.events(db_session, bo)) == 1
+    assert len(history.list_entries(db_session, bo)) == 1
 
 
 def test_an_older_version_is_a_conflict_for_the_service_too(

@@ -15,7 +15,7 @@ from app.accounts.services import passkeys, strong
 from app.kernel import clock as kernel_clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.hiding import box
+from app.kernel.hiding import get_fernet
 from tests.conftest import Clock
 from tests.factories import people as factory
 from tests.integration.accounts.conftest import add
@@ -94,7 +94,9 @@ class TestConfirmingStrongly:
         self, db_session: Session, actor: Actor, asa: User
     ) -> None:
         totp = enrol(db_session, asa)
-        totp.secret = box("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
+        totp.secret = (
+            get_fernet("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
+        )
         refused("accounts.factor_unreadable", lambda: confirm(db_session, actor, code="123456"))
 
     def test_an_app_that_has_shown_no_code_yet_does_not_count(

@@ -70,7 +70,7 @@ def test_the_log_has_one_row_for_a_sitting_and_keeps_a_text_that_is_lost(db_sess
     found = make.written(db_session, world)
     for text in ("En lång", "En lång och god text", "Kort"):
         make.write(db_session, world, found, "foreword", text)
-    rows = history.events(db_session, found.sections[0])
+    rows = history.list_entries(db_session, found.sections[0])
     assert [row.details["replaced"] for row in rows] == [
         [["Text", "En lång och god text"]],
         [["Text", ""]],
@@ -190,7 +190,7 @@ def test_two_people_at_the_same_moment_begin_one_document(db_session, director, 
     monkeypatch.setattr(queries, "find", lambda *_: next(seen))
 
     assert writing.begin(db_session, **which) is first
-    assert len(history.events(db_session, first)) == 1
+    assert len(history.list_entries(db_session, first)) == 1
 
 
 def test_the_members_get_no_plan_that_is_unfinished_or_adopted(db_session, director):

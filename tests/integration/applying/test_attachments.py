@@ -67,7 +67,9 @@ def test_a_file_becomes_an_attachment_with_its_name_or_a_title(db_session, fatim
         "intyg 2016",
         "Styrelsens intyg",
     ]
-    assert history.events(db_session, draft)[0].sentence == ("lade till bilagan ”Styrelsens intyg”")
+    assert history.list_entries(db_session, draft)[0].sentence == (
+        "lade till bilagan ”Styrelsens intyg”"
+    )
 
 
 @pytest.mark.parametrize(
@@ -146,7 +148,7 @@ def test_a_remark_waits_on_its_part_until_it_is_settled(db_session, fatima, draf
             db_session, actor=fatima, application_id=draft.id, comment_id=made.id
         )
     assert queries.unsettled_comments(db_session, draft.id) == {"files": 1}
-    sentences = [one.sentence for one in history.events(db_session, draft)]
+    sentences = [one.sentence for one in history.list_entries(db_session, draft)]
     assert sentences.count("markerade en kommentar från Fatima Hadad som klar") == 1
 
 

@@ -74,7 +74,7 @@ def test_who_begins_a_draft_may_write_and_submit_it(db_session, fatima, draft):
 
     assert (one.person_id, one.part) == (fatima.person_id, WriterPart.SUBMIT)
     assert (draft.state, draft.kind) == (ApplicationState.DRAFT, ApplicationKind.NEW)
-    assert history.events(db_session, draft)[0].sentence == "började skriva en ansökan"
+    assert history.list_entries(db_session, draft)[0].sentence == "började skriva en ansökan"
 
 
 def test_on_paper_nobody_on_the_applicants_side_writes(db_session, fatima):
@@ -149,7 +149,7 @@ def test_saving_the_same_again_changes_nothing(db_session, fatima, draft):
 
 
 def sentences(session, draft):
-    return [one.sentence for one in history.events(session, draft)]
+    return [one.sentence for one in history.list_entries(session, draft)]
 
 
 def test_the_log_has_one_row_for_each_person_and_sitting(db_session, fatima, arvid, draft, clock):

@@ -123,7 +123,7 @@ def test_the_writer_says_once_that_a_number_is_no_personnummer(client, draft, db
     again = post(client, draft, "need", need=f"{text} Mer text.")
 
     assert (saved.status_code, again.status_code) == (303, 303)
-    sentences = [one.sentence for one in history.events(db_session, draft)]
+    sentences = [one.sentence for one in history.list_entries(db_session, draft)]
     assert [one for one in sentences if one.startswith("angav att ett nummer i delen")]
     assert post(client, draft, "need", need=f"{text} 121212-1212").status_code == 422
 

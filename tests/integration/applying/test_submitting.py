@@ -20,7 +20,7 @@ from app.applying.services.submissions import draft
 from app.documents import services as documents
 from app.kernel import history
 from app.kernel.actor import Actor, Role
-from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.errors import DomainError, NotFound, format_error
 from app.registry import queries as registry
 from tests.factories.applications import create_application, full_answers
 from tests.factories.meetings import create_meeting
@@ -115,7 +115,7 @@ class TestSubmit:
     ):
         application = begun(db_session, fatima)
         made = submissions.submit(db_session, actor=applicant, application_id=application.id)
-        content = documents.content(made.file_version)
+        content = documents.read_content(made.file_version)
         assert content.startswith(b"PK")
         assert made.file_version.data["inskickning"]["sha256"] == made.sha256
         assert made.file_version.data["dnr"] == "2017/0001"
@@ -157,7 +157,7 @@ class TestSubmit:
         application = begun(db_session, fatima, call_id=call.id)
         with pytest.raises(DomainError) as refused:
             submissions.submit(db_session, actor=applicant, application_id=application.id)
-        assert "Kontakta kansliet" in sentence(refused.value)
+        assert "Kontakta kansliet" in format_error(refused.value)
 
         submissions.reopen(
             db_session,
@@ -204,7 +204,7 @@ class TestFreeze:
 
         assert (first.number, second.number) == (1, 2)
         assert first.sha256 != second.sha256
-        assert second.submitted_by == history.SYSTEM
+        assert second.submitted_by == history.SYSTEM_NAME
         assert second.file_version.filename == "Ansökan Vägen vidare 2.docx"
 
     def test_the_attachments_are_named_with_their_fingerprints(self, db_session, fatima, applicant):
@@ -296,7 +296,7 @@ class TestOnPaper:
             **values,
         )
         assert application.state is ApplicationState.SUBMITTED
-        notes = [one.note for one in history.changes(db_session, application)]
+        notes = [one.note for one in history.list_state_changes(db_session, application)]
         assert notes == ["Posten var sen."]
 
     @pytest.mark.parametrize(

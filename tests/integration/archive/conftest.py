@@ -45,7 +45,7 @@ def pdf_of(file) -> bytes:
 def make_pdfs(session, bundles) -> None:
     """Let every archival PDF be made, without LibreOffice."""
     for paper in (paper for bundle in bundles for paper in bundle.papers):
-        export = sealing.ask(session, source=paper.source, sealed=paper.sealed)
+        export = sealing.request_pdf(session, source=paper.source, sealed=paper.sealed)
         if export.state is JobState.DONE:
             continue
         stored = documents.store(

@@ -23,7 +23,7 @@ def office(client, sign_in, world):
 
 
 def check(session):
-    audit.keep(session, audit.verify(session))
+    audit.save_report(session, audit.verify(session))
     session.commit()
 
 
@@ -43,13 +43,13 @@ def test_before_the_first_check_the_page_says_what_is_needed(office):
 
 
 def test_the_page_shows_the_check_the_seal_and_the_packages(office, db_session, year, tmp_path):
-    audit.seal(db_session)
+    audit.seal_new_rows(db_session)
     check(db_session)
     make_pdfs(db_session, bundles(db_session, 2016))
     made = services.export(db_session, year=2016, out=tmp_path)
     services.note_export(db_session, actor=None, exported=made)
     db_session.commit()
-    head = audit.head(db_session)
+    head = audit.get_head(db_session)
 
     page = office.get("/arkiv")
 
@@ -64,7 +64,7 @@ def test_a_finding_is_shown_and_becomes_a_task_that_is_late_at_once(
     app, office, db_session, world, year
 ):
     actor = cycle.office(world)
-    audit.seal(db_session)
+    audit.seal_new_rows(db_session)
     check(db_session)
     assert asked(app, db_session, actor) == []
     tampering.execute(
@@ -79,12 +79,12 @@ def test_a_finding_is_shown_and_becomes_a_task_that_is_late_at_once(
     assert "attestation 1" in page.text
     [task] = asked(app, db_session, actor)
     assert "3 fel" in task.text  # the chain's, the log's, and the evidence that is none
-    assert task.late(kernel_clock.today())
+    assert task.is_overdue(kernel_clock.today())
     assert asked(app, db_session, world.actor(world.chair)) == []
 
 
 def test_one_finding_is_told_in_the_singular(app, db_session, world, year):
-    audit.seal(db_session)
+    audit.seal_new_rows(db_session)
     db_session.commit()
     tampering.execute(db_session, "UPDATE audit_entry SET sentence = 'annat' WHERE id = 1")
     check(db_session)

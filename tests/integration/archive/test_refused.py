@@ -11,7 +11,7 @@ from sqlalchemy import inspect, select, text
 from sqlalchemy.exc import DBAPIError
 
 from app.accounts.models import Person
-from app.kernel.append_only import SEALED
+from app.kernel.append_only import SEALED_TABLES
 from app.minutes.models import MinutesVersion
 from tests.factories import cycle
 
@@ -148,7 +148,7 @@ def test_rule_k20_no_notice_with_too_short_an_appeal_period_is_added(held):
     assert insert_copy(held, "posting")  # two on the same board
 
 
-@pytest.mark.parametrize("table", sorted(SEALED))
+@pytest.mark.parametrize("table", sorted(SEALED_TABLES))
 def test_every_append_only_table_has_its_triggers(db_session, table, database_kind):
     name = "SELECT name FROM sqlite_master WHERE type = 'trigger'"
     if database_kind == "postgresql":
@@ -156,4 +156,4 @@ def test_every_append_only_table_has_its_triggers(db_session, table, database_ki
     found = set(db_session.scalars(text(name)))
 
     assert {f"{table}_no_delete", f"{table}_no_update"} <= found
-    assert SEALED[table][0].c.id.primary_key  # a seal covers rows by their growing id
+    assert SEALED_TABLES[table][0].c.id.primary_key  # a seal covers rows by their growing id

@@ -179,7 +179,7 @@ def verify(app):
 
 
 def test_what_nobody_has_touched_has_no_findings(app, held):
-    audit.seal(held)
+    audit.seal_new_rows(held)
     held.commit()
 
     done = verify(app)
@@ -191,7 +191,7 @@ def test_what_nobody_has_touched_has_no_findings(app, held):
 
 @pytest.mark.parametrize("name", ATTACKS)
 def test_what_was_changed_is_named(app, held, name):
-    audit.seal(held)
+    audit.seal_new_rows(held)
     held.commit()
     place = ATTACKS[name].change(held)
     held.commit()
@@ -224,7 +224,7 @@ def test_every_row_that_stands_is_sealed_whatever_the_table(app, held, table):
         "file_version": "filename",
         "record": "case_id",
     }
-    audit.seal(held)
+    audit.seal_new_rows(held)
     held.commit()
     value = "case_id + 1000" if table == "record" else "'Någon annan'"
     tampering.execute(held, f"UPDATE {table} SET {columns[table]} = {value}")

@@ -68,7 +68,7 @@ def test_rule_num_a_series_that_went_on_while_the_page_was_open_is_left_alone(
     registry.open_case(db_session, actor=None, heading="Budget")
 
     assert save(client, page, delegation_delegated_2016="9").status_code == 303
-    assert counters.last(db_session, "case:2016") == 1
+    assert counters.get_last(db_session, "case:2016") == 1
 
 
 def test_rule_num_all_numbers_are_kept_or_none(db_session, world, client, sign_in):
@@ -101,7 +101,7 @@ def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_ses
         try:
             with app.app_context(), db.new_session() as session, db.committing(session):
                 if turn % 2:
-                    return counters.take(session, series.counter)
+                    return counters.allocate(session, series.counter)
                 services.set_next_numbers(session, actor=actor, wanted=[(series, turn // 3 + 1)])
         except DomainError:
             pass

@@ -24,7 +24,9 @@ PAGE = "/forbundet/brevpapper"
 MINUTES = f"{PAGE}/protokoll"
 LOGOTYPE = ("logga.png", made.LOGOTYPE.read_bytes())
 LETTERHEAD = ("Brevmall.dotx", made.as_dotx(made.WITH_TABLE.read_bytes()))
-OWN = made.replaced(documents.template(PROTOKOLL), "word/document.xml", b"Plats och", b"Rum och")
+OWN = made.replaced(
+    documents.read_disk_template(PROTOKOLL), "word/document.xml", b"Plats och", b"Rum och"
+)
 
 
 @pytest.fixture
@@ -84,7 +86,7 @@ def test_documents_made_before_do_not_change_and_new_ones_do(db_session, world, 
 
     assert both() == before
     _meeting, later = cycle.frozen(db_session, world, cycle.date(2016, 12, 9))
-    assert "Garamond" in inside(documents.content(later.file_version))
+    assert "Garamond" in inside(documents.read_content(later.file_version))
 
 
 def test_a_file_that_cannot_be_used_is_told_and_nothing_is_kept(world, client, sign_in):
@@ -129,7 +131,7 @@ def test_a_template_in_the_folder_holds_until_the_office_gives_it_up(
     world, client, sign_in, tmp_path, monkeypatch
 ):
     monkeypatch.setenv("KLUBBA_HOME", str(tmp_path))
-    in_folder = documents.restyle(PROTOKOLL)
+    in_folder = documents.copy_template_to_folder(PROTOKOLL)
     in_folder.write_bytes(OWN)
     sign_in(client, world.director)
     assert "Rum och tid" in example(client)

@@ -8,7 +8,7 @@ from app.association import queries
 from app.association.domain import BodyKind
 from app.association.models import Seat
 from app.kernel import clock as now
-from app.kernel.actor import Actor, Role, board, preparatory
+from app.kernel.actor import Actor, Role, is_board, is_preparatory_member
 from tests.factories.people import TERM, create_body, create_person
 
 
@@ -22,8 +22,8 @@ def test_the_chair_of_a_group_that_prepares_is_no_chair_of_the_board(db_session,
     seats = queries.seats_of_person(db_session, person.id, now.today())
     actor = Actor(1, person.id, person.name, seats)
 
-    assert preparatory(actor, group)
-    assert not board(actor, None)
+    assert is_preparatory_member(actor, group)
+    assert not is_board(actor, None)
 
 
 def test_the_chair_of_the_board_is_one_and_a_role_outside_bodies_stays(db_session):

@@ -197,4 +197,4 @@ def test_a_call_that_does_not_exist_is_a_page_that_does_not_exist(office):
 def test_a_call_saved_as_it_was_leaves_nothing_in_the_log(office, db_session, call):
     page = f"/ansokningar/utlysningar/{call.id}/andra"
     assert office.post(page, data=office.get(page).form()).status_code == 303
-    assert not history.events(db_session, call)
+    assert not history.list_entries(db_session, call)

@@ -20,17 +20,17 @@ from app.applications.domain.tailoring import TailoredForm, sections
 from app.applying.queries import places
 from app.calls.domain.word_form import printed
 from app.calls.services.word_form import queue_pdfs
-from app.documents.engine.blocks import blocks
-from app.documents.pdf.office import found_program
+from app.documents.engine.blocks import read_blocks
+from app.documents.pdf.office import find_executable
 from app.kernel.actor import Role
-from app.kernel.money import kronor
+from app.kernel.money import format_kronor
 from app.sealing.models import PdfExport
-from app.sealing.services.making import make_next
+from app.sealing.services.making import run_next_export
 from tests.factories.applications import full_answers
 from tests.integration.applying.applicant_acts import PDF, open_call
 from tests.integration.calls.test_own_forms import ALL, begun, change, written
 
-needs_libreoffice = pytest.mark.skipif(not found_program(), reason="LibreOffice is not installed")
+needs_libreoffice = pytest.mark.skipif(not find_executable(), reason="LibreOffice is not installed")
 
 
 @pytest.fixture
@@ -92,7 +92,7 @@ def _write(cell, question, value):
     values = value if isinstance(value, list) else [value]
     words = [(question.choices or {}).get(one, str(one)) for one in values]
     if not cell.text:
-        cell.text = kronor(value) if question.name == "ore" else ", ".join(words)
+        cell.text = format_kronor(value) if question.name == "ore" else ", ".join(words)
         return
     for line in cell.paragraphs:
         if line.text.strip() in words:  # as a click in Word does
@@ -118,10 +118,10 @@ def test_everybody_reads_the_questions_as_page_word_and_pdf(client, office, db_s
     queue_pdfs(db_session)
     assert len(db_session.scalars(select(PdfExport)).all()) == 1
     db_session.commit()
-    assert make_next()
+    assert run_next_export()
 
     page = client.get(f"{public}/fragor").words
-    word = str(blocks(client.get(f"{public}/blankett.docx").data))
+    word = str(read_blocks(client.get(f"{public}/blankett.docx").data))
     sheets = PdfReader(BytesIO(client.get(f"{public}/blankett.pdf").data)).pages
     pdf = " ".join(word for one in sheets for word in one.extract_text().split())
     asked = [one.label for part in sections(call.form) for one in part.fields]
@@ -145,7 +145,7 @@ def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(
     call = open_call(db_session)
     file = tmp_path / "ansokan.docx"
     file.write_bytes(filled_in(office.get(f"/sok-medel/{call.id}/blankett.docx").data, answers))
-    program = [found_program(), f"-env:UserInstallation={(tmp_path / 'profile').as_uri()}"]
+    program = [find_executable(), f"-env:UserInstallation={(tmp_path / 'profile').as_uri()}"]
     how = ["--headless", "--convert-to", "docx", "--outdir", tmp_path / "saved"]
     subprocess.run([*program, *how, file], check=True, capture_output=True)
     mailed = (tmp_path / "saved" / file.name).read_bytes()
@@ -207,5 +207,5 @@ def test_text_is_read_through_what_word_wraps_it_in():
     cell._tc.append(parse_xml(point))
     first, second = cell.add_table(1, 2).rows[0].cells
     first.text, second.text = "Kvinnor", "12"
-    assert blocks(saved(document)) == [[["\n- ESF-stöd☒\nKvinnor\t12\n"]]]
-    assert blocks(saved(document)[:-100]) == []
+    assert read_blocks(saved(document)) == [[["\n- ESF-stöd☒\nKvinnor\t12\n"]]]
+    assert read_blocks(saved(document)[:-100]) == []

@@ -93,7 +93,9 @@ def test_a_commission_writes_its_clause_and_waits_for_attestation(given, world):
     row = given.row(made)
     assert row.state(kernel_clock.today()) is CommissionState.OPEN
     assert row.given_at == f"{given.paragraph.label}, 18 november 2016"
-    assert [event.action for event in history.events(given.session, made)] == ["commission.given"]
+    assert [event.action for event in history.list_entries(given.session, made)] == [
+        "commission.given"
+    ]
 
 
 def test_the_name_of_the_person_is_used_when_nothing_else_is_written(given, world):
@@ -240,7 +242,7 @@ def test_what_is_due_before_long_comes_up_once_by_itself(given, later):
         given.session.flush()
     [matter] = queue(given.session)
     assert (matter.source, matter.not_before) == (f"commission:{made.id}", DUE)
-    assert matter.added_by == history.SYSTEM
+    assert matter.added_by == history.SYSTEM_NAME
     assert "senast den 31 januari 2017" in matter.background
     assert given.row(endless).due_on is None
 

@@ -81,21 +81,21 @@ def refused(session, statement) -> bool:
 
 def test_rule_unl_a_rattelse_is_a_signed_note_and_the_attested_bytes_stay(db_session, world):
     meeting, version = cycle.attested(db_session, world)
-    before = documents.content(version.file_version)
+    before = documents.read_content(version.file_version)
 
     made = correct(db_session, world, meeting)
 
     assert (made.number, made.was, made.should_be) == (1, WANTED.was, WANTED.should_be)
     assert made.made_by == f"{world.chair.person.name}, ordförande"
     assert made.assurance.startswith("password_")
-    content = documents.content(made.file_version)
+    content = documents.read_content(made.file_version)
     assert hashlib.sha256(content).hexdigest() == made.sha256
     kept = minutes.current_version(db_session, meeting.id)
     assert (kept.id, kept.sha256) == (version.id, hashlib.sha256(before).hexdigest())
-    assert documents.content(kept.file_version) == before
+    assert documents.read_content(kept.file_version) == before
     assert made.minutes_version_id == version.id
     label = immediately.the_paragraph(db_session, meeting).label
-    told = [entry.sentence for entry in history.events(db_session, meeting)]
+    told = [entry.sentence for entry in history.list_entries(db_session, meeting)]
     assert f"rättade {label}: ”{WANTED.was}” ska vara ”{WANTED.should_be}”" in told
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from sqlalchemy import select
 
 from app.correction.models import Correction
-from app.kernel.exchange.moving import write
+from app.kernel.exchange.moving import export_file
 from app.minutes import exchange
 from app.minutes.exchange import MEETING
 from tests.factories import cycle, immediately
@@ -68,7 +68,7 @@ def test_what_cases_and_people_got_later_is_left_out_when_it_says_nothing(db_ses
     later = {"case_file.counterpart": 2, "person.telephone": 2}
     form = replace(MEETING, later=MEETING.later | later)
 
-    document = json.loads(write(db_session, form, meeting))
+    document = json.loads(export_file(db_session, form, meeting))
 
     assert [one for one in document["cases"] if "counterpart" in one] == []
     told = [one["telephone"] for one in document["people"] if "telephone" in one]

@@ -9,7 +9,7 @@ from app.disclosure import services as disclosure
 from app.disclosure.domain import Kind
 from app.kernel import clock as now
 from app.kernel.actor import Role
-from app.kernel.ui import long_date, swedish_date
+from app.kernel.ui import full_date, long_date
 from app.publication import queries as publication
 from app.rulings.queries import open_data as grants
 from tests.factories import cycle
@@ -92,7 +92,7 @@ def test_rule_k20_the_decision_tells_what_it_says_and_how_it_is_appealed(
         "Samordningsförbundet beslutar: att bevilja Medlefors folkhögskola medfinansiering",
         "Överklagandet skickas till Förvaltningsrätten i Umeå, Box 193, 901 05 Umeå.",
         "Den som är medlem (invånare) i en kommun eller region",
-        f"senast {swedish_date(last_day)}",
+        f"senast {full_date(last_day)}",
     ):
         assert told in words, told
     anchor = f"#p-{granted.paragraph_label.removeprefix('§ ')}"

@@ -16,7 +16,7 @@ from app.devtools.demo import loading
 from app.documents import services as documents
 from app.sealing.models import PdfExport
 from app.sealing.services import check_seal
-from app.sealing.services.making import make_next
+from app.sealing.services.making import run_next_export
 from tests.integration.documents.test_archival import faults
 
 
@@ -34,7 +34,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     db_session.execute(delete(PdfExport).where(PdfExport.source_id != found.final_id))  # the queue
     db_session.commit()
 
-    assert make_next()
+    assert run_next_export()
 
     db_session.expire_all()
     assert found.state is DocumentState.AUDITED
@@ -42,7 +42,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert services.changed_since(db_session, found) is None
     assert sum(bool(one.granted) for one in queries.discharges(db_session, 2024)) == 3
 
-    (word := tmp_path / "2024.docx").write_bytes(documents.content(found.final))
+    (word := tmp_path / "2024.docx").write_bytes(documents.read_content(found.final))
     assert OpenXmlValidator().validate(word).errors == []
     file = docx.Document(str(word))
     rows = [[plain(cell.text) for cell in row.cells] for one in file.tables for row in one.rows]
@@ -50,7 +50,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert ["Summa", "222", "130", "92", "92", "28", "130"] in rows
     assert ["Ingrid Sandahl", "Ordförande, Skellefteå kommun"] in [row[:2] for row in rows]
 
-    pdf = documents.content(queries.best_file(db_session, found))
+    pdf = documents.read_content(queries.best_file(db_session, found))
     assert check_seal(pdf).valid
     assert faults(pdf) == []
     pages = [one.extract_text() for one in pypdf.PdfReader(BytesIO(pdf)).pages]

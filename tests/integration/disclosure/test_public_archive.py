@@ -99,7 +99,7 @@ def test_word_and_pdf_are_fetched_when_they_are_there(client, db_session, publis
     word = client.get(f"{PAGE}/version/1/protokoll.docx")
     assert word.data[:2] == b"PK"
 
-    export = sealing.export_of(db_session, made.word_id, sealed=True)
+    export = sealing.find_export(db_session, made.word_id, sealed=True)
     file = documents.store(
         db_session,
         actor=None,

@@ -53,7 +53,7 @@ def test_a_new_version_that_shows_more_lets_the_earlier_one_stay(
 def test_the_pdf_is_asked_for_when_the_minutes_are_published(db_session, minutes, publish):
     made = publish(minutes("Ingenting."))
 
-    assert sealing.export_of(db_session, made.word_id, sealed=True) is not None
+    assert sealing.find_export(db_session, made.word_id, sealed=True) is not None
 
 
 def test_minutes_are_taken_away_with_a_reason_all_versions_at_once(
@@ -126,11 +126,11 @@ def test_an_unwritten_meeting_is_not_gathered(db_session, world):
 
 def test_what_was_published_without_a_seal_gets_one(db_session, minutes, publish):
     made = publish(minutes("Ingenting."))
-    asked = sealing.export_of(db_session, made.word_id, sealed=True)
+    asked = sealing.find_export(db_session, made.word_id, sealed=True)
     asked.sealed = False  # as earlier versions asked
     db_session.flush()
 
     services.seal_published(db_session)
     services.seal_published(db_session)
 
-    assert sealing.export_of(db_session, made.word_id, sealed=True) is not None
+    assert sealing.find_export(db_session, made.word_id, sealed=True) is not None

@@ -50,7 +50,7 @@ def test_the_office_sends_what_the_register_suggests(db_session, decided, world,
     assert len(outbox()) == 1
     made = db_session.scalars(select(Dispatch).order_by(Dispatch.id)).first()
     file = office.get(f"{PAGE}/{made.id}/utdrag.docx")
-    assert file.data == documents.content(made.extract.file_version)
+    assert file.data == documents.read_content(made.extract.file_version)
     again = office.get(SEND)
     assert again.location.endswith(PAGE)
     assert "har redan fått sitt utdrag" in office.get(PAGE).words

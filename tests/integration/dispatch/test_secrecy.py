@@ -14,7 +14,7 @@ from app.minutes.domain.facts import StatementFacts
 from app.minutes.domain.terms import StatementKind
 from app.minutes.models import Paragraph
 from app.minutes.services.deliberating import save_statement
-from app.release.models import Release
+from app.release.models import FindingApproval
 from tests.factories import cycle, immediately
 from tests.integration.correction.test_correction import WANTED, correct
 from tests.integration.dispatch.test_sending import TO_ASA, choices, lines, send
@@ -49,7 +49,7 @@ def test_rule_o3_an_extract_that_may_be_secret_is_mailed_only_when_somebody_says
         release_reason="Prövat enligt 26 kap. 1 § OSL: inget skyddas här.",
     )
     assert mailed.mails == 1
-    assert db_session.scalar(select(Release)).found_in == "§ 5"
+    assert db_session.scalar(select(FindingApproval)).found_in == "§ 5"
 
 
 def test_rule_o3_a_paragraph_that_has_nobody_left_to_go_to_is_looked_through_too(

@@ -165,7 +165,7 @@ def test_several_paragraphs_go_in_one_extract_and_one_mail_to_each_address(
     made = db_session.scalars(select(Dispatch)).one()
     assert mail.recipient == made.address == "vilma@alvby.example"
     assert made.recipient == "Vilma vuxenutbildning; Akten"
-    assert made.made_by == history.SYSTEM
+    assert made.made_by == history.SYSTEM_NAME
     assert db_session.scalars(select(Extract)).one().paragraphs == "§§ 5–6"
 
 
@@ -322,7 +322,7 @@ def test_the_mailed_attachment_is_the_extract_byte_by_byte(
 ):
     send(db_session, world, decided, TO_ASA)
     extract = db_session.scalars(select(Extract)).one()
-    content = documents.content(extract.file_version)
+    content = documents.read_content(extract.file_version)
     db_session.commit()
     with smtp.serving(tmp_path, security="starttls") as box:
         settings = replace(
@@ -333,7 +333,7 @@ def test_the_mailed_attachment_is_the_extract_byte_by_byte(
             smtp_ca_file=box.ca_file,
         )
         mailer = SmtpMailer(settings)
-        while worker.deliver_one(settings, mailer):
+        while worker.deliver_next(settings, mailer):
             pass
 
     (mail,) = [one for one in box.received if "Protokollsutdrag" in one["Subject"]]

@@ -20,10 +20,10 @@ from app.documents import services as documents
 from app.documents import stationery
 from app.documents.engine import Properties, render
 from app.documents.kinds import ANSLAGSBEVIS, KINDS, PROTOKOLL, DocumentKind
-from app.documents.pdf import PdfUnavailable, archival, to_archival_pdf
-from app.documents.stationery.letterhead import cleaned_letterhead
-from app.documents.stationery.pictures import logotype
-from app.kernel.errors import sentence
+from app.documents.pdf import ConversionError, archival, to_archival_pdf
+from app.documents.stationery.letterhead import clean_letterhead
+from app.documents.stationery.pictures import clean_logotype
+from app.kernel.errors import format_error
 from tests.support import letterheads
 
 pytestmark = [
@@ -36,8 +36,8 @@ CREATED = datetime(2016, 11, 28, 13, 5, 0, tzinfo=UTC)
 
 def word(kind: DocumentKind, data=None, template=None) -> bytes:
     properties = Properties("Räksmörgås på kansliet", "Ämne", "ord", "Förbundet", CREATED)
-    template = template or documents.template(kind)
-    data = documents.sample(kind) if data is None else data
+    template = template or documents.read_disk_template(kind)
+    data = documents.load_sample(kind) if data is None else data
     return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
@@ -57,10 +57,12 @@ def faults(content: bytes) -> list[str]:
     ids=["logotype", "table", "floating"],
 )
 def test_the_offices_look_holds_for_the_archive_and_for_screen_readers(app, letterhead):
-    kind, emblem = KINDS["kallelse"], logotype(letterheads.LOGOTYPE.read_bytes())
-    kept = cleaned_letterhead(letterhead())[0] if letterhead else None
-    plain = documents.template(kind)
-    dressed = stationery.dress(plain, plain, stationery.Dress("Förbundet", emblem, kept))
+    kind, emblem = KINDS["kallelse"], clean_logotype(letterheads.LOGOTYPE.read_bytes())
+    kept = clean_letterhead(letterhead())[0] if letterhead else None
+    plain = documents.read_disk_template(kind)
+    dressed = stationery.apply_branding(
+        plain, plain, stationery.Branding("Förbundet", emblem, kept)
+    )
 
     made = to_archival_pdf(word(kind, template=dressed))
 
@@ -88,7 +90,7 @@ def test_no_data_ends_with_half_a_line_break(app):
         made = BytesIO()
         pdf.save(made, compress_streams=False)
 
-    with pikepdf.open(BytesIO(archival.finish(made.getvalue(), word(PROTOKOLL)))) as pdf:
+    with pikepdf.open(BytesIO(archival.postprocess(made.getvalue(), word(PROTOKOLL)))) as pdf:
         streams = [one for one in pdf.objects if isinstance(one, pikepdf.Stream)]
         assert not any(one.read_raw_bytes().endswith(b"\r") for one in streams)
         assert pdf.Root.Klubba.read_bytes() == b"q Q\r"
@@ -104,7 +106,7 @@ def test_minutes_of_twenty_paragraphs_hold_with_headings_as_bookmarks(app):
 
 
 def minutes(number: int) -> dict[str, Any]:
-    data = documents.sample(PROTOKOLL)
+    data = documents.load_sample(PROTOKOLL)
     whole = list(itertools.islice(itertools.cycle(data["paragrafer"]), number))
     return {**data, "paragrafer": whole}
 
@@ -129,7 +131,7 @@ def _identity(content: bytes) -> bytes:
 def test_what_a_later_libreoffice_writes_itself_is_left_alone(app):
     made = example_of(ANSLAGSBEVIS)
 
-    again = archival.finish(made, word(ANSLAGSBEVIS))
+    again = archival.postprocess(made, word(ANSLAGSBEVIS))
 
     with pikepdf.open(BytesIO(made)) as one, pikepdf.open(BytesIO(again)) as two:
         assert one.Root.Metadata.read_bytes() == two.Root.Metadata.read_bytes()
@@ -156,11 +158,11 @@ def test_a_pdf_of_something_else_is_not_taken_for_it(app, monkeypatch):
     other = example_of(PROTOKOLL)
     monkeypatch.setattr(archival, "to_pdf", lambda *_, **__: other)
 
-    with pytest.raises(PdfUnavailable) as refused:
+    with pytest.raises(ConversionError) as refused:
         to_archival_pdf(word(ANSLAGSBEVIS))
 
     assert refused.value.code == "documents.pdf_not_whole"
-    assert "inte innehåller dokumentets rubrik" in sentence(refused.value)
+    assert "inte innehåller dokumentets rubrik" in format_error(refused.value)
 
 
 def test_a_plain_word_file_without_dates_or_text_can_be_made(app):
@@ -195,7 +197,7 @@ def test_a_file_without_a_title_gets_the_one_that_it_is_known_by(app, nothing):
 
 @pytest.mark.parametrize("content", [b"ingen fil", b"PK\x03\x04trasig"])
 def test_what_is_no_word_file_is_refused(app, content):
-    with pytest.raises(PdfUnavailable) as refused:
+    with pytest.raises(ConversionError) as refused:
         to_archival_pdf(content)
 
     assert refused.value.code == "documents.pdf_failed"
@@ -204,7 +206,7 @@ def test_what_is_no_word_file_is_refused(app, content):
 def test_a_word_file_with_broken_xml_is_refused(app):
     broken = _without("docProps/core.xml", word(ANSLAGSBEVIS), instead=b"<trasig")
 
-    with pytest.raises(PdfUnavailable):
+    with pytest.raises(ConversionError):
         to_archival_pdf(broken)
 
 

@@ -27,7 +27,7 @@ def run(app, db_session, monkeypatch):
 def test_a_document_is_written_to_a_file(run, tmp_path):
     def proof(session, day, paragraph):
         context = {"organ": "Styrelsen", "sammantradesdatum": day.isoformat()}
-        rendered = services.fill(session, ANSLAGSBEVIS, context, PROPERTIES)
+        rendered = services.render_document(session, ANSLAGSBEVIS, context, PROPERTIES)
         return services.RenderedFile(f"bevis-{paragraph}.docx", rendered)
 
     services.register_renderer("anslagsbevis", proof)
@@ -104,17 +104,17 @@ def test_the_server_refuses_to_start_with_a_faulty_template(tmp_path, monkeypatc
     (tmp_path / "mallar" / KALLELSE.template).write_bytes(
         (services.TEMPLATES / PROTOKOLL.template).read_bytes()
     )
-    services.refuse_faulty_templates()  # the delivered ones are in order
+    services.exit_on_invalid_templates()  # the delivered ones are in order
     monkeypatch.setattr(services, "TEMPLATES", tmp_path / "mallar")
     with pytest.raises(SystemExit, match=r"meetings/kallelse\.docx: "):
-        services.refuse_faulty_templates()
+        services.exit_on_invalid_templates()
 
 
 def test_a_template_that_the_office_has_restyled_is_used_instead_of_the_delivered(
     run, tmp_path, monkeypatch
 ):
     monkeypatch.setenv("KLUBBA_HOME", str(tmp_path))
-    delivered = services.template(PROTOKOLL)
+    delivered = services.read_disk_template(PROTOKOLL)
 
     copied = run("restyle", "protokoll", "kallelse")
 
@@ -123,8 +123,8 @@ def test_a_template_that_the_office_has_restyled_is_used_instead_of_the_delivere
     assert own.read_bytes() == delivered
     other = (services.TEMPLATES / ANSLAGSBEVIS.template).read_bytes()
     own.write_bytes(other)
-    assert services.template(PROTOKOLL) == other
-    assert services.template(ANSLAGSBEVIS) == other  # has no copy
+    assert services.read_disk_template(PROTOKOLL) == other
+    assert services.read_disk_template(ANSLAGSBEVIS) == other  # has no copy
     run("restyle")
     assert own.read_bytes() == other  # what somebody has restyled is never written over
     assert len(list(tmp_path.rglob("*.docx"))) == len(KINDS)
@@ -134,7 +134,7 @@ def test_a_template_that_the_office_has_restyled_is_used_instead_of_the_delivere
     assert checked.exit_code == 1
     assert f"{own}: behöver rättas" in checked.output
     with pytest.raises(SystemExit, match=str(own)):
-        services.refuse_faulty_templates()
+        services.exit_on_invalid_templates()
 
 
 def test_a_folder_that_cannot_hold_templates_is_told_in_a_sentence(run, tmp_path, monkeypatch):

@@ -14,7 +14,7 @@ from app.documents.models import FileVersion
 from app.kernel import history
 from app.kernel.errors import NotFound
 from app.kernel.settings import settings
-from app.kernel.storage import place
+from app.kernel.storage import path_for
 from app.kernel.web import download
 from tests.factories import people
 
@@ -38,12 +38,12 @@ def store(session, **values) -> FileVersion:
 def test_a_stored_file_is_found_again_by_its_fingerprint(db_session, clock):
     version = store(db_session, filename="C:\\mapp\\Årets budget.pdf", data={"år": 2017})
 
-    found = queries.file_version(db_session, version.id)
+    found = queries.get_file_version(db_session, version.id)
     assert found.sha256 == hashlib.sha256(PDF).hexdigest()
     assert (found.size, found.number, found.filename) == (len(PDF), 1, "Årets budget.pdf")
     assert found.document.title == "Budget"
     assert found.data == {"år": 2017}
-    assert services.content(found) == PDF
+    assert services.read_content(found) == PDF
 
 
 def test_who_stored_it_is_noted(db_session, clock):
@@ -53,7 +53,7 @@ def test_who_stored_it_is_noted(db_session, clock):
     by_itself = store(db_session)
 
     assert (by_hand.created_by, by_itself.created_by) == ("Åsa Öberg", "Klubba")
-    entry = history.events(db_session, by_hand)[0]
+    entry = history.list_entries(db_session, by_hand)[0]
     assert entry.sentence == "sparade filen budget.pdf"
     assert entry.details == {"kind": "bilaga", "sha256": by_hand.sha256}
 
@@ -62,9 +62,9 @@ def test_a_document_is_a_chain_of_versions(db_session, clock):
     first = store(db_session)
     second = store(db_session, after=first, content=PDF + b"\n")
 
-    assert [v.number for v in queries.versions(db_session, first.document_id)] == [1, 2]
-    assert services.content(first) == PDF
-    assert services.content(second) == PDF + b"\n"
+    assert [v.number for v in queries.list_versions(db_session, first.document_id)] == [1, 2]
+    assert services.read_content(first) == PDF
+    assert services.read_content(second) == PDF + b"\n"
 
 
 def test_a_version_cannot_be_changed_or_removed(db_session, clock):
@@ -76,20 +76,20 @@ def test_a_version_cannot_be_changed_or_removed(db_session, clock):
         with pytest.raises(DBAPIError, match="append-only"):
             db_session.execute(text(sql))
         db_session.rollback()
-    assert queries.file_version(db_session, version.id).filename == "budget.pdf"
+    assert queries.get_file_version(db_session, version.id).filename == "budget.pdf"
 
 
 def test_what_is_not_there_is_not_found(db_session):
     with pytest.raises(NotFound):
-        queries.file_version(db_session, 1)
+        queries.get_file_version(db_session, 1)
 
 
 def test_a_file_that_was_changed_on_disk_is_never_handed_out(db_session, clock):
     version = store(db_session)
-    place(settings().storage_dir, version.sha256).write_bytes(b"annat")
+    path_for(settings().storage_dir, version.sha256).write_bytes(b"annat")
 
     with pytest.raises(ValueError, match="changed"):
-        services.content(version)
+        services.read_content(version)
 
 
 @pytest.mark.parametrize(
@@ -120,6 +120,6 @@ def test_a_renderer_gets_the_day_and_the_paragraph(db_session, monkeypatch):
     seen = []
     services.register_renderer("prov", lambda *args: seen.append(args[1:]))
 
-    services.render_for(db_session, "prov", day=date(2016, 11, 18), paragraph=62)
+    services.render_for_meeting(db_session, "prov", day=date(2016, 11, 18), paragraph=62)
 
     assert seen == [(date(2016, 11, 18), 62)]

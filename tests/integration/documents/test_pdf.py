@@ -21,10 +21,14 @@ import xlsxwriter
 from docx.opc.constants import RELATIONSHIP_TYPE
 
 from app.config import ROOT
-from app.documents.pdf import PdfLater, PdfUnavailable, office, to_pdf
-from app.documents.pdf.office import PdfSlow, found_program, missing_parts
+from app.documents.pdf import ConversionError, ConverterUnavailableError, office, to_pdf
+from app.documents.pdf.office import (
+    ConversionTimeoutError,
+    find_executable,
+    list_missing_components,
+)
 from app.kernel import storage
-from app.kernel.errors import sentence
+from app.kernel.errors import format_error
 from tests.unit.documents.files import presentation
 
 pytestmark = [
@@ -63,7 +67,7 @@ def test_an_office_file_becomes_a_pdf_with_its_text(app):
     ("part", "suffix", "make"), [("calc", ".xlsx", sheet), ("impress", ".pptx", presentation)]
 )
 def test_sheets_and_presentations_become_pdfs(app, part, suffix, make):
-    if part in missing_parts(found_program()):
+    if part in list_missing_components(find_executable()):
         pytest.skip(f"libreoffice-{part}-nogui saknas")
 
     assert "Räksmörgås" in text_of(to_pdf(make("Räksmörgås"), suffix=suffix))
@@ -73,12 +77,12 @@ def test_sheets_and_presentations_become_pdfs(app, part, suffix, make):
     ("part", "suffix", "make"), [("calc", ".xlsx", sheet), ("impress", ".pptx", presentation)]
 )
 def test_without_its_part_of_the_program_the_package_is_named(app, monkeypatch, part, suffix, make):
-    monkeypatch.setattr(office, "missing_parts", lambda program: [part])
+    monkeypatch.setattr(office, "list_missing_components", lambda program: [part])
 
-    with pytest.raises(PdfLater) as refused:
+    with pytest.raises(ConverterUnavailableError) as refused:
         to_pdf(make("Räksmörgås"), suffix=suffix)
 
-    assert f"installera libreoffice-{part}-nogui" in sentence(refused.value)
+    assert f"installera libreoffice-{part}-nogui" in format_error(refused.value)
 
 
 def test_two_at_once_do_not_disturb_each_other(app):
@@ -90,15 +94,15 @@ def test_two_at_once_do_not_disturb_each_other(app):
 
 
 def test_a_damaged_file_is_refused_with_a_sentence(app):
-    with pytest.raises(PdfUnavailable) as refused:
+    with pytest.raises(ConversionError) as refused:
         to_pdf(word("Hel text")[:900], suffix=".docx")
 
     assert refused.value.code == "documents.pdf_failed"
-    assert "kan vara skadad" in sentence(refused.value)
+    assert "kan vara skadad" in format_error(refused.value)
 
 
 def test_a_file_that_takes_too_long_is_stopped(app):
-    with pytest.raises(PdfSlow) as refused:
+    with pytest.raises(ConversionTimeoutError) as refused:
         to_pdf(word("Text"), suffix=".docx", timeout=0.05)
 
     assert refused.value.code == "documents.pdf_too_slow"
@@ -121,10 +125,10 @@ def program(tmp_path, monkeypatch):
 def test_a_program_that_makes_nothing_is_at_fault_and_not_the_file(app, program):
     program("exit 1")
 
-    with pytest.raises(PdfLater) as refused:
+    with pytest.raises(ConverterUnavailableError) as refused:
         to_pdf(word("Hel text"), suffix=".docx")
 
-    assert "LibreOffice på servern inte fungerar" in sentence(refused.value)
+    assert "LibreOffice på servern inte fungerar" in format_error(refused.value)
 
 
 def test_a_program_that_was_ended_by_a_restart_is_started_again(app, program, tmp_path):
@@ -159,10 +163,10 @@ def at_work_in(place: Path) -> bool:
 def test_a_program_that_hangs_is_ended_with_all_that_it_started(
     app, program, temporary, monkeypatch
 ):
-    monkeypatch.setattr(office, "_SHORT", 0.5)
+    monkeypatch.setattr(office, "_SHORT_TIMEOUT", 0.5)
     program(HANGS)
 
-    with pytest.raises(PdfLater):
+    with pytest.raises(ConverterUnavailableError):
         to_pdf(word("Text"), suffix=".docx", timeout=0.5)
 
     assert not at_work_in(temporary)
@@ -175,12 +179,12 @@ def test_what_a_killed_worker_leaves_is_cleaned_by_the_next(app, program, tempor
     worker = subprocess.Popen([sys.executable, "-c", code], cwd=ROOT)
     while not at_work_in(temporary):
         time.sleep(0.05)
-    storage.clean()
+    storage.clean_temp_directories()
     assert at_work_in(temporary)  # it lives, and nobody disturbs it
 
     worker.kill()
     worker.wait()
-    storage.clean()
+    storage.clean_temp_directories()
 
     assert not at_work_in(temporary)
     assert list(temporary.iterdir()) == []
@@ -189,10 +193,10 @@ def test_what_a_killed_worker_leaves_is_cleaned_by_the_next(app, program, tempor
 def test_without_the_program_it_says_so(app, monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
 
-    with pytest.raises(PdfUnavailable) as refused:
+    with pytest.raises(ConversionError) as refused:
         to_pdf(word("Text"), suffix=".docx")
 
-    assert "LibreOffice inte är installerat" in sentence(refused.value)
+    assert "LibreOffice inte är installerat" in format_error(refused.value)
 
 
 def test_a_picture_that_lies_elsewhere_is_not_fetched(app):

@@ -11,7 +11,7 @@ import html5lib
 import pytest
 from jinja2 import Environment, FileSystemLoader
 
-from app.documents.engine.prose import laid_out
+from app.documents.engine.prose import layout_blocks
 from app.documents.kinds import (
     ANSLAGSBEVIS,
     ANSLAGSTID,
@@ -37,7 +37,7 @@ from app.documents.kinds import (
 )
 from app.documents.kinds.reports import INSATSRAPPORT, LAGET
 from app.documents.kinds.year import ENKAT
-from app.kernel.components import Components
+from app.kernel.components import ComponentsExtension
 from app.kernel.ui import FILTERS
 from tests.support.page_lint import problems, text_of
 
@@ -80,13 +80,13 @@ every_page = pytest.mark.parametrize(
 @cache
 def templates() -> Environment:
     environment = Environment(
-        extensions=[Components, "jinja2.ext.do"],
+        extensions=[ComponentsExtension, "jinja2.ext.do"],
         loader=FileSystemLoader(ROOT / "templates"),
         autoescape=True,
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    environment.filters.update(FILTERS, laid_out=laid_out)
+    environment.filters.update(FILTERS, laid_out=layout_blocks)
     environment.globals["way"] = lambda *_, **__: ""  # nobody in particular reads these pages
     return environment
 

@@ -14,7 +14,7 @@ import docx
 import pytest
 from openxml_audit import OpenXmlValidator
 
-from app.documents.engine import Properties, prose, prose_lines, render
+from app.documents.engine import Properties, parse_prose, parse_prose_lines, render
 from app.documents.kinds import KALLELSE, PROTOKOLL
 from tests.unit.documents.small_word import filled, p, texts, word, xpath
 
@@ -42,7 +42,7 @@ def made(kind: Any, released: bool, field: str) -> Any:
     rows = data["paragrafer"] if kind is PROTOKOLL else data["arenden"]
     for row in rows:
         row[field] = []
-    laid_out = prose if field == "bakgrund" else prose_lines
+    laid_out = parse_prose if field == "bakgrund" else parse_prose_lines
     rows[1][field] = laid_out(TEXT, marked=True)
     about = Properties("", "", "", "", datetime(2020, 1, 1, tzinfo=UTC))
     return render(template, data, properties=about, vocabulary=kind.vocabulary).content
@@ -113,7 +113,7 @@ def test_numbered_points_are_a_list_that_starts_where_it_was_typed(kind, release
 def test_words_keep_the_look_that_the_template_gives_them():
     look = '<w:rPr><w:rFonts w:ascii="Arial"/><w:color w:val="AA0000"/><w:sz w:val="20"/></w:rPr>'
     template = word(f"<w:p><w:r>{look}<w:t>Om: {{{{text.stycke}}}}!</w:t></w:r></w:p>")
-    content = filled(template, {"text": prose("en **fet** sak", marked=True)}).content
+    content = filled(template, {"text": parse_prose("en **fet** sak", marked=True)}).content
 
     assert texts(content)[0] == "Om: en fet sak!"
     runs = "//w:p[1]/w:r/w:rPr"
@@ -127,4 +127,6 @@ def test_words_keep_the_look_that_the_template_gives_them():
 
 def test_a_number_is_told_in_a_template_without_lists():
     template = word(p("{{text.punkt}}"), numbered=False)
-    assert texts(filled(template, {"text": prose("7. Sju", marked=True)}).content)[0] == "7. Sju"
+    assert (
+        texts(filled(template, {"text": parse_prose("7. Sju", marked=True)}).content)[0] == "7. Sju"
+    )

@@ -27,8 +27,8 @@ from lxml import etree
 from openxml_audit import OpenXmlValidator
 
 from app.devtools.bench.documents import as_dicts, for_docxtpl, with_docxtpl
-from app.documents.engine import Properties, Rendered, check, prose, render
-from app.documents.engine.check import leftovers
+from app.documents.engine import Properties, Rendered, parse_prose, render, validate_template
+from app.documents.engine.check import find_leftover_braces
 from app.documents.kinds import (
     ANSLAGSBEVIS,
     KALLELSE,
@@ -115,7 +115,7 @@ def stories(content: bytes) -> Iterator[etree._Element]:
 
 @every_kind
 def test_the_template_passes_its_own_check(kind: DocumentKind) -> None:
-    faults = check(
+    faults = validate_template(
         template(kind),
         kind.vocabulary,
         required=kind.required,
@@ -133,7 +133,7 @@ def test_the_document_opens_again_with_nothing_left_of_the_template(
 ) -> None:
     content = made(kind, data).content
     assert opened(content).sections
-    assert leftovers(content) == [] or data == "hostile"
+    assert find_leftover_braces(content) == [] or data == "hostile"
     assert "None" not in words(opened(content))
 
 
@@ -290,7 +290,7 @@ def test_the_first_summons_does_not_say_revised() -> None:
 
 def test_prose_from_a_text_field_becomes_paragraphs_and_bullets() -> None:
     data = sample(PROTOKOLL)
-    data["paragrafer"] = [{**data["paragrafer"][0], "bakgrund": prose("Först.\n- en\n- två")}]
+    data["paragrafer"] = [{**data["paragrafer"][0], "bakgrund": parse_prose("Först.\n- en\n- två")}]
     file = opened(filled(PROTOKOLL, template(PROTOKOLL), data).content)
     bullets = [p.text for p in file.paragraphs if p.style and p.style.name == "List Bullet"]
     assert bullets == ["en", "två"]
@@ -315,10 +315,10 @@ def test_a_template_that_the_office_restyled_still_fills() -> None:
     stream = BytesIO()
     file.save(stream)
     restyled = stream.getvalue()
-    assert check(restyled, PROTOKOLL.vocabulary, required=PROTOKOLL.required) == []
+    assert validate_template(restyled, PROTOKOLL.vocabulary, required=PROTOKOLL.required) == []
     rendered = filled(PROTOKOLL, restyled, sample(PROTOKOLL))
     text = words(opened(rendered.content))
-    assert leftovers(rendered.content) == []
+    assert find_leftover_braces(rendered.content) == []
     assert text.index("§ 70") < text.index("vice ordförande")
     assert sorted(text.split()) == sorted(words(opened(made(PROTOKOLL).content)).split())
 

@@ -113,11 +113,11 @@ def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(sessi
 
 
 def test_a_template_restyled_in_swedish_word_gives_tables_charts_and_contents_their_look(session):
-    file = docx.Document(BytesIO(documents.template(RAPPORT)))
+    file = docx.Document(BytesIO(documents.read_disk_template(RAPPORT)))
     file.styles["Diagram"].font.color.rgb = RGBColor(0x7A, 0x1F, 0x3D)
     file.styles["toc 1"].style_id, file.styles["Tabellsumma"].style_id = "Innehll1", "a3"
     upload = "rapport.docx", letterheads.saved(file)
-    documents.take_template(session, actor=office(session), kind=RAPPORT, file=upload)
+    documents.upload_template(session, actor=office(session), kind=RAPPORT, file=upload)
 
     made = as_word(session, PAPER)
 
@@ -133,7 +133,7 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
         "logotype": ("logga.png", letterheads.LOGOTYPE.read_bytes()),
         "letterhead": ("brev.docx", letterheads.WITH_TABLE.read_bytes()),
     }
-    documents.take_stationery(session, actor=office(session), files=files)
+    documents.upload_branding(session, actor=office(session), files=files)
 
     made = to_archival_pdf(as_word(session, PAPER))
 

@@ -83,7 +83,7 @@ def agreed(session):
     world, user, first = asked(session)
     decided(session, world, first, conditions=["Styrgruppen möts varje kvartal."])
     own = {"actor": cycle.office(world), "application_id": first.id}
-    with time.stopped_at(time.now() + timedelta(days=9)):
+    with time.frozen_at(time.now() + timedelta(days=9)):
         row = agreement_services.begin_agreement(session, **own)
         terms = replace(agreement_services.terms_of(row), our_signatory="Maj Ek")
         agreement_services.save_agreement(session, version=row.version_id, terms=terms, **own)

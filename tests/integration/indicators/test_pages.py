@@ -197,7 +197,7 @@ def test_a_comment_that_is_saved_as_it_was_is_not_logged_again(db_session, offic
     for version in (0, 2):
         services.comment(db_session, actor=office, year=2016, key="1", text="Bra.", version=version)
 
-    assert len(history.events(db_session, queries.year_row(db_session, 2016))) == 1
+    assert len(history.list_entries(db_session, queries.year_row(db_session, 2016))) == 1
 
 
 def test_a_choice_that_is_saved_as_it_was_is_not_logged_again(db_session, office):
@@ -205,7 +205,7 @@ def test_a_choice_that_is_saved_as_it_was_is_not_logged_again(db_session, office
     for _ in range(2):
         services.choose_public(db_session, actor=office, year=2017, keys=keys)
 
-    assert len(history.events(db_session, queries.year_row(db_session, 2017))) == 1
+    assert len(history.list_entries(db_session, queries.year_row(db_session, 2017))) == 1
 
 
 def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(

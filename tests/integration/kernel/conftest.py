@@ -13,6 +13,6 @@ def kept(app, db_session):
     """Ten stored files, sealed."""
     for number in range(10):
         store(db_session, number)
-    audit.seal(db_session)
+    audit.seal_new_rows(db_session)
     db_session.commit()
     return app

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import func, select, text
 
 from app.kernel import audit, db, history
-from app.kernel.audit import AuditCheck, AuditSeal, Finding, Verified
+from app.kernel.audit import AuditCheck, AuditSeal, Finding, Verification
 from app.kernel.history import AuditEntry
 from tests.support import tampering
 
@@ -22,13 +22,15 @@ class Thing:
 
 def write(session, *sentences):
     for sentence in sentences:
-        history.note(session, actor=None, action="x", subject=Thing(), sentence=sentence, å=[1, 2])
+        history.record(
+            session, actor=None, action="x", subject=Thing(), sentence=sentence, å=[1, 2]
+        )
     session.commit()
 
 
 def sealed(session, *sentences):
     write(session, *sentences)
-    audit.seal(session)
+    audit.seal_new_rows(session)
     session.commit()
 
 
@@ -54,7 +56,7 @@ def test_rule_o4_an_untouched_log_has_no_findings(db_session, entries):
     assert report.findings == ()
     assert report.looked[:2] == ("2 förseglingar", "6 förseglade rader i 1 tabell")
     assert "0 rader som ännu inte är förseglade" in report.looked
-    assert report.head == audit.head(db_session)
+    assert report.head == audit.get_head(db_session)
 
 
 CHANGES = {
@@ -92,7 +94,7 @@ def test_rule_o4_a_row_where_there_never_was_one_is_named(db_session, clock):
     first, last = db_session.scalars(select(AuditEntry.id).order_by(AuditEntry.id)).all()
     tampering.execute(db_session, "DELETE FROM audit_seal")
     tampering.execute(db_session, "DELETE FROM audit_entry WHERE id = :id", id=first)
-    audit.seal(db_session)
+    audit.seal_new_rows(db_session)
     columns = "at, user_id, actor_name, action, subject_type, subject_id, sentence, details"
     copy = f"INSERT INTO audit_entry (id, {columns}) SELECT :new, {columns} FROM audit_entry"
     tampering.execute(db_session, f"{copy} WHERE id = :id", new=first, id=last)
@@ -122,7 +124,7 @@ def test_rule_o4_a_changed_seal_is_named(db_session, entries, change):
 
 
 def test_seals_and_checks_cannot_be_changed_by_plain_sql(db_session, entries):
-    audit.keep(db_session, audit.verify(db_session))
+    audit.save_report(db_session, audit.verify(db_session))
     db_session.commit()
     for table in (AuditSeal, AuditCheck):
         for statement in (
@@ -140,7 +142,7 @@ def test_many_changed_rows_are_named_up_to_a_number(db_session, clock):
 
     found = findings(db_session)
 
-    assert len(found) == audit.SHOWN + 1
+    assert len(found) == audit.MAX_FINDINGS_PER_TABLE + 1
     assert found[-1] == ("audit_entry", "Ytterligare 10 rader i tabellen är ändrade.")
 
 
@@ -148,10 +150,10 @@ def test_a_table_that_is_gone_and_one_that_grew_are_told_apart(db_session, entri
     made = db_session.scalars(select(AuditSeal).order_by(AuditSeal.id).limit(1)).one()
     later = list(made.columns)[:-1]
     write(db_session, "sju")
-    table, _ = audit.SEALED["audit_entry"]
-    rows = list(audit.hashed_rows(db_session, table, later, after=entries[-1]))
+    table, _ = audit.SEALED_TABLES["audit_entry"]
+    rows = list(audit.hash_rows(db_session, table, later, after=entries[-1]))
     for name, columns in (("audit_entry", later), ("no_such_table", ["id"])):
-        head = audit.head(db_session)
+        head = audit.get_head(db_session)
         link = AuditSeal(
             covers=name,
             columns=columns,
@@ -162,7 +164,7 @@ def test_a_table_that_is_gone_and_one_that_grew_are_told_apart(db_session, entri
             sealed_at=audit.clock.now(),
             previous_sha256=head.sha256,
         )
-        link.sha256 = audit.seal_hash(link)
+        link.sha256 = audit.hash_seal(link)
         db_session.add(link)
         db_session.flush()
 
@@ -173,36 +175,36 @@ def test_a_table_that_is_gone_and_one_that_grew_are_told_apart(db_session, entri
 
 def test_the_worker_seals_every_few_minutes(db_session, clock):
     write(db_session, "ett")
-    audit.seal_now_and_then(db_session)
+    audit.seal_if_due(db_session)
     write(db_session, "två")
-    audit.seal_now_and_then(db_session)
-    assert (audit.unsealed(db_session), audit.head(db_session).number) == (1, 1)
+    audit.seal_if_due(db_session)
+    assert (audit.count_unsealed(db_session), audit.get_head(db_session).number) == (1, 1)
 
     clock.move(minutes=5)
-    audit.seal_now_and_then(db_session)
+    audit.seal_if_due(db_session)
 
-    assert audit.unsealed(db_session) == 0
+    assert audit.count_unsealed(db_session) == 0
     assert db_session.scalar(select(func.count()).select_from(AuditSeal)) == 2
 
 
 def test_nothing_is_sealed_while_somebody_writes(app, db_session, clock, database_kind):
     write(db_session, "ett")
     if database_kind == "sqlite":  # has one writer at a time, so nobody else writes
-        assert audit.seal(db_session) == 1
+        assert audit.seal_new_rows(db_session) == 1
         return
     with db.new_session() as other:
-        history.note(other, actor=None, action="x", subject=Thing(), sentence="två")
+        history.record(other, actor=None, action="x", subject=Thing(), sentence="två")
         other.flush()
 
-        assert audit.seal(db_session) == 0
+        assert audit.seal_new_rows(db_session) == 0
         db_session.commit()
         other.commit()
 
-    assert audit.seal(db_session) == 2
+    assert audit.seal_new_rows(db_session) == 2
 
 
 def test_long_tables_are_sealed_in_parts(db_session, clock, monkeypatch):
-    monkeypatch.setattr(audit, "MOST", 2)
+    monkeypatch.setattr(audit, "MAX_ROWS_PER_SEAL", 2)
     sealed(db_session, "ett", "två", "tre")
 
     counts = db_session.scalars(select(AuditSeal.count).order_by(AuditSeal.id)).all()
@@ -213,15 +215,15 @@ def test_long_tables_are_sealed_in_parts(db_session, clock, monkeypatch):
 
 def test_the_check_of_the_night_is_kept_once(db_session, entries, clock):
     clock.stop("2017-03-01T23:00")
-    audit.check_at_night()
+    audit.run_nightly_check()
     for moment in ("2017-03-02T01:00", "2017-03-02T02:30", "2017-03-02T03:30"):
         clock.stop(moment)
-        audit.check_at_night()
+        audit.run_nightly_check()
 
     kept = db_session.scalars(select(AuditCheck).order_by(AuditCheck.id)).all()
     hours = [one.checked_at.astimezone(audit.clock.STOCKHOLM).hour for one in kept]
     assert hours == [23, 2]
-    assert kept[1].seal_sha256 == audit.head(db_session).sha256
+    assert kept[1].seal_sha256 == audit.get_head(db_session).sha256
     assert kept[1].findings == []
 
 
@@ -229,9 +231,9 @@ def test_a_finding_of_the_night_is_kept_with_its_place(db_session, entries, cloc
     tampering.execute(
         db_session, "UPDATE audit_entry SET action = 'y' WHERE id = :id", id=entries[0]
     )
-    audit.check_at_night()
+    audit.run_nightly_check()
 
-    [[place, sentence]] = audit.last_check(db_session).findings
+    [[place, sentence]] = audit.get_last_check(db_session).findings
 
     assert place == f"audit_entry {entries[0]}"
     assert sentence.startswith("Raden är ändrad sedan den förseglades 2017-02-15 kl. 12.00")
@@ -246,7 +248,7 @@ def subscribed():
 
 
 def test_what_capabilities_verify_is_part_of_the_report(db_session, subscribed):
-    subscribed(lambda _session: [Verified("3 underskrifter", (Finding("x 1", "Fel."),))])
+    subscribed(lambda _session: [Verification("3 underskrifter", (Finding("x 1", "Fel."),))])
 
     report = audit.verify(db_session)
 
@@ -264,7 +266,7 @@ def test_what_cannot_even_be_read_is_a_finding(db_session, entries, subscribed):
     [finding] = audit.verify(db_session).findings
 
     assert finding.sentence.startswith("Uppgifterna går inte att läsa")
-    assert audit.head(db_session) is not None
+    assert audit.get_head(db_session) is not None
 
 
 def run(app, *arguments):
@@ -272,7 +274,7 @@ def run(app, *arguments):
 
 
 def test_the_command_says_what_it_looked_at_and_shows_the_head(app, db_session, entries):
-    head = audit.head(db_session)
+    head = audit.get_head(db_session)
     db_session.commit()
 
     done = run(app, "verify")
@@ -300,10 +302,10 @@ def test_the_command_fails_with_one_line_a_finding(app, db_session, entries):
 
 
 def test_a_head_kept_elsewhere_shows_that_the_whole_chain_was_made_anew(app, db_session, entries):
-    kept = audit.head(db_session).sha256
+    kept = audit.get_head(db_session).sha256
     tampering.execute(db_session, "DELETE FROM audit_seal")
     tampering.execute(db_session, "UPDATE audit_entry SET action = 'y'")
-    audit.seal(db_session)
+    audit.seal_new_rows(db_session)
     db_session.commit()
 
     assert run(app, "verify").exit_code == 0
@@ -322,8 +324,8 @@ def test_the_commands_before_the_first_seal(app, db_session):
 
 def test_the_hash_of_a_row_is_the_same_on_both_databases(db_session, clock):
     write(db_session, "Åsa sa ”ja”")
-    table, columns = audit.SEALED["audit_entry"]
+    table, columns = audit.SEALED_TABLES["audit_entry"]
 
-    [(_, digest)] = audit.hashed_rows(db_session, table, [name for name in columns if name != "id"])
+    [(_, digest)] = audit.hash_rows(db_session, table, [name for name in columns if name != "id"])
 
     assert digest.hex() == ("419149d7e9f3aec7513a55d7c227676cbd39b09aa5dbae8123e3cc78d35cb22d")

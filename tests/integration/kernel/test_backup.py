@@ -15,12 +15,12 @@ from sqlalchemy import func, select
 from app import create_app
 from app.documents.models import FileVersion
 from app.kernel import audit, backup, backup_database, db
-from app.kernel.backup import last_backup
-from app.kernel.backup_database import BackupRefused
+from app.kernel.backup import check_last_backup
+from app.kernel.backup_database import BackupError
 from app.kernel.health import HealthState
 from app.kernel.history import AuditEntry
 from app.kernel.outbox import queue_mail
-from app.kernel.storage import place, storage
+from app.kernel.storage import get_storage, path_for
 from app.packets.models import PdfCopy
 from tests.conftest import settings_for
 from tests.support import processes, tampering
@@ -39,7 +39,7 @@ def test_a_backup_comes_back_whole_and_verified(kept, tmp_path, database_kind):
         assert done.output.strip().endswith("Allt är som det lämnades.")
         with other.app_context(), db.new_session(read_only=True) as session:
             assert session.scalar(select(func.count()).select_from(FileVersion)) == 10
-            assert audit.head(session) is not None
+            assert audit.get_head(session) is not None
         again = run(other, "restore", tmp_path / "kopia")
         assert again.exit_code == 1
         assert "är inte tom. Ange en tom eller ny databas." in again.output
@@ -74,7 +74,7 @@ def test_a_backup_taken_while_somebody_writes_has_every_file_of_its_rows(
     with empty_app(database_kind, tmp_path) as other:
         done = run(other, "restore", tmp_path / "kopia", "--verify")
         assert done.exit_code == 0, done.output
-        manifest = backup.read(tmp_path / "kopia")
+        manifest = backup.read_manifest(tmp_path / "kopia")
         with other.app_context(), db.new_session(read_only=True) as session:
             rows = session.scalar(select(func.count()).select_from(FileVersion))
             entries = session.scalar(select(func.count()).select_from(AuditEntry))
@@ -86,7 +86,7 @@ def back_up_and_die(settings, target, at):
     """In a process of its own: take a backup, and be killed where it comes to a function."""
     setattr(backup, at, lambda *_, **__: os.kill(os.getpid(), signal.SIGKILL))
     with create_app(settings).app_context():
-        backup.back_up(db.engine(), settings.storage_dir, target)
+        backup.create_backup(db.engine(), settings.storage_dir, target)
 
 
 @pytest.mark.slow
@@ -105,7 +105,9 @@ def test_a_killed_backup_leaves_no_half_one_and_the_next_clears_up(kept, tmp_pat
 def test_a_failing_backup_cleans_up(kept, tmp_path, monkeypatch):
     monkeypatch.setattr(backup, "_seal", lambda _connection: 1 / 0)
     with kept.app_context(), pytest.raises(ZeroDivisionError):
-        backup.back_up(db.engine(), kept.extensions["settings"].storage_dir, tmp_path / "kopia")
+        backup.create_backup(
+            db.engine(), kept.extensions["settings"].storage_dir, tmp_path / "kopia"
+        )
 
     assert list(tmp_path.iterdir()) == []
 
@@ -128,13 +130,13 @@ def test_a_damaged_file_is_copied_and_told(kept, db_session, tmp_path):
 
     assert done.exit_code == 1
     assert f"Filen {sha256} är skadad" in done.output
-    assert backup.faults(tmp_path / "kopia", backup.read(tmp_path / "kopia")) == []
+    assert backup.find_damage(tmp_path / "kopia", backup.read_manifest(tmp_path / "kopia")) == []
 
 
 def test_a_missing_client_program_is_told_in_a_sentence(monkeypatch):
     monkeypatch.setenv("PATH", "")
-    with pytest.raises(BackupRefused, match=r"pg_dump saknas i version 99 .*postgresql-client-99"):
-        backup_database.programs("pg_dump", 99)
+    with pytest.raises(BackupError, match=r"pg_dump saknas i version 99 .*postgresql-client-99"):
+        backup_database.find_programs("pg_dump", 99)
 
 
 def test_files_half_written_are_left_out(kept, tmp_path):
@@ -142,16 +144,16 @@ def test_files_half_written_are_left_out(kept, tmp_path):
         folder = Path(kept.extensions["settings"].storage_dir)
         (folder / "ab").mkdir(exist_ok=True)
         (folder / "ab" / "tmp123").write_bytes(b"halv")
-        storage().put(b"hel")
+        get_storage().put(b"hel")
 
-        names = [path.name for path in backup.stored(folder)]
+        names = [path.name for path in backup.list_stored_files(folder)]
 
     assert len(names) == 11
     assert "tmp123" not in names
 
 
 def lose(app, sha256):
-    path = place(app.extensions["settings"].storage_dir, sha256)
+    path = path_for(app.extensions["settings"].storage_dir, sha256)
     path.unlink()
 
 
@@ -169,7 +171,7 @@ def test_a_file_that_a_row_names_and_nobody_has_is_told_by_its_name(kept, db_ses
 
     taken = run(kept, "backup", tmp_path / "kopia", "--allow-missing")
     assert taken.exit_code == 0, taken.output
-    assert backup.read(tmp_path / "kopia").missing == [sha256]
+    assert backup.read_manifest(tmp_path / "kopia").missing == [sha256]
 
 
 @pytest.mark.parametrize("of", ["a copy", "a letter"])
@@ -249,7 +251,7 @@ def test_a_backup_is_for_its_owner_only(kept, tmp_path):
 def test_the_installation_knows_how_old_its_newest_backup_is(kept, tmp_path, clock):
     def told():
         with kept.app_context():
-            (condition,) = last_backup()
+            (condition,) = check_last_backup()
         return condition.state, condition.sentence
 
     assert told() == (HealthState.RIGHT, "Ingen har tagits med .venv/bin/klubba backup.")

@@ -15,7 +15,7 @@ from sqlalchemy.exc import OperationalError, SQLAlchemyError
 from app.kernel import causes, db, worker
 from app.kernel.actor import Role
 from app.kernel.authz import PUBLIC, SIGNED_IN, requires
-from app.kernel.storage import storage
+from app.kernel.storage import get_storage
 from tests.conftest import browser_of
 from tests.support import people, postgres
 from tests.support.database import create_postgresql, drop_postgresql
@@ -33,7 +33,7 @@ def small(make_app):
 
     @requires(SIGNED_IN)
     def keep() -> str:
-        storage().put(b"handling")
+        get_storage().put(b"handling")
         return "sparat"
 
     @requires(PUBLIC)
@@ -117,7 +117,7 @@ def test_the_worker_says_once_in_a_line_what_every_round_meets(unserved, caplog)
     settings = unserved.extensions["settings"]
     with unserved.app_context():
         for _round in range(2):
-            worker.run_round(settings, worker.mailer_for(settings))
+            worker.run_round(settings, worker.create_mailer(settings))
 
     (line,) = caplog.records
     assert "databasservern är igång" in line.getMessage()
@@ -167,6 +167,6 @@ def test_a_database_that_lacks_signs_of_swedish_text_is_refused_at_once(encoding
     engine.dispose()
     drop_postgresql(name)
 
-    said = causes.explained(refused.value, None)
+    said = causes.explain_error(refused.value, None)
     assert said.startswith("Databasens teckenkodning saknar tecken som svensk text behöver.")
     assert f"server_encoding={encoding}" in said

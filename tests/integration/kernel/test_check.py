@@ -11,9 +11,9 @@ import pytest
 
 from app.documents import services as documents
 from app.kernel import conditions, health, schema
-from app.kernel.health import Condition, HealthState
+from app.kernel.health import CheckResult, HealthState
 from app.kernel.settings import settings
-from app.kernel.storage import place
+from app.kernel.storage import path_for
 from tests.support import postgres
 from tests.support.health import ask_only
 from tests.support.rights import closed
@@ -30,9 +30,9 @@ def checked(app, *arguments):
 
 
 def test_one_part_that_stands_still_makes_the_command_fail(app, only):
-    only(lambda: [Condition("Disk", HealthState.WARNING, "Lite plats.", "Ta bort något.")])
+    only(lambda: [CheckResult("Disk", HealthState.WARNING, "Lite plats.", "Ta bort något.")])
     warned = checked(app)
-    only(lambda: [Condition("Disk", HealthState.STOPPED, "Ingen plats.", "Ta bort något.")])
+    only(lambda: [CheckResult("Disk", HealthState.STOPPED, "Ingen plats.", "Ta bort något.")])
     stopped = checked(app, "--json")
 
     assert warned.exit_code == 0
@@ -54,17 +54,17 @@ def test_one_part_that_stands_still_makes_the_command_fail(app, only):
 def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, only):
     never = threading.Event()
 
-    @health.part("Nät")
+    @health.component("Nät")
     def hangs():
         never.wait()
         return []
 
-    @health.part("Pryl")
+    @health.component("Pryl")
     def breaks():
         raise RuntimeError("trasig")
 
-    only(hangs, breaks, lambda: [Condition("Disk", HealthState.RIGHT, "Plats finns.")])
-    found = health.look(patience=0.5)
+    only(hangs, breaks, lambda: [CheckResult("Disk", HealthState.RIGHT, "Plats finns.")])
+    found = health.run_checks(timeout=0.5)
     never.set()
 
     assert [(one.part, one.state) for one in found] == [
@@ -78,7 +78,13 @@ def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, only):
 @pytest.fixture
 def here(only):
     """The parts that ask no other machine."""
-    only(conditions.database, conditions.files, conditions.disk, conditions.time, schema.condition)
+    only(
+        conditions.check_database,
+        conditions.check_files,
+        conditions.check_disk,
+        conditions.check_clock,
+        schema.check_health,
+    )
 
 
 def test_without_a_database_the_other_parts_are_told_and_nothing_is_made(make_app, here, tmp_path):
@@ -122,7 +128,7 @@ def test_files_of_another_user_are_told_as_closed_and_not_as_lost(app, here):
     folder = app.extensions["settings"].storage_dir
     folder.mkdir(exist_ok=True)
     with app.app_context(), closed(folder):
-        (found,) = conditions.files()
+        (found,) = conditions.check_files()
 
     assert found.state is HealthState.STOPPED
     assert found.sentence == f"Programmet får inte läsa i {folder}."
@@ -140,7 +146,7 @@ def test_files_that_rows_name_and_nobody_finds_are_named(app, db_session, here):
     )
     db_session.commit()
     assert "Alla 1 filer finns" in checked(app).output
-    place(settings().storage_dir, made.sha256).unlink()
+    path_for(settings().storage_dir, made.sha256).unlink()
 
     assert "1 av 1 filer saknas" in (told := checked(app).output)
     assert "budget.txt" in told

@@ -90,21 +90,21 @@ def silent_port():
 )
 def test_the_public_address_is_asked_as_a_visitor_would(ask, answer, state, words):
     with answering({"/halsa": answer}) as port:
-        (line,) = ask(conditions.public_address, base_url=f"http://127.0.0.1:{port}/")
+        (line,) = ask(conditions.check_public_url, base_url=f"http://127.0.0.1:{port}/")
 
     assert line.state is state
     assert words in line.sentence
 
 
 def test_an_address_that_nobody_has_set_is_not_asked(ask):
-    (here,) = ask(conditions.public_address)
+    (here,) = ask(conditions.check_public_url)
 
     assert here.state is HealthState.RIGHT
-    assert ask(conditions.public_address, production=True) == []  # told among the settings
+    assert ask(conditions.check_public_url, production=True) == []  # told among the settings
 
 
 def test_an_address_that_cannot_be_asked_from_here_is_not_called_broken(ask, silent_port):
-    (line,) = ask(conditions.public_address, base_url=f"http://127.0.0.1:{silent_port}")
+    (line,) = ask(conditions.check_public_url, base_url=f"http://127.0.0.1:{silent_port}")
 
     assert line.state is HealthState.WARNING
     assert line.sentence.startswith("Kunde inte fråga.")
@@ -123,7 +123,7 @@ def test_certificate_and_proxy_are_told_as_visitors_meet_them(ask, tmp_path):
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         made.configure_cert(context)
         with answering(OK, context) as port, environment(SSL_CERT_FILE=str(tmp_path / "ca.pem")):
-            lines[name] = ask(conditions.public_address, base_url=f"https://127.0.0.1:{port}")
+            lines[name] = ask(conditions.check_public_url, base_url=f"https://127.0.0.1:{port}")
 
     assert [line.part for line in lines["right"]] == ["Adress", "Proxy"]
     assert "Programmet ser http://127.0.0.1: ingen kan logga in" in lines["right"][1].sentence
@@ -136,7 +136,7 @@ def test_certificate_and_proxy_are_told_as_visitors_meet_them(ask, tmp_path):
 def test_a_clock_that_goes_wrong_is_seen_by_the_answer(ask):
     ahead = format_datetime(datetime.now(UTC) + timedelta(hours=14), usegmt=True)
     with answering({"/halsa": (200, b"ok\n", {"Date": ahead})}) as port:
-        _, line = ask(conditions.public_address, base_url=f"http://127.0.0.1:{port}")
+        _, line = ask(conditions.check_public_url, base_url=f"http://127.0.0.1:{port}")
 
     assert line.part == "Klocka"
     assert "840 minuter efter" in line.sentence or "839 minuter efter" in line.sentence
@@ -169,7 +169,7 @@ def test_the_packages_of_libreoffice_that_are_missing_are_named(
         for name in ("main", *installed):
             (registry / f"{name}.xcd").touch()
     with environment(PATH=str(tmp_path / "bin")):
-        (line,) = ask(pdf.libreoffice)
+        (line,) = ask(pdf.check_libreoffice)
 
     assert line.state is state
     assert packages in line.advice
@@ -178,7 +178,7 @@ def test_the_packages_of_libreoffice_that_are_missing_are_named(
 def test_the_letters_of_the_word_templates_are_looked_for(ask, tmp_path):
     (tmp_path / "fonts.conf").write_text("<fontconfig/>")  # as on a machine without any
     with environment(FONTCONFIG_FILE=str(tmp_path / "fonts.conf")):
-        (line,) = ask(pdf.fonts)
+        (line,) = ask(pdf.check_fonts)
 
     assert line.state is HealthState.WARNING
     assert "Arial" in line.sentence

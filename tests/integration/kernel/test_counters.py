@@ -19,7 +19,7 @@ def test_rule_num_eight_threads_never_get_the_same_number_and_leave_no_gap(app):
         taken = []
         for _ in range(ROUNDS):
             with app.app_context(), db.new_session() as session, db.committing(session):
-                taken.append(counters.take(session, "paragraph:1:2016"))
+                taken.append(counters.allocate(session, "paragraph:1:2016"))
         return taken
 
     with ThreadPoolExecutor(THREADS) as pool:
@@ -29,34 +29,34 @@ def test_rule_num_eight_threads_never_get_the_same_number_and_leave_no_gap(app):
 
 
 def test_rule_num_a_number_of_a_rolled_back_transaction_is_given_again(app, db_session):
-    assert counters.take(db_session, "x") == 1
+    assert counters.allocate(db_session, "x") == 1
     db_session.rollback()
 
-    assert counters.take(db_session, "x") == 1
+    assert counters.allocate(db_session, "x") == 1
 
 
 def test_several_numbers_are_taken_at_once(db_session):
-    assert counters.take(db_session, "x", count=14) == 1
-    assert counters.take(db_session, "x") == 15
-    assert counters.last(db_session, "x") == 15
-    assert counters.last(db_session, "y") == 0
+    assert counters.allocate(db_session, "x", count=14) == 1
+    assert counters.allocate(db_session, "x") == 15
+    assert counters.get_last(db_session, "x") == 15
+    assert counters.get_last(db_session, "y") == 0
 
 
 def test_a_series_goes_on_after_what_was_used_before(db_session):
     counters.continue_from(db_session, "x", 56)
-    assert counters.take(db_session, "x") == 57
+    assert counters.allocate(db_session, "x") == 57
 
     counters.continue_from(db_session, "x", 12)
-    assert counters.take(db_session, "x") == 58
+    assert counters.allocate(db_session, "x") == 58
 
 
 def test_rule_num_numbers_from_elsewhere_are_freed_but_never_those_given_here(db_session):
     counters.continue_from(db_session, "x", 14)
-    counters.fall_back(db_session, "x", lambda: 7)
-    assert counters.take(db_session, "x") == 8
+    counters.release_imported(db_session, "x", lambda: 7)
+    assert counters.allocate(db_session, "x") == 8
 
-    counters.fall_back(db_session, "x", lambda: 0)
-    assert counters.take(db_session, "x") == 9
+    counters.release_imported(db_session, "x", lambda: 0)
+    assert counters.allocate(db_session, "x") == 9
 
 
 def test_rule_num_papers_brought_in_at_once_leave_no_gap(app):
@@ -68,7 +68,7 @@ def test_rule_num_papers_brought_in_at_once_leave_no_gap(app):
         list(pool.map(bring, [13, 5, 13, 12, 13, 1, 13, 13]))
 
     with app.app_context(), db.new_session(read_only=True) as session:
-        assert counters.last(session, "case:2025") == 13
+        assert counters.get_last(session, "case:2025") == 13
 
 
 def test_the_id_of_a_removed_person_is_never_given_again(db_session):

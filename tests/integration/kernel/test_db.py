@@ -103,7 +103,7 @@ def test_an_answer_is_remembered_only_where_nobody_writes(app, read_only, asked)
         return heard[-1]
 
     with app.app_context(), db.new_session(read_only=read_only) as session:
-        told = [db.remembered(session, "x", ask), db.remembered(session, "x", ask)]
+        told = [db.memoize(session, "x", ask), db.memoize(session, "x", ask)]
 
     assert heard == asked
     assert told == [asked[0], asked[-1]]

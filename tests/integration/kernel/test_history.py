@@ -14,7 +14,7 @@ from app.kernel.db import Base
 from app.kernel.editing import ensure_current
 from app.kernel.errors import DomainError, EditConflict
 from app.kernel.history import AuditEntry, StateChange
-from app.kernel.machine import Machine, Transition
+from app.kernel.machine import StateMachine, Transition
 from tests.support import people
 
 
@@ -32,7 +32,7 @@ class Facts:
     finished: bool
 
 
-MACHINE: Machine[State, Event, Facts] = Machine(
+MACHINE: StateMachine[State, Event, Facts] = StateMachine(
     "thing",
     State.OPEN,
     [
@@ -54,7 +54,7 @@ class Thing:
 
 
 def close(session, thing, actor, *, finished=True):
-    return history.advance(
+    return history.transition(
         session,
         actor=actor,
         subject=thing,
@@ -101,7 +101,7 @@ def test_a_refused_step_writes_nothing(db_session, actor):
 
 
 def test_what_the_system_does_carries_its_own_name(db_session):
-    history.note(db_session, actor=None, action="x", subject=Thing(), sentence="påminde", day=3)
+    history.record(db_session, actor=None, action="x", subject=Thing(), sentence="påminde", day=3)
     db_session.commit()
 
     entry = db_session.scalars(select(AuditEntry)).one()
@@ -110,14 +110,14 @@ def test_what_the_system_does_carries_its_own_name(db_session):
 
 def test_events_are_read_newest_first_and_changes_oldest_first(db_session, actor):
     for sentence in ("ett", "två", "tre"):
-        history.note(db_session, actor=actor, action="x", subject=Thing(), sentence=sentence)
-    history.note(db_session, actor=actor, action="x", subject=Thing(id=8), sentence="annat")
+        history.record(db_session, actor=actor, action="x", subject=Thing(), sentence=sentence)
+    history.record(db_session, actor=actor, action="x", subject=Thing(id=8), sentence="annat")
     close(db_session, Thing(), actor)
 
-    found = history.events(db_session, Thing(), limit=3)
+    found = history.list_entries(db_session, Thing(), limit=3)
 
     assert [event.sentence for event in found] == ["stängde ärendet", "tre", "två"]
-    assert [change.event for change in history.changes(db_session, Thing())] == ["close"]
+    assert [change.event for change in history.list_state_changes(db_session, Thing())] == ["close"]
 
 
 @pytest.mark.parametrize("table", [AuditEntry, StateChange])
@@ -164,7 +164,7 @@ def test_every_append_only_table_refuses_in_the_database_itself(app):
 def test_a_save_on_an_old_version_carries_both_texts_and_who_came_first(db_session, actor):
     person = people.make_person(db_session, given_name="Siv")
     fields = [("given_name", "Förnamn", "Sif", "Siv")]
-    history.note(db_session, actor=actor, action="x", subject=person, sentence="ändrade namnet")
+    history.record(db_session, actor=actor, action="x", subject=person, sentence="ändrade namnet")
 
     ensure_current(db_session, person, version=1, fields=fields)
     with pytest.raises(EditConflict) as conflict:

@@ -45,7 +45,7 @@ def schema_of(app):
 
 
 def test_every_row_comes_over_into_the_whole_schema_and_the_new_database_goes_on(numbered, other):
-    backup.upgrade(other.extensions["engine"])
+    backup.upgrade_schema(other.extensions["engine"])
     migrated = schema_of(other)
     other.extensions["engine"].dispose()  # a SQLite file is replaced
     with numbered.app_context(), db.new_session() as session:
@@ -60,7 +60,9 @@ def test_every_row_comes_over_into_the_whole_schema_and_the_new_database_goes_on
     assert "Allt är som det lämnades." in moved.output
     assert schema_of(other) == migrated
     engines = [app.extensions["engine"] for app in (numbered, other)]
-    assert backup_moving.prints(engines[0]) == backup_moving.prints(engines[1])
+    assert backup_moving.fingerprint_tables(engines[0]) == backup_moving.fingerprint_tables(
+        engines[1]
+    )
     with other.app_context(), db.new_session() as session:
         assert not [
             one for one in session.scalars(text("SELECT body FROM outbox_message")) if "kkk" in one
@@ -104,7 +106,7 @@ def test_a_backup_of_sqlite_is_put_back_in_postgresql(numbered, other, tmp_path,
 
     if database_kind == "sqlite":
         assert done.exit_code == 0, done.output
-        assert backup.read(tmp_path / "kopia").rows["file_version"] == 10
+        assert backup.read_manifest(tmp_path / "kopia").rows["file_version"] == 10
     else:
         assert done.exit_code == 1
         assert "klubba db copy." in done.output

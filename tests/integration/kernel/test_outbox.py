@@ -13,9 +13,9 @@ from sqlalchemy import select, text
 from app.accounts.models import Person
 from app.kernel import db, outbox, worker
 from app.kernel.hooks import Hook
-from app.kernel.mail import FolderMailer, mailer_for
-from app.kernel.outbox import LEASE, RETRY_AFTER, OutboxMessage, queue_mail
-from app.kernel.storage import storage
+from app.kernel.mail import FolderMailer, create_mailer
+from app.kernel.outbox import LEASE_DURATION, RETRY_DELAYS, OutboxMessage, queue_mail
+from app.kernel.storage import get_storage
 from tests.support import processes, smtp
 from tests.support.people import make_person
 from tests.support.smtp import settings_to
@@ -30,8 +30,8 @@ def queue(session, recipient="siv@example.se", **values):
 
 
 def deliver(settings):
-    mailer = mailer_for(settings)
-    while worker.deliver_one(settings, mailer):
+    mailer = create_mailer(settings)
+    while worker.deliver_next(settings, mailer):
         pass
 
 
@@ -54,7 +54,7 @@ def test_mail_of_a_rolled_back_transaction_never_leaves(app, db_session, tmp_pat
 
 @pytest.mark.parametrize("security", ["starttls", "tls", "none"])
 def test_a_queued_mail_arrives_whole_and_once(app, db_session, tmp_path, security, clock):
-    sha256 = storage().put(b"%PDF-1.7 bytes")
+    sha256 = get_storage().put(b"%PDF-1.7 bytes")
     attachment = {"sha256": sha256, "filename": "Kallelse åäö.pdf", "media_type": "application/pdf"}
     message = queue(
         db_session, calendar=CALENDAR, calendar_method="REQUEST", attachments=[attachment]
@@ -145,16 +145,16 @@ def test_a_mail_that_is_always_put_off_is_given_up_and_says_why(app, db_session,
     db_session.commit()
     with smtp.serving(tmp_path, security="none") as box:
         box.answer = "451 Try later"
-        for minutes in (0, *RETRY_AFTER):
+        for minutes in (0, *RETRY_DELAYS):
             clock.move(minutes=minutes)
             deliver(settings_to(app, box, "none"))
 
     given_up = rows(db_session)[0]
-    assert given_up.attempts == len(RETRY_AFTER) + 1
+    assert given_up.attempts == len(RETRY_DELAYS) + 1
     assert given_up.failed_at is not None
     assert "451 Try later" in given_up.last_error
     clock.move(days=30)
-    assert outbox.claim(db_session) is None
+    assert outbox.claim_next(db_session) is None
 
 
 def test_one_refused_mail_does_not_hold_the_others_up(app, db_session, tmp_path, clock):
@@ -177,7 +177,7 @@ def test_two_workers_never_take_the_same_mail(app, db_session, clock):
     def work() -> None:
         while True:
             with app.app_context(), db.new_session() as session, db.committing(session):
-                message = outbox.claim(session)
+                message = outbox.claim_next(session)
                 if message is None:
                     return
                 taken.append(message.id)
@@ -190,7 +190,7 @@ def test_two_workers_never_take_the_same_mail(app, db_session, clock):
 
     # A worker may find its row taken and stop; the rest is for the next round.
     assert len(taken) == len(set(taken))
-    while (message := outbox.claim(db_session)) is not None:
+    while (message := outbox.claim_next(db_session)) is not None:
         taken.append(message.id)
         db_session.commit()
     assert sorted(taken) == list(range(1, 41))
@@ -198,13 +198,13 @@ def test_two_workers_never_take_the_same_mail(app, db_session, clock):
 
 def test_a_leased_mail_is_left_alone_until_the_lease_is_over(db_session, clock):
     queue(db_session)
-    assert outbox.claim(db_session) is not None
+    assert outbox.claim_next(db_session) is not None
     db_session.commit()
 
-    clock.move(seconds=LEASE.total_seconds() - 1)
-    assert outbox.claim(db_session) is None
+    clock.move(seconds=LEASE_DURATION.total_seconds() - 1)
+    assert outbox.claim_next(db_session) is None
     clock.move(seconds=1)
-    assert outbox.claim(db_session) is not None
+    assert outbox.claim_next(db_session) is not None
 
 
 @pytest.mark.slow
@@ -221,7 +221,7 @@ def test_a_worker_killed_in_the_middle_of_sending_loses_nothing(app, db_session,
             killed.wait()
         box.hold.set()
 
-        clock.move(seconds=LEASE.total_seconds())
+        clock.move(seconds=LEASE_DURATION.total_seconds())
         clock.move(days=4000)  # the killed worker's own clock was today's
         deliver(settings_to(app, box))
 
@@ -264,7 +264,7 @@ def test_without_a_server_mail_is_kept_as_files_once_each(app, db_session, clock
     queue(db_session)
     db_session.commit()
     settings = app.extensions["settings"]
-    mailer = mailer_for(settings)
+    mailer = create_mailer(settings)
     assert isinstance(mailer, FolderMailer)
 
     deliver(settings)
@@ -277,7 +277,7 @@ def test_without_a_server_mail_is_kept_as_files_once_each(app, db_session, clock
     assert len(files) == 1
     assert message.message_id.encode() in files[0].read_bytes()
     (kept,) = rows(db_session)
-    assert (kept.attempts, outbox.letter_of(kept).word) == (2, "Sparat som fil")
+    assert (kept.attempts, outbox.get_status(kept).word) == (2, "Sparat som fil")
 
 
 def test_in_production_mail_waits_until_there_is_a_server(app, db_session, tmp_path, clock):
@@ -290,7 +290,7 @@ def test_in_production_mail_waits_until_there_is_a_server(app, db_session, tmp_p
             clock.move(days=1)
         waiting = rows(db_session)[0]
         assert (waiting.attempts, waiting.sent_at, waiting.failed_at) == (0, None, None)
-        assert "Ange den i SMTP_HOST" in outbox.letter_of(waiting).why
+        assert "Ange den i SMTP_HOST" in outbox.get_status(waiting).why
         deliver(settings)
 
     assert box.ids == [waiting.message_id]
@@ -300,10 +300,10 @@ def test_what_fails_now_and_then_stops_nothing_else(app, db_session, monkeypatch
     hook = Hook("worker.now_and_then")
     hook.subscribe(lambda session: session.execute(text("SELECT nothing FROM nowhere")))
     hook.subscribe(make_person)
-    monkeypatch.setattr(worker, "now_and_then", hook)
+    monkeypatch.setattr(worker, "periodic_tasks", hook)
     settings = app.extensions["settings"]
 
-    worker.run_round(settings, mailer_for(settings))
+    worker.run_round(settings, create_mailer(settings))
 
     assert len(db_session.scalars(select(Person)).all()) == 1
 
@@ -317,13 +317,13 @@ def test_neither_a_silent_server_nor_a_hung_long_job_stops_other_work(app, db_se
     often.subscribe(lambda _session: watched.set())
     long.subscribe(let_go.wait)
     long.subscribe(made.set)
-    monkeypatch.setattr(worker, "now_and_then", often)
-    monkeypatch.setattr(worker, "long_work", long)
-    monkeypatch.setattr(worker, "GRACE", 0.2)
+    monkeypatch.setattr(worker, "periodic_tasks", often)
+    monkeypatch.setattr(worker, "long_jobs", long)
+    monkeypatch.setattr(worker, "SHUTDOWN_GRACE", 0.2)
     with smtp.silent() as port:
         settings = replace(app.extensions["settings"], smtp_host=smtp.HOST, smtp_port=port)
         working = threading.Thread(
-            target=worker.work_until, args=(stop, app, settings), kwargs={"pause": 0.01}
+            target=worker.run_until, args=(stop, app, settings), kwargs={"pause": 0.01}
         )
         working.start()
         assert watched.wait(PATIENCE)

@@ -7,15 +7,15 @@ import json
 import pytest
 
 from app.kernel import backup, backup_database
-from app.kernel.backup_database import BackupRefused
-from app.kernel.storage import storage
+from app.kernel.backup_database import BackupError
+from app.kernel.storage import get_storage
 from tests.support import tampering
 from tests.support.installations import empty_app, run
 
 
 def test_a_damaged_backup_is_not_put_back(kept, tmp_path, database_kind):
     run(kept, "backup", tmp_path / "kopia")
-    manifest = backup.read(tmp_path / "kopia")
+    manifest = backup.read_manifest(tmp_path / "kopia")
     with (tmp_path / "kopia" / manifest.database).open("ab") as file:
         file.write(b"x")
     gone, changed = manifest.files[:2]
@@ -33,11 +33,11 @@ def test_a_damaged_backup_is_not_put_back(kept, tmp_path, database_kind):
 
 
 def test_what_is_no_backup_is_refused(tmp_path):
-    with pytest.raises(BackupRefused, match="ingen säkerhetskopia"):
-        backup.read(tmp_path)
+    with pytest.raises(BackupError, match="ingen säkerhetskopia"):
+        backup.read_manifest(tmp_path)
     (tmp_path / "manifest.json").write_text("[]")
-    with pytest.raises(BackupRefused, match="ingen säkerhetskopia"):
-        backup.read(tmp_path)
+    with pytest.raises(BackupError, match="ingen säkerhetskopia"):
+        backup.read_manifest(tmp_path)
 
 
 def test_a_backup_of_another_format_is_refused(kept, tmp_path):
@@ -45,8 +45,8 @@ def test_a_backup_of_another_format_is_refused(kept, tmp_path):
     path = tmp_path / "kopia" / "manifest.json"
     path.write_text(json.dumps({**json.loads(path.read_text()), "format": 2}))
 
-    with pytest.raises(BackupRefused, match="annan version av programmet"):
-        backup.read(tmp_path / "kopia")
+    with pytest.raises(BackupError, match="annan version av programmet"):
+        backup.read_manifest(tmp_path / "kopia")
 
 
 @pytest.mark.slow
@@ -69,11 +69,11 @@ def test_a_restoring_that_was_cut_off_can_be_run_again(kept, tmp_path, database_
 
     with empty_app(database_kind, tmp_path) as other:
         with monkeypatch.context() as broken:
-            broken.setattr(backup_database, "rows", lambda _connection: {})
+            broken.setattr(backup_database, "count_rows", lambda _connection: {})
             half = run(other, "restore", tmp_path / "kopia")
         assert half.exit_code == 1
         assert "inte lika många rader" in half.output
-        assert len(backup.stored(tmp_path / "restored" / "files")) == 10
+        assert len(backup.list_stored_files(tmp_path / "restored" / "files")) == 10
 
         done = run(other, "restore", tmp_path / "kopia", "--verify")
         assert done.exit_code == 0, done.output
@@ -84,7 +84,7 @@ def test_files_of_others_are_never_mixed_with_those_of_a_backup(kept, tmp_path, 
 
     with empty_app(database_kind, tmp_path) as other:
         with other.app_context():
-            storage().put(b"annan")
+            get_storage().put(b"annan")
         refused = run(other, "restore", tmp_path / "kopia")
 
     assert refused.exit_code == 1

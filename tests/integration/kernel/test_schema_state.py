@@ -42,10 +42,10 @@ def numbered(number: str) -> tuple[str, ...]:
 def test_what_differs_is_named(app, statement: str):
     engine = app.extensions["engine"]
     with engine.connect() as connection:
-        assert schema.fault(connection) is None
+        assert schema.compare_with_models(connection) is None
         connection.execute(text(statement))
 
-        fault = schema.fault(connection)
+        fault = schema.compare_with_models(connection)
 
         assert fault is not None
         assert FOREIGN[statement] in fault.sentence
@@ -68,7 +68,7 @@ def test_a_lost_guard_another_list_and_an_open_column_are_named(app):
                 "tabellen member_organisation tillåter andra värden",
             ]
 
-        fault = schema.fault(connection)
+        fault = schema.compare_with_models(connection)
 
         assert fault is not None
         assert [words for words in wanted if words not in fault.sentence] == []
@@ -108,7 +108,7 @@ def test_nothing_starts_on_a_database_that_is_another(run, changes: list[str], s
 def said(app) -> list[tuple[HealthState, str]]:
     """Return what the condition of the schema says."""
     with app.app_context():
-        return [(found.state, found.sentence) for found in schema.condition()]
+        return [(found.state, found.sentence) for found in schema.check_health()]
 
 
 def test_the_health_page_tells_of_a_database_that_is_behind_or_ahead(make_app):

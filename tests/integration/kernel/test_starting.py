@@ -35,15 +35,15 @@ def started(environment, command=None):
     app = Flask("klubba")
     app.extensions["settings"] = Settings.from_env(environment)
     if command is None:
-        starting.begin(app)
+        starting.validate_settings(app)
     else:
         with click.Context(click.Command(command), info_name=command):
-            starting.begin(app)
+            starting.validate_settings(app)
     return app
 
 
 def named(environment):
-    return {fault.name for fault in starting.faults(Settings.from_env(environment))}
+    return {fault.name for fault in starting.find_problems(Settings.from_env(environment))}
 
 
 def test_a_new_installation_starts_and_prints_the_code_that_the_set_up_asks_for(good, caplog):
@@ -89,12 +89,12 @@ def test_a_misspelt_place_of_the_database_begins_no_other_installation(good, tmp
 
 def test_a_missing_secret_hides_no_other_fault():
     with pytest.raises(SettingsError) as refused:
-        starting.read({"KLUBBA_ENV": "production"})
+        starting.load_settings({"KLUBBA_ENV": "production"})
 
     for name in FAULTS:
         assert f"{name} saknas" in str(refused.value)
     with pytest.raises(SettingsError, match="SMTP_PORT"):
-        starting.read({"KLUBBA_ENV": "production", "SMTP_PORT": "post"})
+        starting.load_settings({"KLUBBA_ENV": "production", "SMTP_PORT": "post"})
 
 
 def test_an_installation_that_has_data_starts_and_is_warned(good, app, db_session, caplog):
@@ -148,7 +148,7 @@ def test_development_needs_nothing_unless_the_address_says_otherwise(tmp_path):
 def test_the_conditions_say_what_is_missing_and_when_nothing_is(good):
     def told(environment):
         with started({**environment, "KLUBBA_X": "1"}, command="flask").app_context():
-            return [(one.state, one.sentence) for one in starting.conditions()]
+            return [(one.state, one.sentence) for one in starting.check_health()]
 
     (none, _) = told({**good, "KLUBBA_PROXIES": "0"})
     del good["KLUBBA_PROXIES"]

@@ -8,21 +8,21 @@ from app.kernel import signs, worker
 from app.kernel.health import HealthState
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
-from app.kernel.mail import mailer_for
+from app.kernel.mail import create_mailer
 
 
 @pytest.fixture
 def work(app, db_session, monkeypatch):
     """Let the worker do one round of nothing but living."""
     rounds = Hook("worker.now_and_then")
-    rounds.subscribe(signs.live)
-    monkeypatch.setattr(worker, "now_and_then", rounds)
-    monkeypatch.setattr(worker, "long_work", Hook("worker.long_work"))
+    rounds.subscribe(signs.record_worker_alive)
+    monkeypatch.setattr(worker, "periodic_tasks", rounds)
+    monkeypatch.setattr(worker, "long_jobs", Hook("worker.long_work"))
 
     def do():
         db_session.commit()
         settings = app.extensions["settings"]
-        worker.run_round(settings, mailer_for(settings))
+        worker.run_round(settings, create_mailer(settings))
         db_session.expire_all()
 
     return do
@@ -41,19 +41,27 @@ def test_a_worker_that_falls_silent_is_told_by_the_health_page(client, work, clo
 
 
 def test_a_worker_that_nobody_started_is_told_once_there_is_work(db_session, clock):
-    assert signs.condition_of(db_session, None).state is HealthState.RIGHT
+    assert signs.worker_health(db_session, None).state is HealthState.RIGHT
 
     about = {"subject_type": "x", "subject_id": 1, "details": {}, "user_id": None}
     done = {"actor_name": "Maj", "action": "x.done", "sentence": "gjorde något"}
     db_session.add(AuditEntry(at=clock.move(), **about, **done))
     clock.move(minutes=6)
-    line = signs.condition_of(db_session, None)
+    line = signs.worker_health(db_session, None)
     assert line.state is HealthState.STOPPED
     assert "har aldrig varit igång" in line.sentence
 
 
 def test_one_looks_soon_again_while_something_stands_still():
-    assert [signs.pause(rounds) for rounds in range(7)] == [15, 1, 2, 4, 8, 15, 15]
+    assert [signs.minutes_until_next_check(rounds) for rounds in range(7)] == [
+        15,
+        1,
+        2,
+        4,
+        8,
+        15,
+        15,
+    ]
 
 
 def test_costly_work_is_left_out_of_the_rounds_between(db_session):
@@ -63,6 +71,6 @@ def test_costly_work_is_left_out_of_the_rounds_between(db_session):
         done.append(session)
 
     for seconds in (60, 60, 0):
-        worker.seldom(work, seconds)(db_session)
+        worker.throttle(work, seconds)(db_session)
 
     assert len(done) == 2

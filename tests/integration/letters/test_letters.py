@@ -9,7 +9,7 @@ from app.kernel import clock as kernel_clock
 from app.kernel import history
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.kernel.mail_states import UNCERTAIN
+from app.kernel.mail_states import UNCERTAIN_NOTE
 from app.kernel.outbox import queue_mail
 from tests.factories.people import create_world
 from tests.support.people import make_person
@@ -54,7 +54,7 @@ def test_the_address_is_corrected_in_the_register_and_the_letter_follows(
 ):
     siv = person_at(db_session, WRONG)
     letter = refused()
-    refused("bo@example.se", heading="Protokollet", why=UNCERTAIN)
+    refused("bo@example.se", heading="Protokollet", why=UNCERTAIN_NOTE)
     assert "Skicka om 2 brev som inte kom fram" in office.get("/oversikt").words
     page = office.get("/brev")
     assert f"Kallelse Till {siv.name}, {WRONG} Kom inte fram" in page.words
@@ -102,7 +102,7 @@ def test_what_is_not_needed_leaves_the_list_and_so_does_what_is_old(
     letter = refused()
     for _ in range(2):  # twice is once
         office.post(f"/brev/{letter.id}/behovs-inte")
-    assert len(history.events(db_session, letter)) == 1
+    assert len(history.list_entries(db_session, letter)) == 1
     assert "Alla brev har kommit så långt som de ska" in office.get("/brev").words
     assert letter.failed_at
 

@@ -9,7 +9,7 @@ import pytest
 
 from app.kernel import clock, outbox
 from app.kernel.health import HealthState
-from app.kernel.mail import condition as mail
+from app.kernel.mail import check_mail as mail
 from tests.support import smtp
 from tests.support.smtp import settings_to
 

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from app.kernel import worker
-from app.kernel.mail import mailer_for
+from app.kernel.mail import create_mailer
 from app.kernel.outbox import OutboxMessage, queue_mail
 from tests.support import smtp
 from tests.support.smtp import settings_to
@@ -34,8 +34,8 @@ def letter(db_session, clock):
 
 
 def deliver(settings, mailer=None):
-    mailer = mailer or mailer_for(settings)
-    while worker.deliver_one(settings, mailer):
+    mailer = mailer or create_mailer(settings)
+    while worker.deliver_next(settings, mailer):
         pass
 
 
@@ -90,7 +90,7 @@ class TestTokens:
         self, app, letter, db_session, box, office, clock
     ):
         settings = self.settings(app, box, office)
-        mailer = mailer_for(settings)
+        mailer = create_mailer(settings)
         deliver(settings, mailer)
         (asked,) = office.asked
         assert asked["grant_type"] == "client_credentials"
@@ -114,7 +114,7 @@ class TestTokens:
 
     def test_a_token_that_was_withdrawn_is_fetched_anew(self, app, letter, box, office, clock):
         settings = self.settings(app, box, office)
-        mailer = mailer_for(settings)
+        mailer = create_mailer(settings)
         mailer.open()
         mailer.close()
         box.tokens.clear()

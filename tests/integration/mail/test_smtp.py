@@ -10,9 +10,9 @@ from sqlalchemy import event, select
 from sqlalchemy.exc import OperationalError
 
 from app.kernel import db, worker
-from app.kernel.mail import mailer_for
-from app.kernel.mail.smtp import Patience, SmtpMailer
-from app.kernel.outbox import RETRY_AFTER, OutboxMessage, queue_mail
+from app.kernel.mail import create_mailer
+from app.kernel.mail.smtp import SmtpMailer, Timeouts
+from app.kernel.outbox import RETRY_DELAYS, OutboxMessage, queue_mail
 from tests.support import smtp
 from tests.support.smtp import settings_to
 
@@ -38,8 +38,8 @@ def letters(db_session):
 
 
 def deliver(settings, mailer=None):
-    mailer = mailer or mailer_for(settings)
-    while worker.deliver_one(settings, mailer):
+    mailer = mailer or create_mailer(settings)
+    while worker.deliver_next(settings, mailer):
         pass
 
 
@@ -134,7 +134,7 @@ def test_an_address_that_is_put_off_is_tried_again(app, letters, tmp_path, clock
         deliver(settings_to(app, box, "none"))
         assert "450 4.7.1 Greylisted" in next(iter(letters)).last_error
         box.refuses.clear()
-        clock.move(minutes=RETRY_AFTER[0])
+        clock.move(minutes=RETRY_DELAYS[0])
         deliver(settings_to(app, box, "none"))
 
     assert len(box.received) == 1
@@ -181,7 +181,7 @@ def test_a_silent_server_is_asked_once_and_then_left_alone(app, letters, clock):
     letters.queue(*(f"ledamot{number}@example.se" for number in range(12)))
     with smtp.silent() as port:
         settings = replace(app.extensions["settings"], smtp_host=smtp.HOST, smtp_port=port)
-        deliver(settings, SmtpMailer(settings, Patience.brief(0.05)))
+        deliver(settings, SmtpMailer(settings, Timeouts.uniform(0.05)))
         letters.queue("sen@example.se")
         patient = SmtpMailer(settings)  # would wait for minutes
         deliver(settings, patient)
@@ -249,7 +249,7 @@ def test_a_letter_cut_off_by_a_stop_before_it_was_given_waits_unharmed(
     with smtp.serving(tmp_path, security="none") as box:
         box.hold_recipient = threading.Event()
         settings = settings_to(app, box, "none")
-        mailer = mailer_for(settings)
+        mailer = create_mailer(settings)
 
         def stop():
             box.asked.wait()

@@ -154,7 +154,7 @@ def test_what_is_saved_while_writing_stays_out_of_the_events(db_session, meeting
     edit(item, background="Halvvägs", autosaved=True)
 
     assert len(sending.story(db_session, meeting).events) == events
-    assert next(iter(history.events(db_session, item))).action == agenda.AUTOSAVED
+    assert next(iter(history.list_entries(db_session, item))).action == agenda.AUTOSAVED
 
 
 def test_an_item_of_another_meeting_is_not_there(db_session, world, meeting, edit):

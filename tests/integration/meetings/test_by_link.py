@@ -27,7 +27,7 @@ from app.packets.models import Packet
 from app.packets.services import making
 from app.registry import services as registry
 from app.registry.domain import Confidentiality
-from app.release.services.files import look_at_next
+from app.release.services.files import scan_next_file
 from tests.factories import meetings as make
 from tests.integration.packets.conftest import SOFFICE
 from tests.unit.packets.test_joining import drawn
@@ -80,7 +80,7 @@ def test_the_link_opens_all_but_what_is_secret_then_or_later(
     mark = Confidentiality(PROVISION, "Förbundet", time.today())
     registry.mark_case(db_session, actor=director, case_id=case.id, mark=mark)
     db_session.commit()
-    while look_at_next():
+    while scan_next_file():
         pass
 
     link = link_of(outbox, world.chair)
@@ -202,11 +202,11 @@ def send(office):
 def test_the_letters_wait_for_the_packet_and_go_with_it(db_session, add, office, outbox):
     add("budgeten")
     assert send(office).status_code == 303
-    assert not letters.any_due(db_session)
+    assert not letters.has_due_messages(db_session)
     db_session.commit()
     assert making.make_next()
     db_session.expire_all()
-    assert letters.any_due(db_session)
+    assert letters.has_due_messages(db_session)
     assert {tuple(file["filename"][-4:] for file in one.attachments) for one in outbox()} == {
         ("docx", ".pdf")
     }
@@ -226,11 +226,11 @@ def test_a_packet_that_was_begun_before_the_summons_is_made_anew_for_the_letters
         db_session.commit()
         making._finish(turn, draft, BytesIO(drawn("utkast")), pages=1, left_out=0)
 
-    assert making.packets.work_on_next(summons_goes_meanwhile)
+    assert making.packets.run_next(summons_goes_meanwhile)
     db_session.expire_all()
     first, anew = db_session.scalars(select(Packet).order_by(Packet.id))
     assert (first, first.pages, anew.of_draft) == (begun, 1, False)
-    assert not letters.any_due(db_session)
+    assert not letters.has_due_messages(db_session)
     assert {len(one.attachments) for one in outbox()} == {1}
 
 

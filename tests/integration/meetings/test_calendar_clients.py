@@ -12,8 +12,8 @@ import vobject
 from icalendar import Calendar
 from sqlalchemy import text
 
-from app.kernel.mail.letters import compose
-from app.kernel.storage import storage
+from app.kernel.mail.letters import build_message
+from app.kernel.storage import get_storage
 from app.meetings.services import planning, summoning
 from tests.factories import meetings as make
 
@@ -53,7 +53,7 @@ def letters(outbox, world):
 
     def read() -> list[bytes]:
         return [
-            bytes(compose(row, sender="kansli@alvbygden.example", storage=storage()))
+            bytes(build_message(row, sender="kansli@alvbygden.example", storage=get_storage()))
             for row in outbox()
             if row.recipient == address
         ]
@@ -146,7 +146,7 @@ def test_the_calendar_says_where_to_answer_and_nobody_reads_the_link_in_the_data
         text("SELECT calendar FROM outbox_message WHERE id = :id"), {"id": message.id}
     ).one()
     assert link not in kept
-    sent = bytes(compose(message, sender="kansli@alvbygden.example", storage=storage()))
+    sent = bytes(build_message(message, sender="kansli@alvbygden.example", storage=get_storage()))
     (part,) = [
         one.get_content()
         for one in message_from_bytes(sent, policy=policy.default).walk()

@@ -90,7 +90,7 @@ def test_rule_sum_the_office_is_reminded_of_summonses_to_send(
     (task,) = found
     assert task.text == "Skicka kallelsen till sammanträdet fre 24 feb 2017"
     assert (task.href, task.due) == (f"{DAY}/kallelse", date(2017, 2, 17))
-    assert task.late(date(2017, 2, 18))
+    assert task.is_overdue(date(2017, 2, 18))
 
 
 def test_members_are_not_reminded_of_the_offices_duties(app, db_session, world, meeting):

@@ -216,9 +216,9 @@ class TestReminder:
         clock.stop("2017-02-21T07:30")
         settings = app.extensions["settings"]
         db_session.commit()
-        worker.run_round(settings, worker.mailer_for(settings))
+        worker.run_round(settings, worker.create_mailer(settings))
         clock.stop("2017-02-22T07:30")
-        worker.run_round(settings, worker.mailer_for(settings))
+        worker.run_round(settings, worker.create_mailer(settings))
 
         assert {m.recipient for m in reminders()} == waiting
         assert len(reminders()) == len(waiting)

@@ -7,7 +7,7 @@ from datetime import date, time
 import pytest
 
 from app.kernel.errors import DomainError
-from app.kernel.occasion import Occasion
+from app.kernel.occasion import MeetingDate
 from app.meetings import queries
 from app.meetings.queries import agenda as agenda_queries
 from app.meetings.services import agenda, planning
@@ -102,7 +102,7 @@ def test_a_letter_leads_to_its_meeting_after_a_move_and_a_new_meeting(
     new = make.create_meeting(db_session, world)
     db_session.commit()
 
-    assert new.day.address == address
+    assert new.day.slug == address
     moved = "/sammantraden/2017-03-03/dagordning"
     assert office.get(f"{DAY}/dagordning").location == (moved if told else None)
 
@@ -110,8 +110,8 @@ def test_a_letter_leads_to_its_meeting_after_a_move_and_a_new_meeting(
 def test_another_body_has_addresses_of_its_own(db_session, world, meeting):
     other = make.create_meeting(db_session, world, body_id=world.group.id)
 
-    assert other.day.address == "2017-02-24-lsg"
-    assert queries.meeting_on(db_session, Occasion.read("2017-02-24-lsg")).id == other.id
+    assert other.day.slug == "2017-02-24-lsg"
+    assert queries.meeting_on(db_session, MeetingDate.from_slug("2017-02-24-lsg")).id == other.id
 
 
 def test_a_case_leads_to_the_meeting_that_takes_it_up(db_session, meeting, second):

@@ -10,7 +10,7 @@ from app.kernel import clock
 from app.meetings.queries import agenda
 from app.registry import services as registry
 from app.registry.domain import Confidentiality
-from app.release.models import FileLook
+from app.release.models import FileScan
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 from tests.integration.meetings.samples import DAY
@@ -115,7 +115,7 @@ def test_what_does_not_show_in_an_annex_is_told_before_the_summons_is_sent(
 ):
     paper = agenda.annexes(db_session, seed.id)[0]
     db_session.add(
-        FileLook(sha256=paper.sha256, looked_at=clock.now(), finds=[["comment", "sidan 3", ""]])
+        FileScan(sha256=paper.sha256, looked_at=clock.now(), finds=[["comment", "sidan 3", ""]])
     )
 
     page = office.get(f"{DAY}/kallelse")

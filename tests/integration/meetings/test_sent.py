@@ -175,7 +175,7 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         title="Kallelse",
         filename="Kallelse.docx",
         media_type=DOCX,
-        content=documents.content(sent.file_version),
+        content=documents.read_content(sent.file_version),
         data=data,
     )
     registry.register_record(

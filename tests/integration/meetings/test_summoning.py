@@ -13,8 +13,8 @@ from sqlalchemy import func, select
 
 from app.documents import services as documents
 from app.kernel.errors import DomainError
-from app.kernel.mail.letters import compose
-from app.kernel.storage import storage
+from app.kernel.mail.letters import build_message
+from app.kernel.storage import get_storage
 from app.meetings import services
 from app.meetings.domain import ItemKind, MeetingEvent, MeetingState, SummonsKind
 from app.meetings.models import Invitee, Summons
@@ -52,7 +52,7 @@ def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(
 
     assert seed.state is MeetingState.SUMMONED
     assert (sent.version, sent.kind, sent.late) == (1, SummonsKind.FIRST, False)
-    content = documents.content(sent.file_version)
+    content = documents.read_content(sent.file_version)
     text = "\n".join(p.text for p in docx.Document(BytesIO(content)).paragraphs)
     assert "Kallelse till styrelsens sammanträde" in text
     assert sent.file_version.filename == "Kallelse 2017-02-24.docx"
@@ -68,7 +68,7 @@ def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(
 def test_the_document_has_every_item_with_its_proposal_and_annexes(db_session, world, seed):
     sent = make.send_summons(db_session, world, seed)
 
-    document = docx.Document(BytesIO(documents.content(sent.file_version)))
+    document = docx.Document(BytesIO(documents.read_content(sent.file_version)))
     agenda = document.tables[-1]
     text = "\n".join(cell.text for row in agenda.rows for cell in row.cells)
     for item in agenda_queries.agenda(db_session, seed.id):
@@ -104,7 +104,7 @@ def test_the_command_line_writes_the_summons_to_a_folder(app, db_session, world,
     assert result.exit_code == 0, result.output
     (file,) = tmp_path.iterdir()
     assert file.name == "Kallelse 2017-02-24.docx"
-    assert file.read_bytes() == documents.content(sent.file_version)
+    assert file.read_bytes() == documents.read_content(sent.file_version)
 
 
 def test_everybody_with_an_address_gets_one_mail_with_document_and_calendar(
@@ -115,7 +115,7 @@ def test_everybody_with_an_address_gets_one_mail_with_document_and_calendar(
     messages = outbox()
     assert len(messages) == len({m.recipient for m in messages}) == 12
     mail = message_from_bytes(
-        bytes(compose(messages[0], sender="kansli@alvbygden.example", storage=storage())),
+        bytes(build_message(messages[0], sender="kansli@alvbygden.example", storage=get_storage())),
         policy=policy.default,
     )
     assert mail["Subject"] == "Kallelse: Styrelsens sammanträde 2017-02-24"

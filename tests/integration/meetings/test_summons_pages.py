@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.kernel.actor import Role
-from app.kernel.mail_states import SET_ASIDE
+from app.kernel.mail_states import DISMISSED_PREFIX
 from app.meetings.queries import sending
 from app.meetings.queries.agenda import items
 from app.meetings.services import agenda, summoning
@@ -115,7 +115,7 @@ class TestSummons:
         second.failed_at = clock.move(minutes=1)
         assert "Brevet med kallelsen kom inte fram till 2 personer" in office.get(DAY).words
 
-        first.last_error = second.last_error = SET_ASIDE
+        first.last_error = second.last_error = DISMISSED_PREFIX
         assert "Brevet med kallelsen kom inte fram" not in office.get(DAY).words
 
     @pytest.mark.parametrize(

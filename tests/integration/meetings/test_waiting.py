@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.history import AuditEntry, Noting
+from app.kernel.history import AuditEntry, Recorder
 from app.meetings import queries, services
 from app.meetings.domain import ItemKind, WaitingReason
 from app.meetings.queries.agenda import items, removed
@@ -185,7 +185,7 @@ def test_an_item_whose_place_the_log_did_not_keep_is_put_back_as_a_new_one(
     db_session, director, meeting
 ):
     told = "tog bort ärendet ”Budget”"
-    Noting("agenda")(db_session, director, meeting, "item_removed", told, heading="Budget")
+    Recorder("agenda")(db_session, director, meeting, "item_removed", told, heading="Budget")
     [entry] = removed(db_session, meeting.id)
 
     put_back(db_session, actor=director, meeting=meeting, entry_id=entry.id)

@@ -71,7 +71,7 @@ def allow_qualified(made: SeedMeeting) -> None:
 
 def seen(made: SeedMeeting, part: ActKind, at: int = 0) -> int:
     """Return the version of what is stored, as a form would have it."""
-    return editing.mark(getattr(happened(made), part)[at])
+    return editing.content_version(getattr(happened(made), part)[at])
 
 
 def ballot_values(made: SeedMeeting, **values: Any) -> dict[str, Any]:

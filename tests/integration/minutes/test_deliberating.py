@@ -11,7 +11,7 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.kernel import history
-from app.kernel.errors import DomainError, EditConflict, NotFound, sentence
+from app.kernel.errors import DomainError, EditConflict, NotFound, format_error
 from app.minutes.domain.facts import ActKind, MotionFacts, PropositionFacts, StatementFacts
 from app.minutes.domain.terms import Capacity, MotionKind, StatementKind
 from app.minutes.models import Dissent, Paragraph
@@ -36,12 +36,12 @@ def test_a_motion_is_written_changed_and_told_in_the_log(opened: SeedMeeting) ->
     (stored,) = happened(opened).motions
     assert stored.withdrawn
     paragraph = opened.session.get_one(Paragraph, opened.paragraph(AT))
-    sentences = [event.sentence for event in history.events(opened.session, paragraph)]
+    sentences = [event.sentence for event in history.list_entries(opened.session, paragraph)]
     assert sentences == [
         f"ändrade ett yrkande i ”{paragraph.heading}”",
         f"skrev in ett yrkande i ”{paragraph.heading}”",
     ]
-    latest = history.events(opened.session, paragraph)[0]
+    latest = history.list_entries(opened.session, paragraph)[0]
     assert latest.details["replaced"] == [
         ["Yrkande", "Karin Wallmark och Göran Lidgren yrkar att ärendet vilar."]
     ]
@@ -152,7 +152,7 @@ def test_rule_k2_a_dissent_is_refused_outside_the_meeting_and_twice(opened: Seed
         dissent(opened, "karin")
     with pytest.raises(DomainError, match=r"dissent\.late") as late:
         dissent(opened, "goran", time(4))
-    assert "medan sammanträdet pågår, från kl. 09.00. Ange" in sentence(late.value)
+    assert "medan sammanträdet pågår, från kl. 09.00. Ange" in format_error(late.value)
     with pytest.raises(DomainError, match=r"dissent\.motion_gone"):
         dissent(opened, "goran", motion_id=99999)
 
@@ -246,7 +246,7 @@ def test_the_text_of_the_paragraph_keeps_its_version_and_its_log(opened: SeedMee
 
     motion(opened, "karin")
     row = save("En annan bakgrund", before.version)
-    latest = history.events(opened.session, row)[0]
+    latest = history.list_entries(opened.session, row)[0]
     assert latest.action == "minutes.saved"
     assert latest.details["replaced"]
 

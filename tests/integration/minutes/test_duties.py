@@ -63,7 +63,9 @@ def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
     spans = {row["namn"]: row["paragrafer"] for row in data["underskrifter"]}
     assert "66" not in spans["Ingrid Sandahl"]
     assert "67" not in spans["Helena Rosvall"]
-    text = [p.text for p in Document(BytesIO(documents.content(version.file_version))).paragraphs]
+    text = [
+        p.text for p in Document(BytesIO(documents.read_content(version.file_version))).paragraphs
+    ]
     for sentence in (
         "Karin Wallmark inträder som ordförande under § 66.",
         "Östen Forsmark för protokollet vid § 67.",

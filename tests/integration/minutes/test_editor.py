@@ -229,7 +229,7 @@ def test_a_paragraph_that_somebody_has_removed_gives_back_what_was_written(
     assert page.status_code == 409
     assert page.value("background") == "Det jag skrev"
     assert office.post(f"{WRITE}/6", data=form, headers=JSON).status_code == 409
-    logged = history.events(opened.session, opened.meeting, limit=1)[0]
+    logged = history.list_entries(opened.session, opened.meeting, limit=1)[0]
     assert logged.action == "minutes.paragraph_removed"
     assert logged.details["clauses"]
 
@@ -291,10 +291,10 @@ def test_the_log_has_one_row_per_person_and_sitting(
         answer = office.post(f"{WRITE}/6", data=form | {"notes": f"rad {number}"}, headers=JSON)
         form["version"] = answer.json["version"]
     row = opened.session.get_one(Paragraph, opened.paragraph(62))
-    assert len(history.events(opened.session, row)) == 1
+    assert len(history.list_entries(opened.session, row)) == 1
     clock.move(minutes=20)
     office.post(f"{WRITE}/6", data=form | {"notes": "senare"}, headers=JSON)
-    assert len(history.events(opened.session, row)) == 2
+    assert len(history.list_entries(opened.session, row)) == 2
 
 
 def test_frozen_minutes_are_not_written(

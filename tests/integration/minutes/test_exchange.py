@@ -135,7 +135,7 @@ def test_rule_num_the_series_goes_on_after_what_arrived(app, db_session, shared_
 
     round_trip(app, db_session, shared_database)
 
-    assert counters.last(db_session, counter_name(facts(db_session).series)) == last
+    assert counters.get_last(db_session, counter_name(facts(db_session).series)) == last
 
 
 def test_rule_o4_what_arrived_is_registered_and_in_the_log(app, db_session, shared_database, world):
@@ -266,7 +266,7 @@ def test_only_an_older_import_of_attested_minutes_stands_for_a_missing_log_row(
             registered_by="Klubba",
         )
     )
-    history.Noting("minutes")(
+    history.Recorder("minutes")(
         db_session, None, meeting, "import", "läste in", sha256=[version.sha256], **details
     )
 

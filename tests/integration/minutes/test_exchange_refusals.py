@@ -13,7 +13,7 @@ from sqlalchemy import func, select
 
 from app.association.models import MemberOrganisation
 from app.kernel.history import AuditEntry
-from app.kernel.notation import keys_for
+from app.kernel.notation import unique_slugs
 from app.meetings.models import Meeting
 from app.minutes import exchange
 from tests.factories import cycle, people
@@ -369,7 +369,7 @@ def test_a_file_that_was_changed_under_way_is_recognised(db_session, attested):
 
 
 def test_people_get_readable_keys_and_no_two_alike():
-    assert keys_for(["Åsa Öberg", "Asa Oberg", "李", "李", "Åsa Öberg"]) == [
+    assert unique_slugs(["Åsa Öberg", "Asa Oberg", "李", "李", "Åsa Öberg"]) == [
         "asa-oberg",
         "asa-oberg-2",
         "person",

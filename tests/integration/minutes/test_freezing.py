@@ -57,7 +57,7 @@ def test_freezing_keeps_the_document_its_sha256_its_data_and_who_signs(db_sessio
     db_session.commit()
 
     kept = queries.current_version(db_session, meeting.id)
-    content = documents.content(kept.file_version)
+    content = documents.read_content(kept.file_version)
     assert kept.id == version.id
     assert hashlib.sha256(content).hexdigest() == kept.sha256 == kept.file_version.sha256
     assert kept.file_version.data["paragrafspann"] == "§§ 1–8"
@@ -76,8 +76,8 @@ def test_freezing_is_registered_and_stands_in_the_meetings_story(db_session, wor
     record = db_session.scalars(select(Record).where(Record.content.contains("låst"))).one()
     assert record.content == "Protokoll §§ 1–8, låst för justering"
     assert [file.file_version_id for file in record.files] == [version.file_version_id]
-    assert history.events(db_session, meeting)[0].sentence == "låste protokollet §§ 1–8"
-    assert history.changes(db_session, meeting)[-1].event == "freeze"
+    assert history.list_entries(db_session, meeting)[0].sentence == "låste protokollet §§ 1–8"
+    assert history.list_state_changes(db_session, meeting)[-1].event == "freeze"
 
 
 def test_freezing_again_changes_nothing(db_session, world):
@@ -176,7 +176,7 @@ def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_n
     assert queries.current_version(db_session, meeting.id) is None
     assert version.void_reason == "Fel datum i § 5"
     assert numbers(db_session, meeting) == list(range(1, 9))
-    assert history.changes(db_session, meeting)[-1].note == "Fel datum i § 5"
+    assert history.list_state_changes(db_session, meeting)[-1].note == "Fel datum i § 5"
     assert len(db_session.scalars(select(Attestation)).all()) == 1
 
     again = freezing_services.freeze(db_session, actor=actor, meeting=meeting)

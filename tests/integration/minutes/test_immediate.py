@@ -75,7 +75,7 @@ def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_sess
     assert queries.current_version(db_session, meeting.id) is None
     assert [v.id for v in queries.immediate_versions(db_session, meeting.id)] == [version.id]
     assert records(db_session, "Omedelbart") == [f"Omedelbart justerad {one.label}, låst"]
-    content = documents.content(version.file_version)
+    content = documents.read_content(version.file_version)
     assert content[:2] == b"PK"
     data = version.file_version.data
     assert [row["nummer"] for row in data["paragrafer"]] == [one.label]
@@ -172,7 +172,7 @@ def test_rule_imm_the_decision_comes_back_to_its_case_once(db_session, world):
     decision = f"Beslut {one.label}, {world.board.name} {meeting.held_on}"
     assert records(db_session, "Beslut") == [decision]
     assert records(db_session, "Omedelbart")[-1] == f"Omedelbart justerad {one.label}, justerad"
-    told = [e.sentence for e in history.events(db_session, db_session.get(Paragraph, one.id))]
+    told = [e.sentence for e in history.list_entries(db_session, db_session.get(Paragraph, one.id))]
     assert any("därmed omedelbart justerad" in sentence for sentence in told)
 
     whole = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)

@@ -47,7 +47,7 @@ def test_rule_imm_a_paragraph_attested_at_once_gets_its_number_at_once(opened):
     ]
     assert [number for number, _ in numbers(opened)] == list(range(1, len(numbers(opened)) + 1))
     series = opened.facts.series
-    assert counters.last(opened.session, f"paragraph:{series}") == place
+    assert counters.get_last(opened.session, f"paragraph:{series}") == place
 
 
 def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):

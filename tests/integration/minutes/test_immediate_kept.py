@@ -186,7 +186,7 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
     second = freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
     assert (second.number, second.attestations) == (2, [])
     assert second.file_version.document_id == version.file_version.document_id
-    told = [e.sentence for e in history.events(db_session, db_session.get(Paragraph, one.id))]
+    told = [e.sentence for e in history.list_entries(db_session, db_session.get(Paragraph, one.id))]
     assert any("låste upp" in sentence and "Fel belopp" in sentence for sentence in told)
 
 

@@ -54,7 +54,7 @@ def test_tabling_until_a_meeting_writes_its_clause_and_its_day(held, world):
     assert held.about("Förlängning").clauses == (
         "bordlägga ärendet till sammanträdet den 24 februari 2017",
     )
-    assert "bordläggs" in history.events(held.session, row)[0].sentence
+    assert "bordläggs" in history.list_entries(held.session, row)[0].sentence
 
     held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=date(2017, 3, 1))
     assert held.about("Förlängning").clauses == ("bordlägga ärendet till den 1 mars 2017",)
@@ -236,7 +236,7 @@ def test_closed_doors_are_told_first_of_all(held):
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
     assert frozen["narvaro"][0] == "Ärendet behandlas inom stängda dörrar."
-    events = [event.sentence for event in history.events(held.session, held.row())]
+    events = [event.sentence for event in history.list_entries(held.session, held.row())]
     assert events.count("angav att ärendet behandlas inom stängda dörrar") == 1
 
 

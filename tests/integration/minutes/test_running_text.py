@@ -11,8 +11,8 @@ from sqlalchemy import select
 
 from app.association import queries as association
 from app.association.models import MemberOrganisation
-from app.documents.engine import prose
-from app.documents.engine.prose import table_of
+from app.documents.engine import parse_prose
+from app.documents.engine.prose import parse_table
 from app.meetings import services as meeting_services
 from app.meetings.models import WaitingMatter
 from app.meetings.queries import agenda as agenda_queries
@@ -88,7 +88,7 @@ def test_a_table_on_the_agenda_is_one_in_the_minutes(db_session, world):
     words, table = read(db_session, meeting)[0]
 
     assert words["stycke"] == "Utfallet är gott."
-    assert table_of(table).heads
+    assert parse_table(table).heads
 
 
 def test_text_stored_before_keeps_its_reading_until_it_is_written_anew(held):
@@ -153,7 +153,7 @@ def test_the_minutes_that_release_1_froze_are_read_as_it_read_them(app, held, sh
     frozen = [one["bakgrund"] for one in version.file_version.data["paragrafer"]]
 
     now = queries.minutes_whole(session, meeting.id).paragraphs
-    blocks = [prose(one.background, marked=one.marked_up) for one in now]
+    blocks = [parse_prose(one.background, marked=one.marked_up) for one in now]
     assert blocks == [OLD_READING, *frozen[1:]]
 
 

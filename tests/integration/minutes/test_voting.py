@@ -48,7 +48,7 @@ def test_a_ballot_is_removed_with_its_votes_and_stays_in_the_log(opened: SeedMee
     assert happened(opened).ballots == ()
     assert opened.session.scalar(select(func.count()).select_from(Vote)) == 0
     paragraph = opened.session.get_one(Paragraph, opened.paragraph(AT))
-    latest = history.events(opened.session, paragraph)[0]
+    latest = history.list_entries(opened.session, paragraph)[0]
     assert latest.action == "minutes.ballots_removed"
     assert "Ingrid Sandahl ja" in latest.details["replaced"][0][1]
 

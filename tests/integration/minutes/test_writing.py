@@ -230,7 +230,7 @@ def test_a_paragraph_that_was_never_on_the_agenda_is_put_back_without_an_item(
     session, about = opened.session, {"actor": opened.actor, "meeting": opened.meeting}
     made = writing.add_paragraph(session, heading="Lokalen", **about)
     writing.remove_paragraph(session, paragraph_id=made.id, **about)
-    [removed] = history.events(session, opened.meeting, limit=1)
+    [removed] = history.list_entries(session, opened.meeting, limit=1)
 
     writing.put_back(session, opened.actor, opened.meeting, removed)
 

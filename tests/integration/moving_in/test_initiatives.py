@@ -195,7 +195,7 @@ def test_an_initiative_and_the_register_share_a_case_however_its_number_is_writt
 
     for pasted in (cases, grant) if register_first else (grant, cases):
         press(office, bring(office, text=pasted))
-        assert counters.last(db_session, "case:2025") == 7
+        assert counters.get_last(db_session, "case:2025") == 7
 
     (one,) = queries.every(db_session)
     assert list(register.standing(db_session)) == [one.case]

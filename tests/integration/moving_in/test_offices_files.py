@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import Select, func, select
 
-from app.kernel.append_only import SEALED
+from app.kernel.append_only import SEALED_TABLES
 from app.kernel.db import Base
 from app.moving_in.domain import moves
 from app.moving_in.models import MovePart
@@ -35,7 +35,7 @@ def counting() -> Select:
     counts = (
         select(func.count()).select_from(table).scalar_subquery().label(table.name)
         for table in Base.metadata.tables.values()
-        if table.name not in {*SEALED, "document"} and not follows_by_itself(table.name)
+        if table.name not in {*SEALED_TABLES, "document"} and not follows_by_itself(table.name)
     )
     return select(*counts)
 

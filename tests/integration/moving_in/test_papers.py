@@ -44,7 +44,9 @@ def take_back(client, saved):
 
 
 def next_paragraph(session) -> int:
-    return counters.last(session, counter_name(series_of(association.board(session).id, 2025))) + 1
+    return (
+        counters.get_last(session, counter_name(series_of(association.board(session).id, 2025))) + 1
+    )
 
 
 def page_of(session) -> str:
@@ -225,7 +227,7 @@ def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refu
 def test_rule_o7_what_is_taken_back_is_struck_and_can_come_again(db_session, office):
     saved = move_in(office, REGISTER, MINUTES, GRANTS, CALENDAR)
     address, case = page_of(db_session), register.case_by_number(db_session, "2025-02")
-    assert audit.seal(db_session)
+    assert audit.seal_new_rows(db_session)
 
     assert take_back(office, saved).status_code == 200
 
@@ -235,19 +237,19 @@ def test_rule_o7_what_is_taken_back_is_struck_and_can_come_again(db_session, off
     assert db_session.get_one(Case, case.id).struck_at
     assert "makulerade det inflyttade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
     assert "Remiss" not in office.get("/sok?q=översyn").words + office.get("/diarium").words
-    assert (next_paragraph(db_session), counters.last(db_session, "case:2025")) == (1, 0)
+    assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (1, 0)
     assert association.charter(db_session).case_pattern == "{year}/{serial:04d}"
     assert "från {år}-{nummer:2} till {år}/{nummer:4}" in office.get("/forbundet").words
 
     move_in(office, PRINTED, MINUTES)
-    assert (next_paragraph(db_session), counters.last(db_session, "case:2025")) == (8, 13)
+    assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (8, 13)
 
 
 def test_numbers_given_since_stay_given_and_a_case_in_use_keeps_the_import(db_session, office):
     saved = move_in(office, REGISTER)
     registry.open_case(db_session, actor=None, heading="Nytt")
     take_back(office, saved)
-    assert counters.last(db_session, "case:2025") == 14
+    assert counters.get_last(db_session, "case:2025") == 14
 
     saved = move_in(office, REGISTER)
     case = register.case_by_number(db_session, "2025-07")

@@ -7,14 +7,14 @@ from sqlalchemy.orm import Session
 
 from app.kernel import signs
 from app.kernel.actor import Role
-from app.kernel.health import Condition, HealthState
+from app.kernel.health import CheckResult, HealthState
 from tests.conftest import Clock, SignIn
 from tests.factories.people import World, create_world
 from tests.support.health import ask_only
 from tests.support.html_client import HtmlClient
 
-STOPPED = Condition("LibreOffice", HealthState.STOPPED, "LibreOffice saknas.", "Installera det.")
-RIGHT = Condition("Disk", HealthState.RIGHT, "20 GB är ledigt.")
+STOPPED = CheckResult("LibreOffice", HealthState.STOPPED, "LibreOffice saknas.", "Installera det.")
+RIGHT = CheckResult("Disk", HealthState.RIGHT, "20 GB är ledigt.")
 
 
 @pytest.fixture
@@ -25,7 +25,7 @@ def world(db_session: Session, clock: Clock) -> World:
 def test_the_office_reads_first_what_stands_still_and_others_do_not(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
-    signs.keep(db_session, [RIGHT, STOPPED])
+    signs.save_report(db_session, [RIGHT, STOPPED])
     sign_in(client, world.administrator)
     words = client.get("/oversikt").words
     assert words.index("LibreOffice saknas. Installera det.") < words.index("Inget väntar på dig")
@@ -38,7 +38,7 @@ def test_the_office_reads_first_what_stands_still_and_others_do_not(
 def test_what_was_seen_long_ago_is_not_held_for_true(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
-    signs.keep(db_session, [STOPPED])
+    signs.save_report(db_session, [STOPPED])
     clock.move(minutes=50)
     sign_in(client, world.administrator)
     assert "LibreOffice" in client.get("/oversikt").words

@@ -14,7 +14,7 @@ from app.kernel import clock as kernel_clock
 from app.kernel import history, signs
 from app.kernel.actor import Actor, Role
 from app.kernel.hooks import Hook, Task
-from app.kernel.signs import Program
+from app.kernel.signs import HeartbeatSource
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.meetings.services import agenda
@@ -141,7 +141,7 @@ def test_one_missing_thing_is_told_in_the_singular(
 
 
 def told(session: Session, meeting: Meeting, action: str, sentence: str, who: object) -> None:
-    history.note(session, actor=who, action=action, subject=meeting, sentence=sentence)  # type: ignore[arg-type]
+    history.record(session, actor=who, action=action, subject=meeting, sentence=sentence)  # type: ignore[arg-type]
 
 
 def test_what_others_did_since_last_time_is_told_once_and_ones_own_is_not(
@@ -219,7 +219,7 @@ def test_the_page_costs_the_same_after_a_year_as_after_a_day(
             client.get("/oversikt")
         return len(seen)
 
-    signs.leave(db_session, Program.WORKER)
+    signs.record(db_session, HeartbeatSource.WORKER)
     meeting = create_meeting(db_session, world, date(2017, 2, 24))
     before = statements()
     for month in range(3, 13):

@@ -13,9 +13,9 @@ from sqlalchemy import func, select
 
 from app.documents import services as documents
 from app.kernel import db, worker
-from app.kernel.machine import AGAIN_AFTER, MOST_TRIES, JobState
-from app.kernel.making import LEASE
-from app.kernel.storage import storage
+from app.kernel.machine import MAX_ATTEMPTS, RETRY_DELAY, JobState
+from app.kernel.making import LEASE_DURATION
+from app.kernel.storage import get_storage
 from app.meetings.services.annexes import add_annex
 from app.packets import queries, services
 from app.packets.models import Packet, PdfCopy
@@ -33,7 +33,7 @@ pytestmark = [
 
 
 def texts(packet: Packet) -> list[str]:
-    content = documents.content(packet.file_version)
+    content = documents.read_content(packet.file_version)
     return [page.extract_text() for page in pypdf.PdfReader(BytesIO(content)).pages]
 
 
@@ -92,7 +92,7 @@ def test_the_whole_packet_is_one_pdf(db_session, world, director, meeting, add):
         assert words in text
         assert f"Bilaga {number}" in text
         assert f"{number + 2} ({packet.pages})" in text
-    outline = pypdf.PdfReader(BytesIO(documents.content(packet.file_version))).outline
+    outline = pypdf.PdfReader(BytesIO(documents.read_content(packet.file_version))).outline
     assert [mark.title for mark in outline if not isinstance(mark, list)][:3] == [
         "Innehåll",
         "Kallelse",
@@ -219,7 +219,9 @@ def test_an_annex_in_word_needs_libreoffice_too(
     made(db_session, services.ask(db_session, actor=director, meeting=meeting))
     add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
     sent = make.send_summons(db_session, world, meeting).file_version
-    db_session.add(PdfCopy(source_sha256=sent.sha256, pdf_sha256=storage().put(drawn("Kallelse"))))
+    db_session.add(
+        PdfCopy(source_sha256=sent.sha256, pdf_sha256=get_storage().put(drawn("Kallelse")))
+    )
     monkeypatch.setenv("PATH", "/finns/inte")
 
     packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
@@ -236,10 +238,10 @@ def test_one_that_is_under_way_is_not_asked_for_twice(db_session, director, meet
 def test_a_killed_worker_is_followed_by_another(db_session, director, meeting, add, clock):
     packet = services.ask(db_session, actor=director, meeting=meeting)
     db_session.commit()
-    assert making.packets.begin()
+    assert making.packets.claim_next()
     assert not making.make_next()
 
-    clock.move(seconds=LEASE.total_seconds() + 1)
+    clock.move(seconds=LEASE_DURATION.total_seconds() + 1)
     assert making.make_next()
 
     db_session.expire_all()
@@ -256,10 +258,10 @@ def test_what_fails_is_tried_again_and_given_up_in_the_end(
         raise RuntimeError("trasig")
 
     monkeypatch.setattr(making, "contents_of", broken)
-    for number in range(MOST_TRIES):
+    for number in range(MAX_ATTEMPTS):
         assert making.make_next(), number
         assert not making.make_next()
-        clock.move(seconds=AGAIN_AFTER.total_seconds() + 1)
+        clock.move(seconds=RETRY_DELAY.total_seconds() + 1)
 
     db_session.expire_all()
     assert packet.state is JobState.FAILED
@@ -285,7 +287,7 @@ def test_the_worker_does_it_in_its_round(app, db_session, director, meeting, add
     db_session.commit()
 
     settings = app.extensions["settings"]
-    worker.run_round(settings, worker.mailer_for(settings))
+    worker.run_round(settings, worker.create_mailer(settings))
 
     db_session.expire_all()
     assert packet.state is JobState.DONE

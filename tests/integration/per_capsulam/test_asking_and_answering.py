@@ -131,7 +131,7 @@ def test_rule_pc_all_answers_decide_and_the_votes_are_printed(
     assert said["att"] == ["bevilja 180 000 kr"]
     (record,) = register.records(db_session, found.case_id)
     assert record.content == "Per capsulam 1/2017, Medfinansiering av föräldrakurs"
-    assert sealing.export_of(db_session, found.file_version_id, sealed=True) is not None
+    assert sealing.find_export(db_session, found.file_version_id, sealed=True) is not None
     rows = meetings.waiting(db_session, body_id=world.board.id, day=date(2017, 2, 24))
     assert [row.heading for row in rows] == [f"{found.label}, {found.heading}"]
     assert "4 ja och 1 nej" in outbox()[-1].body

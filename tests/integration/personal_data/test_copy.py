@@ -113,7 +113,7 @@ def test_the_office_takes_out_the_copy_for_one_without_login_and_the_log_says_so
     assert "Svar på din fråga" in shown.words
     assert file.data.startswith(b"PK")
     said = "tog fram en kopia av det som finns lagrat om Gun Gäst"
-    assert [row.sentence for row in history.events(db_session, asks)][:2] == [said, said]
+    assert [row.sentence for row in history.list_entries(db_session, asks)][:2] == [said, said]
     others = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
     assert "Fråga om hyran" not in others.words
 
@@ -133,7 +133,7 @@ def test_the_copy_names_the_applications_where_somebody_is_a_contact(
         application_id=made.id, key="contacts"
     )
     contacts.one().content = {"people": [contact]}
-    history.note(
+    history.record(
         db_session,
         actor=Actor(member.id, member.person_id, "K. Berg"),
         action="application.section_saved",
@@ -184,6 +184,6 @@ def test_the_office_finds_somebody_who_is_only_a_contact_in_an_application(
     assert "annan@kommun.example" in in_list.words
     assert "Inget mer hittades" in nobody.words
     said = "tog fram en kopia av det som finns lagrat om åke östberg"
-    assert said in [row.sentence for row in history.events(db_session, world.association)]
+    assert said in [row.sentence for row in history.list_entries(db_session, world.association)]
     whole = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
     assert "annan@kommun.example" in whole.words

@@ -38,7 +38,7 @@ def world(db_session):
 
 
 def text_of(version):
-    found = docx.Document(BytesIO(documents.content(version)))
+    found = docx.Document(BytesIO(documents.read_content(version)))
     cells = [cell.text for table in found.tables for row in table.rows for cell in row.cells]
     return "\n".join([paragraph.text for paragraph in found.paragraphs] + cells)
 

@@ -75,7 +75,7 @@ def treated(db_session, world, meeting):
 
 
 def text_of(version):
-    found = docx.Document(BytesIO(documents.content(version)))
+    found = docx.Document(BytesIO(documents.read_content(version)))
     cells = [cell.text for table in found.tables for row in table.rows for cell in row.cells]
     return "\n".join([paragraph.text for paragraph in found.paragraphs] + cells)
 
@@ -350,9 +350,9 @@ def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session,
 
 def test_notes_saved_as_they_were_leave_nothing_in_the_log(db_session, world, meeting):
     save(db_session, world, meeting)
-    before = len(history.events(db_session, meeting))
+    before = len(history.list_entries(db_session, meeting))
     save(db_session, world, meeting)
-    assert len(history.events(db_session, meeting)) == before
+    assert len(history.list_entries(db_session, meeting)) == before
 
 
 @pytest.mark.parametrize("chosen", ["²", "9" * 30])

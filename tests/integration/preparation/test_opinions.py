@@ -260,7 +260,7 @@ def test_rule_prep_the_log_says_that_an_opinion_came_and_not_what_it_says(
 ):
     answer(db_session, world, application, 0, stance=Stance.REJECT, text="För dyrt.")
 
-    said = [entry.sentence for entry in history.events(db_session, application)]
+    said = [entry.sentence for entry in history.list_entries(db_session, application)]
     assert said[0] == "lämnade yttrandet från Arbetsförmedlingen"
     assert not any("vstyrk" in sentence or "dyrt" in sentence for sentence in said)
 

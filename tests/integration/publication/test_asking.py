@@ -178,7 +178,7 @@ def test_rule_k20_the_tolerance_is_the_associations_own(db_session, world, poste
 def test_nothing_is_asked_or_taken_down_while_the_clock_has_just_jumped(
     app, db_session, world, posted, clock, monkeypatch
 ):
-    monkeypatch.setattr(pace, "steady", lambda: False)
+    monkeypatch.setattr(pace, "is_steady", lambda: False)
     clock.stop("2016-12-20T09:00")
     work(app, db_session)
 
@@ -192,7 +192,7 @@ def test_rule_k20_what_the_first_release_took_for_broken_is_asked_about_too(
 ):
     marked = the_notice(db_session, posted)
     marked.broken_at = clock.stop("2016-11-22T05:01")
-    history.note(
+    history.record(
         db_session,
         actor=None,
         action="publication.broken",
@@ -251,12 +251,12 @@ def letters(session):
 def test_the_office_gets_one_letter_within_the_hour_when_nobody_sees_the_board(
     app, db_session, world, posted, clock, monkeypatch
 ):
-    monkeypatch.setattr(pace, "settled", lambda: False)
+    monkeypatch.setattr(pace, "is_settled", lambda: False)
     clock.stop("2016-11-21T17:50")
     work(app, db_session)
     assert letters(db_session) == []  # the worker has just begun, and so may the web have
 
-    monkeypatch.setattr(pace, "settled", lambda: True)
+    monkeypatch.setattr(pace, "is_settled", lambda: True)
     clock.stop("2016-11-21T17:40")
     work(app, db_session)
     assert letters(db_session) == []

@@ -192,7 +192,7 @@ def test_rule_k20_the_digital_notice_is_taken_down_the_day_after_the_last_day(
     services.take_down_due(db_session)
     assert posting.taken_down_at == now
     assert meeting.state is MeetingState.FINAL
-    assert history.changes(db_session, meeting)[-1].event == "finish"
+    assert history.list_state_changes(db_session, meeting)[-1].event == "finish"
 
 
 def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(

@@ -11,7 +11,7 @@ from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents import services as documents
 from app.documents.kinds import KALLELSE
 from app.documents.pdf import drawing
-from app.kernel.storage import storage
+from app.kernel.storage import get_storage
 from app.meetings.services import agenda, annexes
 from app.packets.models import PdfCopy
 from tests.factories import meetings as make
@@ -61,10 +61,10 @@ def test_the_pages_of_a_pdf_stand_under_its_item(member, annex):
 
 
 def test_a_word_file_is_read_on_the_page_once_it_has_become_pdf(member, db_session, annex):
-    added = annex("underlag.docx", documents.template(KALLELSE))
+    added = annex("underlag.docx", documents.read_disk_template(KALLELSE))
     assert not pictures(member.get(PAGE), added.number)
 
-    copy = storage().put(one_page_pdf("Underlag"))
+    copy = get_storage().put(one_page_pdf("Underlag"))
     db_session.add(PdfCopy(source_sha256=added.file_version.sha256, pdf_sha256=copy))
 
     (one,) = pictures(member.get(PAGE), added.number)
@@ -72,7 +72,7 @@ def test_a_word_file_is_read_on_the_page_once_it_has_become_pdf(member, db_sessi
 
 
 def test_a_pdf_that_cannot_be_drawn_has_no_pages():
-    assert drawing.sizes(b"%PDF-1.7 trasig") == ()
+    assert drawing.get_page_sizes(b"%PDF-1.7 trasig") == ()
 
 
 def test_there_is_no_page_after_the_last(member, annex):
@@ -98,4 +98,4 @@ def test_what_is_to_be_decided_stands_before_why(member, db_session, world, meet
 
 
 def test_a_roll_is_no_higher_than_can_be_shown():
-    assert drawing._size(100, 100_000) == (5, 5000)
+    assert drawing._image_size(100, 100_000) == (5, 5000)

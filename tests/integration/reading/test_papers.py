@@ -9,7 +9,7 @@ import pytest
 from app.documents import services as documents
 from app.documents.kinds import KALLELSE
 from app.kernel.actor import Role
-from app.kernel.storage import storage
+from app.kernel.storage import get_storage
 from app.meetings import queries as meetings
 from app.meetings.domain import ItemDetails, ItemKind
 from app.meetings.queries import agenda, sending
@@ -124,14 +124,14 @@ class TestWhatItHolds:
     def test_a_word_file_that_has_become_pdf_for_a_packet_is_read_in_the_browser(
         self, member, db_session, app, add, send
     ):
-        annex = add("underlag.docx", documents.template(KALLELSE))
+        annex = add("underlag.docx", documents.read_disk_template(KALLELSE))
         send()
         address = f"{PAGE}/bilaga/{annex.number}/pdf"
         assert member.get(address).status_code == 404
         assert f"Hämta bilaga {annex.number}" in member.get(PAGE).words
 
         sha256 = annex.file_version.sha256
-        copy = PdfCopy(source_sha256=sha256, pdf_sha256=storage().put(make.PDF))
+        copy = PdfCopy(source_sha256=sha256, pdf_sha256=get_storage().put(make.PDF))
         db_session.add(copy)
         page = member.get(PAGE)
         assert f"Läs bilaga {annex.number}" in page.words

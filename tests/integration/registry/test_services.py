@@ -49,7 +49,7 @@ def register(session, actor, case: Case, **values) -> Record:
 
 
 def sentences(session, case: Case) -> list[str]:
-    return [entry.sentence for entry in history.events(session, case)]
+    return [entry.sentence for entry in history.list_entries(session, case)]
 
 
 def test_rule_o9_each_year_has_its_own_series(db_session, actor):
@@ -160,7 +160,7 @@ def test_a_case_is_edited_and_the_log_tells_what_changed(db_session, actor, case
         responsible_id=actor.person_id,
     )
 
-    entry = history.events(db_session, case)[0]
+    entry = history.list_entries(db_session, case)[0]
     assert entry.sentence == ("ändrade ärendet: ärendemening, avsändare eller mottagare, ansvarig")
     assert entry.details["changes"]["heading"] == [
         "Ansökan om medfinansiering",

@@ -7,9 +7,9 @@ import pytest
 from app.documents import services as documents
 from app.documents.domain import TXT
 from app.kernel.errors import DomainError
-from app.kernel.finding import What, in_text
+from app.kernel.finding import SensitiveKind, scan_text
 from app.release import queries, services
-from app.release.services.files import look_at_next
+from app.release.services.files import scan_next_file
 from tests.support import tampering
 
 
@@ -30,11 +30,11 @@ def test_a_new_annex_is_looked_through_once(app, db_session, clock):
     store(db_session, b"Anna 811228-9874")
     db_session.commit()
 
-    assert look_at_next()
-    assert not look_at_next()
+    assert scan_next_file()
+    assert not scan_next_file()
 
-    (found,) = queries.in_files(db_session, {file.sha256: "Bilaga 1, Lista"})
-    assert found.words == "Bilaga 1, Lista: personnummer (811228-…)"
+    (found,) = queries.list_file_findings(db_session, {file.sha256: "Bilaga 1, Lista"})
+    assert found.description == "Bilaga 1, Lista: personnummer (811228-…)"
 
 
 def test_a_file_that_is_gone_is_pointed_out_as_unread(app, db_session, clock):
@@ -42,17 +42,22 @@ def test_a_file_that_is_gone_is_pointed_out_as_unread(app, db_session, clock):
     db_session.commit()
     tampering.stored(file.sha256).unlink()
 
-    assert look_at_next()
+    assert scan_next_file()
 
-    (found,) = queries.in_files(db_session, {file.sha256: "Bilaga 1"})
-    assert found.what is What.UNREAD
+    (found,) = queries.list_file_findings(db_session, {file.sha256: "Bilaga 1"})
+    assert found.what is SensitiveKind.UNREAD
 
 
 def test_the_reason_that_lets_something_out_holds_no_personnummer(app, db_session, clock):
-    finds = list(in_text("Anna 811228-9874", place="agenda_item:1", where="Ärende 1"))
+    finds = list(scan_text("Anna 811228-9874", place="agenda_item:1", where="Ärende 1"))
 
     with pytest.raises(DomainError, match=r"release\.holds_number"):
-        services.still_inside(db_session, actor=None, finds=finds, reason="Hon är 811228-9874")
-    assert services.still_inside(db_session, actor=None, finds=finds) == finds
-    assert services.still_inside(db_session, actor=None, finds=finds, reason="Påhittat") == []
-    assert services.still_inside(db_session, actor=None, finds=finds) == []
+        services.approve_or_list_findings(
+            db_session, actor=None, findings=finds, reason="Hon är 811228-9874"
+        )
+    assert services.approve_or_list_findings(db_session, actor=None, findings=finds) == finds
+    assert (
+        services.approve_or_list_findings(db_session, actor=None, findings=finds, reason="Påhittat")
+        == []
+    )
+    assert services.approve_or_list_findings(db_session, actor=None, findings=finds) == []

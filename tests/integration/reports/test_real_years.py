@@ -13,7 +13,7 @@ import pytest
 
 from app.applications.domain.tailoring import Rhythm
 from app.figures.domain.goals import summary
-from app.kernel.errors import DomainError, sentence
+from app.kernel.errors import DomainError, format_error
 from app.reports import queries, services
 from app.reports.queries import situation
 from tests.factories.reports import create_initiative
@@ -178,7 +178,7 @@ def test_each_sum_that_was_printed_wrong_is_refused_with_its_numbers(enter):
     for name, (answers, words) in FAULTS.items():
         with pytest.raises(DomainError) as refusal:
             enter("Provinsats", int(name[:4]), answers)
-        assert words in sentence(refusal.value), name
+        assert words in format_error(refusal.value), name
     enter("Går ihop", 2024, row(52, 32, 20, 0, (26, 18, 1, 7)))
 
 

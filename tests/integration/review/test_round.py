@@ -128,7 +128,7 @@ def test_a_signer_and_the_office_comment_and_it_is_in_the_log(db_session, world)
     ]
     kept = db_session.get(ReviewComment, rows[0].id)
     assert (kept.signer_id, kept.by_office) == (world.chair.person_id, False)
-    said_log = history.events(db_session, kept)[0]
+    said_log = history.list_entries(db_session, kept)[0]
     assert said_log.sentence == "kommenterade § 1 före justeringen"
     assert queries.comments_at(db_session, place) == rows[:1]
 
@@ -160,7 +160,7 @@ def test_a_comment_is_seen_to_and_opened_again(db_session, world):
         services.reopen(db_session, actor=office, comment_id=kept.id)
 
     assert queries.comments(db_session, version)[0].open
-    assert [one.action for one in history.events(db_session, kept)] == [
+    assert [one.action for one in history.list_entries(db_session, kept)] == [
         "review.reopened",
         "review.resolved",
         "review.commented",

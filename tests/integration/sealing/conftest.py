@@ -30,13 +30,13 @@ NAME = "Samordningsförbundet Älvdalen"
 def word(kind: DocumentKind = ANSLAGSBEVIS, title: str = "Bevis om anslag") -> bytes:
     """Return a document of the kind, filled with its sample."""
     properties = Properties(title, "Anslag", "anslag", NAME, NOW)
-    template, data = documents.template(kind), documents.sample(kind)
+    template, data = documents.read_disk_template(kind), documents.load_sample(kind)
     return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
 def own_seal(folder: Path, name: str = NAME) -> SealKey:
     """Return a seal whose authority lies in a folder."""
-    return keys.seal_of(folder, name, NOW, timedelta(days=60))
+    return keys.ensure_self_issued_key(folder, name, NOW, timedelta(days=60))
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from datetime import timedelta
 import pytest
 
 from app.kernel.health import HealthState
-from app.sealing.services import seal
+from app.sealing.services import check_health
 from tests.integration.sealing.conftest import pem
 
 pytestmark = pytest.mark.slow
@@ -19,9 +19,9 @@ DAY = timedelta(days=1)
 
 def test_production_without_a_key_stands_still(configured):
     configured(production=True)
-    (none,) = seal()
+    (none,) = check_health()
     configured(production=True, self_made=True)
-    (made,) = seal()
+    (made,) = check_health()
 
     assert (none.state, made.state) == (HealthState.STOPPED, HealthState.RIGHT)
     assert "KLUBBA_SEAL_KEY" in none.advice
@@ -39,7 +39,7 @@ def test_the_last_day_of_the_certificate_is_told_two_months_before(
     configured(key_file=file)
     clock.stop(own.expires_at - before)
 
-    (found,) = seal()
+    (found,) = check_health()
 
     assert found.state is state
     assert str(own.expires_at.date()) in found.sentence
@@ -48,7 +48,7 @@ def test_the_last_day_of_the_certificate_is_told_two_months_before(
 
 def test_a_key_file_that_cannot_be_read_stands_still(configured, tmp_path):
     configured(key_file=tmp_path / "borta.pem")
-    (found,) = seal()
+    (found,) = check_health()
     assert found.state is HealthState.STOPPED
 
 
@@ -56,13 +56,13 @@ def test_a_timestamp_service_is_right_when_it_answers_anything(configured):
     refusing = http.server.HTTPServer(("127.0.0.1", 0), http.server.BaseHTTPRequestHandler)
     threading.Thread(target=refusing.serve_forever, args=(0.01,), daemon=True).start()
     configured(timestamp_url=f"http://127.0.0.1:{refusing.server_port}/tid")
-    answering = [one.state for one in seal()]
+    answering = [one.state for one in check_health()]
     refusing.shutdown()
     refusing.server_close()
     with socket.socket() as silent:  # has its port, and does not listen
         silent.bind(("127.0.0.1", 0))
         configured(timestamp_url=f"http://127.0.0.1:{silent.getsockname()[1]}/tid")
-        *_, gone = seal()
+        *_, gone = check_health()
 
     assert answering == [HealthState.RIGHT]
     assert gone.state is HealthState.STOPPED

@@ -22,8 +22,8 @@ def test_the_own_authority_is_made_once_and_only_the_owner_reads_it(tmp_path):
     first, second = own_seal(tmp_path / "own"), own_seal(tmp_path / "own")
 
     assert first.certificate == second.certificate
-    assert keys.existing(tmp_path / "own") == first.others[0]
-    assert keys.existing(tmp_path / "annan") is None
+    assert keys.load_ca_certificate(tmp_path / "own") == first.others[0]
+    assert keys.load_ca_certificate(tmp_path / "annan") is None
     for file in (tmp_path / "own").iterdir():
         assert stat.S_IMODE(file.stat().st_mode) == 0o600
     names = {file.name for file in (tmp_path / "own").iterdir()}
@@ -42,11 +42,11 @@ def test_an_old_seal_of_ones_own_is_renewed_by_the_same_authority(tmp_path):
     before = own_seal(tmp_path / "own")
     later = before.certificate.not_valid_after_utc - timedelta(days=59)
 
-    after = keys.seal_of(tmp_path / "own", NAME, later, timedelta(days=60))
+    after = keys.ensure_self_issued_key(tmp_path / "own", NAME, later, timedelta(days=60))
 
     assert after.others[0] == before.others[0]
     assert after.certificate.not_valid_before_utc > before.certificate.not_valid_before_utc
-    again = keys.seal_of(tmp_path / "own", NAME, later, timedelta(days=60))
+    again = keys.ensure_self_issued_key(tmp_path / "own", NAME, later, timedelta(days=60))
     assert again.certificate == after.certificate
 
 
@@ -78,14 +78,14 @@ def test_a_key_of_another_kind_in_its_place_is_refused(tmp_path):
 def test_in_production_the_own_authority_has_to_be_asked_for(configured):
     configured(production=True)
     with pytest.raises(DomainError) as refused:
-        keys.seal_key(NAME)
+        keys.get_seal_key(NAME)
     assert refused.value.code == "sealing.no_key"
-    assert keys.trusted() == ()
+    assert keys.get_trust_roots() == ()
 
     configured(production=True, self_made=True)
-    assert keys.seal_key(NAME).holder == NAME
-    assert len(keys.trusted()) == 1
-    assert (keys.known_holder(), keys.expires_on()) == ("", None)
+    assert keys.get_seal_key(NAME).holder == NAME
+    assert len(keys.get_trust_roots()) == 1
+    assert (keys.get_expected_holder(), keys.get_certificate_expiry()) == ("", None)
 
 
 @pytest.mark.parametrize("form", ["pem", "p12"])
@@ -94,11 +94,11 @@ def test_a_key_file_seals_and_is_trusted(configured, own, tagged, tmp_path, form
     file.write_bytes(pem(own, b"hemligt") if form == "pem" else p12(own, b"hemligt"))
     configured(production=True, key_file=file, password="hemligt")
 
-    key = keys.seal_key("Någon annan")
+    key = keys.get_seal_key("Någon annan")
 
-    assert (key.holder, keys.known_holder()) == (NAME, NAME)
-    assert keys.expires_on() == own.expires_at
-    assert keys.trusted() == own.others
+    assert (key.holder, keys.get_expected_holder()) == (NAME, NAME)
+    assert keys.get_certificate_expiry() == own.expires_at
+    assert keys.get_trust_roots() == own.others
     assert check_seal(seal(tagged, key)).valid
 
 
@@ -120,7 +120,7 @@ def test_a_key_file_that_cannot_be_read_is_told(configured, own, tmp_path, fault
     configured(key_file=file, password="" if fault in {"no certificate", "no key"} else "hemligt")
 
     with pytest.raises(DomainError) as refused:
-        keys.seal_key(NAME)
+        keys.get_seal_key(NAME)
     assert refused.value.code == "sealing.key_unreadable"
 
 
@@ -131,7 +131,7 @@ def test_a_certificate_outside_its_days_seals_nothing(configured, own, tmp_path,
 
     clock.stop(own.expires_at)
     with pytest.raises(DomainError) as refused:
-        keys.seal_key(NAME)
+        keys.get_seal_key(NAME)
     assert refused.value.code == "sealing.key_expired"
 
 
@@ -139,9 +139,9 @@ def test_a_certificate_alone_in_the_key_file_is_its_own_root(configured, own, tm
     file = tmp_path / "nyckel.pem"
     file.write_bytes(pem(SealKey(own.key, own.certificate, ())))
     configured(key_file=file)
-    assert keys.trusted() == (own.certificate,)
+    assert keys.get_trust_roots() == (own.certificate,)
     odd = SealKey(own.key, own.certificate, (own.certificate,))
-    assert keys._root_of(odd) == own.certificate
+    assert keys._find_root(odd) == own.certificate
 
 
 def test_the_settings_of_the_seal_come_from_the_environment(tmp_path):
@@ -171,18 +171,18 @@ def test_the_holder_is_the_organisation_else_the_name_else_nobody(own):
     from cryptography.hazmat.primitives import hashes
 
     def named(*attributes):
-        made = keys._begun(
+        made = keys._certificate_builder(
             x509.Name(attributes), x509.Name([]), own.key, NOW, NOW + timedelta(days=1)
         )
         return made.sign(own.key, hashes.SHA256())
 
     alone = x509.NameAttribute(x509.NameOID.COMMON_NAME, "Sigill")
-    assert keys.holder_of(own.certificate) == NAME
-    assert keys.holder_of(named(alone)) == "Sigill"
-    assert keys.holder_of(named()) == ""
+    assert keys.get_holder(own.certificate) == NAME
+    assert keys.get_holder(named(alone)) == "Sigill"
+    assert keys.get_holder(named()) == ""
 
 
 def test_the_root_is_found_through_the_chain_even_when_the_file_holds_more(own):
     more = SealKey(own.key, own.certificate, (*own.others, own.certificate))
 
-    assert keys._root_of(more) == own.others[0]
+    assert keys._find_root(more) == own.others[0]

@@ -12,13 +12,13 @@ from sqlalchemy import func, select
 
 from app.documents import services as documents
 from app.documents.models import FileVersion
-from app.documents.pdf.office import PdfSlow
+from app.documents.pdf.office import ConversionTimeoutError
 from app.kernel import clock as kernel_clock
 from app.kernel import history, worker
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.machine import AGAIN_AFTER, FAILED_WORDS, MOST_TRIES, JobState
-from app.kernel.making import LEASE, TakenOver
+from app.kernel.machine import JOB_FAILED_MESSAGE, MAX_ATTEMPTS, RETRY_DELAY, JobState
+from app.kernel.making import LEASE_DURATION, LeaseLost
 from app.sealing import queries, services
 from app.sealing.models import PdfExport
 from app.sealing.routes import sealing_tasks
@@ -34,7 +34,7 @@ pytestmark = [
 
 def made(db_session, export: PdfExport) -> PdfExport:
     db_session.commit()
-    assert making.make_next()
+    assert making.run_next_export()
     db_session.expire_all()
     return export
 
@@ -42,13 +42,13 @@ def made(db_session, export: PdfExport) -> PdfExport:
 def test_a_document_becomes_a_sealed_pdf_that_everybody_can_check(db_session, store, tmp_path):
     source = store()
 
-    export = made(db_session, services.ask(db_session, source=source, sealed=True))
+    export = made(db_session, services.request_pdf(db_session, source=source, sealed=True))
 
     assert (export.state, export.tries, export.state_word) == (JobState.DONE, 1, "Klar")
     stored = export.file_version
     assert stored.filename == "Bevis om anslag.pdf"
     assert stored.data["source_sha256"] == source.sha256
-    content = documents.content(stored)
+    content = documents.read_content(stored)
     for profile in ("2b", "ua1"):
         report = page.validate_pdf_bytes(content, profile=profile)
         assert not report.failures
@@ -69,56 +69,56 @@ def test_a_document_becomes_a_sealed_pdf_that_everybody_can_check(db_session, st
 
 
 def test_without_a_seal_it_is_only_made(db_session, store):
-    export = made(db_session, services.ask(db_session, source=store(), sealed=False))
+    export = made(db_session, services.request_pdf(db_session, source=store(), sealed=False))
 
-    content = documents.content(export.file_version)
+    content = documents.read_content(export.file_version)
     assert page.is_pdf_compliant_bytes(content, profile="2b")
     assert services.check_seal(content).fault == "Filen har inget sigill."
     db_session.commit()
-    assert not making.make_next()
+    assert not making.run_next_export()
 
 
 def test_asking_again_is_the_same_and_those_who_wait_are_told_in_the_same_commit(
     db_session, store, monkeypatch
 ):
     told = []
-    monkeypatch.setattr(services.sealed_now, "_subscribers", [lambda _, e: told.append(e.id)])
+    monkeypatch.setattr(services.pdf_stored, "_subscribers", [lambda _, e: told.append(e.id)])
     source = store()
-    export = services.ask(db_session, source=source, sealed=True)
+    export = services.request_pdf(db_session, source=source, sealed=True)
 
-    assert services.ask(db_session, source=source, sealed=True) is export
+    assert services.request_pdf(db_session, source=source, sealed=True) is export
     made(db_session, export)
 
     assert told == [export.id]
-    assert services.ask(db_session, source=source, sealed=True) is export
+    assert services.request_pdf(db_session, source=source, sealed=True) is export
     assert db_session.scalar(select(func.count()).select_from(PdfExport)) == 1
 
 
 def test_the_worker_makes_it_in_its_round(db_session, app, store, monkeypatch):
     # Another capability's work may not run here: it has its own tests.
-    monkeypatch.setattr(worker, "long_work", [f for f in worker.long_work if "pdf" in f.__name__])
-    monkeypatch.setattr(worker, "now_and_then", [])
-    export = services.ask(db_session, source=store(), sealed=True)
+    monkeypatch.setattr(worker, "long_jobs", [f for f in worker.long_jobs if "pdf" in f.__name__])
+    monkeypatch.setattr(worker, "periodic_tasks", [])
+    export = services.request_pdf(db_session, source=store(), sealed=True)
     db_session.commit()
 
-    worker.run_round(app.extensions["settings"], worker.mailer_for(app.extensions["settings"]))
+    worker.run_round(app.extensions["settings"], worker.create_mailer(app.extensions["settings"]))
 
     db_session.expire_all()
     assert export.state is JobState.DONE
 
 
 def test_two_workers_never_make_the_same_one(db_session, store, clock):
-    export = services.ask(db_session, source=store(), sealed=False)
+    export = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
-    first = making.exports.begin()
-    assert making.exports.begin() is None
+    first = making.export_queue.claim_next()
+    assert making.export_queue.claim_next() is None
 
-    clock.move(minutes=LEASE.seconds // 60)
-    second = making.exports.begin()
+    clock.move(minutes=LEASE_DURATION.seconds // 60)
+    second = making.export_queue.claim_next()
     assert (first.number, second.number) == (1, 2)
-    making._make(second)
-    with pytest.raises(TakenOver):
-        making._make(first)
+    making._run_export(second)
+    with pytest.raises(LeaseLost):
+        making._run_export(first)
 
     db_session.expire_all()
     assert (export.state, export.tries) == (JobState.DONE, 2)
@@ -127,16 +127,16 @@ def test_two_workers_never_make_the_same_one(db_session, store, clock):
 
 
 def test_a_worker_that_lost_its_turn_says_nothing(db_session, store, clock, monkeypatch):
-    export = services.ask(db_session, source=store(), sealed=False)
+    export = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
 
     def late(_content, **_):
-        clock.move(minutes=LEASE.seconds // 60)
-        making.exports.begin()
+        clock.move(minutes=LEASE_DURATION.seconds // 60)
+        making.export_queue.claim_next()
         raise DomainError("sealing.not_sealed")
 
     monkeypatch.setattr(making, "to_archival_pdf", late)
-    assert making.make_next()
+    assert making.run_next_export()
 
     db_session.expire_all()
     assert (export.state, export.tries) == (JobState.RUNNING, 2)
@@ -145,15 +145,18 @@ def test_a_worker_that_lost_its_turn_says_nothing(db_session, store, clock, monk
 @pytest.mark.parametrize(
     ("error", "because"),
     [
-        (RuntimeError("trasig"), FAILED_WORDS),
-        (PdfSlow("documents.pdf_too_slow"), "Filen tog för lång tid att göra om till PDF."),
+        (RuntimeError("trasig"), JOB_FAILED_MESSAGE),
+        (
+            ConversionTimeoutError("documents.pdf_too_slow"),
+            "Filen tog för lång tid att göra om till PDF.",
+        ),
     ],
     ids=["by chance", "too slow"],
 )
 def test_what_may_go_better_is_tried_again_and_then_given_up(
     db_session, store, clock, monkeypatch, error, because
 ):
-    export = services.ask(db_session, source=store(), sealed=False)
+    export = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
     whole = making.to_archival_pdf
 
@@ -161,30 +164,30 @@ def test_what_may_go_better_is_tried_again_and_then_given_up(
         raise error
 
     monkeypatch.setattr(making, "to_archival_pdf", broken)
-    for _ in range(MOST_TRIES):
-        assert making.make_next()
-        assert not making.make_next()
-        clock.move(seconds=AGAIN_AFTER.seconds)
+    for _ in range(MAX_ATTEMPTS):
+        assert making.run_next_export()
+        assert not making.run_next_export()
+        clock.move(seconds=RETRY_DELAY.seconds)
     db_session.expire_all()
     assert (export.state, export.failed_because) == (JobState.FAILED, because)
 
-    services.ask_again(db_session, actor=None, export=export)
+    services.retry_export(db_session, actor=None, export=export)
     monkeypatch.setattr(making, "to_archival_pdf", whole)
     made(db_session, export)
 
-    assert (export.state, export.tries) == (JobState.DONE, MOST_TRIES + 1)
+    assert (export.state, export.tries) == (JobState.DONE, MAX_ATTEMPTS + 1)
 
 
 def test_without_libreoffice_all_wait_as_one_task_and_are_made_once_it_is_there(
     app, db_session, world, store, monkeypatch, tmp_path, clock
 ):
-    exports = [services.ask(db_session, source=store(), sealed=False) for _ in range(3)]
+    exports = [services.request_pdf(db_session, source=store(), sealed=False) for _ in range(3)]
     with monkeypatch.context() as without:
         without.setenv("PATH", str(tmp_path))
-        for _ in range(MOST_TRIES + 1):
+        for _ in range(MAX_ATTEMPTS + 1):
             made(db_session, exports[0])
-            assert not making.make_next()
-            clock.move(seconds=AGAIN_AFTER.seconds + 1)
+            assert not making.run_next_export()
+            clock.move(seconds=RETRY_DELAY.seconds + 1)
     assert {export.state for export in exports} == {JobState.QUEUED}
     with app.test_request_context():
         actor = world.actor(world.director, Role.DIRECTOR)
@@ -193,18 +196,20 @@ def test_without_libreoffice_all_wait_as_one_task_and_are_made_once_it_is_there(
     assert "LibreOffice inte är installerat" in task.rule
 
     db_session.commit()
-    while making.make_next():
+    while making.run_next_export():
         pass
 
     db_session.expire_all()
     assert {export.state for export in exports} == {JobState.DONE}
-    assert queries.troubled(db_session) == []
+    assert queries.list_failed_or_blocked(db_session) == []
 
 
 def test_a_full_disk_is_waited_for_and_others_are_made_meanwhile(
     db_session, store, clock, monkeypatch
 ):
-    first, second = (services.ask(db_session, source=store(), sealed=False) for _ in range(2))
+    first, second = (
+        services.request_pdf(db_session, source=store(), sealed=False) for _ in range(2)
+    )
     db_session.commit()
 
     def full(*_, **__):
@@ -212,30 +217,32 @@ def test_a_full_disk_is_waited_for_and_others_are_made_meanwhile(
 
     with monkeypatch.context() as filled:
         filled.setattr(making, "to_archival_pdf", full)
-        assert making.make_next()
+        assert making.run_next_export()
     made(db_session, second)
 
     assert (first.state, second.state) == (JobState.QUEUED, JobState.DONE)
     assert first.trouble.startswith("Disken är full.")
-    clock.move(seconds=AGAIN_AFTER.seconds + 1)
+    clock.move(seconds=RETRY_DELAY.seconds + 1)
     assert made(db_session, first).state is JobState.DONE
 
 
 def test_one_that_kills_its_worker_every_time_is_given_up(db_session, store, clock):
-    export = services.ask(db_session, source=store(), sealed=False)
+    export = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
-    for _ in range(MOST_TRIES):
-        assert making.exports.begin() is not None
-        clock.move(minutes=LEASE.seconds // 60)
+    for _ in range(MAX_ATTEMPTS):
+        assert making.export_queue.claim_next() is not None
+        clock.move(minutes=LEASE_DURATION.seconds // 60)
 
-    assert making.exports.begin() is None
+    assert making.export_queue.claim_next() is None
 
     db_session.expire_all()
-    assert (export.state, export.failed_because) == (JobState.FAILED, FAILED_WORDS)
+    assert (export.state, export.failed_because) == (JobState.FAILED, JOB_FAILED_MESSAGE)
 
 
 def test_a_document_that_is_damaged_is_told(db_session, store):
-    export = made(db_session, services.ask(db_session, source=store(b"ingen fil"), sealed=True))
+    export = made(
+        db_session, services.request_pdf(db_session, source=store(b"ingen fil"), sealed=True)
+    )
 
     assert export.state is JobState.FAILED
     assert "Den kan vara skadad" in export.failed_because
@@ -245,7 +252,7 @@ def test_a_seal_that_does_not_hold_is_not_kept(db_session, store, monkeypatch):
     broken = services.SealCheck(valid=False, fault="Sigillet är inte äkta.")
     monkeypatch.setattr(making, "check_seal", lambda _content: broken)
 
-    export = made(db_session, services.ask(db_session, source=store(), sealed=True))
+    export = made(db_session, services.request_pdf(db_session, source=store(), sealed=True))
 
     assert export.file_version is None
     assert "gick inte att försegla" in export.failed_because
@@ -253,13 +260,13 @@ def test_a_seal_that_does_not_hold_is_not_kept(db_session, store, monkeypatch):
 
 def test_a_pdf_that_is_not_there_cannot_be_asked_for_again(db_session, world):
     with pytest.raises(NotFound):
-        queries.export(db_session, 4711)
+        queries.get_export(db_session, 4711)
     with pytest.raises(NotFound):
-        queries.export_for_update(db_session, 4711)
+        queries.get_export_for_update(db_session, 4711)
 
 
 def test_a_killed_worker_leaves_nothing_half_made(db_session, app, store, clock, tmp_path):
-    export = services.ask(db_session, source=store(), sealed=True)
+    export = services.request_pdf(db_session, source=store(), sealed=True)
     db_session.commit()
     settings = app.extensions["settings"]
     code = (
@@ -272,7 +279,7 @@ def test_a_killed_worker_leaves_nothing_half_made(db_session, app, store, clock,
         "app = create_app(Settings(database_url=sys.argv[1], secret_key='x' * 40,"
         " storage_dir=Path(sys.argv[2])))\n"
         "with app.app_context():\n"
-        "    making.make_next()\n"
+        "    making.run_next_export()\n"
     )
     killed = subprocess.run(
         [sys.executable, "-c", code, settings.database_url, str(settings.storage_dir)],
@@ -293,7 +300,7 @@ def test_a_killed_worker_leaves_nothing_half_made(db_session, app, store, clock,
 def test_without_a_key_the_pdf_waits_and_says_why(db_session, store, configured, tmp_path):
     configured(key_file=tmp_path / "borta")
 
-    export = made(db_session, services.ask(db_session, source=store(), sealed=True))
+    export = made(db_session, services.request_pdf(db_session, source=store(), sealed=True))
 
     assert (export.state, export.file_version) == (JobState.QUEUED, None)
     assert "nyckel" in export.trouble

@@ -29,7 +29,7 @@ needs_libreoffice = [
 @pytest.fixture
 def export(db_session, store):
     """A sealed PDF that waits to be made."""
-    found = services.ask(db_session, source=store(), sealed=True)
+    found = services.request_pdf(db_session, source=store(), sealed=True)
     db_session.commit()
     return found
 
@@ -65,14 +65,14 @@ class TestMaking:
         assert "Visa hur långt det har kommit" in page.words
         assert member.get(f"{here}/fil.pdf").status_code == 404
         db_session.commit()
-        making.make_next()
+        making.run_next_export()
 
         words = office.get(here).words
         assert "Förseglad av förbundet" in words
         answer = member.get(f"{here}/fil.pdf")
         assert answer.headers["Content-Type"] == "application/pdf"
         db_session.refresh(export)
-        assert answer.data == documents.content(export.file_version)
+        assert answer.data == documents.read_content(export.file_version)
 
         checked = member.post("/kontrollera", data=_chosen(member, answer.data))
         assert "Dokumentet är äkta" in checked.words
@@ -83,7 +83,7 @@ class TestMaking:
 
     def test_the_office_follows_what_it_may_not_read(self, office, db_session, export, reader):
         reader.may = False
-        making.make_next()
+        making.run_next_export()
 
         page = office.get(f"/pdf/{export.id}")
 
@@ -140,7 +140,7 @@ def test_what_is_given_up_is_a_task_for_the_office_until_it_is_asked_for_again(
             "Gör om PDF:en av Bevis om anslag, som misslyckades"
         ]
         assert sealing_tasks(db_session, chair, today) == []
-        services.ask_again(db_session, actor=director, export=export)
+        services.retry_export(db_session, actor=director, export=export)
         assert sealing_tasks(db_session, director, today) == []
 
 
@@ -209,7 +209,7 @@ def test_the_commands_make_a_seal_and_check_a_file(app, db_session, world, tagge
     made = run(args=["sealing", "init"])
     assert made.output.startswith("Sigill av Samordningsförbundet Älvbygden, giltigt till 2019-")
     file = tmp_path / "fil.pdf"
-    file.write_bytes(pades.seal(tagged, key=keys.seal_key(""), moment=kernel_clock.now()))
+    file.write_bytes(pades.seal(tagged, key=keys.get_seal_key(""), moment=kernel_clock.now()))
     assert "oförändrad" in run(args=["sealing", "check", str(file)]).output
     file.write_bytes(tagged)
     told = run(args=["sealing", "check", str(file)])

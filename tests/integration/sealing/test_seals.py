@@ -21,7 +21,7 @@ from app.kernel.machine import JobState
 from app.sealing import services
 from app.sealing.services import check_seal, keys, making, pades
 from app.sealing.services.keys import SealKey
-from app.sealing.services.pades import with_field
+from app.sealing.services.pades import add_signature_field
 from tests.integration.sealing.conftest import NOW, SOFFICE, pem, seal
 
 pytestmark = pytest.mark.slow
@@ -61,7 +61,7 @@ def test_a_seal_dated_outside_the_certificate_is_not_valid(configured, own, tagg
 def test_anothers_seal_from_a_trusted_issuer_is_not_the_associations(
     configured, own, tagged, tmp_path
 ):
-    made = keys._load(tmp_path / "own" / "authority.pem")
+    made = keys._load_key_pair(tmp_path / "own" / "authority.pem")
     key, certificate = keys._new_seal("Någon annan", *made, NOW)
     file = tmp_path / "nyckel.pem"
     file.write_bytes(pem(own))
@@ -79,7 +79,7 @@ def test_anothers_seal_from_a_trusted_issuer_is_not_the_associations(
 def test_every_change_of_a_sealed_file_is_seen(own, tagged):
     sealed = seal(tagged, own)
     roots = own.others
-    assert pades.examine(sealed, roots=roots).valid
+    assert pades.verify(sealed, roots=roots).valid
     start = sealed.index(b"<", sealed.rindex(b"/Contents <"))
     inside = range(start + 1, sealed.index(b">", start))
 
@@ -88,7 +88,7 @@ def test_every_change_of_a_sealed_file_is_seen(own, tagged):
     for at in (*outside, inside[0], inside[500], inside[1900], inside[-1]):
         changed = bytearray(sealed)
         changed[at] = ord("1") if changed[at] != ord("1") else ord("2")
-        found = pades.examine(bytes(changed), roots=roots)
+        found = pades.verify(bytes(changed), roots=roots)
         assert not found.valid, f"byte {at} of {len(sealed)} may be changed"
         assert found.fault
 
@@ -101,26 +101,26 @@ def test_what_is_added_after_the_seal_is_seen(own, tagged):
     writer.write(added)
 
     for content in (added.getvalue(), sealed + b"\n% tillagt"):
-        found = pades.examine(content, roots=own.others)
+        found = pades.verify(content, roots=own.others)
         assert (found.valid, found.whole) == (False, False)
         assert found.fault == "Något har lagts till i filen efter att den förseglades."
 
 
 def test_an_unknown_sealer_no_seal_and_two_seals_are_told(own, tagged, tmp_path):
-    assert "någon annan" in pades.examine(seal(tagged, own), roots=()).fault
-    assert pades.examine(tagged, roots=own.others).fault == "Filen har inget sigill."
-    assert "inte att läsa" in pades.examine(b"%PDF-1.7 trasig", roots=()).fault
-    unfilled = with_field(tagged)
-    assert pades.examine(unfilled, roots=own.others).fault == "Filen har inget sigill."
+    assert "någon annan" in pades.verify(seal(tagged, own), roots=()).fault
+    assert pades.verify(tagged, roots=own.others).fault == "Filen har inget sigill."
+    assert "inte att läsa" in pades.verify(b"%PDF-1.7 trasig", roots=()).fault
+    unfilled = add_signature_field(tagged)
+    assert pades.verify(unfilled, roots=own.others).fault == "Filen har inget sigill."
     twice = _signed(_signed(tagged, "Sigill", own), "Ett till", own)
-    assert "mer än ett" in pades.examine(twice, roots=own.others).fault
+    assert "mer än ett" in pades.verify(twice, roots=own.others).fault
 
 
 def _signed(content: bytes, name: str, own: SealKey) -> bytes:
     """A signature that allows more of them."""
-    signer = pades.PdfSigner(pades.PdfSignatureMetadata(name), pades.signer_of(own))
+    signer = pades.PdfSigner(pades.PdfSignatureMetadata(name), pades.build_signer(own))
     writer = IncrementalPdfFileWriter(BytesIO(content))
-    return pades._apart(lambda: signer.sign_pdf(writer)).getvalue()
+    return pades._run_in_thread(lambda: signer.sign_pdf(writer)).getvalue()
 
 
 def test_what_is_no_sealed_pdf_is_told_without_reading_it(app):
@@ -134,7 +134,7 @@ def test_what_is_no_sealed_pdf_is_told_without_reading_it(app):
 def test_the_same_bytes_come_before_the_seal_and_their_metadata_is_not_written_anew(own, tagged):
     sealed = seal(tagged, own)
 
-    assert sealed.startswith(with_field(tagged))
+    assert sealed.startswith(add_signature_field(tagged))
     assert page.validate_pdf_bytes(sealed, profile="2b").document.page_count == 1
     with pikepdf.open(BytesIO(sealed)) as pdf:
         assert "/Metadata" not in pdf.Root
@@ -169,8 +169,8 @@ def authority(own, tmp_path):
     key, certificate = _stamping(tmp_path)
     handler = type("Here", (_Authority,), {})
     handler.stamper = DummyTimeStamper(
-        pades.asn1(certificate),
-        pades.signer_of(SealKey(key, certificate, ())).signing_key,
+        pades.to_asn1(certificate),
+        pades.build_signer(SealKey(key, certificate, ())).signing_key,
         fixed_dt=NOW + timedelta(hours=1),
     )
     server = HTTPServer(("127.0.0.1", 0), handler)
@@ -189,11 +189,13 @@ def _stamping(tmp_path):
     from cryptography.x509.oid import ExtendedKeyUsageOID
 
     key = rsa.generate_private_key(65537, 2048)
-    name = keys._named("Stämpeltjänsten", "Stämpeltjänsten")
-    made = keys._begun(name, name, key, NOW - timedelta(days=1), NOW + timedelta(days=9))
+    name = keys._x509_name("Stämpeltjänsten", "Stämpeltjänsten")
+    made = keys._certificate_builder(
+        name, name, key, NOW - timedelta(days=1), NOW + timedelta(days=9)
+    )
     use = x509.ExtendedKeyUsage([ExtendedKeyUsageOID.TIME_STAMPING])
     made = made.add_extension(use, critical=True).add_extension(
-        keys._usage(authority=False), critical=True
+        keys._key_usage(authority=False), critical=True
     )
     return key, made.sign(key, hashes.SHA256())
 
@@ -203,9 +205,9 @@ def test_with_a_timestamp_authority_its_time_counts(own, tagged, authority):
 
     sealed = seal(tagged, own, timestamp_url=address)
 
-    found = pades.examine(sealed, roots=(*own.others, certificate))
+    found = pades.verify(sealed, roots=(*own.others, certificate))
     assert (found.valid, found.at) == (True, NOW + timedelta(hours=1))
-    unknown = pades.examine(sealed, roots=own.others)
+    unknown = pades.verify(sealed, roots=own.others)
     assert (unknown.valid, "tidsstämpel" in unknown.fault) == (False, True)
     handler.answers = False
     with pytest.raises(DomainError) as refused:
@@ -224,14 +226,14 @@ def test_a_document_waits_while_the_timestamp_authority_is_away(
     known = (*own.others, certificate)
     roots.write_bytes(b"".join(one.public_bytes(serialization.Encoding.PEM) for one in known))
     configured(key_file=key, trust_file=roots, timestamp_url=address)
-    sealed = services.ask(db_session, source=store(), sealed=True)
-    plain = services.ask(db_session, source=store(), sealed=False)
+    sealed = services.request_pdf(db_session, source=store(), sealed=True)
+    plain = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
 
     handler.answers = False
     for _ in range(2):
-        assert making.make_next()
-    assert not making.make_next()
+        assert making.run_next_export()
+    assert not making.run_next_export()
     db_session.expire_all()
     assert (sealed.state, plain.state) == (JobState.QUEUED, JobState.DONE)
     assert "tjänsten för tidsstämplar inte svarar" in sealed.trouble
@@ -239,7 +241,7 @@ def test_a_document_waits_while_the_timestamp_authority_is_away(
     handler.answers = True
     db_session.commit()
     clock.move(minutes=2)
-    assert making.make_next()
+    assert making.run_next_export()
     db_session.expire_all()
     assert sealed.state is JobState.DONE
 
@@ -267,7 +269,7 @@ def test_what_cannot_be_sealed_is_told(own, tagged, fault):
 def test_the_worst_fault_is_told_first(status, words):
     found = {"intact": True, "valid": True, "trusted": True, "bottom_line": True, **status}
 
-    told = pades._fault(SimpleNamespace(**found), whole=True, own=True)
+    told = pades._describe_fault(SimpleNamespace(**found), whole=True, own=True)
 
     assert words in told
     assert bool(told) is bool(words)
@@ -279,7 +281,7 @@ def test_a_seal_without_a_time_or_with_broken_insides_is_told(own, tagged, monke
     def broken(*_):
         raise pades.SignatureValidationError("trasig")
 
-    monkeypatch.setattr(pades, "_validated", broken)
-    assert pades.examine(sealed, roots=own.others).fault == "Sigillet är skadat."
-    monkeypatch.setattr(pades, "_moment", lambda _: None)
-    assert "säger inte när" in pades.examine(sealed, roots=own.others).fault
+    monkeypatch.setattr(pades, "_validate_signature", broken)
+    assert pades.verify(sealed, roots=own.others).fault == "Sigillet är skadat."
+    monkeypatch.setattr(pades, "_signing_time", lambda _: None)
+    assert "säger inte när" in pades.verify(sealed, roots=own.others).fault

@@ -16,7 +16,7 @@ from app.kernel import db
 from app.kernel.machine import JobState
 from app.sealing import services
 from app.sealing.models import PdfExport
-from app.sealing.services import keys, made_of, pades, verify_pdfs
+from app.sealing.services import is_generated_from, keys, pades, verify_pdfs
 
 pytestmark = pytest.mark.slow
 
@@ -33,10 +33,10 @@ def sealed(db_session, store, tagged):
         change: Callable[[bytes], bytes] = bytes,
     ) -> PdfExport:
         source = store()
-        export = services.ask(db_session, source=source, sealed=seal)
+        export = services.request_pdf(db_session, source=source, sealed=seal)
         content = _named(tagged, named or source.sha256)
         if seal:
-            key = keys.seal_key("Förbundet")
+            key = keys.get_seal_key("Förbundet")
             content = pades.seal(content, key=key, moment=kernel_clock.now())
         stored = documents.store(
             db_session,
@@ -123,7 +123,7 @@ def test_rule_o4_a_pdf_of_another_document_is_named(app, db_session, sealed):
         f"pdf_export {strange.id}: Filen Bevis.pdf säger själv att den är gjord av ett annat "
         "dokument."
     )
-    assert not made_of(b"%PDF-trasig", "a" * 64)
+    assert not is_generated_from(b"%PDF-trasig", "a" * 64)
 
 
 def test_the_database_refuses_a_finished_pdf_without_a_file_and_a_silent_failure(
@@ -131,7 +131,7 @@ def test_the_database_refuses_a_finished_pdf_without_a_file_and_a_silent_failure
 ):
     from sqlalchemy.exc import IntegrityError
 
-    export = services.ask(db_session, source=store(), sealed=True)
+    export = services.request_pdf(db_session, source=store(), sealed=True)
     db_session.commit()
     for values in (
         {"state": JobState.DONE},

@@ -102,7 +102,7 @@ def printed(db_session):
     """``printed(version)`` lets the PDF of a frozen version be made, without LibreOffice."""
 
     def make(version):
-        export = sealing.export_of(db_session, version.file_version_id, sealed=False)
+        export = sealing.find_export(db_session, version.file_version_id, sealed=False)
         stored = documents.store(
             db_session,
             actor=None,

@@ -70,7 +70,7 @@ def test_rule_att_the_minutes_are_attested_when_everybody_has_signed_the_same_by
     kept = queries.current_version(db_session, meeting.id)
     assert {one.sha256 for one in kept.attestations} == {version.sha256}
     assert meeting.state in {MeetingState.ATTESTED, MeetingState.POSTED}
-    changes = [change.event for change in history.changes(db_session, meeting)]
+    changes = [change.event for change in history.list_state_changes(db_session, meeting)]
     assert changes.count("attest") == 1
 
 
@@ -184,11 +184,11 @@ def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_regist
     assert (made.method, made.attested_on) == (AttestationMethod.ON_PAPER, date(2016, 11, 22))
     assert made.registered_by == "Maj Lindell"
     scan = queries.current_version(db_session, meeting.id).attestations[0].scan_id
-    from app.documents.queries import file_version
+    from app.documents.queries import get_file_version
 
-    kept = file_version(db_session, scan)
-    assert documents.content(kept) == PDF
-    assert history.events(db_session, meeting)[0].sentence == (
+    kept = get_file_version(db_session, scan)
+    assert documents.read_content(kept) == PDF
+    assert history.list_entries(db_session, meeting)[0].sentence == (
         "registrerade att Bo Almqvist har justerat protokollet på papper"
     )
 

@@ -324,7 +324,7 @@ def test_the_word_document_is_given_byte_by_byte_as_it_was_frozen(db_session, wo
 
     answer = as_user(world.chair).get(f"{DAY}/protokoll.docx")
 
-    assert answer.data == documents.content(version.file_version)
+    assert answer.data == documents.read_content(version.file_version)
     assert 'filename="protokoll-2016-11-18.docx"' in answer.headers["Content-Disposition"]
 
 
@@ -335,7 +335,11 @@ def test_the_word_document_of_attested_minutes_has_the_signatures(db_session, wo
     answer = as_user(world.chair).get(f"{DAY}/protokoll.docx")
 
     assert signed is not None
-    assert answer.data == documents.content(signed) != documents.content(version.file_version)
+    assert (
+        answer.data
+        == documents.read_content(signed)
+        != documents.read_content(version.file_version)
+    )
 
 
 def test_the_page_shows_the_frozen_text_whatever_is_written_afterwards(db_session, world, as_user):

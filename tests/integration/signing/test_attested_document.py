@@ -20,7 +20,7 @@ from tests.factories import cycle
 
 
 def words(file_version):
-    document = Document(BytesIO(documents.content(file_version)))
+    document = Document(BytesIO(documents.read_content(file_version)))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
     return "\n".join(cells)
 
@@ -56,7 +56,7 @@ def test_the_sealed_pdf_of_the_document_is_asked_for_once(db_session, world):
 
     services.make_attested_document(db_session, None, told)
 
-    asked = sealing.export_of(db_session, made.id, sealed=True)
+    asked = sealing.find_export(db_session, made.id, sealed=True)
     assert asked.file_version_id is None
     assert db_session.scalar(select(func.count(AttestedDocument.id))) == 1
 
@@ -86,9 +86,9 @@ def test_the_register_hands_out_the_minutes_with_the_signatures_in(
     links = [link.get("href") for link in case.tree.iter("a") if "/fil/" in link.get("href", "")]
     link = next(link for link in links if link.endswith("/med-underskrifter"))
 
-    assert client.get(link).data == documents.content(made)
+    assert client.get(link).data == documents.read_content(made)
     signed = client.get(link.removesuffix("/med-underskrifter")).data
-    assert signed == documents.content(version.file_version)
+    assert signed == documents.read_content(version.file_version)
     assert f"{made.filename} (med underskrifterna)" in case.words
     unsigned = next(link for link in links if f"/fil/{version.file_version_id}" not in link)
     assert client.get(f"{unsigned}/med-underskrifter").status_code == 404

@@ -72,7 +72,7 @@ def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(
     done = office.post(f"{DAY}/justering/papper", data=form, content_type="multipart/form-data")
 
     assert asked.location == f"{DAY}/justering#papper"
-    export = sealing.export_of(db_session, version.file_version_id, sealed=False)
+    export = sealing.find_export(db_session, version.file_version_id, sealed=False)
     assert not export.sealed
     assert done.status_code == 303
     after = office.get(f"{DAY}/justering")

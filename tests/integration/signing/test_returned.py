@@ -7,7 +7,7 @@ from io import BytesIO
 import pytest
 from reportlab.pdfgen.canvas import Canvas
 
-from app.documents.pdf.comparing import UnreadablePdf, compare
+from app.documents.pdf.comparing import UnreadablePdf, compare_pdfs
 from app.kernel.errors import DomainError
 from app.minutes import queries as minutes
 from app.minutes.domain.terms import AttestationMethod
@@ -143,14 +143,14 @@ def test_what_covers_a_word_is_seen_although_the_text_is_there():
     canvas.rect(72, 715, 20, 20, stroke=0, fill=1)
     canvas.save()
 
-    (page,) = compare(small_pdf(), covered.getvalue()).pages
+    (page,) = compare_pdfs(small_pdf(), covered.getvalue()).pages
 
     assert (page.gone, page.same) == ((), False)
 
 
 def test_a_file_with_fewer_pages_is_another():
     with pytest.raises(UnreadablePdf):
-        compare(returned("a", "b"), returned("a"))
+        compare_pdfs(returned("a", "b"), returned("a"))
 
 
 def test_a_file_whose_seals_cannot_be_read_has_none():

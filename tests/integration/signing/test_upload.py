@@ -13,7 +13,7 @@ from app.documents import services as documents
 from app.kernel import clock as kernel_clock
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.machine import JobState
-from app.kernel.making import LEASE
+from app.kernel.making import LEASE_DURATION
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.minutes import queries as minutes
@@ -86,7 +86,7 @@ def test_nothing_is_sent_before_the_pdf_has_been_made(db_session, world, upload,
 def test_a_pdf_that_cannot_be_made_ends_it_with_the_reason(db_session, world, upload, clock):
     _, version = cycle.frozen(db_session, world)
     made = ask(db_session, version)
-    export = sealing.export_of(db_session, version.file_version_id, sealed=False)
+    export = sealing.find_export(db_session, version.file_version_id, sealed=False)
     export.state, export.failed_because = JobState.FAILED, "LibreOffice saknas."
 
     look(db_session, clock, made)
@@ -120,7 +120,7 @@ def test_rule_att_when_all_have_signed_there_the_minutes_are_attested(
     assert {one.method for one in given} == {AttestationMethod.UPLOADED}
     assert {one.evidence_id for one in given} == {made.evidence_id}
     assert {one.sha256 for one in given} == {version.sha256}
-    kept = documents.content(files.file_version(db_session, made.evidence_id))
+    kept = documents.read_content(files.get_file_version(db_session, made.evidence_id))
     assert kept == upload.documents[made.reference]["signed"]
     assert db_session.get_one(Meeting, meeting.id).state is MeetingState.POSTED
     assert idle(db_session)
@@ -250,7 +250,7 @@ def test_a_worker_that_is_killed_halfway_leaves_it_to_the_next_one(
     made = ask(db_session, version)
     printed(version)
     made.claims += 1  # a worker took it and died after it had been sent
-    made.next_at = kernel_clock.now() + LEASE
+    made.next_at = kernel_clock.now() + LEASE_DURATION
     db_session.commit()
 
     assert idle(db_session)

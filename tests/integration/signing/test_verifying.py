@@ -120,9 +120,9 @@ def test_a_signed_pdf_that_does_not_begin_with_what_was_sent_is_named(
 def test_who_may_see_the_signing_may_read_its_pdfs(db_session, world):
     meeting, version = cycle.attested(db_session, world)
     made = attested_document(db_session, version.id)
-    export = sealing.export_of(db_session, made.id, sealed=True)
-    assert files.file_version(db_session, export.source_id).id == made.id
-    assert documents.content(made)[:2] == b"PK"
+    export = sealing.find_export(db_session, made.id, sealed=True)
+    assert files.get_file_version(db_session, export.source_id).id == made.id
+    assert documents.read_content(made)[:2] == b"PK"
 
     assert may_read_pdf(db_session, cycle.office(world), export)
     assert not may_read_pdf(db_session, None, export)

@@ -202,6 +202,6 @@ def test_rule_anon_the_closing_leaves_no_earlier_counts_in_sqlites_files(
 
     assert client.post(f"{surveys.survey_page(link)}/steg/stang").status_code == 303
 
-    if file := db.sqlite_file(app.extensions["engine"]):
+    if file := db.sqlite_path(app.extensions["engine"]):
         kept = b"".join(one.read_bytes() for one in file.parent.glob(f"{file.name}*"))
         assert (b'"sheets": [2]' in kept, b'"sheets": [1]' in kept) == (True, False)

@@ -10,7 +10,7 @@ import segno
 from app.kernel import history
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.settings import full_address
+from app.kernel.settings import absolute_url
 from app.surveys import queries, services
 from app.surveys.domain import SurveyEvent, catalogue
 from app.surveys.services import answering, designing
@@ -64,7 +64,9 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
     taken = send(client, f"{page.request.path}/uppgifter", year="2018", title="Nästa")
     assert "finns redan en enkät" in taken.words
     send(client, f"{page.request.path}/uppgifter")
-    assert [one.action for one in history.events(db_session, first)].count("survey.described") == 1
+    assert [one.action for one in history.list_entries(db_session, first)].count(
+        "survey.described"
+    ) == 1
 
 
 def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, client, director):
@@ -228,7 +230,7 @@ def test_an_owner_reaches_the_links_of_their_own_initiative_only(
 
     assert page_of(link) in owner.get("/oversikt").text
     assert page_of(link) in owner.get(f"/insatser/{initiative.id}").text
-    target = full_address(f"/svara/{link.code}")
+    target = absolute_url(f"/svara/{link.code}")
     page = send(owner, page_of(link), asked="24")
     assert (link.asked, target in page.words) == (24, True)
     drawn = segno.make(target, error="m").svg_data_uri(scale=10, light="#fff")

@@ -108,7 +108,7 @@ def test_rule_anon_a_single_form_is_counted_and_not_kept(db_session, client, dir
     send(client, f"{page_of(link)}/bunt/ny", single)
 
     assert link.bundles == []
-    assert history.events(db_session, link.survey)[0].details == {}
+    assert history.list_entries(db_session, link.survey)[0].details == {}
     assert surveys.closed(db_session, director, link).answers(FIRST) == [0, 0, 1, 0, 0, 0]
     send(client, f"{page_of(link)}/bunt/ny", single | {"men-sheets-0": "10"})
     assert "minst två" in send(client, f"{page_of(link)}/bunt/1", single).words

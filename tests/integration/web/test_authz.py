@@ -11,7 +11,7 @@ from sqlalchemy import update
 from app.accounts.models import LoginSession
 from app.kernel import authz, clock, db
 from app.kernel.actor import Role, has_role, permission
-from app.kernel.authz import PUBLIC, SIGNED_IN, acting, authorize, requires
+from app.kernel.authz import PUBLIC, SIGNED_IN, authorize, require_actor, requires
 from tests.conftest import browser_of
 from tests.support import people
 
@@ -28,7 +28,7 @@ def small(make_app) -> Flask:
     """The application with a few views of the test's own."""
     app = make_app()
     app.add_url_rule("/bar", "bar", lambda: plain("naken vy"))
-    app.add_url_rule("/sluten", "shut", requires(CHAIR_ONLY)(lambda: plain(acting().name)))
+    app.add_url_rule("/sluten", "shut", requires(CHAIR_ONLY)(lambda: plain(require_actor().name)))
     app.add_url_rule(
         "/skriv",
         "write",
@@ -42,7 +42,7 @@ def small(make_app) -> Flask:
         return plain(name)
 
     app.add_url_rule("/egen/<name>", "own", own)
-    app.add_url_rule("/oppen", "open", requires(PUBLIC)(acting))
+    app.add_url_rule("/oppen", "open", requires(PUBLIC)(require_actor))
     return app
 
 

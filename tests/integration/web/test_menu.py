@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.kernel.actor import Role
-from app.kernel.menu import DOORS
+from app.kernel.menu import SECTIONS
 from tests.factories.people import create_world
 
 
@@ -20,8 +20,8 @@ def links(page, name):
 @pytest.mark.parametrize(
     ("role", "doors"),
     [
-        (Role.DIRECTOR, DOORS),
-        (Role.AUDITOR, DOORS),
+        (Role.DIRECTOR, SECTIONS),
+        (Role.AUDITOR, SECTIONS),
         (Role.CHAIR, ("Översikt", "Möten", "Insatser", "Ekonomi", "Året")),
         (Role.REGULAR, ("Översikt", "Möten", "Insatser", "Ekonomi", "Året")),
         (Role.APPLICANT, ("Översikt", "Insatser")),

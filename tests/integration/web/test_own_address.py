@@ -26,7 +26,7 @@ def test_links_lead_to_the_port_that_the_development_server_was_given(given, lea
     env = {"SECRET_KEY": "h" * 32, "PORT": "8000", **given}
     with click.Context(run_command) as running:
         running.params["port"] = 5104
-        own_address.heed_flask_run(env)
+        own_address.use_flask_run_port(env)
 
     assert Settings.from_env(env).base_url == leads_to
 
@@ -48,7 +48,7 @@ def make_old(make_app):
 
 def address(app):
     with app.app_context():
-        own_address.recall()
+        own_address.load_saved_url()
         return settings().base_url
 
 
@@ -75,7 +75,7 @@ def test_links_lead_to_where_the_office_works_and_never_to_the_readers_own_machi
     save_as(web, Role.DIRECTOR)
     assert address(web) == address(worker) == address(make_old()) == "https://klubba.example"
     with web.app_context():
-        told = [f.advice for f in starting.faults(settings()) if f.name == "KLUBBA_URL"]
+        told = [f.advice for f in starting.find_problems(settings()) if f.name == "KLUBBA_URL"]
     assert told == ["Skriv KLUBBA_URL=https://klubba.example om det är rätt adress."]
 
 

@@ -15,7 +15,7 @@ from werkzeug.exceptions import HTTPException
 from app.kernel import db, web
 from app.kernel.actor import Role
 from app.kernel.authz import PUBLIC, requires
-from app.kernel.errors import DomainError, EditConflict, NotFound, add_sentences
+from app.kernel.errors import DomainError, EditConflict, NotFound, register_messages
 from tests.conftest import browser_of
 from tests.support import people
 
@@ -39,7 +39,7 @@ TROUBLES: dict[str, BaseException] = {
 @pytest.fixture
 def small(make_app) -> Flask:
     """The application with views that go wrong."""
-    add_sentences({"web.rule": "Det saknas en dag.", "web.other": "Det saknas en plats."})
+    register_messages({"web.rule": "Det saknas en dag.", "web.other": "Det saknas en plats."})
     app = make_app()
 
     @requires(PUBLIC)
@@ -55,7 +55,7 @@ def small(make_app) -> Flask:
         requires(PUBLIC)(lambda: Response("x", mimetype="text/plain")),
         methods=["POST"],
     )
-    app.add_url_rule("/sparat", "saved", requires(PUBLIC)(lambda: web.saved(version=3)))
+    app.add_url_rule("/sparat", "saved", requires(PUBLIC)(lambda: web.autosave_ok(version=3)))
     return app
 
 

@@ -9,7 +9,7 @@ import pytest
 from app.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState
 from app.applications.domain import Access, ApplicationState, WriterPart
 from app.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
-from app.kernel.actor import OFFICE, Actor, Role
+from app.kernel.actor import OFFICE_ROLES, Actor, Role
 from app.kernel.errors import DomainError
 
 _S, _E = AgreementState, AgreementEvent
@@ -33,18 +33,24 @@ def test_every_state_event_and_role_of_an_agreement(state, event, role):
         1, ApplicationState.DECIDED, parts={1: WriterPart.SUBMIT}, body_ids=frozenset({7})
     )
     may = HANDLE_APPLICATION.allows(_actor(role), access)
-    assert may == (role in OFFICE)
+    assert may == (role in OFFICE_ROLES)
     target = ALLOWED.get((state, event))
     if target is None:
         with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-            AGREEMENT_MACHINE.next(state, event, None)
+            AGREEMENT_MACHINE.next_state(state, event, None)
     else:
-        assert AGREEMENT_MACHINE.next(state, event, None) is target
+        assert AGREEMENT_MACHINE.next_state(state, event, None) is target
 
 
 @pytest.mark.parametrize("role", Role)
 def test_rule_frame_who_reads_and_who_writes_the_frame(role):
     """Rule FRAME."""
-    reads = OFFICE | {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE, Role.AUDITOR}
+    reads = OFFICE_ROLES | {
+        Role.CHAIR,
+        Role.VICE_CHAIR,
+        Role.REGULAR,
+        Role.SUBSTITUTE,
+        Role.AUDITOR,
+    }
     assert SEE_MONEY.allows(_actor(role)) == (role in reads)
-    assert MANAGE_FRAME.allows(_actor(role)) == (role in OFFICE)
+    assert MANAGE_FRAME.allows(_actor(role)) == (role in OFFICE_ROLES)

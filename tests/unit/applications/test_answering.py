@@ -12,7 +12,7 @@ from app.applications.domain.form import Field, Sort
 from app.applications.domain.refusals import AnswersRefused, Faults
 from app.applications.domain.tailoring import TailoredForm, section, sections
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.kernel.errors import sentences
+from app.kernel.errors import format_reasons
 
 
 def read(key, given):
@@ -150,7 +150,7 @@ def test_a_municipality_is_named_once():
 def test_the_refusal_carries_a_sentence_for_every_place():
     _, faults = read("organisation", {"bankgiro": "1", "cfar": "2"})
 
-    assert sentences(AnswersRefused(faults)) == [fault.text for fault in faults]
+    assert format_reasons(AnswersRefused(faults)) == [fault.text for fault in faults]
 
 
 def budget(**changes):

@@ -9,7 +9,7 @@ from app.applications.domain.answers import (
     check_plusgiro,
 )
 from app.kernel.errors import DomainError
-from app.kernel.finding import personal_numbers
+from app.kernel.finding import find_personal_numbers
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_a_wrong_check_digit_is_refused(check, typed, code):
     ],
 )
 def test_rule_f4_a_personnummer_is_found_in_running_text(text):
-    assert len(personal_numbers(text)) == 1
+    assert len(find_personal_numbers(text)) == 1
 
 
 @pytest.mark.parametrize(
@@ -95,10 +95,10 @@ def test_rule_f4_a_personnummer_is_found_in_running_text(text):
     ],
 )
 def test_rule_f6_other_numbers_are_not_taken_for_a_personnummer(text):
-    assert personal_numbers(text) == ()
+    assert find_personal_numbers(text) == ()
 
 
 def test_every_personnummer_is_found():
     text = "811228-9874 och 19811228 9874"
 
-    assert personal_numbers(text) == ("811228-9874", "19811228 9874")
+    assert find_personal_numbers(text) == ("811228-9874", "19811228 9874")

@@ -84,11 +84,11 @@ def may_set_going(event: E, state: S, role: Role) -> bool:
 @pytest.mark.parametrize("state", list(S))
 def test_an_application_goes_where_the_table_says_for_those_who_may(state, event, role):
     if (state, event) in WAY:
-        target = APPLICATION_MACHINE.next(state, event, EVERYTHING_IN_ORDER)
+        target = APPLICATION_MACHINE.next_state(state, event, EVERYTHING_IN_ORDER)
         assert target is WAY[state, event]
     else:
         with pytest.raises(DomainError) as refusal:
-            APPLICATION_MACHINE.next(state, event, EVERYTHING_IN_ORDER)
+            APPLICATION_MACHINE.next_state(state, event, EVERYTHING_IN_ORDER)
         assert refusal.value.code == "transition.not_allowed"
 
     by_office = event not in BY_THE_PARAGRAPH | BY_THE_APPLICANT and state is not S.DRAFT
@@ -123,7 +123,7 @@ def test_an_application_goes_where_the_table_says_for_those_who_may(state, event
 )
 def test_everything_that_is_in_the_way_is_said_at_once(state, event, facts, reasons):
     with pytest.raises(DomainError) as refusal:
-        APPLICATION_MACHINE.next(state, event, facts)
+        APPLICATION_MACHINE.next_state(state, event, facts)
     assert refusal.value.details["reasons"] == reasons
 
 
@@ -139,12 +139,16 @@ def test_everything_that_is_in_the_way_is_said_at_once(state, event, facts, reas
 )
 def test_nothing_moves_on_while_completion_is_awaited(state, event):
     facts = ApplicationFacts(completion_open=True, proposal_made=True)
-    assert APPLICATION_MACHINE.reasons(state, event, facts) == ["application.completion_open"]
+    assert APPLICATION_MACHINE.blocking_reasons(state, event, facts) == [
+        "application.completion_open"
+    ]
 
 
 def test_rule_dec_only_an_attested_paragraph_decides():
     facts = ApplicationFacts(proposal_made=True)
-    assert APPLICATION_MACHINE.reasons(S.ON_AGENDA, E.DECIDE, facts) == ["application.not_attested"]
+    assert APPLICATION_MACHINE.blocking_reasons(S.ON_AGENDA, E.DECIDE, facts) == [
+        "application.not_attested"
+    ]
 
 
 C, CE = CompletionState, CompletionEvent
@@ -156,10 +160,10 @@ C, CE = CompletionState, CompletionEvent
 def test_a_request_is_answered_by_the_applicant_or_taken_back_by_the_office(state, event, role):
     if state is C.OPEN:
         target = C.ANSWERED if event is CE.ANSWER else C.WITHDRAWN
-        assert COMPLETION_MACHINE.next(state, event, None) is target
+        assert COMPLETION_MACHINE.next_state(state, event, None) is target
     else:
         with pytest.raises(DomainError) as refusal:
-            COMPLETION_MACHINE.next(state, event, None)
+            COMPLETION_MACHINE.next_state(state, event, None)
         assert refusal.value.code == "transition.not_allowed"
 
     needed = SUBMIT_APPLICATION if event is CE.ANSWER else HANDLE_APPLICATION

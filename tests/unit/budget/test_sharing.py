@@ -11,7 +11,7 @@ from app.association.domain import PartyType
 from app.budget.domain import sharing
 from app.budget.domain.sharing import Basis, Member, MemberShare
 from app.kernel.errors import DomainError
-from app.kernel.reading import UnreadableError
+from app.kernel.reading import ParseError
 
 MEMBERS = [
     Member(1, "Arbetsförmedlingen", PartyType.STATE_AF),
@@ -78,7 +78,7 @@ def test_keys_are_read_and_written_as_people_have_them():
     assert sharing.read_key("74 402 invånare", Basis.INHABITANTS) == 74_402
     assert sharing.key_words(100_000, Basis.PER_CENT, unit=False) == "10"
     assert "invånare ger" in sharing.share_words(MEMBERS[3], 74_402, Basis.INHABITANTS)
-    with pytest.raises(UnreadableError, match="Antal invånare"):
+    with pytest.raises(ParseError, match="Antal invånare"):
         sharing.read_key("74 402", Basis.PER_CENT)
 
 

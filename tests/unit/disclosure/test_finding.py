@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from app.disclosure.domain import Kind
 from app.disclosure.domain.masking import findings, numbers_left, spans
-from app.kernel.finding import luhn, personal_number_spans, personal_numbers
+from app.kernel.finding import find_personal_numbers, is_luhn_valid, personal_number_spans
 from tests.unit.disclosure.data import background, paragraph, public
 
 
@@ -132,7 +132,7 @@ def test_an_address_for_mail_is_found_and_nothing_twice():
 
 def _number(year: int, month: int, day: int, last: int) -> str:
     nine = f"{year:02d}{month:02d}{day:02d}{last:03d}"
-    check = next(digit for digit in "0123456789" if luhn(nine + digit))
+    check = next(digit for digit in "0123456789" if is_luhn_valid(nine + digit))
     return nine + check
 
 
@@ -153,7 +153,7 @@ def test_rule_gdpr_no_personnummer_hides_in_any_text(number, sign, before, after
     written = f"{number[:6]}{sign}{number[6:]}"
     text = f"{before}{written}{after}"
 
-    assert personal_numbers(text)
+    assert find_personal_numbers(text)
     assert (len(before), len(before) + len(written)) in personal_number_spans(text)
 
 

@@ -42,8 +42,8 @@ from app.disclosure.domain.masking import (
     spans,
     undecided,
 )
-from app.documents.engine import prose
-from app.documents.engine.prose import pieces, table_of, words
+from app.documents.engine import parse_prose
+from app.documents.engine.prose import cell_text, parse_table, split_spans
 from app.kernel.errors import DomainError
 from tests.unit.disclosure.data import background, frozen, paragraph, public
 
@@ -98,7 +98,7 @@ def test_rule_gdpr_what_is_new_in_the_frozen_data_is_not_shown_by_itself():
 
 def test_words_keep_their_look_beside_what_is_masked():
     text = "Ring **070-123 45 67** eller [Anna](https://x.se), _i dag_."
-    blocks = prose(f"{text}\nNamn | Tel\nBo | 070-123 45 67", marked=True)
+    blocks = parse_prose(f"{text}\nNamn | Tel\nBo | 070-123 45 67", marked=True)
     data = public(paragraph(bakgrund=blocks))
     decisions = [
         Decision(one.key, one.kind, Verdict.MASK, one.passage, "") for one in findings(data)
@@ -106,21 +106,23 @@ def test_words_keep_their_look_beside_what_is_masked():
 
     line, table = masked(data, held(*decisions))["paragrafer"][0]["bakgrund"]
 
-    assert [one for one in pieces(line["stycke"], line["utseende"]) if one[1:] != PLAIN] == [
+    assert [one for one in split_spans(line["stycke"], line["utseende"]) if one[1:] != PLAIN] == [
         ("[maskat: telefonnummer]", True, False, ""),
         ("Anna", False, False, "https://x.se"),
         ("i dag", False, True, ""),
     ]
-    cells = [[words(cell) for cell in row] for row in table_of(table).rows]
+    cells = [[cell_text(cell) for cell in row] for row in parse_table(table).rows]
     assert cells == [["Bo", "[maskat: telefonnummer]"]]
 
 
 def test_a_mask_takes_the_look_of_the_words_that_it_hides():
-    data = public(paragraph(bakgrund=prose("Ring 070-**123 45** 67 _nu_", marked=True)))
+    data = public(paragraph(bakgrund=parse_prose("Ring 070-**123 45** 67 _nu_", marked=True)))
 
     [block] = masked(data, held(mask(5, 18)))["paragrafer"][0]["bakgrund"]
 
-    shown = [(one.text, one.bold, one.italic) for one in pieces(block["stycke"], block["utseende"])]
+    shown = [
+        (one.text, one.bold, one.italic) for one in split_spans(block["stycke"], block["utseende"])
+    ]
     word = "[maskat: telefonnummer]"
     assert shown == [
         ("Ring ", False, False),
@@ -132,19 +134,21 @@ def test_a_mask_takes_the_look_of_the_words_that_it_hides():
 
 def test_what_the_address_of_a_link_tells_is_found_and_the_search_has_only_words():
     text = "[Anna](mailto:anna@x.se)"
-    data = public(paragraph(bakgrund=prose(text, marked=True)))
+    data = public(paragraph(bakgrund=parse_prose(text, marked=True)))
 
     [found] = findings(data)
     decision = Decision(found.key, found.kind, Verdict.MASK, found.passage, "")
     made = masked(data, held(decision))["paragrafer"][0]
 
     [block] = made["bakgrund"]
-    assert [*pieces(block["stycke"], block["utseende"])] == [("Anna", *PLAIN)]
+    assert [*split_spans(block["stycke"], block["utseende"])] == [("Anna", *PLAIN)]
     assert "x.se" not in plain(data["paragrafer"][0])
 
 
 def test_rule_gdpr_a_link_goes_with_its_masked_words():
-    data = public(paragraph(bakgrund=prose("[Brevet](https://x.se/stina-ek) kom", marked=True)))
+    data = public(
+        paragraph(bakgrund=parse_prose("[Brevet](https://x.se/stina-ek) kom", marked=True))
+    )
 
     assert "stina-ek" not in str(masked(data, held(mask(0, 6, Kind.PERSONAL_DATA))))
 

@@ -7,8 +7,8 @@ from io import BytesIO
 
 import pytest
 
-from app.documents.engine import Vocabulary, check
-from app.documents.engine.check import leftovers
+from app.documents.engine import Vocabulary, validate_template
+from app.documents.engine.check import find_leftover_braces
 from app.documents.engine.vocabulary import Empty, Flag, Group, Rows, Text
 from tests.unit.documents.small_word import (
     FOOTER,
@@ -36,7 +36,7 @@ WORDS = Vocabulary(
 
 
 def faults(*body: str, **more: object) -> list[str]:
-    return check(word(*body, header=PAGES), WORDS, **more)  # type: ignore[arg-type]
+    return validate_template(word(*body, header=PAGES), WORDS, **more)  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(
@@ -120,7 +120,7 @@ def test_a_token_split_over_runs_is_read_whole() -> None:
 
 def test_headers_and_footers_are_named() -> None:
     template = word(p("x"), header=PAGES + p("{{dnrr}}"), footer=p("{{plats}}"))
-    assert check(template, WORDS) == [
+    assert validate_template(template, WORDS) == [
         "sidhuvud 1, stycke 2: okänt fält ”dnrr” – menade du ”dnr”?",
         "sidfot 1, stycke 1: okänt fält ”plats” – menade du ”tid.plats”?",
     ]
@@ -142,13 +142,13 @@ def test_a_style_that_is_missing_is_named_with_the_nearest_one() -> None:
 @pytest.mark.parametrize("styles", [STYLES.replace("sv-SE", "en-US"), ""])
 def test_the_language_has_to_be_swedish(styles: str) -> None:
     template = word(p("x"), header=PAGES, styles=styles)
-    assert check(template, WORDS) == [
+    assert validate_template(template, WORDS) == [
         "språket i dokumentets standardformat ska vara svenska (sv-SE)"
     ]
 
 
 def test_page_numbers_are_asked_for() -> None:
-    assert check(word(p("x")), WORDS) == [
+    assert validate_template(word(p("x")), WORDS) == [
         "sidhuvud och sidfot (avsnitt 1, vanliga sidor) saknar fältet PAGE (sidnummer)",
         "sidhuvud och sidfot (avsnitt 1, vanliga sidor) saknar fältet NUMPAGES (antal sidor)",
     ]
@@ -159,13 +159,16 @@ def test_the_marks_of_attestation_are_asked_for_in_every_footer() -> None:
         "sidfoten (avsnitt 1, vanliga sidor) saknar ”Justering (sign)”",
         "sidfoten (avsnitt 1, vanliga sidor) saknar ”Utdragsbestyrkande”",
     ]
-    assert check(word(p("x"), header=PAGES, footer=FOOTER), WORDS, signed_footer=True) == []
+    assert (
+        validate_template(word(p("x"), header=PAGES, footer=FOOTER), WORDS, signed_footer=True)
+        == []
+    )
 
 
 def test_a_first_page_of_its_own_needs_its_own_footer() -> None:
     template = word(p("x"), header=PAGES, footer=FOOTER)
     different = _with_title_page(template)
-    said = check(different, WORDS, signed_footer=True)
+    said = validate_template(different, WORDS, signed_footer=True)
     assert "sidfoten (avsnitt 1, första sidan) saknar ”Justering (sign)”" in said
     assert len(said) == 4
 
@@ -173,18 +176,18 @@ def test_a_first_page_of_its_own_needs_its_own_footer() -> None:
 def test_even_pages_of_their_own_need_their_own_footer() -> None:
     template = word(p("x"), header=PAGES, footer=FOOTER)
     even = _changed(template, "word/settings.xml", b"/>", b"><w:evenAndOddHeaders/></w:settings>")
-    said = check(even, WORDS, signed_footer=True)
+    said = validate_template(even, WORDS, signed_footer=True)
     assert "sidfoten (avsnitt 1, jämna sidor) saknar ”Utdragsbestyrkande”" in said
 
 
 def test_a_later_section_has_the_footer_of_the_one_before() -> None:
     section = "<w:p><w:pPr><w:sectPr/></w:pPr></w:p>"
     template = word(p("x"), section, p("y"), header=PAGES, footer=FOOTER)
-    first_without = check(template, WORDS, signed_footer=True)
+    first_without = validate_template(template, WORDS, signed_footer=True)
     assert len(first_without) == 4
     assert all("avsnitt 1" in one for one in first_without)
     moved = template_with_margins_first(section)
-    assert check(moved, WORDS, signed_footer=True) == []
+    assert validate_template(moved, WORDS, signed_footer=True) == []
 
 
 def template_with_margins_first(section: str) -> bytes:
@@ -200,7 +203,7 @@ def template_with_margins_first(section: str) -> bytes:
 
 
 def test_a_file_that_is_no_word_document_is_told_so() -> None:
-    assert check(b"%PDF-1.7", WORDS) == ["filen är inget Word-dokument (.docx)"]
+    assert validate_template(b"%PDF-1.7", WORDS) == ["filen är inget Word-dokument (.docx)"]
 
 
 def test_a_sound_template_is_filled_with_the_sample() -> None:
@@ -210,7 +213,7 @@ def test_a_sound_template_is_filled_with_the_sample() -> None:
 
 
 def test_braces_that_stand_in_a_filled_document_are_found() -> None:
-    assert leftovers(word(p("{{dnr}}"))) == [
+    assert find_leftover_braces(word(p("{{dnr}}"))) == [
         "klamrar står kvar i word/document.xml när mallen har fyllts"
     ]
 

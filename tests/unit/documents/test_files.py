@@ -9,12 +9,12 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from app.documents.domain import (
-    MAX_NAME,
-    annex_title,
+    MAX_FILENAME_LENGTH,
     clean_filename,
-    extension_of,
-    in_a_name,
-    size_words,
+    clean_filename_part,
+    format_size,
+    get_extension,
+    strip_annex_number,
 )
 
 CLEANED = {
@@ -51,7 +51,7 @@ def test_a_cleaned_name_is_safe_whatever_was_sent(name: str):
     cleaned = clean_filename(name)
 
     assert cleaned
-    assert len(cleaned) <= MAX_NAME
+    assert len(cleaned) <= MAX_FILENAME_LENGTH
     assert not set(cleaned) & set('/\\<>:"|?*\x00\r\n\t')
     assert all(unicodedata.category(c)[0] != "C" for c in cleaned)
     assert cleaned == cleaned.strip(" .")
@@ -63,12 +63,12 @@ def test_a_cleaned_name_is_safe_whatever_was_sent(name: str):
 def test_a_cleaned_name_keeps_its_extension(name: str, extension: str):
     cleaned = clean_filename(f"a{name}.{extension}")
 
-    assert extension_of(cleaned) == extension
+    assert get_extension(cleaned) == extension
 
 
 def test_the_extension_is_in_small_letters_and_may_be_missing():
-    assert extension_of("Bilaga.PDF") == "pdf"
-    assert extension_of("bilaga") == ""
+    assert get_extension("Bilaga.PDF") == "pdf"
+    assert get_extension("bilaga") == ""
 
 
 @pytest.mark.parametrize(
@@ -76,7 +76,7 @@ def test_the_extension_is_in_small_letters_and_may_be_missing():
     [(1, "1\u00a0kB"), (120_400, "120\u00a0kB"), (2_440_000, "2,4\u00a0MB")],
 )
 def test_sizes_are_written_for_people(size: int, words: str):
-    assert size_words(size) == words
+    assert format_size(size) == words
 
 
 @pytest.mark.parametrize(
@@ -99,7 +99,7 @@ def test_sizes_are_written_for_people(size: int, words: str):
     ],
 )
 def test_an_annex_keeps_no_number_of_its_own(typed: str, kept: str):
-    assert annex_title(typed) == kept
+    assert strip_annex_number(typed) == kept
 
 
 @pytest.mark.parametrize(
@@ -112,5 +112,5 @@ def test_an_annex_keeps_no_number_of_its_own(typed: str, kept: str):
     ],
 )
 def test_words_of_people_are_whole_in_the_name_of_a_file(typed: str, kept: str):
-    assert in_a_name(typed) == kept
+    assert clean_filename_part(typed) == kept
     assert clean_filename(f"Ansökan {kept}.docx") == f"Ansökan {kept}.docx".replace(" .", ".")

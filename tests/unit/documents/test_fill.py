@@ -13,7 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from app.documents.engine import NotWordError, Properties, TemplateError, Vocabulary, render
-from app.documents.engine.vocabulary import Empty, Flag, Group, Rows, Text, clean
+from app.documents.engine.vocabulary import Empty, Flag, Group, Rows, Text, clean_text
 from tests.unit.documents.small_word import (
     PROPERTIES,
     filled,
@@ -357,8 +357,8 @@ TEMPLATE = word(p("{{rubrik}}"), p("i rad {{rubrik}} slut"), table(row("{{gaster
 @given(st.text(st.characters(codec=None), max_size=200))
 def test_any_text_survives_the_round_trip_as_text(text: str) -> None:
     made = texts(filled(TEMPLATE, {"rubrik": text, "gaster": [{"namn": text}]}, WORDS).content)
-    lines = [line for line in clean(text).split("\n") if line.strip()] or ["—"]
-    inline = clean(text) if clean(text).strip() else "—"
+    lines = [line for line in clean_text(text).split("\n") if line.strip()] or ["—"]
+    inline = clean_text(text) if clean_text(text).strip() else "—"
     assert made == [*lines, f"i rad {inline} slut", *lines]
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from app.documents.engine.vocabulary import BESIDE, Entry, Flag, Group, Rows, Text
+from app.documents.engine.vocabulary import BLOCK_EXTRA_KEYS, Entry, Flag, Group, Rows, Text
 from app.documents.kinds import (
     KINDS,
     OMEDELBAR_JUSTERING,
@@ -35,7 +35,7 @@ def unknown(entries: Mapping[str, Entry], data: Mapping[str, Any], path: str = "
     for name, value in data.items():
         entry = entries.get(name)
         if entry is None:
-            if name not in BESIDE:
+            if name not in BLOCK_EXTRA_KEYS:
                 yield path + name
         elif isinstance(entry, (Group, Rows)):
             for item in value if isinstance(entry, Rows) else [value]:

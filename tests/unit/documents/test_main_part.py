@@ -5,7 +5,7 @@ from __future__ import annotations
 import zipfile
 from io import BytesIO
 
-from app.documents.engine import check
+from app.documents.engine import validate_template
 from app.documents.engine.vocabulary import Text, Vocabulary
 from app.documents.pdf import archival
 from tests.unit.documents.small_word import PAGES, filled, p, texts, word
@@ -24,8 +24,8 @@ def from_the_web(content: bytes) -> bytes:
 def test_a_template_saved_by_word_on_the_web_is_filled_and_becomes_a_pdf():
     template = from_the_web(word(p("Protokoll {{dnr}}"), header=PAGES))
 
-    assert check(template, Vocabulary({"dnr": Text("")})) == []
+    assert validate_template(template, Vocabulary({"dnr": Text("")})) == []
     made = filled(template, {"dnr": "2017/0003"}).content
 
     assert texts(made, "word/document2.xml") == ["Protokoll 2017/0003"]
-    assert archival._read(made).beginning
+    assert archival._read_source(made).beginning

@@ -58,7 +58,7 @@ def test_properties_of_the_paragraph_stay_in_the_order_of_the_schema() -> None:
 
 @pytest.mark.parametrize("styles", [None, b'<w:styles xmlns:w="http://x"/>'])
 def test_a_template_without_lists_has_none(styles: bytes | None) -> None:
-    assert Numbering(styles, None).first_free == 1
+    assert Numbering(styles, None).next_num_id == 1
 
 
 def test_styles_based_on_each_other_in_a_circle_are_no_list() -> None:

@@ -6,23 +6,25 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.documents.engine import is_marked_up, prose, prose_lines
-from app.documents.engine.prose import Piece, as_block, pieces, table_of, words
+from app.documents.engine import has_markup, parse_prose, parse_prose_lines
+from app.documents.engine.prose import Span, cell_text, line_to_block, parse_table, split_spans
 
 
 def marked(text: str) -> list[dict]:
-    return prose(text, marked=True)  # type: ignore[return-value]
+    return parse_prose(text, marked=True)  # type: ignore[return-value]
 
 
 def cells(block: dict) -> list[list[str]]:
-    table = table_of(block)
-    return [[words(cell) for cell in row] for row in (*filter(None, [table.heads]), *table.rows)]
+    table = parse_table(block)
+    return [
+        [cell_text(cell) for cell in row] for row in (*filter(None, [table.heads]), *table.rows)
+    ]
 
 
 def test_lines_become_paragraphs_bullets_and_headings() -> None:
     bullets = "- en punkt\n– en till\n• och en\n\uf0b7\tur Word\n* sist"
     text = f"# Bakgrund\r\nEtt stycke.\n\n{bullets}\nSlut - inte punkt"
-    assert prose(text) == [
+    assert parse_prose(text) == [
         {"mellanrubrik": "Bakgrund"},
         {"stycke": "Ett stycke."},
         {"punkt": "en punkt"},
@@ -32,23 +34,23 @@ def test_lines_become_paragraphs_bullets_and_headings() -> None:
         {"punkt": "sist"},
         {"stycke": "Slut - inte punkt"},
     ]
-    assert marked(text) == prose(text)
-    assert not is_marked_up(text)
+    assert marked(text) == parse_prose(text)
+    assert not has_markup(text)
 
 
 def test_blank_text_has_no_blocks() -> None:
-    assert prose(" \n\t\n") == marked(" \n\t\n") == []
+    assert parse_prose(" \n\t\n") == marked(" \n\t\n") == []
 
 
 def test_a_dash_without_a_space_is_text() -> None:
-    assert prose("-5 grader\n#1 av 2") == [{"stycke": "-5 grader"}, {"stycke": "#1 av 2"}]
+    assert parse_prose("-5 grader\n#1 av 2") == [{"stycke": "-5 grader"}, {"stycke": "#1 av 2"}]
 
 
 def test_text_that_was_stored_before_is_read_as_it_was() -> None:
     text = (
         "*Lön* och **hyra** i lokal_a_b\n# 5 av #6\n[se](https://x.se)\nLön\t100\nHyra\t200\n1. a"
     )
-    assert prose(text) == [
+    assert parse_prose(text) == [
         {"stycke": "*Lön* och **hyra** i lokal_a_b"},
         {"mellanrubrik": "5 av #6"},
         {"stycke": "[se](https://x.se)"},
@@ -56,7 +58,7 @@ def test_text_that_was_stored_before_is_read_as_it_was() -> None:
         {"stycke": "Hyra\t200"},
         {"stycke": "1. a"},
     ]
-    assert is_marked_up(text)
+    assert has_markup(text)
 
 
 def test_words_keep_their_look_beside_them() -> None:
@@ -98,7 +100,7 @@ def test_what_marks_nothing_up_is_text_as_it_stands(text) -> None:
 
 def test_addresses_that_are_written_out_can_be_followed() -> None:
     text = "Se https://fk.se/a_b, (www.fk.se) eller info@fk.se."
-    assert [(one.text, one.link) for one in pieces(text) if one.link] == [
+    assert [(one.text, one.link) for one in split_spans(text) if one.link] == [
         ("https://fk.se/a_b", "https://fk.se/a_b"),
         ("www.fk.se", "https://www.fk.se"),
         ("info@fk.se", "mailto:info@fk.se"),
@@ -107,8 +109,8 @@ def test_addresses_that_are_written_out_can_be_followed() -> None:
 
 def test_a_link_without_words_shows_its_address() -> None:
     [block] = marked("[](https://x.se)")
-    assert [*pieces(block["stycke"], block["utseende"])] == [
-        Piece("https://x.se", link="https://x.se")
+    assert [*split_spans(block["stycke"], block["utseende"])] == [
+        Span("https://x.se", link="https://x.se")
     ]
 
 
@@ -142,11 +144,11 @@ Medlemsavgift\t7 500\t7 500\t-
 
 def test_cells_from_excel_are_a_table_with_its_amounts_to_the_right() -> None:
     block, after = marked(f"{BUDGET}\n\nSlut")
-    table = table_of(block)
+    table = parse_table(block)
 
     assert cells(block)[0] == ["Belopp tkr", "Utfall 2024", "Budget 2024", "Avvikelse"]
     assert cells(block)[3] == ["Resultat", "388", "480", ""]
-    assert table.rows[2][0] == (Piece("Resultat", bold=True),)
+    assert table.rows[2][0] == (Span("Resultat", bold=True),)
     assert table.amounts == {1, 2, 3}
     assert table.caption == "Tabell: Belopp tkr, Utfall 2024, Budget 2024, Avvikelse"
     assert after == {"stycke": "Slut"}
@@ -157,8 +159,8 @@ def test_the_empty_corner_of_a_table_is_there_though_the_text_was_trimmed() -> N
 
 
 def test_a_table_without_heads_has_none() -> None:
-    assert table_of(marked("Lön\t100\nHyra\t200")[0]).heads == ()
-    assert table_of(marked("Anna\tPiteå\nBo\tLuleå")[0]).heads == ()
+    assert parse_table(marked("Lön\t100\nHyra\t200")[0]).heads == ()
+    assert parse_table(marked("Anna\tPiteå\nBo\tLuleå")[0]).heads == ()
 
 
 @pytest.mark.parametrize(
@@ -166,7 +168,7 @@ def test_a_table_without_heads_has_none() -> None:
 )
 def test_a_table_is_written_with_a_bar_between_cells_and_heads_first(text) -> None:
     [block] = marked(text)
-    assert table_of(block).heads
+    assert parse_table(block).heads
     assert cells(block) == [["Namn", "Roll"], ["Anna", "ledamot"]]
 
 
@@ -186,17 +188,19 @@ def test_no_letter_is_lost_whatever_is_written(text) -> None:
 
 
 def test_what_was_pasted_into_a_plain_field_keeps_its_tables_and_points_and_no_other_sign() -> None:
-    found = prose("År\tKvinnor\tMän\n2025\t12\t14\n\n1.\tFörst *så*\no\tSedan\nA | B", pasted=True)
+    found = parse_prose(
+        "År\tKvinnor\tMän\n2025\t12\t14\n\n1.\tFörst *så*\no\tSedan\nA | B", pasted=True
+    )
 
     assert cells(found[0]) == [["År", "Kvinnor", "Män"], ["2025", "12", "14"]]
-    assert table_of(found[0]).amounts == {1, 2}
+    assert parse_table(found[0]).amounts == {1, 2}
     assert found[1] == {"punkt": "Först *så*", "nummer": 1}
     assert found[2]["punkt"] == "Sedan"
     assert found[3] == {"stycke": "A | B"}
 
 
 def test_text_for_a_list_of_lines_is_plain_where_nothing_else_is_known_of_it() -> None:
-    assert prose_lines("En rad\n\n- En punkt\n**Fet** rad", marked=True) == [
+    assert parse_prose_lines("En rad\n\n- En punkt\n**Fet** rad", marked=True) == [
         "En rad",
         {"text": "En punkt", "niva": 0},
         {"text": "Fet rad", "utseende": [{"fran": 0, "till": 3, "fet": True}]},
@@ -208,4 +212,4 @@ def test_lines_hold_the_words_of_every_block(text) -> None:
     def told(blocks):
         return [next(iter(one.values())) for one in blocks]
 
-    assert told(map(as_block, prose_lines(text, marked=True))) == told(marked(text))
+    assert told(map(line_to_block, parse_prose_lines(text, marked=True))) == told(marked(text))

@@ -10,7 +10,7 @@ import pytest
 from pikepdf import Array, Dictionary, Name
 from reportlab.pdfgen.canvas import Canvas
 
-from app.documents.pdf.shown import PdfDamaged, as_shown
+from app.documents.pdf.shown import PdfDamaged, flatten_pdf
 
 pytestmark = pytest.mark.slow  # whole PDFs are drawn and read, by libraries that load slowly
 
@@ -89,7 +89,7 @@ def text(content: bytes) -> str:
 
 @pytest.mark.parametrize("undrawn", [False, True])
 def test_what_is_filled_in_is_part_of_the_page(undrawn):
-    made = as_shown(form(undrawn=undrawn))
+    made = flatten_pdf(form(undrawn=undrawn))
 
     assert text(made) == "AnsökanÅsaÖbergTvå"
     with pikepdf.open(BytesIO(made)) as pdf:
@@ -111,14 +111,14 @@ def test_fields_of_the_same_name_below_others_keep_their_own_values():
         fields.append(above)
     pdf.Root.AcroForm = Dictionary(Fields=Array(fields), NeedAppearances=True)
 
-    pages = pypdf.PdfReader(BytesIO(as_shown(saved(pdf)))).pages
+    pages = pypdf.PdfReader(BytesIO(flatten_pdf(saved(pdf)))).pages
 
     assert [page.extract_text().strip() for page in pages] == ["Första", "Andra"]
 
 
 def test_what_an_unseen_layer_draws_is_gone():
     drawing = layer("Namn", "Hemligt") + layer("Karta", "Gata") + words("Fritt") + b" /Bild Do"
-    made = as_shown(layered(drawing + b" /Figur Do " + layer("Namn", "Slut")))
+    made = flatten_pdf(layered(drawing + b" /Figur Do " + layer("Namn", "Slut")))
 
     assert text(made) == "GataFrittFigur"
     with pikepdf.open(BytesIO(made)) as pdf:
@@ -129,7 +129,7 @@ def test_what_an_unseen_layer_draws_is_gone():
 
 def test_colours_and_places_set_in_an_unseen_layer_hold_after_it():
     drawing = b"/OC /Namn BDC 1 0 0 rg 0 0 50 50 re f BT /F1 9 Tf 60 300 Td (X) Tj EMC (Kvar) Tj ET"
-    with pikepdf.open(BytesIO(as_shown(layered(drawing)))) as pdf:
+    with pikepdf.open(BytesIO(flatten_pdf(layered(drawing)))) as pdf:
         kept = [str(operator) for _, operator in pikepdf.parse_content_stream(pdf.pages[0])]
 
     assert " ".join(kept) == "BDC rg re n BT Tf Td EMC Tj ET"
@@ -139,13 +139,13 @@ def test_colours_and_places_set_in_an_unseen_layer_hold_after_it():
     ("rule", "seen"), [("Ingen", False), ("Utan", True), ("Namn", False), ("Karta", True)]
 )
 def test_rules_about_several_layers_are_followed(rule, seen):
-    made = as_shown(layered(layer(rule, "Text") + words("Slut")))
+    made = flatten_pdf(layered(layer(rule, "Text") + words("Slut")))
 
     assert text(made) == ("TextSlut" if seen else "Slut")
 
 
 def test_layers_are_off_also_when_the_file_only_names_those_that_are_on():
-    made = as_shown(layered(layer("Namn", "Text") + words("Slut"), **{"/BaseState": Name.OFF}))
+    made = flatten_pdf(layered(layer("Namn", "Text") + words("Slut"), **{"/BaseState": Name.OFF}))
 
     assert text(made) == "Slut"
 
@@ -153,9 +153,9 @@ def test_layers_are_off_also_when_the_file_only_names_those_that_are_on():
 def test_a_file_that_shows_all_by_itself_comes_back_as_it_is():
     given = layered(words("Allt"), **{"/BaseState": Name.ON})
 
-    assert as_shown(given) is given
+    assert flatten_pdf(given) is given
 
 
 def test_a_broken_file_is_told():
     with pytest.raises(PdfDamaged):
-        as_shown(b"%PDF-1.7\n" + b"x" * 99)
+        flatten_pdf(b"%PDF-1.7\n" + b"x" * 99)

@@ -16,14 +16,14 @@ from openxml_audit import OpenXmlValidator
 from PIL import Image
 
 from app.documents import stationery
-from app.documents.engine import Properties, check, render
-from app.documents.engine.package import find, value
+from app.documents.engine import Properties, render, validate_template
+from app.documents.engine.package import find, find_text
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL
-from app.documents.stationery import Dress
-from app.documents.stationery.letterhead import cleaned_letterhead
-from app.documents.stationery.pictures import logotype
-from app.documents.stationery.received import Unusable, cleaned_template
-from app.documents.stationery.wordxml import sections, words
+from app.documents.stationery import Branding
+from app.documents.stationery.letterhead import clean_letterhead
+from app.documents.stationery.pictures import clean_logotype
+from app.documents.stationery.received import UnusableFileError, clean_template
+from app.documents.stationery.wordxml import iter_sections, plain_text
 from tests.support import letterheads as made
 
 TEMPLATES = Path(__file__).parents[3] / "docs_templates"
@@ -46,9 +46,9 @@ def delivered(kind) -> bytes:
 
 
 def dressed(letterhead=None, kind=PROTOKOLL, own=None) -> bytes:
-    kept = cleaned_letterhead(letterhead)[0] if letterhead else None
-    worn = Dress(NAME, logotype(made.LOGOTYPE.read_bytes()), kept)
-    return stationery.dress(own or delivered(kind), delivered(kind), worn)
+    kept = clean_letterhead(letterhead)[0] if letterhead else None
+    worn = Branding(NAME, clean_logotype(made.LOGOTYPE.read_bytes()), kept)
+    return stationery.apply_branding(own or delivered(kind), delivered(kind), worn)
 
 
 def filled(template: bytes, kind=PROTOKOLL) -> bytes:
@@ -58,7 +58,7 @@ def filled(template: bytes, kind=PROTOKOLL) -> bytes:
 
 
 def story(content: bytes, side: str, page: str = "first"):
-    return next(sections(docx.Document(BytesIO(content))))[1][side, page].element
+    return next(iter_sections(docx.Document(BytesIO(content))))[1][side, page].element
 
 
 def everything(content: bytes) -> str:
@@ -68,12 +68,14 @@ def everything(content: bytes) -> str:
 
 def has_one_logotype(content: bytes) -> bool:
     [picture] = find(story(content, "header"), ".//w:drawing/*[.//a:blip]")
-    return value(picture, "wp:docPr/@descr") == NAME and int(value(picture, "*/@cx")) <= Cm(6)
+    return find_text(picture, "wp:docPr/@descr") == NAME and int(find_text(picture, "*/@cx")) <= Cm(
+        6
+    )
 
 
 def faults(template: bytes, kind) -> list[str]:
     needs = {"required": kind.required, "styles": kind.styles, "signed_footer": kind.signed_footer}
-    return check(template, kind.vocabulary, **needs)
+    return validate_template(template, kind.vocabulary, **needs)
 
 
 @pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
@@ -83,7 +85,7 @@ def test_every_document_has_the_logotype_on_its_first_page_only(kind):
     assert has_one_logotype(template)
     assert not find(story(template, "header", "default"), ".//w:drawing")
     assert faults(template, kind) == []
-    assert faults(cleaned_template(delivered(kind)), kind) == []
+    assert faults(clean_template(delivered(kind)), kind) == []
 
 
 @pytest.mark.parametrize("letterhead", LETTERHEADS.values(), ids=list(LETTERHEADS))
@@ -105,9 +107,13 @@ def test_fonts_colours_margins_header_and_footer_are_taken_over_but_the_paper_st
     assert {document.styles[f"Heading {n}"].font.color.rgb for n in (1, 2)} == {RGBColor(*TEAL)}
     assert (page.left_margin.twips, page.page_width.twips) == (1800, 11906)
     assert sum(column.width.twips for column in document.tables[0].columns) <= 11906 - 3600
-    assert words(story(content, "footer")).strip().startswith("Samordningsförbundet Björkådalen ·")
-    assert "Björkådalen" in words(story(content, "header", "default"))
-    assert "Storgatan" not in words(story(content, "footer", "default"))
+    assert (
+        plain_text(story(content, "footer"))
+        .strip()
+        .startswith("Samordningsförbundet Björkådalen ·")
+    )
+    assert "Björkådalen" in plain_text(story(content, "header", "default"))
+    assert "Storgatan" not in plain_text(story(content, "footer", "default"))
     assert "Skriv här" not in everything(content)
 
 
@@ -123,7 +129,7 @@ def test_minutes_are_not_headed_as_what_the_letterhead_was_made_for():
     content = filled(dressed(made.WITH_TABLE.read_bytes()))
 
     assert "TJÄNSTESKRIVELSE" not in everything(content)
-    assert "Telefon\n0910-12 34 50" in words(story(content, "footer"))
+    assert "Telefon\n0910-12 34 50" in plain_text(story(content, "footer"))
 
 
 @pytest.mark.parametrize(
@@ -141,29 +147,29 @@ def test_only_what_belongs_to_one_document_is_left_out(line, left):
     document = docx.Document()
     document.sections[0].header.paragraphs[0].text = line
 
-    kept, _found = cleaned_letterhead(made.saved(document))
+    kept, _found = clean_letterhead(made.saved(document))
 
-    assert words(story(kept, "header")) == left
+    assert plain_text(story(kept, "header")) == left
 
 
 def test_even_pages_keep_their_header_and_no_page_gets_two_numbers():
     content = dressed(made.even_and_odd())
 
-    assert "Jämna sidor" in words(story(content, "header", "even"))
-    assert words(story(content, "footer", "default")).strip().endswith("900 00 Björkå")
+    assert "Jämna sidor" in plain_text(story(content, "header", "even"))
+    assert plain_text(story(content, "footer", "default")).strip().endswith("900 00 Björkå")
 
 
 def test_klubbas_lines_begin_below_a_logotype_that_floats():
     header = story(dressed(made.floating()), "header")
 
-    left_free = int(value(header, "w:p[2]/w:pPr/w:spacing/@w:line"))
+    left_free = int(find_text(header, "w:p[2]/w:pPr/w:spacing/@w:line"))
     assert 720 + 230 + left_free > Cm(3.2).twips
 
 
 def test_the_text_of_a_box_stands_where_its_shape_does():
     [box] = find(story(dressed(made.floating()), "header"), ".//v:rect")
 
-    assert words(box) == "Tillsammans för arbete och hälsa"
+    assert plain_text(box) == "Tillsammans för arbete och hälsa"
     assert "margin-left:85.0pt;margin-top:39.6pt;width:198.4pt" in box.get("style")
 
 
@@ -171,12 +177,12 @@ def test_nothing_in_a_letterhead_fetches_anything():
     content = dressed(made.fetching())
 
     assert not re.search(r"INCL|FILENAME|G:/|bilder\.example|External", everything(content))
-    assert "Vår webbplats Storgatan" in words(story(content, "header"))
+    assert "Vår webbplats Storgatan" in plain_text(story(content, "header"))
 
 
 def test_the_same_look_gives_the_same_bytes():
     first = filled(dressed(made.floating()))
-    stationery.dress.cache_clear()
+    stationery.apply_branding.cache_clear()
 
     assert filled(dressed(made.floating())) == first
 
@@ -198,13 +204,13 @@ def test_what_the_office_changed_in_a_template_goes_before_the_letterhead():
 def test_what_floats_keeps_its_edge_on_a_paper_that_is_turned():
     content = dressed(made.floating(), own=made.in_landscape(delivered(PROTOKOLL)))
 
-    left = value(story(content, "header"), ".//wp:anchor[.//a:blip]/wp:positionH/wp:posOffset")
+    left = find_text(story(content, "header"), ".//wp:anchor[.//a:blip]/wp:positionH/wp:posOffset")
     assert round(int(left) / Cm(1), 1) == 29.7 - 8
 
 
 @pytest.mark.parametrize("name", ["logga_genomskinlig.png", "Logga tryck CMYK.jpg"])
 def test_a_logotype_keeps_its_colours(name):
-    picture = Image.open(BytesIO(logotype((made.LOGOTYPE.parent / name).read_bytes())))
+    picture = Image.open(BytesIO(clean_logotype((made.LOGOTYPE.parent / name).read_bytes())))
 
     seen = picture.getpixel((picture.width * 3 // 4, picture.height // 3))
     assert seen == pytest.approx((*TEAL, 255), abs=8)
@@ -228,17 +234,17 @@ def _narrow() -> bytes:
 @pytest.mark.parametrize(
     ("take", "file", "said"),
     [
-        (logotype, (made.LOGOTYPE.parent / "logotyp.svg").read_bytes, "en SVG-fil"),
-        (logotype, lambda: made.LOGOTYPE.read_bytes()[:900], "går inte att läsa"),
-        (logotype, _white, "syns inte på vitt papper"),
-        (cleaned_letterhead, made.LOGOTYPE.read_bytes, "inget Word-dokument"),
-        (cleaned_letterhead, lambda: b"\xd0\xcf\x11\xe0", "äldre format"),
-        (cleaned_letterhead, _with_macros, "makron"),
-        (cleaned_letterhead, _narrow, "mindre än 10 cm"),
-        (cleaned_template, _with_macros, "makron"),
-        (cleaned_template, made.fetching, "länkad till.*INCLUDETEXT.*FILENAME"),
+        (clean_logotype, (made.LOGOTYPE.parent / "logotyp.svg").read_bytes, "en SVG-fil"),
+        (clean_logotype, lambda: made.LOGOTYPE.read_bytes()[:900], "går inte att läsa"),
+        (clean_logotype, _white, "syns inte på vitt papper"),
+        (clean_letterhead, made.LOGOTYPE.read_bytes, "inget Word-dokument"),
+        (clean_letterhead, lambda: b"\xd0\xcf\x11\xe0", "äldre format"),
+        (clean_letterhead, _with_macros, "makron"),
+        (clean_letterhead, _narrow, "mindre än 10 cm"),
+        (clean_template, _with_macros, "makron"),
+        (clean_template, made.fetching, "länkad till.*INCLUDETEXT.*FILENAME"),
     ],
 )
 def test_what_cannot_be_used_is_refused_with_its_cause(take, file, said):
-    with pytest.raises(Unusable, match=said):
+    with pytest.raises(UnusableFileError, match=said):
         take(file())

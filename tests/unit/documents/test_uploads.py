@@ -7,13 +7,13 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from app.documents import domain
-from app.documents.domain import MAX_UPLOAD
+from app.documents.domain import MAX_UPLOAD_SIZE
 from app.documents.services import check_upload, received_type
 from app.kernel import errors
 from app.kernel.errors import DomainError
 from tests.unit.documents import files
 
-errors.add_sentences(domain.SENTENCES)
+errors.register_messages(domain.SENTENCES)
 
 GOOD = {
     "beslut.pdf": (files.PDF, domain.PDF),
@@ -82,7 +82,7 @@ def test_a_bad_file_is_refused_with_what_to_do(name: str, content: bytes, code: 
 
     assert refused.value.code == f"documents.{code}"
     assert refused.value.field == "file"
-    assert words in errors.sentence(refused.value)
+    assert words in errors.format_error(refused.value)
 
 
 def test_a_zip_that_unpacks_to_more_than_a_document_is_refused(monkeypatch):
@@ -108,16 +108,16 @@ def _answer(name: str, content: bytes) -> str:
     try:
         return check_upload(name, content)
     except DomainError as refusal:
-        return errors.sentence(refusal)
+        return errors.format_error(refusal)
 
 
-@given(st.binary(max_size=400), st.sampled_from([*domain.BY_EXTENSION, "exe", "docm", ""]))
+@given(st.binary(max_size=400), st.sampled_from([*domain.KINDS_BY_EXTENSION, "exe", "docm", ""]))
 @example(b"PK\x03\x04", "docx")
 @example(b"PK\x03\x04" + bytes(100), "odt")
 def test_any_bytes_under_any_name_are_kept_or_refused_in_words(content: bytes, extension: str):
     answer = _answer(f"fil.{extension}", content)
 
-    kind = domain.BY_EXTENSION.get(extension)
+    kind = domain.KINDS_BY_EXTENSION.get(extension)
     assert answer.endswith(".") or (kind is not None and answer == kind.media_type)
 
 
@@ -149,6 +149,6 @@ def test_what_was_received_is_kept_as_it_came(name, content, kept_as):
 
 
 def test_nothing_and_too_much_is_not_received():
-    for content in (b"", b"x" * (MAX_UPLOAD + 1)):
+    for content in (b"", b"x" * (MAX_UPLOAD_SIZE + 1)):
         with pytest.raises(DomainError):
             received_type("Svar.msg", content)

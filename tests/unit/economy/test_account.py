@@ -51,7 +51,9 @@ def test_rule_pay_never_more_than_is_left(money, amounts, codes):
 )
 def test_rule_pay_the_approver_has_had_nothing_to_do_with_it(person, codes):
     hands = Hands(person, frozenset({1}), writers=frozenset({2}), checked_by=3)
-    assert REQUEST_MACHINE.reasons(RequestState.CHECKED, RequestEvent.APPROVE, hands) == codes
+    assert (
+        REQUEST_MACHINE.blocking_reasons(RequestState.CHECKED, RequestEvent.APPROVE, hands) == codes
+    )
 
 
 @pytest.mark.parametrize(

@@ -20,7 +20,7 @@ from app.followup.domain import (
     owns,
     status_word,
 )
-from app.kernel.actor import BOARD, OFFICE, Actor, Role
+from app.kernel.actor import BOARD_ROLES, OFFICE_ROLES, Actor, Role
 from app.kernel.errors import DomainError
 
 _S, _E = InitiativeState, InitiativeEvent
@@ -44,13 +44,13 @@ def _actor(role: Role, person_id: int = 1) -> Actor:
 @pytest.mark.parametrize(("state", "event", "role"), list(product(_S, _E, Role)))
 def test_every_state_event_and_role_of_an_initiative(state, event, role):
     may = HANDLE_INITIATIVE.allows(_actor(role), InitiativeAccess(frozenset({1})))
-    assert may == (role in OFFICE)
+    assert may == (role in OFFICE_ROLES)
     target = ALLOWED.get((state, event))
     if target is None:
         with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-            INITIATIVE_MACHINE.next(state, event, _facts())
+            INITIATIVE_MACHINE.next_state(state, event, _facts())
     else:
-        assert INITIATIVE_MACHINE.next(state, event, _facts()) is target
+        assert INITIATIVE_MACHINE.next_state(state, event, _facts()) is target
 
 
 @pytest.mark.parametrize(
@@ -67,18 +67,18 @@ def test_every_state_event_and_role_of_an_initiative(state, event, role):
 )
 def test_rule_agr_what_keeps_an_initiative_from_starting(changes, reasons):
     """Rule AGR: without a signed agreement it does not start, whatever the day."""
-    assert INITIATIVE_MACHINE.reasons(_S.AGREED, _E.START, _facts(**changes)) == reasons
+    assert INITIATIVE_MACHINE.blocking_reasons(_S.AGREED, _E.START, _facts(**changes)) == reasons
 
 
 @pytest.mark.parametrize("role", Role)
 def test_who_sees_initiatives(role):
-    everybody = OFFICE | BOARD | {Role.AUDITOR}
+    everybody = OFFICE_ROLES | BOARD_ROLES | {Role.AUDITOR}
     mine, others = InitiativeAccess(frozenset({1})), InitiativeAccess(frozenset({2}))
     assert SEE_INITIATIVES.allows(_actor(role)) == (role in everybody | {Role.APPLICANT})
     assert READ_INITIATIVE.allows(_actor(role), mine)  # whatever seat she has today
     assert READ_INITIATIVE.allows(_actor(role), others) == (role in everybody)
-    assert EXTEND_INITIATIVE.allows(_actor(role), mine) == (role in OFFICE | {Role.APPLICANT})
-    assert EXTEND_INITIATIVE.allows(_actor(role), others) == (role in OFFICE)
+    assert EXTEND_INITIATIVE.allows(_actor(role), mine) == (role in OFFICE_ROLES | {Role.APPLICANT})
+    assert EXTEND_INITIATIVE.allows(_actor(role), others) == (role in OFFICE_ROLES)
 
 
 def test_nobody_signed_in_sees_none():

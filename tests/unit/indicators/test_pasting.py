@@ -5,7 +5,7 @@ import pytest
 from app.indicators.documents import sheet_to_fill
 from app.indicators.domain.entries import LABELS, FigureEntry, Source
 from app.indicators.domain.pasting import understand
-from app.kernel.reading import UnreadableError
+from app.kernel.reading import ParseError
 
 NATIONAL, OWN = Source.NATIONAL, Source.OWN
 USEFUL = "Får du stödet på ett sätt som är till stor nytta för dig?"
@@ -157,7 +157,7 @@ def test_a_row_that_cannot_be_kept_is_named_with_its_cause(text, source, cause):
     ],
 )
 def test_what_is_no_table_of_the_year_is_refused(text, cause):
-    with pytest.raises(UnreadableError, match=cause):
+    with pytest.raises(ParseError, match=cause):
         understand(text, NATIONAL, 2024)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.kernel import actor as roles
-from app.kernel.actor import Actor, Role, anyone, has_role, permission, signed_in
+from app.kernel.actor import Actor, Role, allow_anyone, has_role, is_signed_in, permission
 from app.kernel.hooks import Hook
 
 
@@ -32,18 +32,18 @@ def test_a_permission_without_grants_is_for_nobody():
 
 
 def test_signed_in_is_not_anyone():
-    assert permission("x", anyone).allows(None)
-    assert permission("x", signed_in).allows(person())
-    assert not permission("x", signed_in).allows(None)
+    assert permission("x", allow_anyone).allows(None)
+    assert permission("x", is_signed_in).allows(person())
+    assert not permission("x", is_signed_in).allows(None)
 
 
 @pytest.mark.parametrize(
     ("predicate", "held"),
     [
-        (roles.office, {Role.DIRECTOR, Role.ADMINISTRATOR}),
-        (roles.board, {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE}),
-        (roles.auditor, {Role.AUDITOR}),
-        (roles.preparatory, {Role.MEMBER}),
+        (roles.is_office, {Role.DIRECTOR, Role.ADMINISTRATOR}),
+        (roles.is_board, {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE}),
+        (roles.is_auditor, {Role.AUDITOR}),
+        (roles.is_preparatory_member, {Role.MEMBER}),
     ],
 )
 def test_each_group_holds_its_roles_and_no_others(predicate, held):

@@ -23,7 +23,7 @@ def test_today_is_the_swedish_day_also_after_midnight_there(clock):
 def test_a_stopped_clock_stands_still_and_goes_on_afterwards():
     moment = datetime(2017, 2, 24, 9, 0, tzinfo=UTC)
 
-    with kernel_clock.stopped_at(moment):
+    with kernel_clock.frozen_at(moment):
         assert kernel_clock.now() == kernel_clock.now() == moment
 
     assert kernel_clock.now() > moment
@@ -32,7 +32,7 @@ def test_a_stopped_clock_stands_still_and_goes_on_afterwards():
 def test_a_moment_without_a_zone_is_refused():
     with (
         pytest.raises(ValueError, match="time zone"),
-        kernel_clock.stopped_at(datetime(2017, 1, 1)),  # noqa: DTZ001 -- the very fault
+        kernel_clock.frozen_at(datetime(2017, 1, 1)),  # noqa: DTZ001 -- the very fault
     ):
         pass
 

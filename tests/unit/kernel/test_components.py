@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from jinja2 import DictLoader, Environment, TemplateSyntaxError
 
-from app.kernel.components import Components
+from app.kernel.components import ComponentsExtension
 
 LIBRARY = {
     "components/basics.html": "{% macro notice(text) %}[{{ text }}]{% endmacro %}",
@@ -15,7 +15,7 @@ LIBRARY = {
 
 def page(source: str, **values: object) -> str:
     loader = DictLoader({**LIBRARY, "own/page.html": source})
-    environment = Environment(loader=loader, autoescape=True, extensions=[Components])
+    environment = Environment(loader=loader, autoescape=True, extensions=[ComponentsExtension])
     return environment.get_template("own/page.html").render(values)
 
 

@@ -12,24 +12,24 @@ from sqlalchemy import create_engine, text
 from sqlalchemy.exc import OperationalError
 
 from app.kernel import storage
-from app.kernel.storage import DiskTrouble
+from app.kernel.storage import DiskProblem
 
 
 @pytest.mark.parametrize(
     ("number", "found"),
     [
-        (errno.ENOSPC, DiskTrouble.FULL),
-        (errno.EDQUOT, DiskTrouble.FULL),
-        (errno.EACCES, DiskTrouble.CLOSED),
-        (errno.EROFS, DiskTrouble.READ_ONLY),
-        (errno.ESTALE, DiskTrouble.GONE),
-        (errno.EFBIG, DiskTrouble.TOO_LARGE),
-        (errno.EIO, DiskTrouble.BROKEN),
+        (errno.ENOSPC, DiskProblem.FULL),
+        (errno.EDQUOT, DiskProblem.FULL),
+        (errno.EACCES, DiskProblem.CLOSED),
+        (errno.EROFS, DiskProblem.READ_ONLY),
+        (errno.ESTALE, DiskProblem.GONE),
+        (errno.EFBIG, DiskProblem.TOO_LARGE),
+        (errno.EIO, DiskProblem.BROKEN),
         (errno.ECONNREFUSED, None),
     ],
 )
 def test_the_number_of_the_system_tells_what_is_the_matter(number, found):
-    assert storage.trouble(OSError(number, os.strerror(number))) is found
+    assert storage.diagnose_error(OSError(number, os.strerror(number))) is found
 
 
 def test_a_full_disk_is_told_through_what_it_led_to():
@@ -43,8 +43,8 @@ def test_a_full_disk_is_told_through_what_it_led_to():
     with pytest.raises(RuntimeError) as caught:
         write()
 
-    assert storage.trouble(caught.value) is DiskTrouble.FULL
-    assert storage.trouble(ValueError("a date")) is None
+    assert storage.diagnose_error(caught.value) is DiskProblem.FULL
+    assert storage.diagnose_error(ValueError("a date")) is None
 
 
 def test_a_full_database_is_told_as_sqlalchemy_gives_it(tmp_path):
@@ -56,7 +56,7 @@ def test_a_full_database_is_told_as_sqlalchemy_gives_it(tmp_path):
             connection.execute(text("INSERT INTO x VALUES (zeroblob(100000))"))
     engine.dispose()
 
-    assert storage.trouble(caught.value, tmp_path) is DiskTrouble.FULL
+    assert storage.diagnose_error(caught.value, tmp_path) is DiskProblem.FULL
 
 
 def test_the_place_tells_why_a_database_could_not_be_opened(tmp_path):
@@ -64,8 +64,8 @@ def test_the_place_tells_why_a_database_could_not_be_opened(tmp_path):
     with pytest.raises(sqlite3.OperationalError) as caught:
         sqlite3.connect(gone / "x.sqlite3")
 
-    assert storage.trouble(caught.value, gone) is DiskTrouble.GONE
-    assert storage.look(tmp_path) is None
+    assert storage.diagnose_error(caught.value, gone) is DiskProblem.GONE
+    assert storage.diagnose_path(tmp_path) is None
 
 
 def test_a_locked_database_is_no_matter_of_the_disk(tmp_path):
@@ -78,7 +78,7 @@ def test_a_locked_database_is_no_matter_of_the_disk(tmp_path):
     first.close()
     second.close()
 
-    assert storage.trouble(caught.value, tmp_path) is None
+    assert storage.diagnose_error(caught.value, tmp_path) is None
 
 
 @pytest.mark.parametrize(("folder", "file"), [(0o700, 0o600), (0o775, 0o660)])

@@ -9,8 +9,8 @@ import pytest
 from sqlalchemy import ForeignKey, UniqueConstraint, create_engine
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
-from app.kernel.exchange import FilePart, Format, LeftOut, schema
-from app.kernel.exchange.moving import FileReading, read, write
+from app.kernel.exchange import FilePart, Format, Omitted, build_schema
+from app.kernel.exchange.moving import Importer, export_file, parse_file
 from app.kernel.json_files import ImportRefused
 
 
@@ -52,7 +52,7 @@ LETTER = Format(
     title="Letter",
     about="",
     key="letter",
-    root=FilePart(model=Letter, left={"secret": LeftOut("stays here")}),
+    root=FilePart(model=Letter, left={"secret": Omitted("stays here")}),
     parts={"copies": FilePart(model=Copy, parent="letter_id")},
     links={},
     lists=(),
@@ -77,14 +77,14 @@ def kept(session, row: Letter) -> Letter:
 def refusal(session, **changes) -> str:
     document = {"format": "letter", "letter": {"subject": "Hej"}, **changes}
     with pytest.raises(ImportRefused) as refused:
-        read(session, LETTER, json.dumps(document).encode())
+        parse_file(session, LETTER, json.dumps(document).encode())
     return str(refused.value)
 
 
 def test_every_column_is_written_but_what_has_a_reason(session):
     row = kept(session, Letter(subject="Hej", remark="Läs", secret="kod"))
 
-    assert json.loads(write(session, LETTER, row)) == {
+    assert json.loads(export_file(session, LETTER, row)) == {
         "format": "letter",
         "letter": {"remark": "Läs", "subject": "Hej"},
         "version": 1,
@@ -94,7 +94,7 @@ def test_every_column_is_written_but_what_has_a_reason(session):
 def test_what_a_file_lacks_means_what_a_new_row_has(session):
     content = b'{"format": "letter", "letter": {"subject": "Hej"}}'
 
-    made = FileReading(session, None, LETTER, read(session, LETTER, content)).run()
+    made = Importer(session, None, LETTER, parse_file(session, LETTER, content)).run()
 
     assert (made.subject, made.remark, made.secret) == ("Hej", "ingen", "")
 
@@ -103,7 +103,7 @@ def test_what_came_later_makes_the_file_one_of_a_later_version(session):
     row = kept(session, Letter(subject="Hej"))
     kept(session, Copy(letter_id=row.id, name="Åsa"))
 
-    document = json.loads(write(session, LETTER, row))
+    document = json.loads(export_file(session, LETTER, row))
 
     assert (document["version"], document["copies"]) == (2, [{"name": "Åsa"}])
 
@@ -125,18 +125,20 @@ def test_a_later_column_is_left_out_only_where_its_absence_means_the_same(
 ):
     row = kept(session, Letter(subject="Hej", remark=remark))
 
-    content = write(session, NEWER, row)
+    content = export_file(session, NEWER, row)
 
     document = json.loads(content)
     assert document["version"] == version
     assert document["letter"] == {"subject": "Hej", "secret": ""} | said
-    assert FileReading(session, None, NEWER, read(session, NEWER, content)).run().remark == remark
+    assert (
+        Importer(session, None, NEWER, parse_file(session, NEWER, content)).run().remark == remark
+    )
 
 
 def test_a_list_within_a_row_may_come_later_too(session):
     older = b'{"format": "letter", "letter": {"subject": "Hej"}}'
 
-    assert read(session, NEWER, older)["letter"]["copies"] == []
+    assert parse_file(session, NEWER, older)["letter"]["copies"] == []
 
 
 @pytest.mark.parametrize(
@@ -162,4 +164,4 @@ def test_a_column_that_the_file_cannot_name_is_no_silent_loss():
     )  # fmt: skip
 
     with pytest.raises(LookupError, match=r"stamp.on_id points at letter"):
-        schema(stamps)
+        build_schema(stamps)

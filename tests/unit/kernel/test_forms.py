@@ -11,23 +11,33 @@ from wtforms import FieldList, FormField, SelectField
 from wtforms.fields.choices import SelectChoice
 
 from app.kernel import forms
-from app.kernel.errors import DomainError, EditConflict, add_sentences
-from app.kernel.forms import Clock, Day, EmailAddress, Form, LongText, Money, Text, Version, Whole
+from app.kernel.errors import DomainError, EditConflict, register_messages
+from app.kernel.forms import (
+    DateField,
+    EmailField,
+    Form,
+    LongTextField,
+    MoneyField,
+    TextField,
+    TimeField,
+    VersionField,
+    WholeNumberField,
+)
 
 
 class Letter(Form):
     class Meta(Form.Meta):
         csrf = False
 
-    heading = Text("Rubrik", "Skriv en rubrik.", limit=20)
-    body = LongText("Text")
-    on = Day("Datum", "Ange datum.")
-    at = Clock("Klockslag")
-    amount = Money("Belopp")
-    copies = Whole("Antal")
-    reply_to = EmailAddress("E-post")
+    heading = TextField("Rubrik", "Skriv en rubrik.", limit=20)
+    body = LongTextField("Text")
+    on = DateField("Datum", "Ange datum.")
+    at = TimeField("Klockslag")
+    amount = MoneyField("Belopp")
+    copies = WholeNumberField("Antal")
+    reply_to = EmailField("E-post")
     kind = SelectField("Slag", choices=[SelectChoice("a", "A")], default="a")
-    version = Version()
+    version = VersionField()
 
 
 GOOD = {"heading": "Kallelse", "on": "2017-02-24", "kind": "a"}
@@ -71,7 +81,7 @@ def test_spaces_are_no_answer_to_what_is_required():
 
 
 def test_what_is_given_has_a_text_and_a_version_also_when_none_was_sent():
-    given = Letter.with_fields({"more": Text("Mer")}, MultiDict(GOOD)).given
+    given = Letter.with_fields({"more": TextField("Mer")}, MultiDict(GOOD)).service_kwargs
 
     assert (given["on"], given["amount"]) == (date(2017, 2, 24), None)
     assert (given["heading"], given["more"], given["version"]) == ("Kallelse", "", 0)
@@ -148,19 +158,19 @@ def test_a_broken_version_counts_as_the_oldest(text):
 
 
 def test_a_refusal_stands_beside_its_field_or_in_the_summary():
-    add_sentences({"letter.taken": "Rubriken finns redan.", "letter.closed": "Det är stängt."})
+    register_messages({"letter.taken": "Rubriken finns redan.", "letter.closed": "Det är stängt."})
     form = filled()
 
-    with form.refusals():
+    with form.catch_domain_errors():
         raise DomainError("letter.taken", field="heading")
-    with form.refusals():
+    with form.catch_domain_errors():
         raise DomainError("letter.closed", field="unknown")
 
     assert form.summary_errors == [(None, "Det är stängt."), ("#heading", "Rubriken finns redan.")]
 
 
 def test_a_conflict_is_not_a_refusal():
-    with pytest.raises(EditConflict), filled().refusals():
+    with pytest.raises(EditConflict), filled().catch_domain_errors():
         raise EditConflict([], version=2)
 
 
@@ -169,7 +179,7 @@ def test_errors_of_nested_forms_reach_the_summary():
         class Meta(Form.Meta):
             csrf = False
 
-        text = Text("Text", "Skriv en text.")
+        text = TextField("Text", "Skriv en text.")
 
     class Rows(Letter):
         rows = FieldList(FormField(Row))
@@ -191,4 +201,4 @@ def test_the_stored_value_is_shown_when_nothing_was_typed():
     assert shown == {
         "on": "2017-02-24", "at": "09.00", "amount": "1\u00a0250,50", "copies": "0", "version": "4",
     }  # fmt: skip
-    assert forms.clean(None) is None
+    assert forms.clean_text(None) is None

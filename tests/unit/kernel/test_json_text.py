@@ -8,7 +8,7 @@ from io import BytesIO, RawIOBase
 import pytest
 
 from app.kernel import json_files
-from app.kernel.json_files import ImportRefused, read
+from app.kernel.json_files import ImportRefused, load
 
 
 class Endless(RawIOBase):
@@ -27,7 +27,7 @@ class Endless(RawIOBase):
 
 def refused(source) -> str:
     with pytest.raises(ImportRefused) as refusal:
-        read(source)
+        load(source)
     [problem] = refusal.value.problems
     return str(problem)
 
@@ -43,19 +43,19 @@ def refused(source) -> str:
     ],
 )
 def test_what_is_too_large_is_refused_before_all_of_it_is_read(monkeypatch, start, more, said):
-    monkeypatch.setattr(json_files, "MOST_BYTES", 3_000_000)
-    monkeypatch.setattr(json_files, "MOST_TEXT", 1_000_000)
-    monkeypatch.setattr(json_files, "MOST_VALUES", 10_000)
+    monkeypatch.setattr(json_files, "MAX_BYTES", 3_000_000)
+    monkeypatch.setattr(json_files, "MAX_TEXT_LENGTH", 1_000_000)
+    monkeypatch.setattr(json_files, "MAX_VALUES", 10_000)
 
     assert refused(Endless(start, more)).startswith(f"$: {said}")
 
 
 def test_the_contents_of_files_are_no_text(monkeypatch):
-    monkeypatch.setattr(json_files, "MOST_TEXT", 300)
+    monkeypatch.setattr(json_files, "MAX_TEXT_LENGTH", 300)
     monkeypatch.setattr(json_files, "_PIECE", 7)
     document = {"documents": [{"content": "QUJD" * 200, "title": "x"} for _ in range(3)]}
 
-    assert read(json.dumps(document).encode()) == document
+    assert load(json.dumps(document).encode()) == document
     assert "för mycket text" in refused(json.dumps(document | {"more": "QUJD" * 60}).encode())
 
 
@@ -66,7 +66,7 @@ def test_layers_are_counted_wherever_they_are():
 
 
 def test_a_file_as_powershell_writes_it_is_read():
-    assert read('{"namn": "Åsa"}\r\n'.encode("utf-16")) == {"namn": "Åsa"}
+    assert load('{"namn": "Åsa"}\r\n'.encode("utf-16")) == {"namn": "Åsa"}
 
 
 def test_the_place_of_a_byte_that_is_no_text_is_told(monkeypatch):

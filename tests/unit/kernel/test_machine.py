@@ -8,7 +8,7 @@ from enum import StrEnum
 import pytest
 
 from app.kernel.errors import DomainError
-from app.kernel.machine import Machine, Transition
+from app.kernel.machine import StateMachine, Transition
 
 
 class State(StrEnum):
@@ -36,22 +36,22 @@ def needs_recipients(facts: Facts) -> str | None:
 
 
 SEND = Transition(State.DRAFT, Event.SEND, State.SENT, (needs_items, needs_recipients))
-MACHINE: Machine[State, Event, Facts] = Machine("letter", State.DRAFT, [SEND])
+MACHINE: StateMachine[State, Event, Facts] = StateMachine("letter", State.DRAFT, [SEND])
 
 
 def test_an_allowed_event_leads_to_its_target():
-    assert MACHINE.next(State.DRAFT, Event.SEND, Facts()) == State.SENT
+    assert MACHINE.next_state(State.DRAFT, Event.SEND, Facts()) == State.SENT
 
 
 def test_every_unmet_reason_is_told_at_once():
     facts = Facts(has_items=False, has_recipients=False)
 
     with pytest.raises(DomainError) as refusal:
-        MACHINE.next(State.DRAFT, Event.SEND, facts)
+        MACHINE.next_state(State.DRAFT, Event.SEND, facts)
 
     assert refusal.value.code == "transition.blocked"
     assert refusal.value.details["reasons"] == ["letter.no_items", "letter.no_recipients"]
-    assert MACHINE.reasons(State.DRAFT, Event.SEND, Facts()) == []
+    assert MACHINE.blocking_reasons(State.DRAFT, Event.SEND, Facts()) == []
 
 
 @pytest.mark.parametrize(
@@ -60,18 +60,20 @@ def test_every_unmet_reason_is_told_at_once():
 )
 def test_what_is_not_in_the_table_is_refused(state, event):
     with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-        MACHINE.next(state, event, Facts())
+        MACHINE.next_state(state, event, Facts())
 
 
 def test_the_allowed_events_make_the_buttons():
-    assert MACHINE.allowed(State.DRAFT) == (Event.SEND,)
-    assert MACHINE.allowed(State.SENT) == ()
+    assert MACHINE.allowed_events(State.DRAFT) == (Event.SEND,)
+    assert MACHINE.allowed_events(State.SENT) == ()
 
 
 def test_two_transitions_from_the_same_state_on_the_same_event_are_a_mistake():
     with pytest.raises(ValueError, match="two transitions"):
-        Machine("letter", State.DRAFT, [SEND, SEND])
+        StateMachine("letter", State.DRAFT, [SEND, SEND])
 
 
 def test_the_table_draws_itself():
-    assert MACHINE.mermaid() == ("stateDiagram-v2\n    [*] --> draft\n    draft --> sent: send\n")
+    assert MACHINE.to_mermaid() == (
+        "stateDiagram-v2\n    [*] --> draft\n    draft --> sent: send\n"
+    )

@@ -6,7 +6,14 @@ from datetime import UTC, datetime
 
 import pytest
 
-from app.kernel.mail_states import KEPT, SET_ASIDE, STANDS_STILL, UNCERTAIN, letter_state, summary
+from app.kernel.mail_states import (
+    DISMISSED_PREFIX,
+    OUTAGE_PREFIX,
+    SAVED_AS_FILE_NOTE,
+    UNCERTAIN_NOTE,
+    derive_status,
+    summarize,
+)
 
 NOW = datetime(2017, 2, 15, 12, tzinfo=UTC)
 
@@ -16,20 +23,20 @@ NOW = datetime(2017, 2, 15, 12, tzinfo=UTC)
     [
         ((None, None, None), "Skickas strax"),
         ((NOW, None, None), "Skickat"),
-        ((NOW, None, KEPT), "Sparat som fil. Ingen e-postserver är inställd."),
-        ((None, None, f"{STANDS_STILL}Ingen server."), "E-posten står stilla. Ingen server."),
+        ((NOW, None, SAVED_AS_FILE_NOTE), "Sparat som fil. Ingen e-postserver är inställd."),
+        ((None, None, f"{OUTAGE_PREFIX}Ingen server."), "E-posten står stilla. Ingen server."),
         ((None, None, "Upptaget."), "Försöker igen. Upptaget."),
-        ((None, None, UNCERTAIN), f"Försöker igen. {UNCERTAIN}"),
+        ((None, None, UNCERTAIN_NOTE), f"Försöker igen. {UNCERTAIN_NOTE}"),
         ((None, NOW, "Adressen är felskriven."), "Kom inte fram. Adressen är felskriven."),
-        ((None, NOW, f"{SET_ASIDE}Full."), "Skickas inte igen. Full."),
+        ((None, NOW, f"{DISMISSED_PREFIX}Full."), "Skickas inte igen. Full."),
     ],
 )
 def test_each_state_has_its_words(row, sentence):
-    assert letter_state(*row).sentence == sentence
+    assert derive_status(*row).sentence == sentence
 
 
 def test_a_letter_without_an_answer_is_neither_sent_nor_refused():
-    assert letter_state(None, NOW, UNCERTAIN).word == "Oklart om det kom fram"
+    assert derive_status(None, NOW, UNCERTAIN_NOTE).word == "Oklart om det kom fram"
 
 
 @pytest.mark.parametrize(
@@ -42,18 +49,18 @@ def test_a_letter_without_an_answer_is_neither_sent_nor_refused():
 )
 def test_what_earlier_versions_noted_is_read_as_an_answer(noted):
     expected = "Servern tog inte emot brevet. Svaret var: 550 5.1.1 User unknown"
-    assert letter_state(None, NOW, noted).why == expected
+    assert derive_status(None, NOW, noted).why == expected
 
 
 def test_a_summary_counts_as_sent_only_what_has_left():
     letters = (
-        [letter_state(NOW, None, None)] * 12
-        + [letter_state(None, NOW, "Full.")] * 2
-        + [letter_state(None, None, "")]
+        [derive_status(NOW, None, None)] * 12
+        + [derive_status(None, NOW, "Full.")] * 2
+        + [derive_status(None, None, "")]
     )
 
-    assert summary(letters) == "12 av 15 brev har gått iväg, 2 kom inte fram"
+    assert summarize(letters) == "12 av 15 brev har gått iväg, 2 kom inte fram"
     assert (
-        summary([letter_state(NOW, None, KEPT)] * 15)
+        summarize([derive_status(NOW, None, SAVED_AS_FILE_NOTE)] * 15)
         == "0 av 15 brev har gått iväg, 15 finns bara som fil"
     )

@@ -7,15 +7,15 @@ from flask import Flask
 from werkzeug.datastructures import MultiDict
 from wtforms import FieldList
 
-from app.kernel.forms import StoredForm, Text, Ticks
+from app.kernel.forms import InlineConflictForm, MultiCheckboxField, TextField
 
 
-class Plan(StoredForm):
-    class Meta(StoredForm.Meta):
+class Plan(InlineConflictForm):
+    class Meta(InlineConflictForm.Meta):
         csrf = False
 
-    rows = FieldList(Text("Rad"), "Rader")
-    people = Ticks("Vilka", choices=dict(zip("abc", "ABC", strict=True)))
+    rows = FieldList(TextField("Rad"), "Rader")
+    people = MultiCheckboxField("Vilka", choices=dict(zip("abc", "ABC", strict=True)))
 
 
 @pytest.fixture(autouse=True)
@@ -33,7 +33,7 @@ def sent(version: str, stored: dict, rows: str = "", people: str = "", kind=Plan
 
 
 def began(**stored: str) -> str:
-    return Plan(None, data={name: list(one) for name, one in stored.items()}).version.carried
+    return Plan(None, data={name: list(one) for name, one in stored.items()}).version.token
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_a_cell_that_both_changed_is_asked_about_once_and_the_others_stay():
     form = sent(began(rows="abc"), {"rows": "xbz"}, "ybc")
     assert not form.validate()
     assert form.summary_errors[0][1].startswith("”Rader, rad 1: Rad” har ändrats till ”x”")
-    again = sent(form.version.carried, {"rows": "xbz"}, "".join(form.rows.data))
+    again = sent(form.version.token, {"rows": "xbz"}, "".join(form.rows.data))
     assert (again.summary_errors, again.rows.data) == ([], list("ybz"))
 
 
@@ -77,12 +77,12 @@ def test_other_ticks_are_put_together_but_not_two_in_the_place_of_one(theirs, mi
 
 def test_a_field_that_has_come_since_keeps_what_is_stored():
     class Longer(Plan):
-        more = Ticks("Fler", choices={"d": "D"})
+        more = MultiCheckboxField("Fler", choices={"d": "D"})
 
     form = sent(began(rows="a"), {"rows": "a", "more": "d"}, "b", kind=Longer)
     assert (form.rows.data, form.more.data) == (["b"], ["d"])
 
 
 def test_a_suggestion_that_was_left_alone_is_saved_although_the_next_one_is_another():
-    posted = MultiDict({"version": Plan(None, people=["a"]).version.carried, "people": "a"})
+    posted = MultiDict({"version": Plan(None, people=["a"]).version.token, "people": "a"})
     assert Plan(posted, people=["b"]).people.data == ["a"]

@@ -13,8 +13,8 @@ from app.kernel.errors import DomainError
 
 
 def test_an_amount_is_written_with_hard_spaces_and_a_real_minus():
-    assert money.kronor(60_000_000) == "600\u00a0000\u00a0kr"
-    assert money.kronor(-125_050, unit=False) == "\u22121\u00a0250,50"
+    assert money.format_kronor(60_000_000) == "600\u00a0000\u00a0kr"
+    assert money.format_kronor(-125_050, unit=False) == "\u22121\u00a0250,50"
 
 
 @given(st.integers(min_value=-(10**14), max_value=10**14))

@@ -9,26 +9,26 @@ from functools import lru_cache
 import pytest
 
 from app.kernel import ui
-from app.kernel.occasion import Occasion, address_of, number_in_day
+from app.kernel.occasion import MeetingDate, date_slug, format_meeting_number
 
 
 def test_it_is_a_date_that_knows_its_address():
-    second = Occasion.read("2017-02-24-2")
+    second = MeetingDate.from_slug("2017-02-24-2")
 
     assert second == date(2017, 2, 24)
-    assert (second.address, second.text) == ("2017-02-24-2", "2017-02-24 (2)")
+    assert (second.slug, second.text) == ("2017-02-24-2", "2017-02-24 (2)")
     assert ui.short_date(second) == "fre 24 feb 2017 (2)"
-    assert address_of(date(2017, 2, 24)) == address_of(Occasion(2017, 2, 24)) == "2017-02-24"
+    assert date_slug(date(2017, 2, 24)) == date_slug(MeetingDate(2017, 2, 24)) == "2017-02-24"
     assert second + timedelta(days=1) == date(2017, 2, 25)
     assert copy.copy(second) == second
 
 
 def test_two_meetings_of_a_day_are_told_apart_as_keys():
-    first, second = Occasion.read("2017-02-24"), Occasion.read("2017-02-24-2")
-    remembered = lru_cache(address_of)
+    first, second = MeetingDate.from_slug("2017-02-24"), MeetingDate.from_slug("2017-02-24-2")
+    remembered = lru_cache(date_slug)
 
     assert first != second
-    assert first == Occasion.read("2017-02-24")
+    assert first == MeetingDate.from_slug("2017-02-24")
     assert [remembered(first), remembered(second)] == ["2017-02-24", "2017-02-24-2"]
 
 
@@ -37,12 +37,12 @@ def test_two_meetings_of_a_day_are_told_apart_as_keys():
     [("2017-02-24", 1), ("2017-02-24-lsg", 1), ("2017-02-24-lsg2", 1), ("2017-02-24-lsg-3", 3)],
 )
 def test_only_the_later_ones_have_a_number(address, number):
-    occasion = Occasion.read(address)
+    occasion = MeetingDate.from_slug(address)
 
     assert occasion.number == number
-    assert number_in_day(occasion) == (f" ({number})" if number > 1 else "")
+    assert format_meeting_number(occasion) == (f" ({number})" if number > 1 else "")
 
 
 def test_a_day_that_does_not_exist_is_refused():
     with pytest.raises(ValueError, match="month"):
-        Occasion.read("2017-13-24")
+        MeetingDate.from_slug("2017-13-24")

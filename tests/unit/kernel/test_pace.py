@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-from app.kernel.pace import Pace, steady
+from app.kernel.pace import ClockJumpDetector, is_steady
 
 HOUR = 3600.0
 
 
 def test_a_clock_that_jumps_is_believed_again_after_an_hour() -> None:
     clock, counter = [1000.0], [5.0]
-    pace = Pace(lambda: clock[0], lambda: counter[0])
+    pace = ClockJumpDetector(lambda: clock[0], lambda: counter[0])
 
     def after(counted: float, *, ahead: float = 0.0) -> bool:
         clock[0] += counted + ahead
         counter[0] += counted
-        return pace.steady()
+        return pace.is_steady()
 
     assert after(60 * HOUR)  # a long weekend
     assert not after(60, ahead=14 * HOUR)
@@ -27,12 +27,12 @@ def test_a_clock_that_jumps_is_believed_again_after_an_hour() -> None:
 
 def test_a_process_that_has_just_begun_cannot_tell_a_standstill() -> None:
     counter = [5.0]
-    pace = Pace(lambda: counter[0], lambda: counter[0])
+    pace = ClockJumpDetector(lambda: counter[0], lambda: counter[0])
 
-    assert not pace.settled()
+    assert not pace.is_settled()
     counter[0] += HOUR
-    assert pace.settled()
+    assert pace.is_settled()
 
 
 def test_this_machine_has_a_counter_to_hold_its_clock_against() -> None:
-    assert steady()
+    assert is_steady()

@@ -5,7 +5,7 @@ from werkzeug.datastructures import MultiDict
 from wtforms import FieldList, Form, FormField, StringField
 from wtforms.validators import Email
 
-from app.kernel.partly import put_back
+from app.kernel.partly import reset_invalid_fields
 
 
 class Contact(Form):
@@ -27,6 +27,6 @@ def test_a_wrong_cell_gets_its_own_stored_value_and_never_that_of_another_row(or
     form = Contacts(MultiDict(sent), data={"rows": [NINA, RUT]})
     assert not form.validate()
 
-    put_back(form)
+    reset_invalid_fields(form)
 
     assert form.data["rows"][order[1]] == {"name": "Rut", "email": stored}

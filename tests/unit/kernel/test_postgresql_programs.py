@@ -6,7 +6,7 @@ from io import BytesIO
 
 import pytest
 
-from app.kernel.backup_database import address_of, pass_on
+from app.kernel.backup_database import build_conninfo, filter_script
 from app.kernel.db import make_engine
 
 
@@ -23,7 +23,7 @@ from app.kernel.db import make_engine
 def test_the_whole_address_is_honoured(address, told, password, monkeypatch):
     monkeypatch.delenv("PGPASSWORD", raising=False)
 
-    given, environment = address_of(make_engine(f"postgresql+psycopg://{address}"))
+    given, environment = build_conninfo(make_engine(f"postgresql+psycopg://{address}"))
 
     assert set(given.split()) == set(told.split())
     assert environment.get("PGPASSWORD") == password
@@ -36,6 +36,6 @@ def test_settings_that_an_older_server_does_not_know_are_left_out_of_the_head_on
     )
     target = BytesIO()
 
-    pass_on(BytesIO(script), target, {b"lock_timeout"})
+    filter_script(BytesIO(script), target, {b"lock_timeout"})
 
     assert target.getvalue() == script.replace(b"SET transaction_timeout = 0;\n", b"", 1)

@@ -14,7 +14,7 @@ FRIDAY = date(2017, 2, 24)
 
 
 def told(read, text):
-    with pytest.raises(reading.UnreadableError) as refused:
+    with pytest.raises(reading.ParseError) as refused:
         read(text)
     return str(refused.value)
 
@@ -57,7 +57,7 @@ def told(read, text):
     ],
 )
 def test_amounts_are_read_as_ore(text, kronor):
-    assert reading.ore(text) == round(kronor * 100)
+    assert reading.parse_ore(text) == round(kronor * 100)
 
 
 @pytest.mark.parametrize(
@@ -79,7 +79,7 @@ def test_amounts_are_read_as_ore(text, kronor):
     ],
 )
 def test_an_amount_with_two_meanings_or_none_is_asked_about(text, why):
-    assert why in told(reading.ore, text)
+    assert why in told(reading.parse_ore, text)
 
 
 @pytest.mark.parametrize(
@@ -87,7 +87,7 @@ def test_an_amount_with_two_meanings_or_none_is_asked_about(text, why):
     ["12 500 €", "€12\u00a0500", "EUR 12.500", "12 500,00 euro", "12 500", "12,5 tusen euro"],
 )
 def test_an_amount_in_euro_is_read_with_its_sign(text):
-    assert reading.euro(text) == 12_500
+    assert reading.parse_euro(text) == 12_500
 
 
 @pytest.mark.parametrize(
@@ -95,13 +95,13 @@ def test_an_amount_in_euro_is_read_with_its_sign(text):
     [("12 500 kr", "står i kronor"), ("12 500,50 €", "hela euro"), ("12,500", "med siffror")],
 )
 def test_another_currency_and_parts_of_a_euro_are_told(text, why):
-    assert why in told(reading.euro, text)
-    assert "i kronor" in told(reading.ore, "12 500 €")
+    assert why in told(reading.parse_euro, text)
+    assert "i kronor" in told(reading.parse_ore, "12 500 €")
 
 
 @given(st.integers(min_value=-(10**13), max_value=10**13))
 def test_an_amount_that_is_written_is_read_back(ore):
-    assert reading.ore(money.kronor(ore)) == ore
+    assert reading.parse_ore(money.format_kronor(ore)) == ore
 
 
 @pytest.mark.parametrize(
@@ -137,7 +137,7 @@ def test_an_amount_that_is_written_is_read_back(ore):
     ],
 )
 def test_days_are_read_however_they_are_written(text):
-    assert reading.day(text) == FRIDAY
+    assert reading.parse_date(text) == FRIDAY
 
 
 @pytest.mark.parametrize(
@@ -155,7 +155,7 @@ def test_days_are_read_however_they_are_written(text):
     ],
 )
 def test_a_day_that_cannot_be_right_is_told(text, why):
-    assert why in told(reading.day, text)
+    assert why in told(reading.parse_date, text)
 
 
 @pytest.mark.parametrize(
@@ -166,13 +166,13 @@ def test_a_day_without_its_year_is_told_with_the_nearest_and_can_be_typed_so(
     monkeypatch, text, whole
 ):
     monkeypatch.setattr(reading, "today", lambda: date(2026, 12, 23))
-    assert told(reading.day, text) == f"Skriv året också, till exempel {whole}."
-    assert reading.day(whole)
+    assert told(reading.parse_date, text) == f"Skriv året också, till exempel {whole}."
+    assert reading.parse_date(whole)
 
 
 @given(st.dates(date(1900, 1, 1), date(2100, 12, 31)))
 def test_a_day_in_iso_is_that_day(day):
-    assert reading.day(day.isoformat()) == day
+    assert reading.parse_date(day.isoformat()) == day
 
 
 @pytest.mark.parametrize(
@@ -180,11 +180,11 @@ def test_a_day_in_iso_is_that_day(day):
     ["09.00", "9.00", "9", "kl. 9", "kl 09.00", "900", "0900", "9 00", "09:00:00", "09.00.00"],
 )
 def test_clocks_are_read(text):
-    assert reading.clock(text) == time(9)
+    assert reading.parse_time(text) == time(9)
 
 
 def test_the_end_of_a_day_is_midnight():
-    assert reading.clock("24.00") == reading.clock("kl. 24") == time(0)
+    assert reading.parse_time("24.00") == reading.parse_time("kl. 24") == time(0)
 
 
 @pytest.mark.parametrize(
@@ -192,7 +192,7 @@ def test_the_end_of_a_day_is_midnight():
     [("9-15", "två klockslag"), ("25", "timme och minut"), ("9.5", "timme och minut")],
 )
 def test_what_is_no_clock_is_told(text, why):
-    assert why in told(reading.clock, text)
+    assert why in told(reading.parse_time, text)
 
 
 @pytest.mark.parametrize(
@@ -211,7 +211,7 @@ def test_what_is_no_clock_is_told(text, why):
     ],
 )
 def test_whole_numbers_are_read_with_their_unit(text, number):
-    assert reading.whole(text) == number
+    assert reading.parse_integer(text) == number
 
 
 @pytest.mark.parametrize(
@@ -219,7 +219,7 @@ def test_whole_numbers_are_read_with_their_unit(text, number):
     ["sju", "7 eller 8", "16\u201324", "7,5", "1,000", "2 tusen", "3 och en halv", "1000000000"],
 )
 def test_what_is_no_whole_number_is_told(text):
-    assert told(reading.whole, text)
+    assert told(reading.parse_integer, text)
 
 
 @pytest.mark.parametrize(
@@ -237,16 +237,16 @@ def test_what_is_no_whole_number_is_told(text):
     ],
 )
 def test_an_address_is_found_in_what_was_copied(text):
-    assert reading.email(text) == "h@x.se"
+    assert reading.parse_email(text) == "h@x.se"
 
 
 def test_a_hyphen_that_word_has_made_is_an_ordinary_one_in_an_address():
-    assert reading.email("anna\u2011karin@x.se") == "anna-karin@x.se"
+    assert reading.parse_email("anna\u2011karin@x.se") == "anna-karin@x.se"
 
 
 def test_two_addresses_and_none_are_told():
-    assert "h@x.se och j@x.se" in told(reading.email, "h@x.se; j@x.se")
-    assert "med @ och punkt" in told(reading.email, "helena")
+    assert "h@x.se och j@x.se" in told(reading.parse_email, "h@x.se; j@x.se")
+    assert "med @ och punkt" in told(reading.parse_email, "helena")
 
 
 @pytest.mark.parametrize(
@@ -265,5 +265,5 @@ def test_two_addresses_and_none_are_told():
     ],
 )
 def test_organisation_numbers_are_read(text):
-    assert reading.organisation_number(text) == "222000-1933"
-    assert "stämmer inte" in told(reading.organisation_number, "222000-1934")
+    assert reading.parse_organisation_number(text) == "222000-1933"
+    assert "stämmer inte" in told(reading.parse_organisation_number, "222000-1934")

@@ -22,7 +22,7 @@ def test_a_program_that_still_writes_while_it_ends_leaves_nothing(tmp_path, monk
             (folder / f"{time.monotonic_ns()}").mkdir()
             begun.set()
 
-    with storage.folder("pdf") as folder:
+    with storage.temp_directory("pdf") as folder:
         writer = Thread(target=write, args=(folder,))
         writer.start()
         begun.wait()
@@ -37,9 +37,9 @@ def test_nobody_takes_a_folder_that_is_just_being_made(tmp_path, monkeypatch):
 
     def while_others_clean(file, how):
         monkeypatch.setattr(storage.fcntl, "flock", lock)
-        storage.clean()
+        storage.clean_temp_directories()
         lock(file, how)
 
     monkeypatch.setattr(storage.fcntl, "flock", while_others_clean)
-    with storage.folder("pdf") as folder:
+    with storage.temp_directory("pdf") as folder:
         assert folder.exists()

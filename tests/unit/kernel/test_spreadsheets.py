@@ -8,7 +8,7 @@ from datetime import date, datetime
 import openpyxl
 import pytest
 
-from app.kernel.spreadsheets import Ore, as_csv, as_xlsx, plain
+from app.kernel.spreadsheets import Ore, escape_text, to_csv, to_xlsx
 
 HEAD = ("Ärende", "Sökt", "Dag")
 ROWS = [("2017/0003", Ore(60_000_000), date(2017, 2, 24)), ("=1+1", Ore(125_050), None)]
@@ -22,31 +22,31 @@ def sheet(content: bytes) -> openpyxl.worksheet.worksheet.Worksheet:
 
 
 def test_csv_has_a_mark_for_utf_8_semicolons_and_a_decimal_comma():
-    assert as_csv(HEAD, ROWS).decode("utf-8") == (
+    assert to_csv(HEAD, ROWS).decode("utf-8") == (
         '\ufeffÄrende;Sökt;Dag\r\n"=""2017/0003""";600000;2017-02-24\r\n\'=1+1;1250,5;\r\n'
     )
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+46", "-cmd", "@SUM(A1)", "\t=1", "\r=1"])
 def test_a_formula_becomes_text(text):
-    assert plain(text) == f"'{text}"
+    assert escape_text(text) == f"'{text}"
 
 
 @pytest.mark.parametrize("text", ["0046", "2017/0003", "894701-8480", "670-6600", "2017-02"])
 def test_a_name_that_looks_like_a_number_keeps_its_signs(text):
-    assert plain(text) == f'="{text}"'
+    assert escape_text(text) == f'="{text}"'
 
 
 @pytest.mark.parametrize("text", ["Vägen vidare", "12 personer", "", "46", '="0"&A1'])
 def test_other_text_is_left_or_stopped_but_never_a_calculation(text):
-    written = plain(text)
+    written = escape_text(text)
 
     assert written in {text, f"'{text}"}
     assert written.startswith("'") or not text.startswith("=")
 
 
 def test_a_workbook_holds_text_numbers_and_days_as_what_they_are():
-    found = sheet(as_xlsx("Ansökningar", HEAD, ROWS, made_on=date(2017, 3, 1)))
+    found = sheet(to_xlsx("Ansökningar", HEAD, ROWS, made_on=date(2017, 3, 1)))
 
     cells = [[cell.value for cell in row] for row in found.iter_rows()]
     assert cells == [
@@ -60,7 +60,7 @@ def test_a_workbook_holds_text_numbers_and_days_as_what_they_are():
 
 
 def test_a_workbook_is_printed_on_whole_rows_with_its_head():
-    made = sheet(as_xlsx("Ansökningar", HEAD, ROWS, made_on=date(2017, 2, 24)))
+    made = sheet(to_xlsx("Ansökningar", HEAD, ROWS, made_on=date(2017, 2, 24)))
 
     assert (made.page_setup.orientation, made.page_setup.paperSize) == ("landscape", 9)
     assert made.page_setup.fitToHeight == 0  # and one page wide, which needs no saying
@@ -69,13 +69,13 @@ def test_a_workbook_is_printed_on_whole_rows_with_its_head():
 
 
 def test_the_same_rows_give_the_same_workbook():
-    made = [as_xlsx("Ansökningar", HEAD, ROWS, made_on=date(2017, 3, 1)) for _ in range(2)]
+    made = [to_xlsx("Ansökningar", HEAD, ROWS, made_on=date(2017, 3, 1)) for _ in range(2)]
 
     assert made[0] == made[1]
 
 
 def test_an_empty_table_has_its_head():
-    found = sheet(as_xlsx("Ansökningar", HEAD, [], made_on=date(2017, 3, 1)))
+    found = sheet(to_xlsx("Ansökningar", HEAD, [], made_on=date(2017, 3, 1)))
 
     assert [cell.value for cell in found[1]] == list(HEAD)
 
@@ -83,6 +83,6 @@ def test_an_empty_table_has_its_head():
 def test_rule_gdpr_a_table_passes_on_no_personnummer():
     rows = [("Samtal med 811228-9874", None, None)]
 
-    assert "Samtal med [maskat: personnummer];;" in as_csv(HEAD, rows).decode("utf-8")
-    found = sheet(as_xlsx("Ansökningar", HEAD, rows, made_on=date(2017, 3, 1)))
+    assert "Samtal med [maskat: personnummer];;" in to_csv(HEAD, rows).decode("utf-8")
+    found = sheet(to_xlsx("Ansökningar", HEAD, rows, made_on=date(2017, 3, 1)))
     assert found["A2"].value == "Samtal med [maskat: personnummer]"

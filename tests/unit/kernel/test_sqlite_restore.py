@@ -8,7 +8,7 @@ from contextlib import closing
 import pytest
 
 from app.kernel import backup_database
-from app.kernel.backup_database import BackupRefused
+from app.kernel.backup_database import BackupError
 from app.kernel.db import make_engine
 
 
@@ -24,7 +24,7 @@ def copy(tmp_path):
 
 def restored(tmp_path, copy):
     engine = make_engine(f"sqlite:///{tmp_path / 'data' / 'klubba.sqlite3'}")
-    backup_database.refuse_unless_empty(engine)
+    backup_database.ensure_empty(engine)
     backup_database.restore(engine, copy)
     with engine.connect() as connection:
         found = [
@@ -76,5 +76,5 @@ def test_a_database_of_another_program_is_left_alone(tmp_path, copy):
     with closing(sqlite3.connect(file)) as other:
         other.execute("CREATE TABLE theirs (x)")
 
-    with pytest.raises(BackupRefused, match="är inte tom"):
+    with pytest.raises(BackupError, match="är inte tom"):
         restored(tmp_path, copy)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from app import CAPABILITIES
 from app.kernel import schema
-from app.kernel.storage import NAMES_FILES
+from app.kernel.storage import FILE_REFERENCE
 
 # Checksums of rows, of what a file was made from, and of bytes that a file version also names.
 OTHERS = {
@@ -29,9 +29,9 @@ OTHERS = {
 def test_every_column_with_a_checksum_says_whether_it_names_a_stored_file():
     columns = [
         column
-        for table in schema.metadata(CAPABILITIES).tables.values()
+        for table in schema.load_metadata(CAPABILITIES).tables.values()
         for column in table.columns
-        if "sha256" in column.name and not column.info.get(NAMES_FILES)
+        if "sha256" in column.name and not column.info.get(FILE_REFERENCE)
     ]
 
     assert {f"{column.table.name}.{column.name}" for column in columns} == OTHERS, (

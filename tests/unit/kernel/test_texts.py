@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.kernel import search_terms
-from app.kernel.texts import att_clauses, clean, folded, one_line
+from app.kernel.texts import clean_line, clean_text, fold_for_search, split_att_clauses
 
 
 @pytest.mark.parametrize(
@@ -22,16 +22,16 @@ from app.kernel.texts import att_clauses, clean, folded, one_line
     ],
 )
 def test_what_nobody_sees_is_not_kept_and_letters_are_composed(typed, kept):
-    assert clean(typed) == kept
+    assert clean_text(typed) == kept
 
 
 def test_a_field_of_one_line_has_one_line():
-    assert one_line("Eva\tÅberg") == "Eva Åberg"
-    assert one_line("Rad\vrad") == "Rad rad"
+    assert clean_line("Eva\tÅberg") == "Eva Åberg"
+    assert clean_line("Rad\vrad") == "Rad rad"
 
 
 def test_searching_takes_every_space_and_hyphen_for_one():
-    assert folded("E\u2011tjänst 480\u00a0000") == "E-tjänst 480 000"
+    assert fold_for_search("E\u2011tjänst 480\u00a0000") == "E-tjänst 480 000"
 
 
 @pytest.mark.parametrize(
@@ -51,7 +51,7 @@ def test_searching_takes_every_space_and_hyphen_for_one():
     ],
 )
 def test_what_is_typed_in_a_search_is_parted_into_words(typed, words):
-    assert search_terms.words(typed) == words
+    assert search_terms.split_query(typed) == words
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_a_sum_and_a_day_are_looked_for_as_texts_write_them(word, spelt):
 
 @given(st.text())
 def test_cleaning_twice_changes_nothing(text):
-    assert clean(clean(text)) == clean(text)
+    assert clean_text(clean_text(text)) == clean_text(text)
 
 
 @pytest.mark.parametrize(
@@ -115,5 +115,5 @@ def test_cleaning_twice_changes_nothing(text):
     ],
 )
 def test_each_pasted_line_is_an_att_sats_of_its_own(pasted, clauses):
-    assert att_clauses([pasted]) == clauses
-    assert att_clauses(clauses) == clauses
+    assert split_att_clauses([pasted]) == clauses
+    assert split_att_clauses(clauses) == clauses

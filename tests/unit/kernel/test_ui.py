@@ -15,14 +15,14 @@ DAY = date(2017, 2, 24)
 @pytest.mark.parametrize(
     ("write", "value", "text"),
     [
-        (ui.swedish_date, DAY, "fredag 24 februari 2017"),
+        (ui.full_date, DAY, "fredag 24 februari 2017"),
         (ui.long_date, DAY, "24 februari 2017"),
         (ui.short_date, DAY, "fre 24 feb 2017"),
-        (ui.iso, DAY, "2017-02-24"),
+        (ui.iso_date, DAY, "2017-02-24"),
         (ui.clock_time, time(9, 0), "09.00"),
         (ui.clock_time, datetime(2017, 2, 24, 8, 0, tzinfo=UTC), "09.00"),
-        (ui.iso, datetime(2017, 2, 23, 23, 30, tzinfo=UTC), "2017-02-24"),
-        (ui.moment, datetime(2017, 7, 1, 12, 2, tzinfo=UTC), "lör 1 juli 2017 kl. 14.02"),
+        (ui.iso_date, datetime(2017, 2, 23, 23, 30, tzinfo=UTC), "2017-02-24"),
+        (ui.date_and_time, datetime(2017, 7, 1, 12, 2, tzinfo=UTC), "lör 1 juli 2017 kl. 14.02"),
     ],
 )
 def test_swedish_dates_and_times(write, value, text):
@@ -30,7 +30,8 @@ def test_swedish_dates_and_times(write, value, text):
 
 
 @pytest.mark.parametrize(
-    "write", [ui.swedish_date, ui.long_date, ui.short_date, ui.iso, ui.clock_time, ui.moment]
+    "write",
+    [ui.full_date, ui.long_date, ui.short_date, ui.iso_date, ui.clock_time, ui.date_and_time],
 )
 def test_what_is_not_known_is_a_dash(write):
     assert write(None) == "—"
@@ -46,4 +47,4 @@ def test_what_is_not_known_is_a_dash(write):
     ],
 )
 def test_a_date_in_text_is_kept_on_one_line_and_nothing_else_is_touched(text, html):
-    assert ui.whole_dates(text) == html
+    assert ui.nowrap_dates(text) == html

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.association.domain import Charter
-from app.kernel.texts import att_clauses
+from app.kernel.texts import split_att_clauses
 from app.meetings.domain import ItemDetails, ItemKind, StandingPart
 from app.meetings.domain.agenda import (
     clean_heading,
@@ -85,11 +85,11 @@ def test_the_first_meeting_names_no_day_for_earlier_minutes():
     ],
 )
 def test_a_leading_att_is_dropped_since_the_document_writes_it(typed, kept):
-    assert att_clauses([typed]) == (kept,)
+    assert split_att_clauses([typed]) == (kept,)
 
 
 def test_empty_att_satser_are_dropped():
-    assert att_clauses(["", "  ", "att ", "godkänna"]) == ("godkänna",)
+    assert split_att_clauses(["", "  ", "att ", "godkänna"]) == ("godkänna",)
 
 
 def test_items_are_numbered_from_one_and_subordinate_ones_lettered():

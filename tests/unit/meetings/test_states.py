@@ -45,16 +45,16 @@ WAY = {
 @pytest.mark.parametrize("event", list(E))
 def test_an_event_leads_where_the_table_says_or_is_refused(state, event):
     if (state, event) in WAY:
-        assert MEETING_MACHINE.next(state, event, READY) is WAY[state, event]
+        assert MEETING_MACHINE.next_state(state, event, READY) is WAY[state, event]
     else:
         with pytest.raises(DomainError) as refusal:
-            MEETING_MACHINE.next(state, event, READY)
+            MEETING_MACHINE.next_state(state, event, READY)
         assert refusal.value.code == "transition.not_allowed"
 
 
 def test_a_summons_without_items_and_recipients_is_refused_with_both_reasons():
     with pytest.raises(DomainError) as refusal:
-        MEETING_MACHINE.next(S.DRAFTING, E.SUMMON, MeetingFacts())
+        MEETING_MACHINE.next_state(S.DRAFTING, E.SUMMON, MeetingFacts())
 
     assert refusal.value.details["reasons"] == ["meeting.no_items", "meeting.no_recipients"]
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date, time
 
 from app.association.domain import Charter
-from app.kernel.words import listed
+from app.kernel.words import join_words
 from app.meetings.domain import ItemKind, StandingPart
 from app.minutes.domain.roster import quorum_runs, recusal_sentences, roster, roster_at, spans_of
 from app.minutes.domain.sentences import (
@@ -191,7 +191,7 @@ def test_standing_sentences() -> None:
     assert attesters_clause(["Karin", "Göran", "Anneli"]) == (
         "utse Karin, Göran och Anneli att tillsammans med ordföranden justera protokollet"
     )
-    assert listed(["Karin"]) == "Karin"
+    assert join_words(["Karin"]) == "Karin"
     assert closing_sentence(time(14)).endswith("avslutar sammanträdet kl. 14.00.")
     assert attestation_sentence("på kansliet", date(2016, 11, 28), time(13)) == (
         "Justeringen äger rum den 28 november 2016 kl. 13.00 på kansliet."

@@ -144,7 +144,7 @@ def test_a_pdf_gives_lines_with_tabs_for_gaps():
 
 def test_rule_gdpr_a_personnummer_is_masked_but_a_mobile_number_that_looks_like_one_is_not():
     text = "Pers.nr;Mobil;Anm\n800101 123;0701011231;pnr 0701011231 och 121212-1212"
-    number = next(f"070101123{n}" for n in range(10) if reading.luhn(f"070101123{n}"))
+    number = next(f"070101123{n}" for n in range(10) if reading.is_luhn_valid(f"070101123{n}"))
 
     assert cells(text.replace("0701011231", number).encode())[1] == [
         MASKED,
@@ -195,13 +195,13 @@ def test_what_cannot_be_read_is_refused_with_its_cause(name, content, code):
     ],
 )
 def test_a_telephone_number_is_written_one_way(typed, meant):
-    assert reading.telephone(typed) == meant
+    assert reading.parse_phone(typed) == meant
 
 
 @pytest.mark.parametrize("typed", ["växeln", "7,02E+08", "123"])
 def test_what_is_no_telephone_number_is_not_made_one(typed):
-    with pytest.raises(reading.UnreadableError):
-        reading.telephone(typed)
+    with pytest.raises(reading.ParseError):
+        reading.parse_phone(typed)
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
-from app.kernel.hooks import Task, in_order
+from app.kernel.hooks import Task, sort_tasks
 from app.overview.domain import (
     Happening,
     More,
@@ -27,14 +27,14 @@ def task(text: str, days: int | None = None, *, mine: bool = False) -> Task:
 
 
 def test_mine_come_first_then_by_day_and_what_has_no_day_last() -> None:
-    found = in_order(
+    found = sort_tasks(
         [task("utan dag"), task("om en vecka", 7), task("försenad", -2), task("min", 30, mine=True)]
     )
     assert [t.text for t in found] == ["min", "försenad", "om en vecka", "utan dag"]
 
 
 def test_the_same_thing_from_two_places_is_one() -> None:
-    assert len(in_order([task("samma", 1), task("samma", 1)])) == 1
+    assert len(sort_tasks([task("samma", 1), task("samma", 1)])) == 1
 
 
 @pytest.mark.parametrize(
@@ -93,6 +93,6 @@ def test_an_act_that_is_logged_twice_is_told_with_its_name() -> None:
 
 
 def test_what_lies_further_ahead_stands_by_its_day_whoever_it_belongs_to() -> None:
-    found = in_order([task("min", 40, mine=True), task("vår", 30), task("snart", 1)])
+    found = sort_tasks([task("min", 40, mine=True), task("vår", 30), task("snart", 1)])
     found.sort(key=lambda one: later_day(one, DAY, None))
     assert [t.text for t in found] == ["snart", "vår", "min"]

@@ -7,7 +7,7 @@ from datetime import date
 
 import pytest
 
-from app.documents.domain import BY_EXTENSION
+from app.documents.domain import KINDS_BY_EXTENSION
 from app.packets.domain import (
     Contents,
     Mark,
@@ -39,7 +39,7 @@ CONTENTS = Contents(
 
 
 def test_every_kind_of_file_that_is_kept_has_a_way_to_become_pages():
-    ways = {kind.extension: way_of(kind.media_type) for kind in BY_EXTENSION.values()}
+    ways = {kind.extension: way_of(kind.media_type) for kind in KINDS_BY_EXTENSION.values()}
 
     assert Way.NONE not in ways.values()
     assert ways["pdf"] is Way.AS_IT_IS

@@ -43,7 +43,7 @@ YES, NO = MatterAnswer.YES, MatterAnswer.NO
 
 
 def test_rule_pc_nothing_stops_a_question_that_is_complete():
-    assert per_capsulam_machine.next(PcState.DRAFT, PcEvent.SEND, FULL) is PcState.ASKED
+    assert per_capsulam_machine.next_state(PcState.DRAFT, PcEvent.SEND, FULL) is PcState.ASKED
 
 
 @pytest.mark.parametrize(
@@ -61,18 +61,18 @@ def test_rule_pc_nothing_stops_a_question_that_is_complete():
 )
 def test_rule_pc_what_is_lacking_is_told_before_it_is_sent(change, code):
     facts = replace(FULL, **change)
-    assert per_capsulam_machine.reasons(PcState.DRAFT, PcEvent.SEND, facts) == [code]
+    assert per_capsulam_machine.blocking_reasons(PcState.DRAFT, PcEvent.SEND, facts) == [code]
 
 
 @pytest.mark.parametrize("state", PcState)
 @pytest.mark.parametrize("event", PcEvent)
 def test_what_has_ended_stays_ended(state, event):
-    allowed = per_capsulam_machine.allowed(state)
+    allowed = per_capsulam_machine.allowed_events(state)
     if event in allowed:
         assert state in {PcState.DRAFT, PcState.ASKED}
     else:
         with pytest.raises(DomainError):
-            per_capsulam_machine.next(state, event, FULL)
+            per_capsulam_machine.next_state(state, event, FULL)
 
 
 @pytest.mark.parametrize(

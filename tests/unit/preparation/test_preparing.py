@@ -55,10 +55,10 @@ def test_rule_prep_an_opinion_is_given_once_and_only_from_within_its_group(state
     assert somebody(role, GROUP).may(GIVE_OPINION, access) is (role in MAY_GIVE)
     assert not somebody(role, OTHER).may(GIVE_OPINION, access)
     if (state, event) in WAY:
-        assert OPINION_MACHINE.next(state, event, None) is WAY[state, event]
+        assert OPINION_MACHINE.next_state(state, event, None) is WAY[state, event]
     else:
         with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-            OPINION_MACHINE.next(state, event, None)
+            OPINION_MACHINE.next_state(state, event, None)
 
 
 def test_a_draft_is_nobodys_to_give_an_opinion_about():

@@ -14,13 +14,13 @@ from app.registry import domain
 from app.registry.domain import CaseEvent, CaseState, Confidentiality, RecordDirection, RecordFacts
 
 TODAY = date(2017, 2, 15)
-errors.add_sentences(domain.SENTENCES)
+errors.register_messages(domain.SENTENCES)
 
 
 def refused(function, *args, **values) -> DomainError:
     with pytest.raises(DomainError) as caught:
         function(*args, **values)
-    assert errors.sentence(caught.value)
+    assert errors.format_error(caught.value)
     return caught.value
 
 
@@ -59,7 +59,7 @@ def test_rule_o9_a_pattern_needs_year_and_serial_and_nothing_else(pattern: str):
     refusal = refused(domain.check_case_pattern, pattern)
 
     assert (refusal.code, refusal.field) == ("registry.pattern_fields", "case_pattern")
-    assert "{år}/{nummer:4}" in errors.sentence(refusal)
+    assert "{år}/{nummer:4}" in errors.format_error(refusal)
 
 
 @pytest.mark.parametrize("pattern", ["{year}/{serial}?", "<{year}>{serial}", "{year}\n{serial}"])
@@ -147,7 +147,7 @@ def test_the_next_working_day_is_one_working_day_after(day: date):
     following = occasion.next_working_day(day)
 
     assert not occasion.is_day_off(following)
-    assert occasion.working_days_after(day, following) == 1
+    assert occasion.count_working_days(day, following) == 1
 
 
 MARK = Confidentiality("26 kap. 1 § OSL", "Förbundet", TODAY)
@@ -177,9 +177,11 @@ def test_rule_o3_a_mark_has_provision_authority_and_day(mark, field: str):
 )
 def test_a_case_is_closed_and_opened_again(state, event, target):
     if target is None:
-        assert refused(domain.CASE_MACHINE.next, state, event, None).code.endswith("not_allowed")
+        assert refused(domain.CASE_MACHINE.next_state, state, event, None).code.endswith(
+            "not_allowed"
+        )
     else:
-        assert domain.CASE_MACHINE.next(state, event, None) is target
+        assert domain.CASE_MACHINE.next_state(state, event, None) is target
 
 
 def test_every_state_direction_and_party_has_its_word():

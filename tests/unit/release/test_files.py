@@ -14,13 +14,13 @@ from openpyxl.comments import Comment
 from pikepdf import Dictionary, Name
 
 from app.documents.domain import CSV, DOCX, PDF, PPTX, XLSX
-from app.kernel.finding import What
-from app.release.services.files import finds_in
+from app.kernel.finding import SensitiveKind
+from app.release.services.files import scan_file
 from tests.unit.documents.files import presentation
 from tests.unit.documents.test_shown import layer, layered, saved, words
 
 pytestmark = pytest.mark.slow  # the libraries that read files load slowly
-NUMBER = (What.PERSONAL_NUMBER, "", "811228-…")
+NUMBER = (SensitiveKind.PERSONAL_NUMBER, "", "811228-…")
 
 
 def word(change) -> bytes:
@@ -54,15 +54,15 @@ def parted(document) -> None:
 @pytest.mark.parametrize(
     ("change", "found"),
     [
-        (commented, (What.COMMENT, "", "1 st.")),
-        (changed, (What.TRACKED, "", "")),
-        (hidden, (What.HIDDEN, "", "text")),
+        (commented, (SensitiveKind.COMMENT, "", "1 st.")),
+        (changed, (SensitiveKind.TRACKED, "", "")),
+        (hidden, (SensitiveKind.HIDDEN, "", "text")),
         (parted, NUMBER),
     ],
 )
 def test_word(change, found):
-    assert finds_in(word(change), DOCX) == [found]
-    assert finds_in(word(lambda document: document.add_paragraph("Text")), DOCX) == []
+    assert scan_file(word(change), DOCX) == [found]
+    assert scan_file(word(lambda document: document.add_paragraph("Text")), DOCX) == []
 
 
 def test_excel():
@@ -75,19 +75,19 @@ def test_excel():
     stream = BytesIO()
     book.save(stream)
 
-    assert set(finds_in(stream.getvalue(), XLSX)) == {
+    assert set(scan_file(stream.getvalue(), XLSX)) == {
         NUMBER,
-        (What.PERSONAL_NUMBER, "", "19811228…"),
-        (What.COMMENT, "", "1 st."),
-        (What.HIDDEN, "", "rader eller kolumner"),
-        (What.HIDDEN, "", "bladet Löner"),
+        (SensitiveKind.PERSONAL_NUMBER, "", "19811228…"),
+        (SensitiveKind.COMMENT, "", "1 st."),
+        (SensitiveKind.HIDDEN, "", "rader eller kolumner"),
+        (SensitiveKind.HIDDEN, "", "bladet Löner"),
     }
 
 
 def test_powerpoint():
-    shown = finds_in(presentation("Anna 811228-9874", notes="Säg inte detta"), PPTX)
+    shown = scan_file(presentation("Anna 811228-9874", notes="Säg inte detta"), PPTX)
 
-    assert set(shown) == {NUMBER, (What.HIDDEN, "", "anteckningar till en bild")}
+    assert set(shown) == {NUMBER, (SensitiveKind.HIDDEN, "", "anteckningar till en bild")}
 
 
 def test_pdf():
@@ -95,21 +95,21 @@ def test_pdf():
     note = Dictionary(Type=Name.Annot, Subtype=Name.Text, Contents="Ring", Rect=[0, 0, 9, 9])
     pdf.pages[0].Annots = pikepdf.Array([note])
 
-    assert finds_in(saved(pdf), PDF) == [
-        (What.HIDDEN, "", "lagret Namn"),
-        (What.COMMENT, "sidan 1", ""),
-        (What.PERSONAL_NUMBER, "sidan 1", "811228-…"),
+    assert scan_file(saved(pdf), PDF) == [
+        (SensitiveKind.HIDDEN, "", "lagret Namn"),
+        (SensitiveKind.COMMENT, "sidan 1", ""),
+        (SensitiveKind.PERSONAL_NUMBER, "sidan 1", "811228-…"),
     ]
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
 def test_text_in_every_encoding_that_is_taken_as_an_annex(encoding):
-    assert finds_in("Åsa;811228-9874\n".encode(encoding), CSV) == [NUMBER]
+    assert scan_file("Åsa;811228-9874\n".encode(encoding), CSV) == [NUMBER]
 
 
 def test_what_cannot_be_read():
-    assert finds_in(b"%PDF-1.7 trasig", PDF) == [(What.UNREAD, "", "")]
-    assert finds_in(b"", "image/png") == []
+    assert scan_file(b"%PDF-1.7 trasig", PDF) == [(SensitiveKind.UNREAD, "", "")]
+    assert scan_file(b"", "image/png") == []
 
 
 def test_pages_past_the_limit_are_pointed_out_as_unread():
@@ -117,7 +117,7 @@ def test_pages_past_the_limit_are_pointed_out_as_unread():
     for _ in range(501):
         pdf.add_blank_page()
 
-    assert finds_in(saved(pdf), PDF) == [(What.UNREAD, "från sidan 501", "")]
+    assert scan_file(saved(pdf), PDF) == [(SensitiveKind.UNREAD, "från sidan 501", "")]
 
 
 def packed(name: str, content: bytes) -> bytes:
@@ -130,12 +130,12 @@ def packed(name: str, content: bytes) -> bytes:
 def test_a_part_past_the_limit_is_pointed_out_as_unread():
     large = packed("word/document.xml", bytes(50 * 1024 * 1024 + 1))
 
-    assert finds_in(large, DOCX) == [(What.UNREAD, "", "")]
+    assert scan_file(large, DOCX) == [(SensitiveKind.UNREAD, "", "")]
 
 
 def test_a_hidden_slide_is_pointed_out_and_notes_with_only_their_number_are_not():
     slide = packed("ppt/slides/slide1.xml", b'<sld show="0"/>')
     notes = packed("ppt/notesSlides/notesSlide1.xml", b"<notes><t>1</t></notes>")
 
-    assert finds_in(slide, PPTX) == [(What.HIDDEN, "", "en bild som inte visas")]
-    assert finds_in(notes, PPTX) == []
+    assert scan_file(slide, PPTX) == [(SensitiveKind.HIDDEN, "", "en bild som inte visas")]
+    assert scan_file(notes, PPTX) == []

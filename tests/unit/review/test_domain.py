@@ -7,8 +7,8 @@ from datetime import date, timedelta
 import pytest
 
 from app.association.domain import Charter
-from app.documents.engine import prose
-from app.kernel.words import listed
+from app.documents.engine import parse_prose
+from app.kernel.words import join_words
 from app.minutes.domain.freezing import attestation_dates
 from app.review.domain import (
     FRONT,
@@ -82,7 +82,7 @@ def test_the_text_of_a_paragraph_reads_as_people_read_it():
 
 
 def test_the_number_of_a_point_and_the_address_of_a_link_are_read_too():
-    blocks = prose("3. Se [webben](https://x.example)", marked=True)
+    blocks = parse_prose("3. Se [webben](https://x.example)", marked=True)
     assert texts(58, {**ROW, "bakgrund": blocks})["Bakgrund"] == "3. Se webben\nhttps://x.example"
 
 
@@ -101,8 +101,8 @@ def test_what_has_changed_is_said_in_words():
     assert changed_words(before, DATA) == "inget har ändrats sedan dess"
     both = {**DATA, "paragrafer": [{**row, "dnr": "2026/7"} for row in DATA["paragrafer"]]}
     assert changed_words(before, both) == "§ 58 och § 59 har ändrats sedan dess"
-    assert listed(["a", "b", "c"]) == "a, b och c"
-    assert listed([]) == ""
+    assert join_words(["a", "b", "c"]) == "a, b och c"
+    assert join_words([]) == ""
 
 
 def test_the_old_and_the_new_wording_are_marked_word_by_word():

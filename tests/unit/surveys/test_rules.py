@@ -59,7 +59,7 @@ def test_rule_anon_nothing_but_a_draft_can_be_opened():
 def test_a_survey_opens_with_questions_links_and_time():
     def reasons(asked, linked, overdue=False):
         facts = Readiness(frozenset(asked), frozenset(linked), overdue)
-        return SURVEY_MACHINE.reasons(SurveyState.DRAFT, SurveyEvent.OPEN, facts)
+        return SURVEY_MACHINE.blocking_reasons(SurveyState.DRAFT, SurveyEvent.OPEN, facts)
 
     assert reasons("ab", "a") == []
     assert reasons("a", "ab") == ["survey.no_questions"]

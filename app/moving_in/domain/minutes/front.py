@@ -10,7 +10,7 @@ from datetime import date
 
 from app.earlier.domain import EarlierAttendee, EarlierCapacity, EarlierParagraphFacts
 from app.kernel import reading
-from app.kernel.texts import one_line
+from app.kernel.texts import clean_line
 from app.moving_in.domain.grant_facts import A_PARTY
 from app.moving_in.domain.minutes.layout import BULLET, Block
 from app.moving_in.domain.source import SourceParagraph, SourceTable, key
@@ -174,8 +174,8 @@ def _ticked(table: SourceTable) -> Iterator[str]:
                 continue
             for line, mark in zip(lines, marks, strict=True):
                 there = bool(_TICKED.match(mark)) == _TICKS[key(cell.text)]
-                instead = one_line(line.at(beside).text)
-                said = [one_line(text) for text in line.filled if text not in {mark, instead}]
+                instead = clean_line(line.at(beside).text)
+                said = [clean_line(text) for text in line.filled if text not in {mark, instead}]
                 said = [f"ersätter {one}" if one == line.at(whom).text else one for one in said]
                 alone = len(line.filled) == 1 and _LABEL.fullmatch(line.text)
                 yield ", ".join(said if there or alone else [*said, "frånvarande"])
@@ -201,8 +201,8 @@ def labelled(lines: Iterable[str]) -> Labelled:
             continue
         if columns and not _LABEL.match(line):
             for column, cell in zip(columns, cells, strict=False):
-                found[column] += [] if cell == _NOBODY else [one_line(cell)]
-            found[_UNPLACED] += [] if len(cells) == len(columns) else [one_line(line)]
+                found[column] += [] if cell == _NOBODY else [clean_line(cell)]
+            found[_UNPLACED] += [] if len(cells) == len(columns) else [clean_line(line)]
             continue
         columns = []
         while rest := rest.strip():
@@ -212,16 +212,16 @@ def labelled(lines: Iterable[str]) -> Labelled:
                 name, rest = label.lastgroup or "", rest[label.end() :]
             else:
                 cell, rest = [*re.split(r"\t| {3,}", rest, maxsplit=1), ""][:2]
-                found[name].append(one_line(cell))
+                found[name].append(clean_line(cell))
     return dict(found)
 
 
 def first_day(texts: Iterable[str]) -> date | None:
     """Return the first day that stands in some texts."""
     for text in texts:
-        for found in _DAY.finditer(one_line(text)):
-            with suppress(reading.UnreadableError):
-                return reading.day(found["day"])
+        for found in _DAY.finditer(clean_line(text)):
+            with suppress(reading.ParseError):
+                return reading.parse_date(found["day"])
     return None
 
 

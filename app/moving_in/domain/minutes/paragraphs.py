@@ -6,7 +6,7 @@ from enum import Enum, auto
 from itertools import groupby
 
 from app.earlier.domain import EarlierParagraphFacts
-from app.kernel.texts import one_line
+from app.kernel.texts import clean_line
 from app.moving_in.domain.minutes.layout import ABOUT, ATT, BULLET, COUNTED, Block, Section, decides
 from app.moving_in.domain.source import SECRECY, SourceParagraph, SourceTable, table_of
 
@@ -124,20 +124,20 @@ class _Reader:
     def take(self, block: Block) -> None:
         if isinstance(block, SourceTable):
             columns = range(max(len(line.cells) for line in block.lines))
-            rows = (tuple(one_line(line.at(n).text) for n in columns) for line in block.lines)
+            rows = (tuple(clean_line(line.at(n).text) for n in columns) for line in block.lines)
             self.tables.append(tuple(rows))
             return
         text = self._without_case(block.text)
         if _RULED.match(text) or not text:
             return
         if not self.heading:
-            self.heading = one_line(text)
+            self.heading = clean_line(text)
             return
         text = self._opened(text, bold=block.bold or block.heading)
         if self._part is _Part.SENT:
             self.sent_to += filter(None, _RECEIVERS.split(_bare(text).rstrip(".")))
         elif text and not self._decided(text):
-            self.text.append(one_line(BULLET.sub("- ", text, 1) if BULLET.match(text) else text))
+            self.text.append(clean_line(BULLET.sub("- ", text, 1) if BULLET.match(text) else text))
 
     def _without_case(self, text: str) -> str:
         """Take the case's number out of the heading, or of a line of its own."""
@@ -183,9 +183,9 @@ class _Reader:
                 ("att\t", "att ", "ATT ", "ATT\t")
             ):
                 return False
-        elif _OF_APPEAL.match(text) or (self._marked and not att and bare == one_line(text)):
+        elif _OF_APPEAL.match(text) or (self._marked and not att and bare == clean_line(text)):
             return False
-        self._marked = bool(att) or bare != one_line(text)
+        self._marked = bool(att) or bare != clean_line(text)
         clause = bare[att.end() :] if att else bare
         verb = (_INFINITIVE if self._led else _DECIDING).match(clause)
         if not att and (verb or (self.clauses and _NO_NAME.match(clause))):
@@ -207,4 +207,4 @@ class _Reader:
 def _bare(text: str) -> str:
     """Return a line without its bullet or number."""
     mark = BULLET.match(text) or COUNTED.match(text)
-    return one_line(text[mark.end() :] if mark else text)
+    return clean_line(text[mark.end() :] if mark else text)

@@ -42,7 +42,7 @@ class TestRequest:
         assert mail.attachments[0]["sha256"] == made.file_version.sha256
         assert "Målgrupp\nAntalet män saknas." in mail.body
         assert f"/ansokningar/{found.id}/komplettering/1" in mail.body
-        assert documents.content(made.file_version).startswith(b"PK")
+        assert documents.read_content(made.file_version).startswith(b"PK")
 
     def test_the_document_says_it_in_the_association_s_words(self, db_session, make, ask):
         found = make()
@@ -125,7 +125,7 @@ class TestWithdrawRequest:
             db_session, actor=office_actor, application_id=found.id, number=1
         )
         assert queries.answers(db_session, found.id) == before
-        (kept,) = [one for one in history.events(db_session, found) if one.details]
+        (kept,) = [one for one in history.list_entries(db_session, found) if one.details]
         assert kept.details["replaced"] == [["Målgrupp, Antal män", "77"]]
 
     def test_the_attachments_are_those_that_were_sent(

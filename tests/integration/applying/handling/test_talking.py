@@ -55,7 +55,7 @@ def texts(session, found):
 
 def content_of(session, file):
     """Return what stands in a text file."""
-    return documents.content(stored.file_version(session, file.id)).decode()
+    return documents.read_content(stored.get_file_version(session, file.id)).decode()
 
 
 def test_a_request_is_answered_with_words_alone(applicant, browser, db_session, make, ask):

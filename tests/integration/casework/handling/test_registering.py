@@ -28,7 +28,7 @@ class TestRegister:
 
         assert found.state is S.REGISTERED
         assert found.case.responsible_id == office_actor.person_id
-        assert history.changes(db_session, found)[-1].event == "register"
+        assert history.list_state_changes(db_session, found)[-1].event == "register"
 
     def test_the_one_who_is_responsible_already_stays(self, db_session, make, office_actor, world):
         found = make()
@@ -146,7 +146,7 @@ class TestQuestions:
         make(S.DRAFT)
         registered, found, day = make(S.REGISTERED), make(), date(2017, 2, 15)
         assert [
-            (row.application_id, row.state, clock.day_of(row.submitted_at), row.number)
+            (row.application_id, row.state, clock.local_date(row.submitted_at), row.number)
             for row in waiting(db_session)
         ] == [(registered.id, S.REGISTERED, day, None), (found.id, S.SUBMITTED, day, None)]
 

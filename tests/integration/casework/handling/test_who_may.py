@@ -8,7 +8,7 @@ from app.applications.domain import ApplicationState
 from app.applications.queries import open_request
 from app.applying.services import completions
 from app.kernel.actor import Role
-from app.kernel.hooks import in_order, tasks
+from app.kernel.hooks import sort_tasks, tasks
 from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.applications.handling import DUE, page_of
 
@@ -74,9 +74,9 @@ class TestWhoMay:
 
 class TestTasks:
     def todo(self, db_session, actor, day) -> list[tuple[str, str, bool]]:
-        found = in_order([t for many in tasks(db_session, actor, day) for t in many])
+        found = sort_tasks([t for many in tasks(db_session, actor, day) for t in many])
         return [
-            (task.text, task.due.isoformat() if task.due else "", task.late(day))
+            (task.text, task.due.isoformat() if task.due else "", task.is_overdue(day))
             for task in found
             if "/ansokningar/" in task.href
         ]
