@@ -29,8 +29,8 @@ loglevel = os.environ.get("LOG_LEVEL", "warning")
 def on_starting(_server: Any) -> None:
     """Refuse to start with a database or a Word template that does not fit, and say why."""
     from app.config import Settings  # noqa: PLC0415 -- the server reads this file before the app
-    from app.documents import services  # noqa: PLC0415
-    from app.kernel import schema  # noqa: PLC0415
+    from app.documents.files import services  # noqa: PLC0415
+    from app.kernel.ops import schema  # noqa: PLC0415
 
     schema.exit_on_mismatch(Settings.from_env(os.environ).database_url)
     services.exit_on_invalid_templates()
@@ -38,14 +38,14 @@ def on_starting(_server: Any) -> None:
 
 def post_worker_init(worker: Any) -> None:
     """Let each web process note that it shows the notice board, also while nobody looks."""
-    from app.publication.routes import public  # noqa: PLC0415 -- as above
+    from app.decisions.notice_board.routes import public  # noqa: PLC0415 -- as above
 
     public.begin(worker.wsgi, worker.sockets[0].sock)
 
 
 def when_ready(_server: Any) -> None:
     """Leave what was loaded before the fork out of garbage collection: it never becomes garbage."""
-    from app.kernel import lemmas  # noqa: PLC0415 -- as above
+    from app.kernel.text import lemmas  # noqa: PLC0415 -- as above
 
     lemmas.load_dictionary()
     gc.collect()

@@ -6,83 +6,61 @@ from datetime import timedelta
 from flask import Flask
 from werkzeug.middleware.proxy_fix import ProxyFix
 
-from app import (
-    accounts,
+from app import environment
+from app.association import accounts, bounces, organisation, register, reminders
+from app.config import ROOT, Settings
+from app.decisions import (
+    assignments,
+    delegated,
+    extracts,
+    notice_board,
+    per_capsulam,
+    public_minutes,
+)
+from app.documents import files, screening, sealing
+from app.finance import books, budget, statements
+from app.funding import (
     agreements,
-    annual_report,
     applications,
     applying,
-    archive,
-    association,
-    books,
-    budget,
     calls,
     casework,
-    commissions,
-    correction,
-    decisions,
-    delegation,
-    disclosure,
-    dispatch,
-    documents,
-    earlier,
-    economy,
-    environment,
     figures,
-    followup,
-    indicators,
-    letters,
-    meetings,
-    minutes,
-    moving_in,
-    overview,
-    packets,
-    per_capsulam,
-    personal_data,
-    planning,
+    initiatives,
+    payments,
     preparation,
-    publication,
-    reading,
-    registry,
-    release,
-    reminders,
     reports,
-    review,
     rulings,
-    sealing,
-    search,
+)
+from app.kernel import cli
+from app.kernel.core import clock, errors, money
+from app.kernel.database import db, storage
+from app.kernel.database.db import RetryingFlask
+from app.kernel.http import authz, base_url, menu, ui, web
+from app.kernel.ops import startup
+from app.meetings import (
+    agenda,
+    calendar,
+    corrections,
+    legacy_minutes,
+    minutes,
+    packets,
+    reader,
+    review,
     signing,
-    social_accounts,
-    statements,
-    surveys,
-    year,
 )
-from app.config import ROOT, Settings
-from app.kernel import (
-    authz,
-    cli,
-    clock,
-    db,
-    errors,
-    menu,
-    money,
-    own_address,
-    starting,
-    storage,
-    ui,
-    web,
-)
-from app.kernel.db import RetryingFlask
+from app.reporting import annual_report, goals, indicators, surveys, year_end
+from app.site import archive, dashboard, imports, personal_data, public, search
 
 CAPABILITIES = (
     accounts,
-    letters,
-    documents,
+    bounces,
+    files,
     sealing,
-    release,
-    association,
+    screening,
+    organisation,
     reminders,
-    registry,
+    register,
     applications,
     rulings,
     preparation,
@@ -90,39 +68,39 @@ CAPABILITIES = (
     applying,
     calls,
     casework,
-    meetings,
+    agenda,
     minutes,
-    earlier,
+    legacy_minutes,
     figures,
-    followup,
+    initiatives,
     reports,
-    economy,
+    payments,
     packets,
-    reading,
-    commissions,
-    delegation,
+    reader,
+    assignments,
+    delegated,
     per_capsulam,
-    planning,
+    calendar,
     review,
     signing,
-    correction,
-    publication,
-    dispatch,
-    disclosure,
+    corrections,
+    notice_board,
+    extracts,
+    public_minutes,
     books,
     budget,
     statements,
     surveys,
     indicators,
-    social_accounts,
+    goals,
     annual_report,
-    year,
-    decisions,
+    year_end,
+    public,
     archive,
-    overview,
+    dashboard,
     personal_data,
     search,
-    moving_in,
+    imports,
 )
 
 
@@ -131,8 +109,8 @@ def create_app(settings: Settings | None = None) -> Flask:
     from_environment = settings is None
     if settings is None:
         environment.tidy(os.environ)
-        own_address.use_flask_run_port(os.environ)
-        settings = starting.load_settings(os.environ)
+        base_url.use_flask_run_port(os.environ)
+        settings = startup.load_settings(os.environ)
     app = RetryingFlask(
         "app", template_folder=str(ROOT / "templates"), static_folder=str(ROOT / "static")
     )
@@ -145,7 +123,7 @@ def create_app(settings: Settings | None = None) -> Flask:
         )
     if settings.clock:
         clock.start_from(settings.clock)
-    starting.init_app(app, from_environment=from_environment)
+    startup.init_app(app, from_environment=from_environment)
     db.init_app(app, settings.database_url)
     storage.init_app(app, settings.storage_dir)
     authz.init_app(app)
@@ -153,7 +131,7 @@ def create_app(settings: Settings | None = None) -> Flask:
     ui.init_app(app)
     menu.init_app(app)
     web.init_app(app)
-    own_address.init_app(app)
+    base_url.init_app(app)
     cli.init_app(app)
     for capability in CAPABILITIES:
         capability.init_app(app)

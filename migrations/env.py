@@ -8,8 +8,9 @@ from alembic import context
 from sqlalchemy import Connection, Enum
 
 from app import CAPABILITIES
-from app.kernel import append_only, schema
-from app.kernel.db import UTCDateTime, make_engine
+from app.kernel.database import append_only
+from app.kernel.database.db import UTCDateTime, make_engine
+from app.kernel.ops import schema
 
 
 def _same_type(

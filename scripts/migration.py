@@ -20,9 +20,10 @@ os.chdir(ROOT)
 
 from app import CAPABILITIES  # noqa: E402 -- the root must be on the path first
 from app.devtools import migrations  # noqa: E402
-from app.kernel import append_only, schema  # noqa: E402
-from app.kernel.db import make_engine  # noqa: E402
-from app.kernel.schema import alembic_config  # noqa: E402
+from app.kernel.database import append_only  # noqa: E402
+from app.kernel.database.db import make_engine  # noqa: E402
+from app.kernel.ops import schema  # noqa: E402
+from app.kernel.ops.schema import alembic_config  # noqa: E402
 
 VERSIONS = ROOT / "migrations" / "versions"
 HEAD = ROOT / "migrations" / ".current-alembic-head"

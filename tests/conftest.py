@@ -24,12 +24,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app import create_app
-from app.accounts.services import strong
+from app.association.accounts.services import strong
 from app.config import Settings
-from app.kernel import clock as kernel_clock
-from app.kernel import db, occasion, ui
-from app.kernel.actor import Actor, Role
-from app.kernel.outbox import OutboxMessage
+from app.kernel.core import clock as kernel_clock
+from app.kernel.core import days
+from app.kernel.core.actor import Actor, Role
+from app.kernel.database import db
+from app.kernel.http import ui
+from app.kernel.mail.outbox import OutboxMessage
 from tests.support import database, kept, people, postgres, statements
 from tests.support.database import TestDatabase
 from tests.support.html_client import HtmlClient, watch_for_uncommitted
@@ -55,7 +57,7 @@ def pytest_configure(config: pytest.Config) -> None:
     db.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
     strong.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
     ui.full_date(NOON)
-    occasion.is_day_off(NOON.date())
+    days.is_day_off(NOON.date())
 
 
 def pytest_collection_finish() -> None:

@@ -19,8 +19,8 @@ from flask import Flask
 
 from app import create_app
 from app.config import Settings
-from app.kernel import db
-from app.kernel.actor import Role
+from app.kernel.core.actor import Role
+from app.kernel.database import db
 from tests.factories import surveys
 from tests.kills import descendants
 from tests.support import database, gunicorn, people, postgres

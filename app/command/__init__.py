@@ -47,12 +47,12 @@ class _Commands(FlaskGroup):
 
 def _reason(error: Exception) -> str | None:
     from app.config import Settings  # noqa: PLC0415 -- as above
-    from app.kernel import causes  # noqa: PLC0415
+    from app.kernel.database import outages  # noqa: PLC0415
 
     given = None
     with suppress(Exception):  # they may be what failed
         given = Settings.from_env(os.environ)
-    return causes.explain_error(error, given)
+    return outages.explain_error(error, given)
 
 
 @click.group(cls=_Commands, create_app=_create_app, add_version_option=False)

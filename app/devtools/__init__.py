@@ -6,8 +6,8 @@ from flask import Flask
 from app.config import COMMAND
 from app.devtools import seed_people, style_guide
 from app.devtools.demo import people
-from app.kernel import db
-from app.kernel.settings import settings
+from app.kernel.core.settings import settings
+from app.kernel.database import db
 
 
 @click.command("demo")

@@ -12,14 +12,15 @@ from typing import Any
 from flask import Flask
 
 from app import CAPABILITIES, create_app
-from app.casework.exchange import APPLICATION
 from app.config import ROOT, Settings
 from app.devtools.permission_matrix import as_csv
-from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows
 from app.documents.kinds import KINDS, DocumentKind
-from app.kernel import exchange, rules
-from app.kernel.machine import StateMachine
-from app.minutes.exchange import MEETING
+from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
+from app.funding.casework.exchange import APPLICATION
+from app.kernel.core import rules
+from app.kernel.core.state_machine import StateMachine
+from app.kernel.database import exchange
+from app.meetings.minutes.exchange import MEETING
 
 _STATE = """# {name}
 

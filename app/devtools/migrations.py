@@ -13,8 +13,8 @@ from alembic.autogenerate.api import AutogenContext
 from alembic.operations import ops
 from sqlalchemy.dialects import sqlite
 
-from app.kernel.append_only import SEALED_TABLES
-from app.kernel.db import Base, UTCDateTime
+from app.kernel.database.append_only import SEALED_TABLES
+from app.kernel.database.db import Base, UTCDateTime
 
 _LIST: object = Base.type_annotation_map[list[Any]]
 _EMPTY: tuple[tuple[type[sa.types.TypeEngine[Any]], str], ...] = (

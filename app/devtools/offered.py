@@ -23,8 +23,8 @@ from werkzeug.routing.converters import AnyConverter, IntegerConverter
 
 from app import create_app
 from app.config import ROOT, Settings
+from app.documents.files.services import TEMPLATES
 from app.documents.kinds import KINDS
-from app.documents.services import TEMPLATES
 from app.environment import WatchedEnvironment
 
 RELEASES = ROOT / "tests" / "releases"

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from flask import Flask
 from werkzeug.routing import Rule
 
-from app.kernel.actor import Actor, Permission, Role, permission
+from app.kernel.core.actor import Actor, Permission, Role, permission
 
 ANONYMOUS = "anonymous"
 NOBODY = permission("nobody")

@@ -22,7 +22,8 @@ from werkzeug.serving import make_server
 from app.config import ROOT
 from app.devtools import bench, seed_people
 from app.devtools.demo import loading
-from app.kernel import clock, signs
+from app.kernel.core import clock
+from app.kernel.health import heartbeat
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -57,7 +58,9 @@ def _demonstration(folder: Path) -> Flask:
     app = bench.app_in(folder)
     with bench.filling(app) as session:
         loading.load(session)
-        signs.record(session, signs.HeartbeatSource.WORKER)  # which `klubba run` would have started
+        heartbeat.record(
+            session, heartbeat.HeartbeatSource.WORKER
+        )  # which `klubba run` would have started
     return app
 
 

@@ -3,15 +3,15 @@
 from app.devtools import seed_minutes as seed
 from app.devtools.demo.people import Cast
 from app.devtools.seed_minutes import SeedParagraph
-from app.kernel import counters
-from app.meetings import services as meetings
-from app.meetings.domain import MeetingEvent, MeetingFacts
-from app.meetings.models import AgendaItem, Meeting
-from app.meetings.services import agenda, annexes
-from app.minutes import queries
-from app.minutes.domain.terms import Capacity, ChangeKind, counter_name, series_of
-from app.minutes.queries import writing as writing_queries
-from app.minutes.services import attendance, changes, session, writing
+from app.kernel.database import counters
+from app.meetings.agenda import services as meetings
+from app.meetings.agenda.domain import MeetingEvent, MeetingFacts
+from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.agenda.services import agenda, annexes
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.terms import Capacity, ChangeKind, counter_name, series_of
+from app.meetings.minutes.queries import writing as writing_queries
+from app.meetings.minutes.services import attendance, changes, session, writing
 
 
 def plan(cast: Cast) -> Meeting:

@@ -2,11 +2,11 @@
 
 from dataclasses import dataclass
 
-from app.accounts.domain import code_counter
-from app.accounts.services import strong
-from app.association.domain import PartyType
-from app.kernel import clock
-from app.kernel.actor import Role
+from app.association.accounts.domain import code_counter
+from app.association.accounts.services import strong
+from app.association.organisation.domain import PartyType
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
 
 PASSWORD = "klubbslag-i-norr"  # noqa: S105 -- the demonstration logins' password, printed at start
 

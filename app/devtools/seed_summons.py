@@ -12,16 +12,16 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
+from app.association.register import services as register
 from app.devtools.seed_files import read, row_of
 from app.devtools.seed_minutes import SeedAnnex
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.kernel.actor import Actor
-from app.meetings import services
-from app.meetings.domain import ItemKind
-from app.meetings.models import Meeting
-from app.meetings.queries import agenda as agenda_queries
-from app.meetings.services import agenda, annexes
-from app.registry import services as registry
+from app.kernel.core.actor import Actor
+from app.meetings.agenda import services
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.services import agenda, annexes
 
 HELD_ON = date(2017, 2, 24)
 SENT_ON = date(2017, 2, 16)
@@ -77,7 +77,7 @@ def plan(
     for item in (one for one in ITEMS if not one.fixed):
         case_id = cases.get(item.case)
         if item.case and case_id is None:
-            case = registry.open_case(
+            case = register.open_case(
                 session, actor=actor, heading=item.case, counterpart=item.counterpart
             )
             case_id = case.id

@@ -3,8 +3,9 @@
 from datetime import UTC, datetime
 from typing import Any
 
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
-from app.kernel import causes, money
+from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
+from app.kernel.core import money
+from app.kernel.database import outages
 
 CLAUSES = (
     (
@@ -257,7 +258,7 @@ ERRORS: dict[str, dict[str, Any]] = {
     },
     "429": {},
     "500": {},
-    "503": {"cause": causes.DATABASE_LOCKED, "posted": True},
+    "503": {"cause": outages.DATABASE_LOCKED, "posted": True},
 }
 
 

@@ -13,9 +13,9 @@ from werkzeug.datastructures import MultiDict
 from wtforms.validators import Optional
 
 from app.devtools import style_examples
-from app.kernel import web
-from app.kernel.authz import PUBLIC, requires
-from app.kernel.forms import (
+from app.kernel.http import web
+from app.kernel.http.authz import PUBLIC, requires
+from app.kernel.http.forms import (
     DateField,
     Form,
     LongTextField,

@@ -15,16 +15,20 @@ from flask.cli import AppGroup, with_appcontext
 from sqlalchemy.orm import Session
 
 from app.config import Settings, SettingsError, data_home, make_private
-from app.kernel import audit, backup, clock, conditions, db, health, schema, signs, worker
-from app.kernel.backup_database import translate_errors
-from app.kernel.health import CheckResult, HealthState
-from app.kernel.json_files import ImportRefused
-from app.kernel.lemmas import load_dictionary as read_dictionary
-from app.kernel.mail import check_mail as mail
-from app.kernel.settings import settings
-from app.kernel.ui import date_and_time
-from app.kernel.upgrade import upgrade_database
-from app.kernel.words import format_datetime
+from app.kernel.core import clock
+from app.kernel.core.settings import settings
+from app.kernel.database import audit_chain, db
+from app.kernel.health import checks, conditions, heartbeat
+from app.kernel.health.conditions import CheckResult, HealthState
+from app.kernel.http.ui import date_and_time
+from app.kernel.jobs import worker
+from app.kernel.mail.transport import check_mail as mail
+from app.kernel.ops import backup, schema
+from app.kernel.ops.backup_database import translate_errors
+from app.kernel.ops.upgrade import upgrade_database
+from app.kernel.text.json_files import ImportRefused
+from app.kernel.text.lemmas import load_dictionary as read_dictionary
+from app.kernel.text.swedish import format_datetime
 
 db_commands = AppGroup("db", help="The database and its migrations.")
 
@@ -47,7 +51,7 @@ def run_worker(pause: float) -> None:
     """Send mail and do what is due, until stopped."""
     schema.exit_on_mismatch(settings().database_url)
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
-    threading.Thread(target=signs.monitor_forever, args=(app,), daemon=True).start()
+    threading.Thread(target=heartbeat.monitor_forever, args=(app,), daemon=True).start()
     read_dictionary()  # or it is read while the database is locked
     worker.run(app, settings(), pause=pause)
 
@@ -63,8 +67,10 @@ audit_commands = AppGroup(
 def verify(as_json: bool, head: str) -> None:  # noqa: FBT001 -- click gives it so
     """Verify the log, the files, the signatures, the seals and the notices; exit 1 at a finding."""
     with db.new_session(read_only=True) as session:
-        report = audit.verify(session)
-        missing = _check_external_seal(head, {seal.sha256 for seal in audit.list_seals(session)})
+        report = audit_chain.verify(session)
+        missing = _check_external_seal(
+            head, {seal.sha256 for seal in audit_chain.list_seals(session)}
+        )
     findings = (*missing, *report.findings)
     click.echo(
         _format_report_json(report, findings) if as_json else _format_report(report, findings)
@@ -73,15 +79,17 @@ def verify(as_json: bool, head: str) -> None:  # noqa: FBT001 -- click gives it 
         raise SystemExit(1)
 
 
-def _check_external_seal(head: str, seal_hashes: set[str]) -> tuple[audit.Finding, ...]:
+def _check_external_seal(head: str, seal_hashes: set[str]) -> tuple[audit_chain.Finding, ...]:
     # Paper and pages print the hash in groups, so it may be typed with spaces.
     if not head or "".join(head.split()).lower() in seal_hashes:
         return ()
     sentence = "Förseglingen som har sparats utanför systemet finns inte i kedjan."
-    return (audit.Finding("audit_seal", sentence),)
+    return (audit_chain.Finding("audit_seal", sentence),)
 
 
-def _format_report(report: audit.AuditReport, findings: tuple[audit.Finding, ...]) -> str:
+def _format_report(
+    report: audit_chain.AuditReport, findings: tuple[audit_chain.Finding, ...]
+) -> str:
     checked = [f"  {description}" for description in report.looked]
     lines = [
         "Kontrollerat:",
@@ -95,7 +103,9 @@ def _format_report(report: audit.AuditReport, findings: tuple[audit.Finding, ...
     return "\n".join([*lines, _format_head(report.head)])
 
 
-def _format_report_json(report: audit.AuditReport, findings: tuple[audit.Finding, ...]) -> str:
+def _format_report_json(
+    report: audit_chain.AuditReport, findings: tuple[audit_chain.Finding, ...]
+) -> str:
     payload = {
         "looked": list(report.looked),
         "findings": [asdict(finding) for finding in findings],
@@ -109,10 +119,10 @@ def _format_report_json(report: audit.AuditReport, findings: tuple[audit.Finding
 def show_head() -> None:
     """Print the newest seal, to be kept outside the system."""
     with db.new_session(read_only=True) as session:
-        click.echo(_format_head(audit.get_head(session)))
+        click.echo(_format_head(audit_chain.get_head(session)))
 
 
-def _format_head(head: audit.ChainHead | None) -> str:
+def _format_head(head: audit_chain.ChainHead | None) -> str:
     if head is None:
         return "Ingen försegling finns ännu."
     return f"Försegling {head.number}, {format_datetime(head.sealed_at)}: {head.sha256}"
@@ -122,7 +132,7 @@ def _format_head(head: audit.ChainHead | None) -> str:
 def seal_now() -> None:
     """Seal everything written so far, without waiting for the worker."""
     with db.new_transaction() as session:
-        count = audit.seal_new_rows(session)
+        count = audit_chain.seal_new_rows(session)
     click.echo(f"{count} rader förseglade.")
 
 
@@ -216,7 +226,7 @@ def copy_database(url: str) -> None:
         row_count = sum(fingerprint.rows for fingerprint in fingerprints.values())
         click.echo(f"{row_count} rader i {len(fingerprints)} tabeller är lika i båda.")
         with db.new_session(read_only=True) as session:
-            head = audit.get_head(session)
+            head = audit_chain.get_head(session)
         with Session(target.execution_options(readonly=True)) as session:
             _verify_copy(session, head.sha256 if head else "")
     finally:
@@ -225,7 +235,7 @@ def copy_database(url: str) -> None:
 
 
 def _verify_copy(session: Session, seal: str) -> None:
-    report = audit.verify(session)
+    report = audit_chain.verify(session)
     for finding in report.findings:
         click.echo(f"FEL {finding.place}: {finding.sentence}")
     is_same_seal = (report.head.sha256 if report.head else "") == seal
@@ -249,8 +259,8 @@ _LABEL_WIDTH = max(len(mark) for mark in _STATE_LABELS.values())
 @click.option("--json", "as_json", is_flag=True, help="Answer as JSON, for monitoring.")
 def check(as_json: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Say how the installation is, part by part; exit 1 when something stands still."""
-    results = health.run_checks()
-    stopped = health.filter_stopped(results)
+    results = conditions.run_checks()
+    stopped = conditions.filter_stopped(results)
     if as_json:
         rows = [asdict(condition) for condition in results]
         click.echo(json.dumps({"ok": not stopped, "conditions": rows}, ensure_ascii=False))
@@ -287,20 +297,20 @@ def import_transaction() -> Iterator[Session]:
 def init_app(app: Flask) -> None:
     """Register the kernel's commands, health checks and periodic worker tasks."""
     for condition in (
-        conditions.check_database,
-        conditions.check_files,
-        conditions.check_disk,
-        conditions.check_public_url,
-        conditions.check_clock,
-        signs.check_worker,
+        checks.check_database,
+        checks.check_files,
+        checks.check_disk,
+        checks.check_public_url,
+        checks.check_clock,
+        heartbeat.check_worker,
         schema.check_health,
         mail,
         backup.check_last_backup,
     ):
-        health.health_checks.subscribe(condition)
-    worker.periodic_tasks.subscribe(signs.record_worker_alive)
-    worker.periodic_tasks.subscribe(audit.seal_if_due)
-    worker.long_jobs.subscribe(audit.run_nightly_check)
+        conditions.health_checks.subscribe(condition)
+    worker.periodic_tasks.subscribe(heartbeat.record_worker_alive)
+    worker.periodic_tasks.subscribe(audit_chain.seal_if_due)
+    worker.long_jobs.subscribe(audit_chain.run_nightly_check)
     for command in (
         db_commands,
         run_worker,

@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 from flask import Flask
 
-from app.kernel.errors import known_codes
-from app.kernel.machine import StateMachine, Transition
+from app.kernel.core.errors import known_codes
+from app.kernel.core.state_machine import StateMachine, Transition
 from tests.architecture import shape
 
 
@@ -92,7 +92,7 @@ def test_a_raised_code_without_a_sentence_is_found(shared_app, tmp_path):
     )
 
     assert codes_without_sentence(tmp_path) == {
-        "meeting.never_heard_of": "app/meetings/services.py:3"
+        "meeting.never_heard_of": "app/meetings/agenda/services.py:3"
     }
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from app.devtools import docs, offered
-from app.kernel import rules
+from app.kernel.core import rules
 from tests.architecture import shape
 
 KNOWN = re.compile(rf"\b({'|'.join(sorted(rules.known_ids(), key=len, reverse=True))})\b")

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import inspect
 
-from app.casework.exchange import APPLICATION
-from app.kernel.db import Base
-from app.kernel.exchange import FilePart, Format, InlineReference, build_schema
-from app.minutes.exchange import MEETING
-from app.registry import exchange
+from app.association.register import exchange
+from app.funding.casework.exchange import APPLICATION
+from app.kernel.database.db import Base
+from app.kernel.database.exchange import FilePart, Format, InlineReference, build_schema
+from app.meetings.minutes.exchange import MEETING
 
 # Tables that point at rows of the file and are not in it, and why.
 ELSEWHERE = {

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from app.kernel import db
-from app.kernel.authz import PUBLIC, requires
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, requires
 from tests.architecture import shape
 from tests.conftest import browser_of
 from tests.support import page_lint, people

@@ -7,10 +7,10 @@ from flask import Flask, abort
 from sqlalchemy.orm import Session
 
 from app.devtools.permission_matrix import ANONYMOUS, actors, routes
-from app.kernel import db
-from app.kernel.actor import Actor, Role, is_office
-from app.kernel.actor import permission as made_of
-from app.kernel.authz import requires
+from app.kernel.core.actor import Actor, Role, is_office
+from app.kernel.core.actor import permission as made_of
+from app.kernel.database import db
+from app.kernel.http.authz import requires
 from tests.conftest import browser_of
 from tests.support import people
 from tests.support.html_client import HtmlClient

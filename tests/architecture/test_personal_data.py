@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from sqlalchemy import Column
 
-from app.kernel.db import Base
-from app.personal_data.domain import ABOUT, LEFT, PARTS
-from app.personal_data.queries import pointed_at, way
+from app.kernel.database.db import Base
+from app.site.personal_data.domain import ABOUT, LEFT, PARTS
+from app.site.personal_data.queries import pointed_at, way
 
 # Rows that stand for a person: what points at them names somebody too.
 IN_SOMEBODYS_PLACE = {"person", "user_account", "attendance", "per_capsulam_voter"}

@@ -12,11 +12,11 @@ from flask import Flask
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 from playwright.sync_api import TimeoutError as WaitedInVain
 
-from app.accounts.domain import code_counter
-from app.accounts.services import strong
+from app.association.accounts.domain import code_counter
+from app.association.accounts.services import strong
 from app.devtools.demo.people import load_association
 from app.devtools.seed_people import APP_SECRET, PASSWORD
-from app.kernel import clock
+from app.kernel.core import clock
 from tests.support import browser
 from tests.support.html_client import HtmlClient
 

@@ -16,7 +16,7 @@ from playwright.sync_api import Browser, Page, Playwright, expect, sync_playwrig
 from sqlalchemy.orm import Session
 
 from app import create_app
-from app.kernel.actor import Actor
+from app.kernel.core.actor import Actor
 from tests.browser import acts
 from tests.browser.acts import House
 from tests.browser.looks import Looks

@@ -7,9 +7,16 @@ from typing import Any
 
 from playwright.sync_api import Locator, expect
 
-from app.applications.domain.budget import FINANCIER_WORDS
-from app.applications.domain.form import BUDGET, COST_CATEGORIES, LATEST_FORM, Field, Section, Sort
-from app.applications.domain.tailoring import TailoredForm, sections
+from app.funding.applications.domain.budget import FINANCIER_WORDS
+from app.funding.applications.domain.form import (
+    BUDGET,
+    COST_CATEGORIES,
+    LATEST_FORM,
+    Field,
+    Section,
+    Sort,
+)
+from app.funding.applications.domain.tailoring import TailoredForm, sections
 from tests.browser.acts import Visitor
 
 Answers = Mapping[str, Any]

@@ -13,11 +13,11 @@ from sqlalchemy.orm import Session
 from app.devtools import seed_summons
 from app.devtools.demo.people import load_association
 from app.devtools.demo.play import Player
-from app.kernel import clock as kernel_clock
-from app.meetings.models import Meeting
-from app.minutes import queries
-from app.minutes.domain.facts import MinutesFacts
-from app.minutes.services import access
+from app.kernel.core import clock as kernel_clock
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.services import access
 from tests.browser.acts import House, Visitor
 
 DAY = "2017-02-24"

@@ -12,9 +12,13 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.routing import Rule
 
-from app.agreements.models import Agreement
-from app.applications.domain import ApplicationState
-from app.applications.models import (
+from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
+from app.association.register.models import Record, RecordFile
+from app.decisions.assignments.models import Commission
+from app.decisions.notice_board.models import Posting
+from app.funding.agreements.models import Agreement
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import (
     Application,
     ApplicationFile,
     Call,
@@ -25,15 +29,13 @@ from app.applications.models import (
     Preparation,
     Submission,
 )
-from app.applying.models import Question
-from app.association.models import Body, MemberOrganisation, NoticeBoard, Seat
-from app.commissions.models import Commission
-from app.followup.models import Initiative
-from app.kernel import db
-from app.meetings.domain import MeetingState
-from app.meetings.models import AgendaItem, Annex, Meeting, Reply, Summons
-from app.minutes.domain.terms import Capacity
-from app.minutes.models import (
+from app.funding.applying.models import Question
+from app.funding.initiatives.models import Initiative
+from app.kernel.database import db
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Reply, Summons
+from app.meetings.minutes.domain.terms import Capacity
+from app.meetings.minutes.models import (
     Attendance,
     AttendanceChange,
     Ballot,
@@ -45,8 +47,6 @@ from app.minutes.models import (
     Proposition,
     Statement,
 )
-from app.publication.models import Posting
-from app.registry.models import Record, RecordFile
 from tests.browser import samples_after
 
 Values = dict[str, Any]

@@ -8,9 +8,9 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.delegation.models import DelegatedDecision
-from app.meetings.domain import MeetingState
-from app.meetings.models import Annex, Meeting, WaitingMatter
+from app.decisions.delegated.models import DelegatedDecision
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Annex, Meeting, WaitingMatter
 
 Values = dict[str, Any]
 

@@ -8,11 +8,11 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.dispatch.domain import Way
-from app.dispatch.models import Dispatch, DispatchRecipient
-from app.meetings.models import Meeting
-from app.minutes.models import Extract, MinutesVersion
-from app.publication.models import Posting
+from app.decisions.extracts.domain import Way
+from app.decisions.extracts.models import Dispatch, DispatchRecipient
+from app.decisions.notice_board.models import Posting
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import Extract, MinutesVersion
 
 Values = dict[str, Any]
 

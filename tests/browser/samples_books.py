@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.books.models import Book, OwnLine
-from app.followup.models import Initiative
+from app.finance.books.models import Book, OwnLine
+from app.funding.initiatives.models import Initiative
 
 
 def _books(session: Session) -> list[dict[str, Any]]:

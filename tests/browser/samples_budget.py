@@ -7,8 +7,8 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.budget import queries
-from app.kernel import clock
+from app.finance.budget import queries
+from app.kernel.core import clock
 
 Values = Iterable[dict[str, Any]]
 
@@ -50,7 +50,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Values]] = {
     "consultation.year": _in(0, 1),
     **dict.fromkeys(("consultation.proposal", "consultation.annex"), _in(1)),
     **dict.fromkeys(("consultation.type_answer", "consultation.send_again"), _members(1)),
-    # A link that has lapsed; tests/integration/budget follows one from its mail.
+    # A link that has lapsed; tests/integration/finance/budget follows one from its mail.
     **dict.fromkeys(
         ("consultation.by_link", "consultation.proposal_by_link"), lambda _: [{"token": "x" * 43}]
     ),

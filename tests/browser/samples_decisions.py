@@ -8,10 +8,10 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.applications.models import Application
-from app.decisions.domain import place_of
-from app.disclosure.models import PublishedVersion
-from app.registry.models import Case
+from app.association.register.models import Case
+from app.decisions.public_minutes.models import PublishedVersion
+from app.funding.applications.models import Application
+from app.site.public.domain import place_of
 
 Values = dict[str, Any]
 

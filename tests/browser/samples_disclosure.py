@@ -9,9 +9,9 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.disclosure.models import PublishedVersion
-from app.meetings.models import Meeting
-from app.minutes.domain.terms import ATTESTED
+from app.decisions.public_minutes.models import PublishedVersion
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.domain.terms import ATTESTED
 
 Values = dict[str, Any]
 

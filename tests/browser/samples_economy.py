@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.economy.models import Payment, PaymentList, PaymentRequest
-from app.followup.models import Initiative
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.models import Payment, PaymentList, PaymentRequest
 
 
 def _requests(session: Session) -> list[dict[str, Any]]:

@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.social_accounts.domain import GoalDocument
-from app.social_accounts.models import EquivalentsFile, GoalYear, GoodExample
+from app.reporting.goals.domain import GoalDocument
+from app.reporting.goals.models import EquivalentsFile, GoalYear, GoodExample
 
 Maker = Callable[[Session], Iterable[dict[str, Any]]]
 

@@ -8,10 +8,10 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.correction.models import Correction
-from app.meetings.domain import MeetingState
-from app.meetings.models import Meeting
-from app.minutes.models import MinutesVersion, Paragraph
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.corrections.models import Correction
+from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 Values = dict[str, Any]
 

@@ -7,9 +7,9 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.indicators import queries
-from app.indicators.domain.report import SUMMARY
-from app.kernel import clock
+from app.kernel.core import clock
+from app.reporting.indicators import queries
+from app.reporting.indicators.domain.report import SUMMARY
 
 Values = Iterable[dict[str, Any]]
 

@@ -8,8 +8,12 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts.models import Passkey
-from app.per_capsulam.models import PerCapsulamDecision, PerCapsulamPaper, PerCapsulamVoter
+from app.association.accounts.models import Passkey
+from app.decisions.per_capsulam.models import (
+    PerCapsulamDecision,
+    PerCapsulamPaper,
+    PerCapsulamVoter,
+)
 
 Values = dict[str, Any]
 

@@ -7,8 +7,8 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.reports import queries
-from app.reports.domain import Period
+from app.funding.reports import queries
+from app.funding.reports.domain import Period
 
 Maker = Callable[[Session], Iterable[dict[str, Any]]]
 

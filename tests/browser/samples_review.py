@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.meetings.models import Meeting
-from app.minutes.models import MinutesVersion
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import MinutesVersion
 
 Values = dict[str, Any]
 

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.sealing.models import PdfExport
+from app.documents.sealing.models import PdfExport
 
 Values = dict[str, Any]
 

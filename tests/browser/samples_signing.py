@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.meetings.models import Meeting
-from app.minutes.models import Attestation, MinutesVersion, Paragraph
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
 
 Values = dict[str, Any]
 

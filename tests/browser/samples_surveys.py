@@ -7,7 +7,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.surveys import queries
+from app.reporting.surveys import queries
 
 Maker = Callable[[Session], Iterable[dict[str, Any]]]
 

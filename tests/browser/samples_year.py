@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.planning.domain import DutyKind
-from app.planning.models import MeetingPlan, PlannedMeeting
+from app.meetings.calendar.domain import DutyKind
+from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
 
 Values = dict[str, Any]
 

@@ -7,9 +7,9 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.annual_report import queries
-from app.annual_report.domain import KIND_PATHS
-from app.annual_report.models import YearDocument
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.domain import KIND_PATHS
+from app.reporting.annual_report.models import YearDocument
 
 Values = dict[str, Any]
 Maker = Callable[[Session], Iterable[Values]]

@@ -9,12 +9,12 @@ from playwright.sync_api import expect
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from app.accounts.models import LoginSession
+from app.association.accounts.models import LoginSession
 from app.devtools import seed_summons
 from app.devtools.demo.people import load_association
 from app.devtools.demo.play import Player
-from app.kernel import clock as kernel_clock
-from app.meetings.domain import MeetingState
+from app.kernel.core import clock as kernel_clock
+from app.meetings.agenda.domain import MeetingState
 from tests.browser import acts
 
 DAY = "2017-02-24"

@@ -11,7 +11,7 @@ from flask import Flask
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts.models import User
+from app.association.accounts.models import User
 from tests.browser import acts, samples
 from tests.support import demonstration as loaded
 from tests.support import people

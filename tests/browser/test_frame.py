@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import expect
 
-from app.kernel.actor import Role
+from app.kernel.core.actor import Role
 from tests.support import browser
 from tests.support.people import make_association
 

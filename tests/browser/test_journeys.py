@@ -12,13 +12,13 @@ from playwright.sync_api import Page, Response, expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts.domain import code_counter
-from app.accounts.services.strong import code_at
-from app.kernel import clock as kernel_clock
-from app.kernel.outbox import OutboxMessage
+from app.association.accounts.domain import code_counter
+from app.association.accounts.services.strong import code_at
+from app.kernel.core import clock as kernel_clock
+from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts
+from tests.browser.meetings.test_reading import PAGE, READY, board_with_papers, eventually, login
 from tests.browser.test_every_page import browser_of
-from tests.browser.test_reading import PAGE, READY, board_with_papers, eventually, login
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, create_world
 from tests.support import demonstration as loaded

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.browser.acts import SAVED
-from tests.browser.test_minutes_editor import WRITE, open_meeting, secretary
+from tests.browser.meetings.test_minutes_editor import WRITE, open_meeting, secretary
 
 WORD = """<html><head><style>p {margin: 0}</style></head><body><!--StartFragment-->
 <h2>Utfall<o:p></o:p></h2>

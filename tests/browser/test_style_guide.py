@@ -8,8 +8,8 @@ import pytest
 from playwright.sync_api import expect
 
 from app import create_app
-from app.association.models import Association
-from app.kernel import db
+from app.association.organisation.models import Association
+from app.kernel.database import db
 from tests.browser import acts
 from tests.conftest import prepare, settings_for
 from tests.support import browser

@@ -11,8 +11,11 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts.models import Person
-from app.applications.domain import (
+from app.association.accounts.models import Person
+from app.association.register import services as register
+from app.devtools.seed_applications import VAGEN_VIDARE
+from app.documents.files import services as documents
+from app.funding.applications.domain import (
     ApplicationKind,
     ApplicationOutcome,
     ApplicationState,
@@ -20,9 +23,9 @@ from app.applications.domain import (
     InitiativeDirection,
     WriterPart,
 )
-from app.applications.domain.budget import budget_of
-from app.applications.domain.form import LATEST_FORM
-from app.applications.models import (
+from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.form import LATEST_FORM
+from app.funding.applications.models import (
     Application,
     ApplicationPlace,
     ApplicationSection,
@@ -30,13 +33,10 @@ from app.applications.models import (
     Collaborator,
     Submission,
 )
-from app.devtools.seed_applications import VAGEN_VIDARE
-from app.documents import services as documents
-from app.kernel import clock
-from app.kernel.actor import Actor
-from app.registry import services as registry
-from app.rulings.domain import Stage
-from app.rulings.models import ApplicationDecision, GrantLine
+from app.funding.rulings.domain import Stage
+from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
 
 _AFTER = (ApplicationState.DECIDED, ApplicationState.CLOSED)
 
@@ -133,7 +133,7 @@ def _hand_in(
     given: dict[str, dict[str, Any]],
     actor: Actor | None,
 ) -> None:
-    case = registry.open_case(
+    case = register.open_case(
         session,
         actor=actor,
         heading=f"Ansökan om medfinansiering, {application.name}",
@@ -191,7 +191,7 @@ def _decide(
     }[outcome]
     assert application.case_id is not None
     today = clock.today()
-    record = registry.record_decision(
+    record = register.record_decision(
         session,
         actor=actor,
         case_id=application.case_id,

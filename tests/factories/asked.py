@@ -7,13 +7,13 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.accounts.models import User
-from app.kernel import clock
-from app.minutes.domain.terms import AttestationMethod
-from app.minutes.models import MinutesVersion
-from app.sealing import services as sealing
-from app.signing.domain import SigningState
-from app.signing.models import SigningRequest
+from app.association.accounts.models import User
+from app.documents.sealing import services as sealing
+from app.kernel.core import clock
+from app.meetings.minutes.domain.terms import AttestationMethod
+from app.meetings.minutes.models import MinutesVersion
+from app.meetings.signing.domain import SigningState
+from app.meetings.signing.models import SigningRequest
 
 
 def of_person(session: Session, version: MinutesVersion, user: User) -> SigningRequest:

@@ -8,15 +8,15 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain import ApplicationState, DecisionKind
-from app.applications.models import Application
-from app.meetings.models import Meeting
-from app.minutes.services.session import close_meeting, open_meeting, set_duties
-from app.preparation.services import agenda
-from app.rulings import queries
-from app.rulings.domain import Ruling
-from app.rulings.services import decisions, proposals
-from app.rulings.services.decisions import Stated
+from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.models import Application
+from app.funding.preparation.services import agenda
+from app.funding.rulings import queries
+from app.funding.rulings.domain import Ruling
+from app.funding.rulings.services import decisions, proposals
+from app.funding.rulings.services.decisions import Stated
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from tests.factories import cycle
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting, send_summons

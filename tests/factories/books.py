@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from app.books.domain.lines import StatementSection
-from app.books.domain.outcome import BookOutcome
+from app.finance.books.domain.lines import StatementSection
+from app.finance.books.domain.outcome import BookOutcome
 
 DATA = Path(__file__).parents[1] / "data" / "books"
 BUREAU, KOMMUN = "forbund-2024-typ4.se", "forbund-2018-kommunbas.se"

@@ -6,20 +6,20 @@ from datetime import UTC, date, datetime, time
 
 from sqlalchemy.orm import Session
 
-from app.accounts.models import User
-from app.kernel.actor import Actor, Role
-from app.meetings import services as meetings
-from app.meetings.domain import ItemKind
-from app.meetings.models import Meeting
-from app.meetings.services import agenda, summoning
-from app.minutes import queries
-from app.minutes.domain.facts import MinutesFacts
-from app.minutes.models import MinutesVersion
-from app.minutes.services import freezing, writing
-from app.minutes.services.session import close_meeting, open_meeting, set_duties
-from app.publication.models import BoardWatch
-from app.registry import services as registry
-from app.signing import services as signing
+from app.association.accounts.models import User
+from app.association.register import services as register
+from app.decisions.notice_board.models import BoardWatch
+from app.kernel.core.actor import Actor, Role
+from app.meetings.agenda import services as meetings
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.services import agenda, summoning
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.models import MinutesVersion
+from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
+from app.meetings.signing import services as signing
 from tests.factories.people import PASSWORD, World
 from tests.support.kept import kept
 from tests.support.second_factor import strong
@@ -46,7 +46,7 @@ def summoned(session: Session, world: World, held_on: date = HELD) -> Meeting:
         ends_at=time(14),
         place="Norrsele kommunhus, lokal Björnen",
     )
-    case = registry.open_case(session, actor=actor, heading="Förlängning av tre insatser")
+    case = register.open_case(session, actor=actor, heading="Förlängning av tre insatser")
     agenda.add_item(
         session,
         actor=actor,

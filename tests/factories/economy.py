@@ -8,14 +8,14 @@ from datetime import date
 from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
-from app.accounts.models import User
-from app.agreements import services
-from app.agreements.domain import PlannedPayment, PlannedReport, SignedBy
-from app.applications.domain.budget import budget_of
-from app.economy.domain.account import Key
-from app.followup.models import Initiative
-from app.kernel import clock
-from app.kernel.actor import Role
+from app.association.accounts.models import User
+from app.funding.agreements import services
+from app.funding.agreements.domain import PlannedPayment, PlannedReport, SignedBy
+from app.funding.applications.domain.budget import budget_of
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.domain.account import Key
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF

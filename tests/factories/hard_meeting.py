@@ -13,15 +13,16 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.models import Setting
-from app.kernel import clock, editing
-from app.kernel.actor import Actor
-from app.meetings import services as meetings
-from app.meetings.domain import ItemKind
-from app.meetings.models import Meeting
-from app.meetings.services import agenda, summoning
-from app.minutes import queries
-from app.minutes.domain.facts import (
+from app.association.organisation.models import Setting
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import editing
+from app.meetings.agenda import services as meetings
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.services import agenda, summoning
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.facts import (
     BallotFacts,
     CandidateFacts,
     DissentFacts,
@@ -30,7 +31,7 @@ from app.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.minutes.domain.terms import (
+from app.meetings.minutes.domain.terms import (
     BallotKind,
     ChangeKind,
     Choice,
@@ -41,9 +42,16 @@ from app.minutes.domain.terms import (
     Ruling,
     StatementKind,
 )
-from app.minutes.services import attendance, changes, deliberating, freezing, outcomes, writing
-from app.minutes.services.attendance import ModeMark, RosterMark
-from app.minutes.services.session import adjourn, close_meeting, open_meeting, set_duties
+from app.meetings.minutes.services import (
+    attendance,
+    changes,
+    deliberating,
+    freezing,
+    outcomes,
+    writing,
+)
+from app.meetings.minutes.services.attendance import ModeMark, RosterMark
+from app.meetings.minutes.services.session import adjourn, close_meeting, open_meeting, set_duties
 from tests.factories.cycle import office
 from tests.factories.people import World
 from tests.support.kept import kept

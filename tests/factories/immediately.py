@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from app.accounts.models import User
-from app.kernel import clock
-from app.kernel.actor import Actor
-from app.meetings.models import Meeting
-from app.minutes import services
-from app.minutes.domain.facts import ParagraphFacts
-from app.minutes.domain.terms import AttestationMethod
-from app.minutes.models import MinutesVersion
-from app.minutes.services import freezing
+from app.association.accounts.models import User
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes import services
+from app.meetings.minutes.domain.facts import ParagraphFacts
+from app.meetings.minutes.domain.terms import AttestationMethod
+from app.meetings.minutes.models import MinutesVersion
+from app.meetings.minutes.services import freezing
 from tests.factories import cycle
 from tests.factories.people import World
 from tests.support.kept import kept

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from app.kernel.actor import Actor
-from app.surveys import services
-from app.surveys.domain import AskedQuestion, SurveyEvent, catalogue
-from app.surveys.services import answering
+from app.kernel.core.actor import Actor
+from app.reporting.surveys import services
+from app.reporting.surveys.domain import AskedQuestion, SurveyEvent, catalogue
+from app.reporting.surveys.services import answering
 
 _FIRST = catalogue.NATIONAL["1.ongoing"]
 _OWN = AskedQuestion("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)

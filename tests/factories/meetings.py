@@ -7,14 +7,14 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.accounts.models import Person
+from app.association.accounts.models import Person
 from app.devtools import seed_summons
-from app.kernel.actor import Actor, Role
-from app.meetings import services
-from app.meetings.domain import InviteePart
-from app.meetings.models import Meeting, Summons
-from app.meetings.queries import sending
-from app.meetings.services import summoning
+from app.kernel.core.actor import Actor, Role
+from app.meetings.agenda import services
+from app.meetings.agenda.domain import InviteePart
+from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.services import summoning
 from tests.factories.people import World, create_person
 from tests.support.kept import kept
 

@@ -7,18 +7,18 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.accounts.models import User
+from app.association.accounts.models import User
 from app.devtools import seed_minutes, seed_minutes_play
 from app.devtools.demo.people import Cast, load_association
-from app.kernel.actor import Actor
-from app.meetings.models import Meeting
-from app.minutes import queries
-from app.minutes.domain.facts import MinutesFacts
-from app.minutes.domain.terms import ChangeKind
-from app.minutes.queries import writing
-from app.minutes.services import attendance, changes
-from app.minutes.services.attendance import RosterMark
-from app.minutes.services.session import open_meeting
+from app.kernel.core.actor import Actor
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.terms import ChangeKind
+from app.meetings.minutes.queries import writing
+from app.meetings.minutes.services import attendance, changes
+from app.meetings.minutes.services.attendance import RosterMark
+from app.meetings.minutes.services.session import open_meeting
 from tests.support.kept import kept
 
 

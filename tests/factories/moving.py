@@ -8,11 +8,11 @@ from pathlib import Path
 
 from sqlalchemy.orm import Session
 
-from app.accounts.models import User
-from app.association.domain import PartyType
-from app.kernel.actor import Role
-from app.moving_in import documents
-from app.moving_in.domain.source import Source
+from app.association.accounts.models import User
+from app.association.organisation.domain import PartyType
+from app.kernel.core.actor import Role
+from app.site.imports import documents
+from app.site.imports.domain.source import Source
 from tests.factories import people
 from tests.support.html_client import HtmlClient, Page
 from tests.support.kept import kept

@@ -7,13 +7,19 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.accounts.domain import sort_key
-from app.accounts.models import Person, User
-from app.accounts.services import strong
-from app.association.domain import BodyKind, PartyType
-from app.association.models import Association, Body, MemberOrganisation, NoticeBoard, Seat
-from app.kernel import clock
-from app.kernel.actor import Actor, Role
+from app.association.accounts.domain import sort_key
+from app.association.accounts.models import Person, User
+from app.association.accounts.services import strong
+from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.models import (
+    Association,
+    Body,
+    MemberOrganisation,
+    NoticeBoard,
+    Seat,
+)
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
 from tests.support.kept import kept
 from tests.support.people import next_position
 

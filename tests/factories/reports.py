@@ -8,18 +8,18 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.accounts.models import Person
-from app.agreements.domain import AgreementState, SignedAgreement, SignedBy, usual_reports
-from app.agreements.models import Agreement, AgreementReport
-from app.applications.domain import ApplicationState
-from app.applications.domain.tailoring import Rhythm
+from app.association.accounts.models import Person
 from app.devtools.demo.reporting import invented
-from app.followup import queries as followup
-from app.followup.models import Initiative
-from app.followup.services import begin_or_extend
-from app.kernel.actor import Actor
-from app.reports import queries, services
-from app.reports.models import ProgressReport
+from app.funding.agreements.domain import AgreementState, SignedAgreement, SignedBy, usual_reports
+from app.funding.agreements.models import Agreement, AgreementReport
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.services import begin_or_extend
+from app.funding.reports import queries, services
+from app.funding.reports.models import ProgressReport
+from app.kernel.core.actor import Actor
 from tests.factories.applications import create_application, full_answers
 
 
@@ -59,7 +59,7 @@ def create_initiative(
     session.add(agreement)
     session.flush()
     begin_or_extend(session, actor, SignedAgreement(agreement.id, application.id, first))
-    found = followup.initiative_of(session, application.id)
+    found = initiatives.initiative_of(session, application.id)
     assert found
     return found
 

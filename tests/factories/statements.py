@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import date
 
-from app.books.domain.lines import BookLine, StatementSection, all_lines, member_line
-from app.books.domain.outcome import AccountPost, BookOutcome
-from app.figures.domain.exhibits import Chart, Table, Unit
-from app.statements.domain import accounts, operations
+from app.finance.books.domain.lines import BookLine, StatementSection, all_lines, member_line
+from app.finance.books.domain.outcome import AccountPost, BookOutcome
+from app.finance.statements.domain import accounts, operations
+from app.funding.figures.domain.exhibits import Chart, Table, Unit
 
 KR = 100
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Bodens kommun", "Älvsbyns kommun")

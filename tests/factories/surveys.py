@@ -6,11 +6,11 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.kernel.actor import Actor
-from app.surveys import domain, queries, services
-from app.surveys.domain import SurveyEvent, catalogue
-from app.surveys.domain.counting import Answered
-from app.surveys.models import SurveyInvitation
+from app.kernel.core.actor import Actor
+from app.reporting.surveys import domain, queries, services
+from app.reporting.surveys.domain import SurveyEvent, catalogue
+from app.reporting.surveys.domain.counting import Answered
+from app.reporting.surveys.models import SurveyInvitation
 
 QUESTIONS = domain.questions_to("ongoing", catalogue.QUESTIONS)
 FIRST, YES_OR_NO = QUESTIONS[0], QUESTIONS[3]

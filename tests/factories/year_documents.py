@@ -7,16 +7,16 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.annual_report import domain, queries, services
-from app.annual_report.domain import PaperKind, outline
-from app.annual_report.models import YearDocument
-from app.annual_report.services import adopting, signing, writing
-from app.books import queries as book_queries
-from app.books import services as books
-from app.books.domain import AccountChart
+from app.association.register import services as register
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.kernel import clock
-from app.registry import services as registry
+from app.finance.books import queries as book_queries
+from app.finance.books import services as books
+from app.finance.books.domain import AccountChart
+from app.kernel.core import clock
+from app.reporting.annual_report import domain, queries, services
+from app.reporting.annual_report.domain import PaperKind, outline
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.services import adopting, signing, writing
 from tests.factories import meetings
 from tests.factories.cycle import office
 from tests.factories.people import World
@@ -90,7 +90,7 @@ def place(session: Session, world: World, found: YearDocument) -> None:
 def decide(session: Session, found: YearDocument, clauses: Sequence[str] = (), **other) -> None:
     """Let an attested § of today come back to the case; without clauses it says as proposed."""
     came = {"meeting_on": clock.today(), "body_name": "Styrelsen", "paragraph_label": "§ 7"}
-    registry.record_decision(
+    register.record_decision(
         session,
         actor=None,
         case_id=found.case_id,

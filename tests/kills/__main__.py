@@ -13,9 +13,9 @@ from alembic import command
 from sqlalchemy import Engine, create_engine, text
 
 from app import create_app
-from app.kernel import backup
-from app.kernel.db import make_engine
-from app.kernel.schema import alembic_config
+from app.kernel.database.db import make_engine
+from app.kernel.ops import backup
+from app.kernel.ops.schema import alembic_config
 from tests.conftest import settings_for
 from tests.kills import descendants, proof
 from tests.kills.installation import Installation

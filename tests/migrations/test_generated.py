@@ -30,9 +30,9 @@ from sqlalchemy.exc import DatabaseError
 
 from app.config import ROOT
 from app.devtools.migrations import Rename, Undecidable, give_values, risks
-from app.kernel import backup_database
-from app.kernel.db import make_engine
-from app.kernel.schema import alembic_config
+from app.kernel.database.db import make_engine
+from app.kernel.ops import backup_database
+from app.kernel.ops.schema import alembic_config
 from tests.support import releases
 from tests.support.database import create_postgresql
 from tests.support.schema_dump import dump
@@ -81,7 +81,7 @@ def copied(folder: Path) -> Path:
 
 def rewrite(copy: Path, old: str, new: str) -> None:
     """Change the models of minutes in a copy."""
-    path = copy / "app/minutes/models.py"
+    path = copy / "app/meetings/minutes/models.py"
     text, times = re.subn(old, new, path.read_text(), count=1)
     assert times == 1, old
     path.write_text(text)

@@ -16,9 +16,9 @@ from sqlalchemy import Engine, text
 
 from app import CAPABILITIES
 from app.config import ROOT
-from app.kernel import backup_database, schema
-from app.kernel.db import make_engine
-from app.kernel.schema import alembic_config
+from app.kernel.database.db import make_engine
+from app.kernel.ops import backup_database, schema
+from app.kernel.ops.schema import alembic_config
 from tests.support import postgres
 from tests.support.database import create_postgresql
 from tests.support.schema_dump import dump

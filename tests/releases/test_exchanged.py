@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 from sqlalchemy import func, select
 
-from app.association.models import Body, MemberOrganisation
-from app.casework import exchange as applications
-from app.casework.exchange import APPLICATION as APPLICATION_FILE
-from app.kernel.db import Base
-from app.kernel.exchange import Format, Json, build_schema
-from app.minutes import exchange as minutes
-from app.minutes.exchange import MEETING as MEETING_FILE
-from app.minutes.models import Attestation, MinutesVersion, Paragraph
+from app.association.organisation.models import Body, MemberOrganisation
+from app.funding.casework import exchange as applications
+from app.funding.casework.exchange import APPLICATION as APPLICATION_FILE
+from app.kernel.database.db import Base
+from app.kernel.database.exchange import Format, Json, build_schema
+from app.meetings.minutes import exchange as minutes
+from app.meetings.minutes.exchange import MEETING as MEETING_FILE
+from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
 from tests.support import releases
 
 # How many rows release 1 itself made of its files.

@@ -21,10 +21,10 @@ from werkzeug.routing import RequestRedirect
 from app import create_app
 from app.config import ROOT, Settings
 from app.devtools import offered
-from app.documents.engine import validate_template
+from app.documents.files.services import TEMPLATES
 from app.documents.kinds import KINDS
-from app.documents.services import TEMPLATES
-from app.kernel.authz import PUBLIC, requires
+from app.documents.word import validate_template
+from app.kernel.http.authz import PUBLIC, requires
 from tests.conftest import settings_for
 
 RELEASES = sorted(offered.RELEASES.glob("*.offered.json"))

@@ -21,14 +21,16 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.test import TestResponse
 
-from app.accounts.models import User
-from app.association.models import Body, MemberOrganisation
-from app.casework import exchange as of_applications
-from app.economy.queries import payments, payments_missing
-from app.kernel import backup, backup_database, clock, db, schema
-from app.kernel.actor import Actor, is_applicant, is_office
-from app.minutes import exchange as of_minutes
-from app.reports.queries import every_schedule
+from app.association.accounts.models import User
+from app.association.organisation.models import Body, MemberOrganisation
+from app.funding.casework import exchange as of_applications
+from app.funding.payments.queries import payments, payments_missing
+from app.funding.reports.queries import every_schedule
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_applicant, is_office
+from app.kernel.database import db
+from app.kernel.ops import backup, backup_database, schema
+from app.meetings.minutes import exchange as of_minutes
 from tests.browser import samples
 from tests.support import people, postgres, releases
 from tests.support.installations import empty_app, run

@@ -11,9 +11,9 @@ import pytest
 from docx import Document
 
 from app.devtools import offered
-from app.documents import services
+from app.documents.files import services
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL
-from app.documents.stationery import checksums
+from app.documents.letterhead import checksums
 from tests.support.installations import run
 
 ARCHIVES = sorted(offered.RELEASES.glob("*.templates.zip"))

@@ -18,7 +18,9 @@ from flask import Flask
 
 from app import create_app
 from app.config import ROOT
-from app.kernel import backup, backup_database, clock, db, schema, storage
+from app.kernel.core import clock
+from app.kernel.database import db, storage
+from app.kernel.ops import backup, backup_database, schema
 from tests.conftest import settings_for
 from tests.support import postgres, processes, releases
 from tests.support.installations import empty_app, run, store

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
-from app.publication.models import BoardWatch
+from app.decisions.notice_board.models import BoardWatch
 from tests.factories import cycle
 from tests.factories.people import create_world
 from tests.support import gunicorn, people

@@ -15,7 +15,7 @@ import urllib.request
 import pytest
 
 from app.config import ROOT
-from app.documents.pdf import office
+from app.documents.pdf import libreoffice
 from tests.server.test_command import free_port
 from tests.support import database, postgres, processes
 
@@ -118,8 +118,8 @@ def test_the_page_installs_what_check_looks_for():
     page = (ROOT / "docs" / "production.md").read_text("utf-8")
     installed = re.search(r"apt install ((?:.+\\\n)*.+)", page)[1].split()
 
-    assert {package for package, _ in office._METRIC_COMPATIBLE.values()} <= set(installed)
-    assert {f"libreoffice-{name}-nogui" for name in office._COMPONENT_LABELS} <= set(installed)
+    assert {package for package, _ in libreoffice._METRIC_COMPATIBLE.values()} <= set(installed)
+    assert {f"libreoffice-{name}-nogui" for name in libreoffice._COMPONENT_LABELS} <= set(installed)
 
 
 @pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="no systemd on this machine")

@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 from werkzeug.serving import WSGIRequestHandler, make_server
 
 from app.config import Settings
-from app.kernel import db
+from app.kernel.database import db
 from tests.support.kept import forget
 
 if TYPE_CHECKING:

@@ -12,8 +12,8 @@ from sqlalchemy import Engine, create_engine, text
 from sqlalchemy.engine import make_url
 
 from app import CAPABILITIES
-from app.kernel import schema
-from app.kernel.db import make_engine
+from app.kernel.database.db import make_engine
+from app.kernel.ops import schema
 from tests.support import kept, postgres
 
 # Triggers and foreign keys are off while the tables are emptied, and every series starts anew.

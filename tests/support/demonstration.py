@@ -13,7 +13,8 @@ from pathlib import Path
 from flask import Flask
 
 from app.devtools.demo import loading
-from app.kernel import clock, db
+from app.kernel.core import clock
+from app.kernel.database import db
 from tests.support import database, postgres
 from tests.support.kept import forget
 

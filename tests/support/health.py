@@ -6,8 +6,8 @@ from collections.abc import Callable
 
 import pytest
 
-from app.kernel import health
-from app.kernel.hooks import Hook
+from app.kernel.core.hooks import Hook
+from app.kernel.health import conditions
 
 
 def ask_only(monkeypatch: pytest.MonkeyPatch, *parts: Callable[..., object]) -> None:
@@ -15,4 +15,4 @@ def ask_only(monkeypatch: pytest.MonkeyPatch, *parts: Callable[..., object]) -> 
     hook = Hook("health.conditions")
     for one in parts:
         hook.subscribe(one)
-    monkeypatch.setattr(health, "health_checks", hook)
+    monkeypatch.setattr(conditions, "health_checks", hook)

@@ -13,7 +13,7 @@ from flask import Flask
 from sqlalchemy.orm import Session
 
 from app import create_app
-from app.documents import services as documents
+from app.documents.files import services as documents
 from tests.conftest import settings_for
 from tests.support import database
 

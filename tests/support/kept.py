@@ -28,8 +28,8 @@ from flask import Flask, current_app, has_app_context, has_request_context
 from sqlalchemy import Engine, event, inspect, select, text
 from sqlalchemy.orm import RelationshipDirection, Session, joinedload
 
-from app.kernel import clock
-from app.kernel.db import Base
+from app.kernel.core import clock
+from app.kernel.database.db import Base
 
 P = ParamSpec("P")
 R = TypeVar("R")

@@ -6,7 +6,7 @@ from sqlalchemy.orm import configure_mappers
 
 import app.command
 import app.factory  # noqa: F401
-from app.kernel import lemmas
+from app.kernel.text import lemmas
 
 configure_mappers()
 lemmas.load_dictionary()

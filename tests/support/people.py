@@ -8,12 +8,12 @@ from flask.testing import FlaskClient
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from app.accounts.domain import hash_token, sort_key
-from app.accounts.models import LoginSession, Person, User
-from app.association.domain import BodyKind, PartyType
-from app.association.models import Association, Body, MemberOrganisation, Seat
-from app.kernel import clock
-from app.kernel.actor import Actor, Role
+from app.association.accounts.domain import hash_token, sort_key
+from app.association.accounts.models import LoginSession, Person, User
+from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.models import Association, Body, MemberOrganisation, Seat
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
 from tests.support import kept
 
 IN_BODY = {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE, Role.MEMBER}

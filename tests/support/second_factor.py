@@ -5,10 +5,10 @@ from __future__ import annotations
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts.domain import code_counter
-from app.accounts.models import Totp, User
-from app.accounts.services.strong import code_at, hidden, shown
-from app.kernel import clock
+from app.association.accounts.domain import code_counter
+from app.association.accounts.models import Totp, User
+from app.association.accounts.services.strong import code_at, hidden, shown
+from app.kernel.core import clock
 
 SECRET = "KLUBBAPROVETKLUBBAPROVETKLUBBA22"
 

@@ -16,10 +16,11 @@ from app import CAPABILITIES, create_app
 from app.config import Settings
 from app.devtools import seed_people
 from app.devtools.demo.people import load_association
-from app.kernel import db, schema
-from app.meetings import services as meetings
-from app.meetings.services.agenda import add_item
-from app.meetings.services.annexes import add_annex
+from app.kernel.database import db
+from app.kernel.ops import schema
+from app.meetings.agenda import services as meetings
+from app.meetings.agenda.services.agenda import add_item
+from app.meetings.agenda.services.annexes import add_annex
 
 LARGE_MEETING = date(2027, 3, 12)
 DOCUMENT_BUDGET = 3.0

@@ -15,10 +15,10 @@ from typing import Any
 from lxml import etree
 
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, median_ms
-from app.documents.engine import Properties, fill, package, program, render
-from app.documents.engine.vocabulary import ValuePath
+from app.documents.files.services import TEMPLATES, load_sample
 from app.documents.kinds import KALLELSE, PROTOKOLL, DocumentKind
-from app.documents.services import TEMPLATES, load_sample
+from app.documents.word import Properties, compiler, ooxml, render, renderer
+from app.documents.word.vocabulary import ValuePath
 
 _ROUNDS = 15
 _ABOUT = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UTC))
@@ -112,11 +112,11 @@ def as_dicts(value: Any) -> Any:
 
 def for_docxtpl(kind: DocumentKind, template: bytes) -> bytes:
     """The same template in the language of docxtpl."""
-    parts = package.open_parts(template)
-    _, xml = fill.preprocess_stories(parts, kind.vocabulary.shape)
+    parts = ooxml.open_parts(template)
+    _, xml = renderer.preprocess_stories(parts, kind.vocabulary.shape)
     lists = kind.vocabulary.shape.lists
     changed = {name: _in_jinja(text, lists).encode() for name, text in xml.items()}
-    return package.build_docx(package.Parts({**parts.blobs, **changed}, parts.types), _ABOUT)
+    return ooxml.build_docx(ooxml.Parts({**parts.blobs, **changed}, parts.types), _ABOUT)
 
 
 def _in_jinja(xml: str, lists: frozenset[str]) -> str:
@@ -134,7 +134,7 @@ def _in_jinja(xml: str, lists: frozenset[str]) -> str:
         ends.append(end)
         return start
 
-    return program.INSTRUCTION.sub(tag, xml)
+    return compiler.INSTRUCTION.sub(tag, xml)
 
 
 def _opening(kind: str, paths: list[str], lists: frozenset[str]) -> tuple[str, str]:

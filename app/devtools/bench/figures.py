@@ -8,18 +8,18 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.agreements.domain.earlier_grants import EarlierGrant
-from app.budget import queries as budgets
-from app.budget import services
-from app.budget.domain.plan import BudgetItem
-from app.budget.services import adopting
+from app.association.register import services as register
 from app.devtools.demo import bookkeeping
-from app.economy import queries as economy
-from app.economy.services import adjusting
-from app.followup import services as followup
-from app.followup.models import Initiative
-from app.kernel.actor import Actor
-from app.registry import services as registry
+from app.finance.budget import queries as budgets
+from app.finance.budget import services
+from app.finance.budget.domain.plan import BudgetItem
+from app.finance.budget.services import adopting
+from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.initiatives import services as initiatives
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries as payments
+from app.funding.payments.services import adjusting
+from app.kernel.core.actor import Actor
 
 YEARS, INITIATIVES = 10, 8
 PAGES = (
@@ -55,10 +55,10 @@ def _paid(session: Session, actor: Actor, year: int, number: int) -> Initiative:
         decided_on=date(year - 1, 11, 25),
         paragraph=40 + number,
     )
-    case = registry.open_case(session, actor=actor, heading=name)
-    found = followup.move_in(session, actor=actor, grant=grant, case_id=case.id)
-    amounts = {line.key: line.granted for line in economy.account(session, found).lines}
-    entry = adjusting.Adjusting(actor, found, economy.version(session, found), "")
+    case = register.open_case(session, actor=actor, heading=name)
+    found = initiatives.move_in(session, actor=actor, grant=grant, case_id=case.id)
+    amounts = {line.key: line.granted for line in payments.account(session, found).lines}
+    entry = adjusting.Adjusting(actor, found, payments.version(session, found), "")
     adjusting.enter_earlier(session, entry, amounts=amounts, day=last)
     return found
 

@@ -25,15 +25,15 @@ from sqlalchemy import select
 
 from app.config import ROOT
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, app_in, filling, large_meeting
-from app.documents import services as documents
-from app.documents.domain import PDF
-from app.kernel import db
-from app.kernel.storage import get_storage
-from app.meetings.models import Meeting
-from app.meetings.queries import agenda
-from app.packets import services as packets
-from app.packets.models import Packet, PdfCopy
-from app.packets.services.making import make_next
+from app.documents.files import services as documents
+from app.documents.files.domain import PDF
+from app.kernel.database import db
+from app.kernel.database.storage import get_storage
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import agenda
+from app.meetings.packets import services as packets
+from app.meetings.packets.models import Packet, PdfCopy
+from app.meetings.packets.services.making import make_next
 
 ITEMS, ANNEXES, IN_WORD, PAGES = 25, 60, 6, 4
 _ROUNDS = 3

@@ -21,8 +21,8 @@ from sqlalchemy import Engine, event
 from app.devtools import bench
 from app.devtools.bench import BenchRow, figures, years
 from app.devtools.demo.people import load_association
-from app.kernel import clock
-from app.search import services as search
+from app.kernel.core import clock
+from app.site.search import services as search
 
 Call = Callable[[], object]
 

@@ -20,7 +20,7 @@ from pyhanko_certvalidator import ValidationContext
 
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, documents, median_ms
 from app.documents.pdf import archival, to_archival_pdf, to_pdf
-from app.sealing.services import keys, pades
+from app.documents.sealing.services import keys, pades
 
 _ROUNDS = 5
 _NOW = datetime(2026, 1, 1, tzinfo=UTC)

@@ -12,21 +12,21 @@ from typing import Any
 from sqlalchemy import func, insert, select
 from sqlalchemy.orm import Session
 
-from app.applications import domain, models
-from app.association.models import Body, NoticeBoard
-from app.documents.domain import DOCX
-from app.documents.models import Document, FileVersion
-from app.kernel import clock
-from app.kernel.db import Base
-from app.kernel.history import AuditEntry
-from app.meetings.domain import ItemKind, MeetingState
-from app.meetings.models import Meeting
-from app.minutes.models import DecisionClause, MinutesVersion, Paragraph
-from app.publication.models import Posting
-from app.registry.domain import CaseState, RecordDirection
-from app.registry.models import Case, Record
-from app.rulings.domain import Stage
-from app.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
+from app.association.organisation.models import Body, NoticeBoard
+from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.models import Case, Record
+from app.decisions.notice_board.models import Posting
+from app.documents.files.domain import DOCX
+from app.documents.files.models import Document, FileVersion
+from app.funding.applications import domain, models
+from app.funding.rulings.domain import Stage
+from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
+from app.kernel.core import clock
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.db import Base
+from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import DecisionClause, MinutesVersion, Paragraph
 
 MEETINGS, PARAGRAPHS, CASES, RECORDS, ENTRIES = 6, 20, 120, 1000, 3000
 _SHA = "0" * 64

@@ -9,9 +9,9 @@ from typing import TypedDict
 
 from sqlalchemy.orm import Session
 
-from app.kernel import clock, occasion
-from app.kernel.actor import Actor
-from app.meetings.models import Meeting
+from app.kernel.core import clock, days
+from app.kernel.core.actor import Actor
+from app.meetings.agenda.models import Meeting
 
 
 class By(TypedDict):
@@ -35,7 +35,7 @@ class OnApplication(By):
 
 def workday(day: date) -> date:
     """Return the day, or the last working day before a weekend or a holiday."""
-    while occasion.is_day_off(day):
+    while days.is_day_off(day):
         day -= timedelta(days=1)
     return day
 

@@ -7,26 +7,27 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.correction import services as correction
-from app.correction.domain import WantedCorrection
+from app.decisions.extracts import queries as extracts_queries
+from app.decisions.extracts import services as extracts
+from app.decisions.extracts.domain import Way
+from app.decisions.public_minutes import services as public_minutes
+from app.decisions.public_minutes.domain import Kind
 from app.devtools import seed_people
 from app.devtools.demo import at, happening, people, workday
 from app.devtools.demo.plans import ITEMS
 from app.devtools.demo.play import Player
-from app.disclosure import services as disclosure
-from app.disclosure.domain import Kind
-from app.dispatch import queries as dispatch_queries
-from app.dispatch import services as dispatch
-from app.dispatch.domain import Way
-from app.kernel import clock, db
-from app.kernel.actor import Role
-from app.meetings.domain import MeetingState
-from app.meetings.models import Meeting
-from app.minutes import queries as minutes
-from app.minutes.models import Paragraph
-from app.minutes.services import freezing
-from app.review import services as review
-from app.rulings.services import letters
+from app.funding.rulings.services import letters
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.database import db
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.corrections import services as corrections
+from app.meetings.corrections.domain import WantedCorrection
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import freezing
+from app.meetings.review import services as review
 
 _S = MeetingState
 _PUBLISHED_AFTER = timedelta(days=2)  # days from the last signature
@@ -83,11 +84,11 @@ def _office_day(player: Player, meeting: Meeting, after: timedelta) -> AbstractC
 def _show(player: Player, meeting: Meeting) -> None:
     """Publish minutes as they read now; old ones stay until somebody takes them away."""
     session = player.session
-    end = disclosure.default_end(session)
-    disclosure.publish(
+    end = public_minutes.default_end(session)
+    public_minutes.publish(
         **player.cast.office,
         meeting_id=meeting.id,
-        sha256=disclosure.gather(session, meeting.id).sha256,
+        sha256=public_minutes.gather(session, meeting.id).sha256,
         unpublish_on=end if end is not None and end > player.today else None,
     )
 
@@ -107,7 +108,7 @@ def _mask(player: Player) -> None:
     """Mask what can be read as somebody's illness, and publish the minutes once more."""
     meeting, paragraph = _found(player.session, _EXTENSION, _S.FINAL)
     with _office_day(player, meeting, _MASKED_AFTER):
-        disclosure.mask_by_hand(
+        public_minutes.mask_by_hand(
             **player.cast.office,
             meeting_id=meeting.id,
             place=paragraph.position - 1,
@@ -124,9 +125,9 @@ def _correct(player: Player) -> None:
     meeting, paragraph = _found(player.session, ITEMS["annual_report"].heading, _S.FINAL)
     with _office_day(player, meeting, _CORRECTED_AFTER):
         which: dict[str, Any] = {"number": paragraph.number, "wanted": _ERROR}
-        made = correction.prepare(**player.cast.on(meeting), **which)
+        made = corrections.prepare(**player.cast.on(meeting), **which)
         proof = {"password": seed_people.PASSWORD, "code": seed_people.code_now()}
-        correction.correct(**player.cast.on(meeting), **which, sha256=made.sha256, strong=proof)
+        corrections.correct(**player.cast.on(meeting), **which, sha256=made.sha256, strong=proof)
         _show(player, meeting)
 
 
@@ -139,20 +140,20 @@ def _send(player: Player, meeting: Meeting) -> None:
         if row.number is not None and row.heading == ITEMS["meeting_plan"].heading
     ]
     with at(_attested_on(player, meeting), 13):
-        dispatch.send(
+        extracts.send(
             **player.cast.office,
             meeting_id=meeting.id,
             numbers=numbers,
             choices=[
-                dispatch.Choice((line.id,), *_SENT[line.name])
-                for line in dispatch_queries.recipients(session, meeting.id)
+                extracts.Choice((line.id,), *_SENT[line.name])
+                for line in extracts_queries.recipients(session, meeting.id)
                 if line.name in _SENT
             ],
         )
         player.mail_has_left()
-        for line in dispatch_queries.recipients(session, meeting.id):
+        for line in extracts_queries.recipients(session, meeting.id):
             if line.name == _POSTED and line.dispatch_id is not None:
-                dispatch.register_posted(
+                extracts.register_posted(
                     **player.cast.office,
                     meeting_id=meeting.id,
                     dispatch_id=line.dispatch_id,

@@ -7,16 +7,16 @@ from typing import Any
 
 from PIL import Image, ImageDraw
 
-from app.annual_report import queries, services
-from app.annual_report.domain import PaperKind, outline
-from app.annual_report.models import YearDocument
-from app.annual_report.services import adopting, sending, signing, writing
-from app.association import queries as association
+from app.association.organisation import queries as association
 from app.devtools.demo import at, earlier_years
 from app.devtools.demo.play import Player
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.documents import domain
-from app.documents import services as documents
+from app.documents.files import domain
+from app.documents.files import services as documents
+from app.reporting.annual_report import queries, services
+from app.reporting.annual_report.domain import PaperKind, outline
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.services import adopting, sending, signing, writing
 
 YEAR = earlier_years.YEARS[-1]
 ADOPTED_ON = date(YEAR + 1, 3, 21)

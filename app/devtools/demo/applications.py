@@ -5,34 +5,35 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
 
-from app.agreements import services as agreement_services
-from app.agreements.domain import SignedBy
-from app.applications.domain import ApplicationOutcome, DecisionKind, Stance, WriterPart
-from app.applications.models import Application, Preparation
-from app.applications.services import Colleague
-from app.applying.services import collaborators, completions, drafts, submissions
-from app.calls import services as call_services
-from app.calls.services import CallFacts
-from app.casework.services import intake
+from app.association.register.domain import MatterPaper
 from app.devtools.demo import OnApplication, at
 from app.devtools.demo.people import Cast, acting
 from app.devtools.demo.plans import Plan, plans
 from app.devtools.seed_applications import VAGEN_VIDARE, Answers, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.followup import queries as initiatives
-from app.followup import services as followup
-from app.kernel import clock, db
-from app.kernel.actor import Actor, Role
-from app.kernel.settings import settings
-from app.meetings.models import Meeting
-from app.preparation import queries as rounds
-from app.preparation.domain import Ground
-from app.preparation.services import agenda, briefs, opinions
-from app.preparation.services import rounds as round_services
-from app.registry.domain import MatterPaper
-from app.rulings import queries as rulings
-from app.rulings.domain import Cell, Ruling, in_full
-from app.rulings.services import decisions, frame, letters, proposals
+from app.funding.agreements import services as agreement_services
+from app.funding.agreements.domain import SignedBy
+from app.funding.applications.domain import ApplicationOutcome, DecisionKind, Stance, WriterPart
+from app.funding.applications.models import Application, Preparation
+from app.funding.applications.services import Colleague
+from app.funding.applying.services import collaborators, completions, drafts, submissions
+from app.funding.calls import services as call_services
+from app.funding.calls.services import CallFacts
+from app.funding.casework.services import intake
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives import services as initiative_services
+from app.funding.preparation import queries as rounds
+from app.funding.preparation.domain import Ground
+from app.funding.preparation.services import agenda, briefs, opinions
+from app.funding.preparation.services import rounds as round_services
+from app.funding.rulings import queries as rulings
+from app.funding.rulings.domain import Cell, Ruling, in_full
+from app.funding.rulings.services import decisions, frame, letters, proposals
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.settings import settings
+from app.kernel.database import db
+from app.meetings.agenda.models import Meeting
 
 # Days after the submission; the proposal is ready before the agenda is written.
 _REGISTERED, _ASSIGNED, _OPINIONS, _GROUP_MEETS, _READY, _PROPOSED = 1, 5, 12, 20, 22, 30
@@ -242,7 +243,10 @@ class Desk:
         if found is None:
             return
         begins = max(found.starts_on, found.agreement_signed_on)  # rule AGR
-        for day, act in ((begins, followup.start), (found.ends_on, followup.end)):
+        for day, act in (
+            (begins, initiative_services.start),
+            (found.ends_on, initiative_services.end),
+        ):
             if day < self.today:
                 with at(day):
                     act(**self.cast.office, initiative_id=found.id)

@@ -8,13 +8,13 @@ from sqlalchemy.orm import Session
 from app.devtools.demo import at
 from app.devtools.demo.earlier_years import YEARS, are_over, initiatives
 from app.devtools.seed_files import read
-from app.indicators import services as results
-from app.indicators.domain.entries import FigureEntry, Source, fingerprint
-from app.kernel.actor import Actor
-from app.surveys import domain, services
-from app.surveys.domain import AskedQuestion, SurveyEvent, catalogue, counting, wording
-from app.surveys.models import SurveyInvitation
-from app.surveys.services import answering, designing
+from app.kernel.core.actor import Actor
+from app.reporting.indicators import services as results
+from app.reporting.indicators.domain.entries import FigureEntry, Source, fingerprint
+from app.reporting.surveys import domain, services
+from app.reporting.surveys.domain import AskedQuestion, SurveyEvent, catalogue, counting, wording
+from app.reporting.surveys.models import SurveyInvitation
+from app.reporting.surveys.services import answering, designing
 
 # Group and part; then for each year how many were asked, and how many answered by gender.
 _LINKS: dict[tuple[str, str], dict[int, tuple[int, tuple[int, ...]]]] = {

@@ -4,19 +4,25 @@ from datetime import date, timedelta
 
 from sqlalchemy import select
 
-from app.delegation import services as delegation
-from app.delegation.domain import DecisionKind
+from app.decisions.delegated import services as delegated
+from app.decisions.delegated.domain import DecisionKind
 from app.devtools.demo import at, workday
 from app.devtools.demo.people import Cast, acting
-from app.kernel.actor import Role
-from app.meetings import queries, services
-from app.meetings.domain import ItemDetails, ItemKind, MeetingState, ReplyAnswer, WaitingReason
-from app.meetings.models import Meeting
-from app.meetings.queries import agenda as agenda_queries
-from app.meetings.services import agenda, replying, waiting
-from app.planning import services as planning
-from app.planning.domain import DutyKind
-from app.reading import services as reading
+from app.kernel.core.actor import Role
+from app.meetings.agenda import queries, services
+from app.meetings.agenda.domain import (
+    ItemDetails,
+    ItemKind,
+    MeetingState,
+    ReplyAnswer,
+    WaitingReason,
+)
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.services import agenda, replying, waiting
+from app.meetings.calendar import services as calendar
+from app.meetings.calendar.domain import DutyKind
+from app.meetings.reader import services as reader
 
 _AGO = timedelta(days=9)
 # One of the regulars cannot come; the substitute for the same member serves instead.
@@ -53,7 +59,7 @@ def between_meetings(cast: Cast, today: date) -> None:
 
 def _decide(cast: Cast, day: date) -> None:
     with at(day):
-        delegation.register_decision(
+        delegated.register_decision(
             **cast.office,
             kind=DecisionKind.DELEGATED,
             decided_on=day,
@@ -63,7 +69,7 @@ def _decide(cast: Cast, day: date) -> None:
             clauses=["hyra lokalen på Torggatan 8 till och med juni för högst 4 500 kr i månaden"],
             ground="Delegationsordningen punkt 3.2",
         )
-        delegation.register_decision(
+        delegated.register_decision(
             **cast.office,
             kind=DecisionKind.URGENT,
             decided_on=day,
@@ -109,17 +115,17 @@ def _answer(cast: Cast, meeting: Meeting) -> None:
             )
     item = next(row for row in agenda_queries.agenda(session, meeting.id) if row.annexes)
     karin = acting(cast.people["karin"], Role.REGULAR)
-    reading.save_note(session, actor=karin, meeting=meeting, item_id=item.id, text=_NOTE, version=0)
+    reader.save_note(session, actor=karin, meeting=meeting, item_id=item.id, text=_NOTE, version=0)
 
 
 def _plan_the_years(cast: Cast, today: date) -> None:
     """Adopt this year's plan as the meetings are, and propose next year's."""
-    this = planning.propose(**cast.office, body_id=cast.board.id, year=today.year)
-    planning.adopt(**cast.office, plan=this)
-    planning.propose(**cast.office, body_id=cast.board.id, year=today.year + 1)
+    this = calendar.propose(**cast.office, body_id=cast.board.id, year=today.year)
+    calendar.adopt(**cast.office, plan=this)
+    calendar.propose(**cast.office, body_id=cast.board.id, year=today.year + 1)
     reported = date(today.year, 3, 20)
     if reported < today - timedelta(days=1):
-        planning.mark_duty(
+        calendar.mark_duty(
             **cast.office,
             year=today.year,
             kind=DutyKind.ANNUAL_REPORT,

@@ -10,15 +10,15 @@ from zlib import crc32
 
 from sqlalchemy.orm import Session
 
-from app.association import queries as association
-from app.books import queries, services
-from app.books.domain import AccountChart
-from app.books.domain.outcome import Belonging
+from app.association.organisation import queries as association
 from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
-from app.economy import queries as economy
-from app.kernel.actor import Actor
-from app.kernel.money import to_kronor, to_ore
+from app.finance.books import queries, services
+from app.finance.books.domain import AccountChart
+from app.finance.books.domain.outcome import Belonging
+from app.funding.payments import queries as payments
+from app.kernel.core.actor import Actor
+from app.kernel.core.money import to_kronor, to_ore
 
 _WRITTEN = read("books")
 _BANK, _EQUITY, _INITIATIVES, _OWN_LINE = "1930", "2067", "4010", "1680"
@@ -57,7 +57,7 @@ def _results(session: Session, column: int, ends_on: date) -> Counter[tuple[str,
     found: Counter[tuple[str, str]] = Counter()
     for number, _, project, *amounts in _WRITTEN["results"]:
         found[number, project] = to_ore(Decimal(amounts[column])) * ends_on.month // _MONTHS
-    for payment in economy.paid_in(session, ends_on.year):
+    for payment in payments.paid_in(session, ends_on.year):
         if payment.paid_on and payment.paid_on <= ends_on and not payment.struck_on:
             found[_INITIATIVES, payment.initiative.name] += payment.ore
     return found

@@ -6,19 +6,20 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.books.domain.lines import INDIVIDUAL, STATE
-from app.budget import queries, services
-from app.budget.domain import plan as rules
-from app.budget.domain.consulting import Answer, Stance
-from app.budget.domain.plan import YEARS, Amounts, BudgetItem
-from app.budget.domain.sharing import Basis, Request, read_key
-from app.budget.models import Budget
-from app.budget.queries import outlook
-from app.budget.services import adopting, consulting, contributing
 from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
-from app.kernel import clock, db
-from app.kernel.actor import Actor
+from app.finance.books.domain.lines import INDIVIDUAL, STATE
+from app.finance.budget import queries, services
+from app.finance.budget.domain import plan as rules
+from app.finance.budget.domain.consulting import Answer, Stance
+from app.finance.budget.domain.plan import YEARS, Amounts, BudgetItem
+from app.finance.budget.domain.sharing import Basis, Request, read_key
+from app.finance.budget.models import Budget
+from app.finance.budget.queries import outlook
+from app.finance.budget.services import adopting, consulting, contributing
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import db
 
 _WRITTEN = read("budgets")
 _RAISED = 150_000_00

@@ -7,18 +7,18 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.agreements.domain.earlier_grants import EarlierGrant
+from app.association.register import services as register
 from app.devtools.demo import at
 from app.devtools.seed_files import read, row_of
-from app.economy import queries as economy
-from app.economy.services import adjusting
-from app.followup import services as followup
-from app.followup.models import Initiative
-from app.kernel import clock
-from app.kernel.actor import Actor
-from app.registry import services as registry
-from app.reports import queries, services
-from app.reports.domain.sheet import Sheet
+from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.initiatives import services as initiative_services
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries as payments
+from app.funding.payments.services import adjusting
+from app.funding.reports import queries, services
+from app.funding.reports.domain.sheet import Sheet
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
 
 YEARS = (2023, 2024)
 WRITTEN = read("year-2024")
@@ -65,7 +65,7 @@ def play_initiatives(session: Session, office: Actor) -> None:
                 _report(session, office, found, seed, period.number)
         with at(date(YEARS[-1] + 1, 2, 21)):
             adjusting.settle(session, _entry(session, office, found), claim=None)
-            followup.end(session, actor=office, initiative_id=found.id)
+            initiative_services.end(session, actor=office, initiative_id=found.id)
 
 
 def _move_in(session: Session, office: Actor, seed: Earlier, paragraph: int) -> Initiative:
@@ -74,28 +74,28 @@ def _move_in(session: Session, office: Actor, seed: Earlier, paragraph: int) -> 
     grant = EarlierGrant(
         seed.name, seed.owner, ore, *days, decided_on=_GRANTED, paragraph=paragraph
     )
-    case = registry.open_case(
+    case = register.open_case(
         session,
         actor=office,
         heading=f"Medfinansiering av {seed.name}",
         counterpart=seed.owner,
         responsible_id=office.person_id,
     )
-    found = followup.move_in(session, actor=office, grant=grant, case_id=case.id)
+    found = initiative_services.move_in(session, actor=office, grant=grant, case_id=case.id)
     services.move_in(session, found)
     goals = [dict(zip(("goal", "indicator", "target"), one[:3], strict=True)) for one in seed.goals]
-    followup.describe(
+    initiative_services.describe(
         session, actor=office, initiative_id=found.id, direction=found.direction, goals=goals
     )
     return found
 
 
 def _entry(session: Session, office: Actor, found: Initiative) -> adjusting.Adjusting:
-    return adjusting.Adjusting(office, found, economy.version(session, found), "")
+    return adjusting.Adjusting(office, found, payments.version(session, found), "")
 
 
 def _pay(session: Session, office: Actor, found: Initiative, seed: Earlier) -> None:
-    for line, kronor in zip(economy.account(session, found).lines, seed.paid, strict=True):
+    for line, kronor in zip(payments.account(session, found).lines, seed.paid, strict=True):
         entry, day = _entry(session, office, found), date(line.key.year, 12, 15)
         adjusting.enter_earlier(session, entry, amounts={line.key: 100 * kronor}, day=day)
 

@@ -9,13 +9,13 @@ from sqlalchemy.orm import Session
 from app.devtools.demo import at, earlier_years
 from app.devtools.demo.people import Cast, acting
 from app.devtools.seed_files import read, row_of
-from app.figures.domain.goals import GoalVerdict
-from app.kernel import spreadsheets
-from app.kernel.actor import Actor, Role
-from app.social_accounts import queries, services
-from app.social_accounts.domain import goals
-from app.social_accounts.models import GoalYear, GoodExample
-from app.social_accounts.services import equivalents, examples
+from app.funding.figures.domain.goals import GoalVerdict
+from app.kernel.core.actor import Actor, Role
+from app.kernel.text import table_writer
+from app.reporting.goals import queries, services
+from app.reporting.goals.domain import goals
+from app.reporting.goals.models import GoalYear, GoodExample
+from app.reporting.goals.services import equivalents, examples
 
 _WRITTEN = read("goals")
 _NOT_JUDGED = "Målet följs upp från och med nästa år."
@@ -69,7 +69,7 @@ def _read_scb(session: Session, office: Actor, years: tuple[int, ...], today: da
         for gender, (share, whole) in zip(("kvinnor", "män"), both, strict=True)
         for n, (year, month) in enumerate(months)
     ]
-    content = spreadsheets.to_csv(head, rows)
+    content = table_writer.to_csv(head, rows)
     file = equivalents.read(session, actor=office, name="Påhittade tal.csv", content=content)
     equivalents.save(session, actor=office, file=file)
 

@@ -3,15 +3,20 @@
 from datetime import time, timedelta
 from typing import Any
 
-from app.commissions import services as commissions
+from app.decisions.assignments import services as assignments
 from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import ITEMS
-from app.meetings.models import Meeting
-from app.minutes import queries
-from app.minutes.domain.facts import BallotFacts, DissentFacts, MotionFacts, PropositionFacts
-from app.minutes.domain.terms import Choice, MotionKind
-from app.minutes.models import Paragraph
-from app.minutes.services import deliberating
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.facts import (
+    BallotFacts,
+    DissentFacts,
+    MotionFacts,
+    PropositionFacts,
+)
+from app.meetings.minutes.domain.terms import Choice, MotionKind
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import deliberating
 
 _VOTED = -215
 _COMMISSIONED = {  # at which item, what, and the days until it is due
@@ -29,7 +34,7 @@ def happen(cast: Cast, meeting: Meeting, days: int) -> None:
         _vote(cast, meeting)
     if days in _COMMISSIONED:
         item, what, due_in = _COMMISSIONED[days]
-        commissions.give(
+        assignments.give(
             **cast.on(meeting),
             paragraph_id=paragraph_of(cast, meeting, item).id,
             what=what,

@@ -4,6 +4,7 @@ from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
+from app.decisions.notice_board.models import BoardWatch
 from app.devtools import seed_minutes, seed_minutes_play, seed_summons
 from app.devtools.demo import (
     afterwards,
@@ -22,8 +23,8 @@ from app.devtools.demo.applications import VAGEN_VIDARE_MET
 from app.devtools.demo.people import FOUNDED, load_association
 from app.devtools.demo.plans import MEETINGS
 from app.devtools.demo.play import Player
-from app.kernel import clock, db
-from app.publication.models import BoardWatch
+from app.kernel.core import clock
+from app.kernel.database import db
 
 _VAGEN_VIDARE = "Ansökan om medfinansiering, Vägen vidare"
 

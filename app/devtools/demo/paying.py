@@ -6,22 +6,22 @@ from sqlalchemy.orm import Session
 
 from app.devtools.demo import at
 from app.devtools.demo.people import Cast, acting
-from app.economy import queries
-from app.economy.domain import Asked
-from app.economy.domain.account import spread
-from app.economy.models import PaymentRequest
-from app.economy.services import adjusting, requesting
-from app.followup import queries as followup
-from app.followup.models import Initiative
-from app.kernel.actor import Actor, Role
-from app.kernel.spreadsheets import Ore, to_csv
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries
+from app.funding.payments.domain import Asked
+from app.funding.payments.domain.account import spread
+from app.funding.payments.models import PaymentRequest
+from app.funding.payments.services import adjusting, requesting
+from app.kernel.core.actor import Actor, Role
+from app.kernel.text.table_writer import Ore, to_csv
 
 
 def pay(cast: Cast, today: date) -> None:
     """Enter what the plans had before this year, and two requests for this one."""
     clerk, director = acting(cast.people["jonas"], Role.ADMINISTRATOR), cast.director
     session, ready = cast.session, []
-    for found in followup.initiatives(session, director, everything=True):
+    for found in initiatives.initiatives(session, director, everything=True):
         if found.moved_in:  # paid and settled with its own years
             continue
         _earlier(session, clerk, found, today)
@@ -30,7 +30,7 @@ def pay(cast: Cast, today: date) -> None:
         if due.ore and signed and not queries.awaited_reports(session, found):
             ready.append((found, due.ore // 200 * 100))
     # Owners who can log in are left their own requests to write.
-    ready.sort(key=lambda one: len(followup.owners(session, one[0])))
+    ready.sort(key=lambda one: len(initiatives.owners(session, one[0])))
     for found, ore in ready[:1]:
         with at(today - timedelta(days=9)):
             row = _checked(session, clerk, found, ore, "januari–juni")
@@ -44,7 +44,7 @@ def pay(cast: Cast, today: date) -> None:
 
 
 def _earlier(session: Session, clerk: Actor, found: Initiative, today: date) -> None:
-    plan = [(one.due_on, one.ore) for one in followup.planned_payments(session, found)]
+    plan = [(one.due_on, one.ore) for one in initiatives.planned_payments(session, found)]
     for number, (planned, ore) in enumerate(plan):
         day = max(planned, found.agreement_signed_on)
         if day.year < today.year and (amounts := spread(queries.account(session, found), ore)):

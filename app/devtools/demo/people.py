@@ -6,19 +6,27 @@ from datetime import UTC, date, datetime
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts.domain import sort_key
-from app.accounts.models import Person, Totp, User
-from app.accounts.services import strong
-from app.applications.models import Application
-from app.association.domain import ROLE_WORDS, BodyKind
-from app.association.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
+from app.association.accounts.domain import sort_key
+from app.association.accounts.models import Person, Totp, User
+from app.association.accounts.services import strong
+from app.association.organisation.domain import ROLE_WORDS, BodyKind
+from app.association.organisation.models import (
+    Association,
+    Body,
+    MemberOrganisation,
+    NoticeBoard,
+    Seat,
+    Setting,
+)
 from app.devtools import seed_people
 from app.devtools.demo import By, OnApplication, OnMeeting
 from app.devtools.seed_people import SeedPerson
-from app.kernel import clock, db
-from app.kernel.actor import Actor, Role
-from app.meetings.models import Meeting
-from app.minutes.queries import writing
+from app.funding.applications.models import Application
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.database import db
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.queries import writing
 
 NAME = "Samordningsförbundet Skellefteälven"
 FIRST_TERM, TERM_YEARS = 2015, 4

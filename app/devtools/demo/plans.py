@@ -3,10 +3,10 @@
 from dataclasses import dataclass, replace
 from datetime import date
 
-from app.applications.domain import DecisionKind, Stance
 from app.devtools.seed_applications import SeedInitiative
 from app.devtools.seed_files import read, row_of
-from app.meetings.domain import ItemKind, MeetingState
+from app.funding.applications.domain import DecisionKind, Stance
+from app.meetings.agenda.domain import ItemKind, MeetingState
 
 OFFICE_ROOM = "Kansliet, Torggatan 3, Skellefteå"
 

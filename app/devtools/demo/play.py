@@ -6,29 +6,31 @@ from functools import partial
 
 from sqlalchemy import update
 
-from app.accounts.models import Person
+from app.association.accounts.models import Person
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection
+from app.decisions.notice_board import queries as notice_board_queries
+from app.decisions.notice_board import services as notice_board
 from app.devtools.demo import at, happening, workday
 from app.devtools.demo.applications import Desk
 from app.devtools.demo.people import Cast, acting
 from app.devtools.demo.plans import OFFICE_ROOM, DemoItem, DemoMeeting
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.kernel import clock, db, occasion
-from app.kernel.actor import Role
-from app.kernel.outbox import OutboxMessage
-from app.meetings import services as meetings
-from app.meetings.domain import ItemKind, MeetingState
-from app.meetings.models import Meeting
-from app.meetings.services import agenda, annexes, summoning
-from app.minutes import queries as minutes_queries
-from app.minutes import services as minutes
-from app.minutes.domain.terms import AttestationMethod
-from app.minutes.models import MinutesVersion, Paragraph
-from app.minutes.services import Proof, freezing, session, writing
-from app.publication import queries as publication_queries
-from app.publication import services as publication
-from app.registry import services as registry
-from app.registry.domain import RecordDirection
-from app.signing import services as signing
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.core.days import next_working_day
+from app.kernel.database import db
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda import services as meetings
+from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.services import agenda, annexes, summoning
+from app.meetings.minutes import queries as minutes_queries
+from app.meetings.minutes import services as minutes
+from app.meetings.minutes.domain.terms import AttestationMethod
+from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.meetings.minutes.services import Proof, freezing, session, writing
+from app.meetings.signing import services as signing
 
 _S = MeetingState
 _ORDER = list(MeetingState)
@@ -82,7 +84,7 @@ class Player:
         wanted = self.today + timedelta(days=days)
         day = workday(wanted) if days else wanted
         if self._last is not None and day <= self._last:  # long holidays lead to the same day
-            day = occasion.next_working_day(wanted)
+            day = next_working_day(wanted)
         self._last = day
         return day
 
@@ -128,14 +130,14 @@ class Player:
     def _case(self, item: DemoItem) -> int | None:
         if not item.case:
             return None
-        case = registry.open_case(
+        case = register.open_case(
             **self.cast.office,
             heading=item.case,
             counterpart=item.counterpart,
             responsible_id=self.cast.director.person_id,
         )
         if item.counterpart:
-            registry.register_record(
+            register.register_record(
                 **self.cast.office,
                 case_id=case.id,
                 direction=RecordDirection.IN,
@@ -242,8 +244,8 @@ class Player:
 
     def post(self, meeting: Meeting, paragraph_id: int | None = None) -> None:
         """Put the notice, or that of one §, up on the board that stands in the town hall."""
-        for board in publication.missing_boards(self.session, meeting.id, paragraph_id):
-            publication.register_posting(
+        for board in notice_board.missing_boards(self.session, meeting.id, paragraph_id):
+            notice_board.register_posting(
                 **self.cast.office,
                 meeting_id=meeting.id,
                 board_id=board.id,
@@ -253,10 +255,10 @@ class Player:
 
     def take_down(self, _meeting: Meeting) -> None:
         """Take down everything that has hung for the whole appeal period."""
-        publication.take_down_due(self.session)
-        for posting in publication_queries.still_up(self.session):
+        notice_board.take_down_due(self.session)
+        for posting in notice_board_queries.still_up(self.session):
             if posting.take_down_on <= clock.today():
-                publication.register_taken_down(
+                notice_board.register_taken_down(
                     **self.cast.office,
                     meeting_id=posting.minutes_version.meeting_id,
                     posting_id=posting.id,

@@ -7,10 +7,10 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.devtools.demo import at
-from app.figures.domain.goals import reaches
-from app.kernel.actor import Actor
-from app.reports import queries, services
-from app.reports.domain.sheet import Sheet
+from app.funding.figures.domain.goals import reaches
+from app.funding.reports import queries, services
+from app.funding.reports.domain.sheet import Sheet
+from app.kernel.core.actor import Actor
 
 _TEXTS = {
     "happened": "Två grupper har startat. Parterna har träffats varje månad och gått igenom kön.",

@@ -2,10 +2,10 @@
 
 from collections.abc import Mapping
 
-from app.documents.engine.vocabulary import Empty, Entry, Group, Rows
 from app.documents.kinds import meetings
+from app.documents.kinds.fields import COMMON_FIELDS, expected, lines, optional, people, prose
 from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
-from app.documents.kinds.parts import COMMON_FIELDS, expected, lines, optional, people, prose
+from app.documents.word.vocabulary import Empty, Entry, Group, Rows
 
 OMEDELBAR_JUSTERING = DocumentKind(
     path="minutes/omedelbar_justering.docx",

@@ -7,8 +7,8 @@ from functools import cached_property
 from pathlib import PurePosixPath
 from typing import Any
 
-from app.documents.engine.package import Properties
-from app.documents.engine.vocabulary import Entry, Vocabulary
+from app.documents.word.ooxml import Properties
+from app.documents.word.vocabulary import Entry, Vocabulary
 
 DEFAULT_STYLES = (
     "Heading 1",

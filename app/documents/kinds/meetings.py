@@ -2,9 +2,7 @@
 
 from collections.abc import Mapping
 
-from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows
-from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
-from app.documents.kinds.parts import (
+from app.documents.kinds.fields import (
     COMMON_FIELDS,
     expected,
     handwritten,
@@ -13,6 +11,8 @@ from app.documents.kinds.parts import (
     people,
     prose,
 )
+from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
+from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 
 ANNEXES = Rows(
     "Bilagor.",

@@ -1,8 +1,8 @@
 """Follow-up documents: an owner's report, a payment request, and "Läget i insatserna"."""
 
-from app.documents.engine.vocabulary import Empty, Group, Rows
+from app.documents.kinds.fields import COMMON_FIELDS, expected, lines, optional, prose
 from app.documents.kinds.kind import DocumentKind, Metadata
-from app.documents.kinds.parts import COMMON_FIELDS, expected, lines, optional, prose
+from app.documents.word.vocabulary import Empty, Group, Rows
 
 _ROW_LABEL = {"rad": expected("Vad raden gäller.")}
 _GENDERS = {

@@ -1,8 +1,8 @@
 """Annual documents: reports, the request for a member's contribution, and paper surveys."""
 
-from app.documents.engine.vocabulary import Empty, Flag, Rows
+from app.documents.kinds.fields import COMMON_FIELDS, expected, handwritten, lines, optional, prose
 from app.documents.kinds.kind import DocumentKind, Metadata
-from app.documents.kinds.parts import COMMON_FIELDS, expected, handwritten, lines, optional, prose
+from app.documents.word.vocabulary import Empty, Flag, Rows
 
 _CHAPTER_FIELDS = {
     "rubrik1": optional("Rubriken till ett kapitel eller en bilaga."),

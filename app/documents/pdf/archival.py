@@ -21,8 +21,8 @@ from typing import TYPE_CHECKING, Any
 
 from lxml import etree
 
-from app.documents.pdf.office import ConversionError, to_pdf
-from app.kernel.safe_xml import parse_untrusted_xml
+from app.documents.pdf.libreoffice import ConversionError, to_pdf
+from app.kernel.text.safe_xml import parse_untrusted_xml
 
 if TYPE_CHECKING:
     import pikepdf

@@ -20,10 +20,10 @@ from urllib.parse import urlencode
 from urllib.request import HTTPSHandler, Request, build_opener
 
 from app.config import OAuthSettings, Settings
-from app.kernel import clock, mail_states
-from app.kernel.mail import problems
-from app.kernel.mail.letters import Envelope, Mailer, SubjectFoldingPolicy, build_envelope
-from app.kernel.mail.problems import HaltedError, MailError, RefusedError, Reply, TemporaryError
+from app.kernel.core import clock
+from app.kernel.mail import smtp_errors, statuses
+from app.kernel.mail.message import Envelope, Mailer, SubjectFoldingPolicy, build_envelope
+from app.kernel.mail.smtp_errors import HaltedError, MailError, RefusedError, Reply, TemporaryError
 
 _IMPLICIT_TLS_PORT = 465  # RFC 8314
 _CERT_EXPIRED, _CERT_NOT_YET_VALID = 10, 9  # OpenSSL verify codes
@@ -473,7 +473,7 @@ class SmtpMailer(Mailer):
         if server.has_extn("size"):
             limit = int("0" + re.sub(r"\D", "", server.esmtp_features["size"]))
             if limit and size > limit:
-                raise problems.size_limit_error(size, limit)
+                raise smtp_errors.size_limit_error(size, limit)
             options.append(f"SIZE={size}")
         if server.has_extn("8bitmime"):
             options.append("BODY=8BITMIME")
@@ -481,7 +481,7 @@ class SmtpMailer(Mailer):
         for address in smtp_envelope.recipients:
             reply = self._send_command(server, f"RCPT TO:<{address}>", self._timeouts.command)
             if not reply.is_positive:
-                raise problems.classify_recipient_reply(reply, address, self._settings.smtp_host)
+                raise smtp_errors.classify_recipient_reply(reply, address, self._settings.smtp_host)
 
     def _send_mail_from(self, server: smtplib.SMTP, sender: str, options: Iterable[str]) -> None:
         host = self._settings.smtp_host
@@ -492,14 +492,14 @@ class SmtpMailer(Mailer):
             reason = f"{host} tar emot förbindelsen men svarar inte på frågor."
             raise self._handle_disconnect(HaltedError(reason)) from error
         if not reply.is_positive:
-            raise problems.classify_sender_reply(reply, sender, host)
+            raise smtp_errors.classify_sender_reply(reply, sender, host)
 
     def _send_data(self, server: smtplib.SMTP, smtp_envelope: Envelope, content: bytes) -> None:
         """Transmit the content. Once it is accepted, no later failure affects the outcome."""
         host = self._settings.smtp_host
         reply = self._send_command(server, "DATA", self._timeouts.data)
         if reply.code != _START_MAIL_INPUT:
-            raise problems.classify_data_reply(reply, smtp_envelope.sender, host)
+            raise smtp_errors.classify_data_reply(reply, smtp_envelope.sender, host)
         dot_stuffed = _LEADING_DOT.sub(b"..", content)
         sock = _require_socket(server)
         sock.settimeout(self._timeouts.block)
@@ -513,9 +513,9 @@ class SmtpMailer(Mailer):
         except CONNECTION_ERRORS as error:
             self._drop_connection()
             self._disconnect_count += 1
-            raise problems.UncertainError(mail_states.UNCERTAIN_NOTE) from error
+            raise smtp_errors.UncertainError(statuses.UNCERTAIN_NOTE) from error
         if not reply.is_positive:
-            raise problems.classify_data_reply(reply, smtp_envelope.sender, host)
+            raise smtp_errors.classify_data_reply(reply, smtp_envelope.sender, host)
 
     def _send_command(self, server: smtplib.SMTP, command: str, timeout: float) -> Reply:
         _require_socket(server).settimeout(timeout)

@@ -5,12 +5,12 @@ from __future__ import annotations
 from flask import Flask
 from sqlalchemy.orm import Session
 
-from app.accounts.domain import code_counter
-from app.accounts.services import strong
-from app.association.models import Association
+from app.association.accounts.domain import code_counter
+from app.association.accounts.services import strong
+from app.association.organisation.models import Association
 from app.devtools.demo.people import NAME
 from app.devtools.seed_people import APP_SECRET
-from app.kernel import clock as kernel_clock
+from app.kernel.core import clock as kernel_clock
 from tests.conftest import Clock
 from tests.factories.people import create_association
 

@@ -9,7 +9,7 @@ import pytest
 
 from app.devtools.demo.plans import MEETINGS
 from app.devtools.demo.play import Player
-from app.kernel.occasion import is_day_off
+from app.kernel.core.days import is_day_off
 
 
 @pytest.mark.parametrize("today", ["2026-12-23", "2018-01-06", "2018-04-13", "2019-07-05"])

@@ -10,14 +10,14 @@ import pytest
 from openxml_audit import OpenXmlValidator
 from sqlalchemy import delete
 
-from app.annual_report import queries, services
-from app.annual_report.domain import DocumentState, PaperKind
 from app.devtools.demo import loading
-from app.documents import services as documents
-from app.sealing.models import PdfExport
-from app.sealing.services import check_seal
-from app.sealing.services.making import run_next_export
-from tests.integration.documents.test_archival import faults
+from app.documents.files import services as documents
+from app.documents.sealing.models import PdfExport
+from app.documents.sealing.services import check_seal
+from app.documents.sealing.services.export_job import run_next_export
+from app.reporting.annual_report import queries, services
+from app.reporting.annual_report.domain import DocumentState, PaperKind
+from tests.integration.documents.pdf.test_archival import faults
 
 
 def plain(text: str) -> str:

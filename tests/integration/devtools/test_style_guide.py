@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from app.association.models import Association
-from app.kernel import db
+from app.association.organisation.models import Association
+from app.kernel.database import db
 
 PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga", "underskrift")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.kernel import audit
+from app.kernel.database import audit_chain
 from tests.support.installations import store
 
 
@@ -13,6 +13,6 @@ def kept(app, db_session):
     """Ten stored files, sealed."""
     for number in range(10):
         store(db_session, number)
-    audit.seal_new_rows(db_session)
+    audit_chain.seal_new_rows(db_session)
     db_session.commit()
     return app

@@ -1,0 +1,54 @@
+"""Commands for the one who runs the installation."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import click
+from flask.cli import AppGroup
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries, services
+from app.association.accounts.services import factors
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
+
+accounts = AppGroup("accounts", help="Inloggningar.")
+
+
+@accounts.command("invite")
+@click.argument("email")
+def invite(email: str) -> None:
+    """Print a one-time link for the person with EMAIL, when nobody can log in any longer."""
+    with _for_person(email) as (session, found):
+        link = services.invite(session, actor=None, person_id=found.id, email=email.strip())
+    click.echo(link)
+
+
+@accounts.command("reset-second-factor")
+@click.argument("email")
+def reset_second_factor(email: str) -> None:
+    """Remove the second factors of the person with EMAIL, who has lost them and has nobody to ask.
+
+    It is logged, the person gets a letter, and signatures tell of it for a year.
+    """
+    with _for_person(email) as (session, found):
+        factors.reset_second_factor(session, actor=None, person_id=found.id)
+    click.echo(
+        f"Tvåstegsinloggningen för {found.name} är borttagen. Logga in med lösenordet och lägg "
+        "till en ny under Mitt konto."
+    )
+
+
+@contextmanager
+def _for_person(email: str) -> Iterator[tuple[Session, queries.PersonRow]]:
+    """Give the person with an address in a transaction; a refusal ends the command."""
+    wanted = {email.strip().lower()} - {""}
+    with db.transaction() as session:
+        people = queries.people(session)
+        found = next((one for one in people if wanted & {one.email.lower(), one.login_email}), None)
+        if found is None:
+            raise click.ClickException(f"Ingen i personregistret har adressen {email}.")
+        try:
+            yield session, found
+        except DomainError as error:
+            raise click.ClickException(format_error(error)) from None

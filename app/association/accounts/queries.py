@@ -1,0 +1,378 @@
+"""Every question about people and logins, with a deterministic order."""
+
+import re
+import unicodedata
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from enum import StrEnum
+from typing import Any
+
+from sqlalchemy import ColumnElement, Select, func, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.accounts import domain, models
+from app.association.accounts.models import (
+    Invitation,
+    LoginSession,
+    Passkey,
+    PendingLogin,
+    Person,
+    Totp,
+    User,
+)
+from app.kernel.core.actor import Role
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.db import Statement, prepared
+
+seats_of: Hook[[Session, int, date], frozenset[tuple[Role, int | None]]] = Hook("accounts.seats_of")
+"""Answers with a person's (role, body id) pairs on a day; subscribed by ``association``."""
+
+assignments: Hook[[Session, date], dict[int, list[str]]] = Hook("accounts.assignments")
+"""Answers with what each person is on a day, in words, by person id; from ``association``."""
+
+login_factor: Hook[[Session], domain.LoginFactor] = Hook("accounts.login_factor")
+"""Answers when a login asks for a second factor; subscribed by ``association`` (the charter)."""
+
+association_name: Hook[[Session], str] = Hook("accounts.association_name")
+"""Answers with what the association is called, empty before the set-up; from ``association``."""
+
+
+class LoginState(StrEnum):
+    """How far a person has come with a login."""
+
+    NONE = "none"
+    INVITED = "invited"
+    ACTIVE = "active"
+    CLOSED = "closed"
+
+
+@dataclass(frozen=True, slots=True)
+class PersonRow:
+    """One person with the login, if any; ``version`` is for optimistic locking."""
+
+    id: int
+    given_name: str
+    family_name: str
+    sort_key: str
+    email: str
+    telephone: str
+    title: str
+    organisation: str
+    version: int
+    user_id: int | None
+    login_email: str | None
+    password_hash: str | None
+    closed_at: datetime | None
+
+    @property
+    def name(self) -> str:
+        """Return the name as it is printed."""
+        return f"{self.given_name} {self.family_name}".strip()
+
+    @property
+    def login(self) -> LoginState:
+        """Return how far the person has come with a login."""
+        if self.user_id is None:
+            return LoginState.NONE
+        if self.closed_at is not None:
+            return LoginState.CLOSED
+        return LoginState.ACTIVE if self.password_hash else LoginState.INVITED
+
+
+@dataclass(frozen=True, slots=True)
+class OpenSession:
+    """A login session that still holds, with who is behind it."""
+
+    id: int
+    user_id: int
+    person_id: int
+    name: str
+    last_seen_at: datetime
+    limited: bool = False
+
+
+def _people() -> Select[*tuple[Any, ...]]:
+    return (
+        select(
+            Person.id,
+            Person.given_name,
+            Person.family_name,
+            Person.sort_key,
+            Person.email,
+            Person.telephone,
+            Person.title,
+            Person.organisation,
+            Person.version_id.label("version"),
+            User.id.label("user_id"),
+            User.email.label("login_email"),
+            User.password_hash,
+            User.closed_at,
+        )
+        .outerjoin(User, User.person_id == Person.id)
+        .order_by(Person.sort_key, Person.id)
+    )
+
+
+def people(session: Session) -> list[PersonRow]:
+    """Return everybody in the register, by Swedish alphabet."""
+    return db.fetch_all(session, PersonRow, _people())
+
+
+def person(session: Session, person_id: int) -> PersonRow:
+    """Return one person; raises NotFound."""
+    return db.or_404(db.fetch_first(session, PersonRow, _people().where(Person.id == person_id)))
+
+
+def same_person(session: Session, name: str, email: str) -> PersonRow | None:
+    """Return somebody in the register who is this one.
+
+    That is who has the name, unless each has an address of its own; or who has the address and
+    the name with a word more or less. Several people may be reached at an office's one address.
+    """
+    words, address = set(re.findall(r"\w+", name.casefold())), email.lower()
+    for one in people(session):
+        theirs = set(re.findall(r"\w+", one.name.casefold()))
+        addresses = {one.email.lower(), one.login_email or ""} - {""}
+        mine, hers = _undotted(words), _undotted(theirs)
+        if address in addresses and (mine <= hers or hers <= mine):
+            return one
+        if words == theirs and not (address and addresses):
+            return one
+    return None
+
+
+def _undotted(words: set[str]) -> set[str]:
+    """Return names as a system without å, ä, ö and é writes them."""
+    return {re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", one)) for one in words}
+
+
+def person_entity(session: Session, person_id: int) -> Person:
+    """Return the person's row with its login, for changing it; raises NotFound."""
+    return db.or_404(session.get(Person, person_id, options=[joinedload(Person.user)]))
+
+
+def former_names(session: Session, since: datetime) -> dict[int, str]:
+    """Return by person id what those whose row has been changed since a moment were called then."""
+    edits = session.execute(
+        select(Person, AuditEntry.details)
+        .join(AuditEntry, AuditEntry.subject_id == Person.id)
+        .where(AuditEntry.action == "accounts.edit_person", AuditEntry.at >= since)
+        .order_by(AuditEntry.id.desc())
+    )
+    then: dict[int, dict[str, str]] = {}
+    for person, details in edits:
+        now = {"given_name": person.given_name, "family_name": person.family_name}
+        then[person.id] = then.get(person.id, now) | details.get("before", {})
+    return {key: f"{was['given_name']} {was['family_name']}".strip() for key, was in then.items()}
+
+
+def others_at(session: Session, email: str, person_id: int) -> bool:
+    """Say whether anybody else in the register shares an address."""
+    shared = select(Person.id).where(Person.email == email, Person.id != person_id)
+    return session.scalar(shared.limit(1)) is not None
+
+
+def user_by_email(session: Session, email: str) -> User | None:
+    """Return the login with this e-mail address, open or closed, with its person."""
+    statement = select(User).where(User.email == domain.fold_email(email))
+    return session.scalar(statement.options(joinedload(User.person)))
+
+
+def user(session: Session, user_id: int) -> User:
+    """Return one login with its person; raises NotFound."""
+    return db.or_404(session.get(User, user_id, options=[joinedload(User.person)]))
+
+
+def open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
+    """Return who is behind a token, in one statement; None when it is unknown or has lapsed."""
+    behind = _behind(
+        token_hash=domain.hash_token(token),
+        opened=now - domain.ABSOLUTE_LIFE,
+        seen=now - domain.IDLE_LIFE,
+    )
+    return db.fetch_first(session, OpenSession, behind)
+
+
+@prepared
+def _behind(*, token_hash: str, opened: datetime, seen: datetime) -> Statement:
+    return (
+        select(
+            LoginSession.id,
+            LoginSession.user_id,
+            User.person_id,
+            Person.name.label("name"),
+            LoginSession.last_seen_at,
+            LoginSession.limited,
+        )
+        .join(User, User.id == LoginSession.user_id)
+        .join(Person, Person.id == User.person_id)
+        .where(
+            LoginSession.token_hash == token_hash,
+            *_open(opened, seen),
+            User.closed_at.is_(None),
+        )
+    )
+
+
+def user_behind(session: Session, token: str) -> int | None:
+    """Return whose token this is or was, even when it has lapsed."""
+    return session.scalar(
+        select(LoginSession.user_id).where(LoginSession.token_hash == domain.hash_token(token))
+    )
+
+
+def open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequence[LoginSession]:
+    """Return the person's open sessions, the latest used first."""
+    lasts = _open(now - domain.ABSOLUTE_LIFE, now - domain.IDLE_LIFE)
+    own = select(LoginSession).where(LoginSession.user_id == user_id, *lasts)
+    latest_first = LoginSession.last_seen_at.desc(), LoginSession.id.desc()
+    return session.scalars(own.order_by(*latest_first)).all()
+
+
+def _open(opened: datetime, seen: datetime) -> tuple[ColumnElement[bool], ...]:
+    """Hold for sessions that are not revoked, and opened and seen after these moments."""
+    row = LoginSession
+    return row.revoked_at.is_(None), row.created_at > opened, row.last_seen_at > seen
+
+
+def session_of(session: Session, user_id: int, session_id: int) -> LoginSession:
+    """Return one of the person's own sessions; raises NotFound for anybody else's."""
+    found = session.scalar(
+        select(LoginSession).where(LoginSession.id == session_id, LoginSession.user_id == user_id)
+    )
+    return db.or_404(found)
+
+
+def previous_login(session: Session, user_id: int) -> datetime | None:
+    """Return when the person logged in the time before the present one."""
+    return session.scalar(
+        select(LoginSession.created_at)
+        .where(LoginSession.user_id == user_id)
+        .order_by(LoginSession.id.desc())
+        .offset(1)
+        .limit(1)
+    )
+
+
+def invitation(session: Session, token: str) -> Invitation | None:
+    """Return the invitation behind a token with its login and person, whatever its state.
+
+    In a transaction that writes, the row is locked, so that a link is used by one only.
+    """
+    return session.scalar(
+        select(Invitation)
+        .where(Invitation.token_hash == domain.hash_token(token))
+        .options(joinedload(Invitation.user).joinedload(User.person))
+        .with_for_update(of=Invitation)
+    )
+
+
+def waiting_invitations(session: Session, user_id: int) -> Sequence[Invitation]:
+    """Return the login's invitations that have not been used, oldest first."""
+    return session.scalars(
+        select(Invitation)
+        .where(Invitation.user_id == user_id, Invitation.consumed_at.is_(None))
+        .order_by(Invitation.id)
+    ).all()
+
+
+def failures(session: Session, key: str, *, since: datetime) -> Sequence[datetime]:
+    """Return when the latest failed tries with this key were made, newest first."""
+    return session.scalars(
+        select(models.LoginAttempt.at)
+        .where(models.LoginAttempt.key == key, models.LoginAttempt.at > since)
+        .order_by(models.LoginAttempt.at.desc(), models.LoginAttempt.id.desc())
+    ).all()
+
+
+@dataclass(frozen=True, slots=True)
+class SecondFactors:
+    """What a person has beside the password."""
+
+    totp: Totp | None  # confirmed or not
+    passkeys: Sequence[Passkey]
+    recovery_codes: int  # that have not been used
+
+    @property
+    def app_ready(self) -> bool:
+        """Say whether there is an authenticator app that has shown a first code."""
+        return self.totp is not None and self.totp.confirmed_at is not None
+
+    @property
+    def enrolled(self) -> bool:
+        """Say whether there is anything that can sign."""
+        return self.app_ready or bool(self.passkeys)
+
+
+def second_factors(session: Session, user_id: int) -> SecondFactors:
+    """Return a login's second factors, passkeys in the order they were added."""
+    totp = session.scalar(select(Totp).where(Totp.user_id == user_id))
+    passkeys = session.scalars(
+        select(Passkey).where(Passkey.user_id == user_id).order_by(Passkey.id)
+    ).all()
+    left = select(func.count(models.RecoveryCode.id)).where(
+        models.RecoveryCode.user_id == user_id, models.RecoveryCode.used_at.is_(None)
+    )
+    return SecondFactors(totp, passkeys, session.scalar(left) or 0)
+
+
+def has_second_factor(session: Session, user_id: int) -> bool:
+    """Say whether a login can confirm strongly, for a page that offers to sign."""
+    app = select(Totp.id).where(Totp.user_id == user_id, Totp.confirmed_at.is_not(None))
+    key = select(Passkey.id).where(Passkey.user_id == user_id)
+    return bool(session.scalar(select(app.exists() | key.exists())))
+
+
+def help_given(
+    session: Session, user: User, actions: tuple[str, ...], *, since: datetime
+) -> list[AuditEntry]:
+    """Return the last time that others did each of the things that could let them in as somebody.
+
+    The oldest first: the second factors reset, another address, a link to a new password.
+    """
+    last = (
+        select(func.max(AuditEntry.id))
+        .where(
+            AuditEntry.subject_type == Person.__tablename__,
+            AuditEntry.subject_id == user.person_id,
+            AuditEntry.action.in_(actions),
+            AuditEntry.user_id.is_distinct_from(user.id),
+            AuditEntry.at > since,
+        )
+        .group_by(AuditEntry.action)
+    )
+    entries = select(AuditEntry).where(AuditEntry.id.in_(last)).order_by(AuditEntry.id)
+    return list(session.scalars(entries))
+
+
+def sender_name(session: Session) -> str:
+    """Return whom letters and authenticator apps name as the giver of a login."""
+    return next(filter(None, association_name(session)), "Klubba")
+
+
+def assignment_words(session: Session, day: date) -> dict[int, list[str]]:
+    """Return what each person is on a day, by person id."""
+    return next(iter(assignments(session, day)), {})
+
+
+def login_rule(session: Session) -> domain.LoginFactor:
+    """Return when a login asks for a second factor; those who have one, when nobody decided."""
+    return next(iter(login_factor(session)), domain.LoginFactor.ENROLLED)
+
+
+def pending_login(session: Session, token: str, *, now: datetime) -> PendingLogin | None:
+    """Return the login that waits for its second factor; None when it has lapsed or is used."""
+    return session.scalar(
+        select(PendingLogin)
+        .join(User)
+        .where(
+            PendingLogin.token_hash == domain.hash_token(token),
+            PendingLogin.consumed_at.is_(None),
+            PendingLogin.created_at > now - domain.PENDING_LIFE,
+            User.closed_at.is_(None),
+        )
+        .options(joinedload(PendingLogin.user).joinedload(User.person))
+    )

@@ -1,0 +1,369 @@
+"""Signing in and out: who is signed in at each request, and browsers that are known.
+
+Wrong passwords from elsewhere then keep nobody out who uses the own browser (ADR 12). The cookie
+opens nothing.
+"""
+
+import logging
+import secrets
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import lru_cache
+from typing import cast
+
+import flask
+from flask import Blueprint, Response, flash, render_template, request
+from flask_login import login_user, logout_user
+from itsdangerous import BadSignature, URLSafeSerializer
+from sqlalchemy.exc import OperationalError
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries, services
+from app.association.accounts.domain import SEEN_EVERY, KnownBrowser, local_target
+from app.association.accounts.forms import InvitationForm, LoginForm, SecondStepForm
+from app.association.accounts.services import sessions
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, SessionUser, current_actor, requires
+from app.kernel.http.web import ViewResponse, redirect_to
+
+_COOKIE = "klubba-webblasare"
+_YEAR = 365 * 24 * 3600
+_MOST = 20  # people who share a browser
+
+
+@lru_cache(maxsize=8)
+def _signer(secret: str | bytes) -> URLSafeSerializer:
+    return URLSafeSerializer(secret, salt="known-browser")
+
+
+def known_browser() -> KnownBrowser:
+    """Return who has logged in with this browser; nobody, when it shows no cookie of ours."""
+    try:
+        name, users = _signer(flask.current_app.secret_key or "").loads(
+            request.cookies.get(_COOKIE, "")
+        )
+        return KnownBrowser(str(name), tuple(int(one) for one in users))
+    except (BadSignature, TypeError, ValueError):
+        return KnownBrowser(secrets.token_urlsafe(12))
+
+
+def remember_browser(user_id: int) -> None:
+    """Know the browser again when this person logs in with it the next time."""
+    found = known_browser()
+    users = [user_id, *(one for one in found.users if one != user_id)][:_MOST]
+    value = _signer(flask.current_app.secret_key or "").dumps([found.name, users])
+
+    @flask.after_this_request
+    def keep(answer: Response) -> Response:
+        answer.set_cookie(
+            _COOKIE,
+            value,
+            max_age=_YEAR,
+            httponly=True,
+            samesite="Lax",
+            secure=request.is_secure,
+        )
+        return answer
+
+
+log = logging.getLogger(__name__)
+pages = Blueprint("accounts", __name__)
+
+HOME = "/oversikt"
+_REFUSED = 422
+_LAPSED = 410
+_TOO_MANY = 429
+_KEPT = "kept-"
+_PENDING = "pending-login"  # in the cookie, between the password and the second factor
+# What a login that lacks the second factor that the rules ask for may still do.
+_OPEN = {"static", "health"} | {
+    f"accounts.{name}"
+    for name in (
+        "second_factors",
+        "begin_totp",
+        "confirm_totp",
+        "add_passkey",
+        "ask_new_passkey",
+        "login",
+        "logout",
+        "account",
+    )
+}
+
+
+def load_signed_in(token: str) -> SessionUser | None:
+    """Return who is behind the cookie's token with the seats of today, in two statements."""
+    now = clock.now()
+    with _reading() as session:
+        found = queries.open_session(session, token, now=now)
+        if found is None:
+            return None
+        held = queries.seats_of(session, found.person_id, clock.today())
+    if now - found.last_seen_at >= SEEN_EVERY:
+        _mark_seen(found.id)
+    seats = frozenset().union(*held)
+    flask.g.limited_login = found.limited
+    return SessionUser(token, Actor(found.user_id, found.person_id, found.name, seats))
+
+
+def ask_for_second_factor() -> ViewResponse | None:
+    """Lead a login that has to add a second factor to where that is done, whatever it asks for."""
+    if request.endpoint is None or request.endpoint in _OPEN or current_actor() is None:
+        return None
+    return redirect_to("accounts.second_factors") if flask.g.get("limited_login") else None
+
+
+@contextmanager
+def _reading() -> Iterator[Session]:
+    """Read in the request's own session, or beside it when that one would lock for writing."""
+    if request.method in db.SAFE_METHODS:
+        yield db.session()
+        return
+    with db.new_session(read_only=True) as session:
+        yield session
+
+
+def _mark_seen(session_id: int) -> None:
+    try:
+        with db.new_transaction() as own:
+            sessions.mark_seen(own, session_id=session_id)
+    except OperationalError:
+        # A full disk or a busy database is no reason to keep anybody from reading.
+        log.warning("Det gick inte att notera när inloggning %s användes.", session_id)
+
+
+def start_session(signed: sessions.SignedInAs | sessions.SecondStep) -> None:
+    """Let the browser be signed in from now on, with nothing left of what it was before.
+
+    A login that waits for its second factor is only remembered, beside what there was.
+    """
+    if isinstance(signed, sessions.SecondStep):
+        flask.session[_PENDING] = signed.token
+        return
+    flask.session.clear()
+    # A token that was made before the login belongs to the session that is gone.
+    flask.g.pop("csrf_token", None)
+    flask.session.permanent = True
+    remember_browser(signed.user_id)
+    user = load_signed_in(signed.token)
+    if user is not None:
+        login_user(user)
+
+
+@pages.get("/logga-in")
+@requires(PUBLIC)
+def login() -> ViewResponse:
+    """Show the login form, or go on when somebody is signed in."""
+    if current_actor() is not None:
+        return go(request.args.get("next"))
+    return render_template("association/accounts/login.html", form=LoginForm())
+
+
+@pages.post("/logga-in")
+@requires(PUBLIC)
+def login_post() -> ViewResponse:
+    """Sign in and go where the person was going."""
+    form = LoginForm()
+    code = _try_login(form)
+    if code:
+        return render_template("association/accounts/login.html", form=form), code
+    return _onward(request.args.get("next"))
+
+
+def _onward(target: str | None) -> ViewResponse:
+    """Go to the second step when the login waits for it, else where the person was going."""
+    if _PENDING in flask.session:
+        return redirect_to("accounts.second_step", next=local_target(target, HOME))
+    return go(target)
+
+
+@pages.get("/logga-in/andra-steget")
+@requires(PUBLIC)
+def second_step() -> ViewResponse:
+    """Ask for a code or a passkey; back to the start when the password was too long ago."""
+    try:
+        sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
+    except DomainError as error:
+        flask.session.pop(_PENDING, None)
+        flash(format_error(error), "warning")
+        return redirect_to("accounts.login")
+    return _second_page(SecondStepForm())
+
+
+def _second_page(form: SecondStepForm, status: int = 200, **values: object) -> ViewResponse:
+    waiting = sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
+    has = queries.second_factors(db.session(), waiting.user_id)
+    return render_template(
+        "association/accounts/second_step.html", form=form, has=has, **values
+    ), status
+
+
+@pages.post("/logga-in/andra-steget")
+@requires(PUBLIC)
+def second_step_post() -> ViewResponse:
+    """Sign in with the second factor and go where the person was going."""
+    form = SecondStepForm()
+    code = _try_second_step(form)
+    if code == _LAPSED:
+        return redirect_to("accounts.login")
+    return _second_page(form, code) if code else go(request.args.get("next"))
+
+
+def _try_second_step(form: SecondStepForm) -> int:
+    """Sign in with the factor; returns 0, or the status of the page with the refusal."""
+    form.validate()
+    try:
+        with db.transaction() as session:
+            signed = sessions.finish_login(
+                session,
+                token=flask.session.get(_PENDING, ""),
+                code=form.code.data or "",
+                assertion=form.assertion.data or "",
+                user_agent=request.user_agent.string,
+            )
+    except DomainError as error:
+        form.add_domain_error(error)
+        if error.code == "accounts.pending_lapsed":
+            flask.session.pop(_PENDING, None)
+            flash(format_error(error), "warning")
+            return _LAPSED
+        return _TOO_MANY if error.code == "accounts.too_many_failures" else _REFUSED
+    start_session(signed)
+    return 0
+
+
+@pages.post("/logga-in/andra-steget/fraga")
+@requires(PUBLIC)
+def ask_second_step() -> ViewResponse:
+    """Tell the browser what to ask a passkey of the login that waits."""
+    with db.transaction() as session:
+        options = sessions.begin_second_step(session, token=flask.session.get(_PENDING, ""))
+    return as_json(options)
+
+
+def as_json(options: str) -> Response:
+    """Answer with what a passkey is asked."""
+    return Response(options, mimetype="application/json")
+
+
+def _try_login(form: LoginForm) -> int:
+    """Sign in with what the form says; returns 0, or the status of the page with the refusal."""
+    if not form.validate_on_submit():
+        return _REFUSED
+    try:
+        with db.transaction() as session:
+            signed = sessions.login(
+                session,
+                address=request.remote_addr or "",
+                user_agent=request.user_agent.string,
+                browser=known_browser(),
+                **form.service_kwargs,
+            )
+    except DomainError as error:
+        form.add_domain_error(error)
+        return _TOO_MANY if error.code == "accounts.too_many_failures" else _REFUSED
+    start_session(signed)
+    return 0
+
+
+def go(target: str | None) -> Response:
+    """Lead to the address within this site that somebody was on the way to, or to the overview."""
+    return cast("Response", flask.redirect(local_target(target, HOME), 303))
+
+
+@pages.post("/logga-ut")
+@requires(PUBLIC)
+def logout() -> ViewResponse:
+    """Close this browser's session."""
+    actor, token = current_actor(), flask.session.get("_user_id", "")
+    if actor is not None:
+        with db.transaction() as session:
+            sessions.logout(session, actor=actor, token=token)
+    logout_user()
+    flask.session.clear()
+    flash("Du är utloggad.", "success")
+    answer = redirect_to("accounts.login")
+    # Papers and texts that the browser has kept for reading and writing without network.
+    answer.headers["Clear-Site-Data"] = '"storage"'
+    return answer
+
+
+@pages.post("/logga-in-igen")
+@requires(PUBLIC)
+def login_again() -> ViewResponse:
+    """Sign in again in the middle of writing, and give back everything that was written."""
+    kept = [
+        (name.removeprefix(_KEPT), value)
+        for name, value in request.form.items(multi=True)
+        if name.startswith(_KEPT)
+    ]
+    target = local_target(request.form.get("again-target"), "")
+    writer = queries.user_behind(db.session(), flask.session.get("_user_id", ""))
+    if page := _again_page(kept, target):
+        return page
+    if not target:
+        return go(HOME)
+    actor = current_actor()
+    other = writer is not None and actor is not None and writer != actor.user_id
+    return render_template(
+        "association/accounts/resend.html", kept=kept, target=target, other=other
+    )
+
+
+def _again_page(kept: list[tuple[str, str]], target: str) -> ViewResponse | None:
+    """Try to sign in again, in one step or two; returns the page to show until that is done."""
+    values = {"kept": kept, "target": target, "prefix": _KEPT}
+    second, form = SecondStepForm(prefix="second"), LoginForm(prefix="again")
+    if second.step.data and _PENDING in flask.session:
+        code = _try_second_step(second)
+        if code == _LAPSED:
+            return render_template(
+                "association/accounts/login_again.html", form=form, **values
+            ), _REFUSED
+    else:
+        code = _try_login(form)
+        if code:
+            return render_template(
+                "association/accounts/login_again.html", form=form, **values
+            ), code
+    return _second_page(second, code or 200, **values) if _PENDING in flask.session else None
+
+
+@pages.get("/inbjudan/<token>")
+@requires(PUBLIC)
+def use_invitation(token: str) -> ViewResponse:
+    """Show where to choose a password; the link is not consumed, since mail scanners open it."""
+    return _invitation_page(token, InvitationForm())
+
+
+@pages.post("/inbjudan/<token>")
+@requires(PUBLIC)
+def use_invitation_post(token: str) -> ViewResponse:
+    """Consume the link: keep the password and sign in."""
+    form = InvitationForm()
+    if form.validate_on_submit() and (
+        signed := form.run_for_result(
+            services.use_invitation,
+            token=token,
+            password=form.password.data or "",
+            user_agent=request.user_agent.string,
+        )
+    ):
+        start_session(signed)
+        waits = _PENDING in flask.session
+        flash(f"Lösenordet är sparat{'' if waits else ' och du är inloggad'}.", "success")
+        return _onward(request.args.get("next"))
+    return _invitation_page(token, form)
+
+
+def _invitation_page(token: str, form: InvitationForm) -> ViewResponse:
+    try:
+        invitation = services.usable_invitation(db.session(), token)
+    except DomainError as error:
+        return render_template(
+            "association/accounts/invitation_lapsed.html", reason=format_error(error)
+        ), 410
+    return form.render("association/accounts/invitation.html", invited=invitation.user)

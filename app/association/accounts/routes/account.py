@@ -1,0 +1,240 @@
+"""One's own account: password, sessions and second factors; the office's reset."""
+
+import re
+
+import flask
+from flask import abort, flash, g, render_template, request, url_for
+
+from app.association.accounts import domain, queries
+from app.association.accounts.domain import Purpose
+from app.association.accounts.forms import AppCodeForm, AppPasswordForm, PasskeyForm, PasswordForm
+from app.association.accounts.routes import as_json, go, pages
+from app.association.accounts.services import factors, passkeys, sessions
+from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form, ReauthForm
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+
+
+@pages.get("/mitt-konto")
+@requires(domain.OWN_ACCOUNT)
+def account() -> ViewResponse:
+    """Show one's own facts, the form for a new password and the open sessions."""
+    return _page(PasswordForm())
+
+
+@pages.post("/mitt-konto")
+@requires(domain.OWN_ACCOUNT)
+def change_password() -> ViewResponse:
+    """Change one's own password; other sessions are closed."""
+    form = PasswordForm()
+    if form.validate_on_submit() and form.run_service(
+        sessions.change_password,
+        actor=require_actor(),
+        present=form.present.data or "",
+        password=form.password.data or "",
+        token=_token(),
+    ):
+        told = "Lösenordet är bytt. Andra inloggningar är avslutade."
+        return flash_and_redirect(told, "accounts.account")
+    return _page(form)
+
+
+@pages.post("/mitt-konto/inloggningar/<int:session_id>/avsluta")
+@requires(domain.OWN_ACCOUNT)
+def revoke_session(session_id: int) -> ViewResponse:
+    """Close one of one's own sessions."""
+    with db.transaction() as session:
+        sessions.revoke_session(session, actor=require_actor(), session_id=session_id)
+    return flash_and_redirect("Inloggningen är avslutad.", "accounts.account")
+
+
+def _token() -> str:
+    return str(flask.session.get("_user_id", ""))
+
+
+def _page(form: PasswordForm) -> ViewResponse:
+    session, actor = db.session(), require_actor()
+    present = domain.hash_token(_token())
+    opened = [
+        {
+            "id": row.id,
+            "device": domain.device_words(row.user_agent),
+            "created_at": row.created_at,
+            "last_seen_at": row.last_seen_at,
+            "present": row.token_hash == present,
+        }
+        for row in queries.open_sessions(session, actor.user_id, now=clock.now())
+    ]
+    user = queries.user(session, actor.user_id)
+    return form.render(
+        "association/accounts/account.html",
+        user=user,
+        opened=opened,
+        assignments=queries.assignment_words(session, clock.today()).get(actor.person_id, []),
+        enrolled=queries.has_second_factor(session, user.id),
+    )
+
+
+_BASE = "/mitt-konto/tvasteg"
+# What a passkey may be asked here, and how what it is about is written.
+_ASKED: dict[str, str] = {Purpose.SIGN: "[0-9a-f]{64}", Purpose.MANAGE: ""}
+
+
+@pages.get(_BASE)
+@requires(domain.OWN_ACCOUNT)
+def second_factors() -> ViewResponse:
+    """Show what there is beside the password, and what can be added."""
+    session = db.session()
+    return render_template(
+        "association/accounts/second_factors.html",
+        has=queries.second_factors(session, require_actor().user_id),
+        asked_at_login=queries.login_rule(session),
+        limited=g.get("limited_login", False),
+    )
+
+
+@pages.route(f"{_BASE}/kodapp/ny", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def begin_totp() -> ViewResponse:
+    """Ask for the password, and make the secret of an authenticator app."""
+    form = AppPasswordForm()
+    if form.run_on_submit(factors.begin_totp):
+        return redirect_to("accounts.confirm_totp", next=request.args.get("next"))
+    return form.render("association/accounts/totp_begin.html")
+
+
+@pages.route(f"{_BASE}/kodapp", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def confirm_totp() -> ViewResponse:
+    """Show the secret as a picture and as text until a first code shows that the app has it."""
+    form = AppCodeForm()
+    try:
+        if form.validate_on_submit() and (
+            codes := form.run_for_result(
+                factors.confirm_totp, actor=require_actor(), code=form.code.data or ""
+            )
+        ):
+            return _added("Kodappen är tillagd.", codes)
+        return _totp_page(form)
+    except NotFound:
+        return redirect_to("accounts.second_factors", next=request.args.get("next"))
+
+
+def _totp_page(form: AppCodeForm) -> ViewResponse:
+    import segno  # noqa: PLC0415 -- only here, and it takes memory
+
+    session, actor = db.session(), require_actor()
+    secret = factors.waiting_secret(session, actor=actor)
+    email = queries.user(session, actor.user_id).email
+    address = domain.key_address(secret, issuer=queries.sender_name(session), email=email)
+    picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
+    return form.render(
+        "association/accounts/totp_confirm.html",
+        picture=picture,
+        address=address,
+        secret=domain.in_groups(secret),
+    )
+
+
+def _added(told: str, codes: list[str]) -> ViewResponse:
+    """Show new recovery codes, this once, or go on to where the person was."""
+    onward = domain.local_target(request.args.get("next"), url_for("accounts.second_factors"))
+    if codes:
+        return render_template(
+            "association/accounts/recovery_codes.html", told=told, codes=codes, onward=onward
+        )
+    flash(told, "success")
+    return go(onward)
+
+
+@pages.route(f"{_BASE}/kodapp/ta-bort", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def remove_totp() -> ViewResponse:
+    """Ask for password and a factor, and remove the authenticator app."""
+    form = ReauthForm()
+    if form.run_on_submit(factors.remove_totp):
+        return flash_and_redirect("Kodappen är borttagen.", "accounts.second_factors")
+    return _factor_page(form, "totp")
+
+
+@pages.route(f"{_BASE}/passnyckel/<int:passkey_id>/ta-bort", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def remove_passkey(passkey_id: int) -> ViewResponse:
+    """Ask for password and a factor, and remove one of one's passkeys."""
+    found = factors.own_passkey(db.session(), require_actor(), passkey_id)
+    name, form = found.name, ReauthForm()
+    if form.run_on_submit(factors.remove_passkey, passkey_id=passkey_id):
+        return flash_and_redirect(f"Passnyckeln {name} är borttagen.", "accounts.second_factors")
+    return _factor_page(form, "passkey", name)
+
+
+@pages.route(f"{_BASE}/reservkoder", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def renew_recovery_codes() -> ViewResponse:
+    """Ask for password and a factor, and show new recovery codes, this once."""
+    form = ReauthForm()
+    if form.validate_on_submit() and (
+        codes := form.run_for_result(
+            factors.renew_recovery_codes, actor=require_actor(), **form.credentials
+        )
+    ):
+        return _added("Du har nya reservkoder. De gamla gäller inte längre.", codes)
+    return _factor_page(form, "codes")
+
+
+def _factor_page(form: ReauthForm, what: str, name: str = "") -> ViewResponse:
+    has = queries.second_factors(db.session(), require_actor().user_id)
+    if not has.enrolled:
+        return redirect_to("accounts.second_factors")
+    return form.render("association/accounts/factor_confirm.html", has=has, what=what, name=name)
+
+
+@pages.route(f"{_BASE}/passnyckel/ny", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def add_passkey() -> ViewResponse:
+    """Keep the passkey that the browser makes on the page; needs JavaScript."""
+    form = PasskeyForm()
+    if form.validate_on_submit() and (
+        codes := form.run_for_result(
+            factors.add_passkey, actor=require_actor(), **form.service_kwargs
+        )
+    ):
+        return _added("Passnyckeln är tillagd.", codes)
+    return form.render("association/accounts/passkey_add.html")
+
+
+@pages.post(f"{_BASE}/passnyckel/fraga")
+@requires(domain.OWN_ACCOUNT)
+def ask_new_passkey() -> ViewResponse:
+    """Tell the browser what passkey to make."""
+    with db.transaction() as session:
+        return as_json(passkeys.begin_registration(session, actor=require_actor()))
+
+
+@pages.post(f"{_BASE}/fraga")
+@requires(domain.OWN_ACCOUNT)
+def ask_passkey() -> ViewResponse:
+    """Tell the browser what to ask a passkey: to sign these bytes, or to change the factors."""
+    purpose, bound_to = request.form.get("purpose", ""), request.form.get("bound_to", "")
+    if not re.fullmatch(_ASKED.get(purpose, "-"), bound_to):
+        abort(400)
+    with db.transaction() as session:
+        options = passkeys.begin_assertion(
+            session, require_actor().user_id, Purpose(purpose), bound_to
+        )
+    return as_json(options)
+
+
+@pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=GET_POST)
+@requires(domain.MANAGE_PEOPLE)
+def reset_second_factor(person_id: int) -> ViewResponse:
+    """Ask, and then take away a person's second factors."""
+    found = queries.person(db.session(), person_id)
+    form = Form()
+    if form.run_on_submit(factors.reset_second_factor, person_id=person_id):
+        told = f"Tvåstegsinloggningen för {found.name} är återställd."
+        return flash_and_redirect(told, "accounts.person", person_id=person_id)
+    return form.render("association/accounts/reset_factor.html", person=found)

@@ -1,0 +1,175 @@
+"""Adding and removing one's own second factors, and the office's way to start somebody over."""
+
+from sqlalchemy import delete, update
+from sqlalchemy.orm import Session
+
+from app.association.accounts import notifications, queries
+from app.association.accounts.domain import Purpose, clean_code
+from app.association.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
+from app.association.accounts.services import passkeys, sessions, strong
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db
+
+
+def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
+    """Make the secret that an authenticator app is to share with us; it counts when confirmed.
+
+    Raises:
+        DomainError: ``accounts.totp_exists``, or the password is wrong.
+    """
+    user = strong.confirm_password(session, actor=actor, password=password)
+    found = queries.second_factors(session, user.id)
+    if found.app_ready:
+        raise DomainError("accounts.totp_exists")
+    session.execute(delete(Totp).where(Totp.user_id == user.id))
+    made = Totp(user_id=user.id, secret=strong.hidden(strong.new_secret()), created_at=clock.now())
+    session.add(made)
+    session.flush()
+
+
+def _waiting_app(session: Session, actor: Actor) -> Totp:
+    found = queries.second_factors(session, actor.user_id)
+    return db.or_404(None if found.app_ready else found.totp)
+
+
+def waiting_secret(session: Session, *, actor: Actor) -> str:
+    """Return the secret in base32 that waits for its first code; raises NotFound when none does."""
+    return strong.shown(_waiting_app(session, actor).secret)
+
+
+def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
+    """Let the authenticator app count from now on; returns new recovery codes, shown this once.
+
+    The list is empty when there are recovery codes already.
+
+    Raises:
+        DomainError: on ``code``, when it is not what the app shows.
+    """
+    totp = _waiting_app(session, actor)
+    strong.use_app_code(session, totp, clean_code(code))
+    totp.confirmed_at = clock.now()
+    _log(session, actor, "add_totp", "lade till en kodapp för tvåstegsinloggning")
+    return _enrolled(session, actor)
+
+
+def add_passkey(
+    session: Session, *, actor: Actor, password: str, name: str, credential: str
+) -> list[str]:
+    """Let a passkey that the browser has made count; returns new recovery codes as above.
+
+    Raises:
+        DomainError: the password is wrong, or what :func:`passkeys.keep_passkey` raises.
+    """
+    strong.confirm_password(session, actor=actor, password=password)
+    kept = passkeys.keep_passkey(session, actor=actor, name=name, credential=credential)
+    _log(session, actor, "add_passkey", f"lade till passnyckeln {kept.name}")
+    return _enrolled(session, actor)
+
+
+def _enrolled(session: Session, actor: Actor) -> list[str]:
+    """Open what waited for a second factor, and give recovery codes to the one who has none."""
+    session.execute(
+        update(LoginSession)
+        .where(LoginSession.user_id == actor.user_id, LoginSession.limited)
+        .values(limited=False)
+    )
+    left = queries.second_factors(session, actor.user_id).recovery_codes
+    return [] if left else strong.new_recovery_codes(session, actor.user_id)
+
+
+def _confirmed(
+    session: Session, actor: Actor, *, password: str, code: str = "", assertion: str = ""
+) -> int:
+    """Ask for the password and a factor before the factors change; a recovery code will do."""
+    user = strong.confirm_password(session, actor=actor, password=password)
+    strong.second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
+    return user.id
+
+
+def remove_totp(session: Session, /, *, actor: Actor, **shown: str) -> None:
+    """Remove one's authenticator app; recovery codes go with the last factor.
+
+    ``shown`` is what ``StrongForm.strong`` has: the password, and a code or a passkey's answer.
+
+    Raises:
+        DomainError: the password, the code or the passkey's answer is wrong.
+    """
+    user_id = _confirmed(session, actor, **shown)
+    session.execute(delete(Totp).where(Totp.user_id == user_id))
+    _log(session, actor, "remove_totp", "tog bort sin kodapp")
+    _without_factor(session, user_id)
+
+
+def remove_passkey(session: Session, /, *, actor: Actor, passkey_id: int, **shown: str) -> None:
+    """Remove one of one's own passkeys; ``shown`` as above.
+
+    Raises:
+        NotFound: it is nobody's, or somebody else's.
+        DomainError: the password, the code or the passkey's answer is wrong.
+    """
+    found = own_passkey(session, actor, passkey_id)
+    user_id = _confirmed(session, actor, **shown)
+    _log(session, actor, "remove_passkey", f"tog bort passnyckeln {found.name}")
+    session.delete(found)
+    session.flush()
+    _without_factor(session, user_id)
+
+
+def own_passkey(session: Session, actor: Actor, passkey_id: int) -> Passkey:
+    """Return one of one's own passkeys; raises NotFound."""
+    found = session.get(Passkey, passkey_id)
+    if found is None or found.user_id != actor.user_id:
+        raise NotFound
+    return found
+
+
+def _without_factor(session: Session, user_id: int) -> None:
+    """Let recovery codes end with the last factor that they stand in for."""
+    session.expire_all()
+    if not queries.second_factors(session, user_id).enrolled:
+        session.execute(delete(RecoveryCode).where(RecoveryCode.user_id == user_id))
+
+
+def renew_recovery_codes(session: Session, /, *, actor: Actor, **shown: str) -> list[str]:
+    """Make new recovery codes, shown this once; earlier ones stop working. ``shown`` as above.
+
+    Raises:
+        DomainError: the password, the code or the passkey's answer is wrong.
+    """
+    user_id = _confirmed(session, actor, **shown)
+    _log(session, actor, "renew_recovery_codes", "skapade nya reservkoder")
+    return strong.new_recovery_codes(session, user_id)
+
+
+def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int) -> None:
+    """Take away all of a person's second factors, after the office has met the person.
+
+    ``actor`` is None at the command line, for the one who has nobody to ask. Every session of the
+    login is closed, and the person gets a mail about it.
+
+    Raises:
+        DomainError: ``accounts.no_login`` when there is no login; ``accounts.cannot_reset_own``;
+            ``accounts.nothing_to_reset``.
+    """
+    person = queries.person_entity(session, person_id)
+    user = person.user
+    if user is None:
+        raise DomainError("accounts.no_login")
+    if actor is not None and user.id == actor.user_id:
+        raise DomainError("accounts.cannot_reset_own")
+    found = queries.second_factors(session, user.id)
+    if found.totp is None and not found.passkeys:
+        raise DomainError("accounts.nothing_to_reset")
+    for model in (Totp, Passkey, RecoveryCode):
+        session.execute(delete(model).where(model.user_id == user.id))
+    sessions.revoke_all(session, user.id)
+    by = actor.name if actor else "Den som sköter servern"
+    notifications.send_reset(session, user, by=by)
+    sentence = f"återställde tvåstegsinloggningen för {person.name}"
+    sessions.note(session, actor, person, "reset_second_factor", sentence)
+
+
+def _log(session: Session, actor: Actor, action: str, sentence: str) -> None:
+    sessions.note(session, actor, queries.user(session, actor.user_id), action, sentence)

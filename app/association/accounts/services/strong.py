@@ -1,0 +1,351 @@
+"""What proves who somebody is: passwords, codes, and a strong login asked for again.
+
+How a signature is confirmed, for any capability that asks for one:
+
+1. The page shows ``strong_fields`` of ``templates/components/strong.html`` in its form, which is a
+   ``kernel.forms.ReauthForm``; ``bound_to`` is the SHA-256 in hex of the bytes that are signed.
+2. Its view calls :func:`confirm_strongly` in the same transaction as what is signed, with
+   ``form.strong`` and the same ``bound_to``; what it returns is the assurance that is kept.
+"""
+
+import base64
+import secrets
+from collections.abc import Iterator, Mapping
+from datetime import date
+from hmac import compare_digest
+
+from argon2 import PasswordHasher
+from argon2.exceptions import InvalidHashError, VerificationError
+from cryptography.fernet import Fernet, InvalidToken
+from cryptography.hazmat.primitives.hashes import SHA1
+from cryptography.hazmat.primitives.twofactor.totp import TOTP
+from sqlalchemy import delete, select, update
+from sqlalchemy.orm import Session
+
+from app.association.accounts import domain, queries
+from app.association.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
+from app.association.accounts.services import passkeys
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import settings
+from app.kernel.database import db, encryption
+from app.kernel.health import conditions
+from app.kernel.health.checks import read_only_session
+
+# OWASP's second choice: strong enough, and four logins at once stay under a worker's memory.
+hasher = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
+# Made from a word that nobody has, so that an unknown address costs as much time as a known one.
+_NOBODY = hasher.hash("ingen har det här lösenordet")
+
+
+def hash_new(password: str, person: Person, email: str) -> str:
+    """Return the hash of a password that somebody chooses; raises DomainError when it is weak."""
+    own = (person.given_name, person.family_name, email)
+    if weakness := domain.password_weakness(password, own):
+        raise DomainError(weakness, field="password")
+    return hasher.hash(password)
+
+
+def fits(user: User | None, password: str) -> bool:
+    """Say whether the password is the open login's; the work is the same when there is none."""
+    stored = user.password_hash if user and user.closed_at is None else None
+    try:
+        hasher.verify(stored or _NOBODY, password)
+    except (VerificationError, InvalidHashError):
+        return False
+    return stored is not None
+
+
+def renew(user: User, password: str) -> None:
+    """Hash anew when the parameters have become stronger since the password was chosen."""
+    if user.password_hash and hasher.check_needs_rehash(user.password_hash):
+        user.password_hash = hasher.hash(password)
+
+
+def login_limits(
+    email: str, address: str, user: User | None, browser: domain.KnownBrowser | None
+) -> dict[str, int]:
+    """Return how many failures each key may have within the window, when somebody logs in.
+
+    A browser that the login has been opened with counts for itself: whoever guesses elsewhere
+    keeps nobody out of it.
+    """
+    if user is not None and browser is not None and user.id in browser.users:
+        return {f"browser:{browser.name}:{user.id}": domain.FAILURES_PER_ACCOUNT}
+    return {
+        f"account:{email}": domain.FAILURES_PER_ACCOUNT,
+        f"address:{address}": domain.FAILURES_PER_ADDRESS,
+    }
+
+
+def own_limits(user: User, what: str) -> dict[str, int]:
+    """Return the same for a step that only the right password leads to, or the open login."""
+    return {f"{what}:{user.id}": domain.FAILURES_PER_ACCOUNT}
+
+
+def forget_failures(session: Session, allowed: Mapping[str, int]) -> None:
+    """Count from the start after what was right; an address that many share keeps its count."""
+    own = [key for key in allowed if not key.startswith("address:")]
+    session.execute(delete(LoginAttempt).where(LoginAttempt.key.in_(own)))
+
+
+def refuse_too_many(session: Session, allowed: Mapping[str, int]) -> None:
+    """Refuse while a key has too many failures; the sentence says when to try again."""
+    since = clock.now() - domain.FAILURE_WINDOW
+    for key, most in allowed.items():
+        failed = queries.failures(session, key, since=since)
+        if len(failed) >= most:
+            until = (failed[most - 1] + domain.FAILURE_WINDOW).astimezone(clock.STOCKHOLM)
+            raise DomainError("accounts.too_many_failures", until=until.strftime("%H.%M"))
+
+
+def count_failure(session: Session, allowed: Mapping[str, int]) -> None:
+    """Count a failed try, also when what was tried is rolled back because of it."""
+    at = clock.now()
+
+    def add(own: Session) -> None:
+        own.add_all(LoginAttempt(key=key, at=at) for key in allowed)
+
+    def again() -> None:
+        with db.new_transaction() as own:
+            add(own)
+
+    add(session)
+    db.after_rollback(session, again)
+
+
+_ABOUT = b"klubba: second factor, 1"
+
+
+def _box() -> Fernet:
+    return encryption.get_fernet(settings().secret_key, _ABOUT)
+
+
+def hidden(text: str) -> str:
+    """Return the text encrypted, for the database."""
+    return _box().encrypt(text.encode()).decode()
+
+
+def shown(stored: str) -> str:
+    """Return the text again.
+
+    Raises:
+        DomainError: ``accounts.factor_unreadable`` when SECRET_KEY is another than when it was
+            stored: the secret is gone, and its owner has to add the authenticator app anew.
+    """
+    try:
+        return _box().decrypt(stored.encode()).decode()
+    except InvalidToken:
+        raise DomainError("accounts.factor_unreadable") from None
+
+
+_SECRET = 20  # bytes, as RFC 4226 recommends for SHA-1
+# No 0 and o, 1 and l and i: the codes are read from paper.
+_LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"
+_RECOVERY_LENGTH = 12  # letters of 31: 59 bits
+
+
+def new_secret() -> str:
+    """Return a fresh secret in base32, as authenticator apps want it."""
+    return base64.b32encode(secrets.token_bytes(_SECRET)).decode()
+
+
+def code_at(secret: str, counter: int) -> str:
+    """Return the six digits that an app with the secret shows at a step of half a minute."""
+    # Authenticator apps know no other hash; the code's strength does not rest on collisions.
+    app = TOTP(base64.b32decode(secret), domain.CODE_DIGITS, SHA1(), domain.CODE_STEP)  # noqa: S303
+    return app.generate(counter * domain.CODE_STEP).decode()
+
+
+def use_app_code(session: Session, totp: Totp, code: str) -> None:
+    """Take a code of the authenticator app, once; it may be one step early or late.
+
+    Raises:
+        DomainError: on ``code``: ``accounts.wrong_code`` or ``accounts.code_used``.
+    """
+    secret, now = shown(totp.secret), domain.code_counter(clock.now())
+    steps = range(now - domain.CODE_DRIFT, now + domain.CODE_DRIFT + 1)
+    fitting = [step for step in steps if compare_digest(code_at(secret, step), code)]
+    if not fitting:
+        raise DomainError("accounts.wrong_code", field="code")
+    # Two requests with one code: the database lets one of them change the row.
+    taken = session.scalar(
+        update(Totp)
+        .where(Totp.id == totp.id, Totp.last_counter < fitting[-1])
+        .values(last_counter=fitting[-1])
+        .returning(Totp.id)
+    )
+    if taken is None:
+        raise DomainError("accounts.code_used", field="code")
+
+
+def new_recovery_codes(session: Session, user_id: int) -> list[str]:
+    """Make ten recovery codes, shown this once, in the place of earlier ones."""
+    session.execute(delete(RecoveryCode).where(RecoveryCode.user_id == user_id))
+    plain = [
+        "".join(secrets.choice(_LETTERS) for _ in range(_RECOVERY_LENGTH))
+        for _ in range(domain.RECOVERY_CODES)
+    ]
+    now = clock.now()
+    session.add_all(
+        RecoveryCode(user_id=user_id, code_hash=domain.hash_token(code), created_at=now)
+        for code in plain
+    )
+    session.flush()
+    return [domain.in_groups(code, between="-") for code in plain]
+
+
+def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
+    """Use up one of a login's recovery codes; False when it is not one of them."""
+    used = session.scalar(
+        update(RecoveryCode)
+        .where(
+            RecoveryCode.user_id == user_id,
+            RecoveryCode.code_hash == domain.hash_token(domain.clean_code(code)),
+            RecoveryCode.used_at.is_(None),
+        )
+        .values(used_at=clock.now())
+        .returning(RecoveryCode.id)
+    )
+    return used is not None
+
+
+_GUESSES = {"accounts.wrong_code", "accounts.wrong_passkey"}
+
+
+def confirm_password(
+    session: Session, *, actor: Actor, password: str, field: str = "password"
+) -> User:
+    """Return the login of the one who acts, made sure of before something weighty.
+
+    Raises:
+        DomainError: ``accounts.wrong_password`` on the field;
+            ``accounts.too_many_failures`` after five wrong ones in a quarter of an hour.
+    """
+    user = queries.user(session, actor.user_id)
+    allowed = own_limits(user, "signed-in")
+    refuse_too_many(session, allowed)
+    if not fits(user, password):
+        count_failure(session, allowed)
+        raise DomainError("accounts.wrong_password", field=field)
+    return user
+
+
+def confirm_strongly(
+    session: Session,
+    *,
+    actor: Actor,
+    password: str,
+    code: str = "",
+    assertion: str = "",
+    bound_to: str = "",
+) -> str:
+    """Make sure of the same with two factors, and return how it was shown.
+
+    ``code`` is of an authenticator app; ``assertion`` is the JSON that a passkey answered to
+    :func:`begin_assertion` with ``Purpose.SIGN`` and the same ``bound_to``, the SHA-256 in hex of
+    what is signed; it goes before ``code``. A recovery code signs nothing. Returns
+    "password_totp" or "password_passkey", and after it what others have done to the login of late:
+    :func:`assurance_words` tells it.
+
+    Raises:
+        DomainError: ``accounts.no_second_factor`` when none has been added; what
+            :func:`confirm_password` raises; on ``code`` ``accounts.code_missing``,
+            ``accounts.wrong_code``, ``accounts.code_used`` or ``accounts.recovery_only_login``;
+            ``accounts.wrong_passkey`` or ``accounts.passkey_lapsed``. Wrong ones are counted with
+            the wrong passwords.
+    """
+    if not queries.has_second_factor(session, actor.user_id):
+        raise DomainError("accounts.no_second_factor")
+    user = confirm_password(session, actor=actor, password=password)
+    if len(domain.clean_code(code)) == _RECOVERY_LENGTH and not assertion:
+        raise DomainError("accounts.recovery_only_login", field="code")
+    how = second_factor(session, user, code, assertion, bound_to=bound_to)
+    return domain.assurance(f"password_{how}", _help(session, user, domain.HELP_ACTIONS))
+
+
+def with_help_noted(session: Session, actor: Actor, sentence: str) -> str:
+    """Return a sentence of the log with what others have lately done to the actor's login."""
+    user = queries.user(session, actor.user_id)
+    return domain.assurance(sentence, _help(session, user, domain.HELP_OR_INVITATION))
+
+
+def _help(session: Session, user: User, actions: tuple[str, ...]) -> list[tuple[str, date, str]]:
+    helped = queries.help_given(session, user, actions, since=clock.now() - domain.HELP_TOLD)
+    return [(one.action, clock.local_date(one.at), one.actor_name) for one in helped]
+
+
+def second_factor(
+    session: Session,
+    user: User,
+    code: str = "",
+    assertion: str = "",
+    *,
+    purpose: domain.Purpose = domain.Purpose.SIGN,
+    bound_to: str = "",
+) -> str:
+    """Check a passkey's answer or a code, count wrong ones, and return which it was.
+
+    Returns "passkey", "totp" or "recovery"; the last never when the purpose is to sign.
+    """
+    allowed = own_limits(user, "second-step" if purpose is domain.Purpose.LOGIN else "signed-in")
+    refuse_too_many(session, allowed)
+    try:
+        if assertion:
+            passkeys.check_assertion(session, user, assertion, purpose=purpose, bound_to=bound_to)
+            return "passkey"
+        return _by_code(session, user, domain.clean_code(code), purpose)
+    except DomainError as error:
+        if error.code in _GUESSES:
+            count_failure(session, allowed)
+        raise
+
+
+def _by_code(session: Session, user: User, code: str, purpose: domain.Purpose) -> str:
+    if not code:
+        raise DomainError("accounts.code_missing", field="code")
+    factors = queries.second_factors(session, user.id)
+    if domain.is_app_code(code) and factors.totp is not None and factors.app_ready:
+        use_app_code(session, factors.totp, code)
+        return "totp"
+    if purpose is not domain.Purpose.SIGN and use_recovery_code(session, user.id, code):
+        return "recovery"
+    raise DomainError("accounts.wrong_code", field="code")
+
+
+PART = "Kodappar"
+_ADVICE = (
+    "Sätt tillbaka den förra SECRET_KEY, eller filen secret i KLUBBA_HOME, och starta om. Är den "
+    "borta: återställ tvåstegsinloggningen för var och en under Förbundet, Personer."
+)
+
+
+@conditions.component(PART)
+def authenticator_apps() -> Iterator[conditions.CheckResult]:
+    """Say when SECRET_KEY is another than when apps were added: their owners cannot sign."""
+    with read_only_session() as session:
+        secrets = session.scalars(select(Totp.secret).where(Totp.confirmed_at.is_not(None))).all()
+    lost = sum(not _readable(secret) for secret in secrets)
+    if not lost:
+        yield conditions.CheckResult(
+            PART, conditions.HealthState.RIGHT, "Koderna kan kontrolleras."
+        )
+        return
+    # Somebody who has added the app anew has seen that the old key is gone.
+    state = (
+        conditions.HealthState.STOPPED if lost == len(secrets) else conditions.HealthState.WARNING
+    )
+    said = (
+        f"{lost} av {len(secrets)} kodappar kan inte kontrolleras, eftersom SECRET_KEY har bytts. "
+        "De som har dem kan inte skriva under."
+    )
+    yield conditions.CheckResult(PART, state, said, _ADVICE)
+
+
+def _readable(stored: str) -> bool:
+    try:
+        shown(stored)
+    except DomainError:
+        return False
+    return True

@@ -1,0 +1,38 @@
+"""Questions about letters that did not arrive."""
+
+from collections.abc import Iterable
+
+from sqlalchemy import func, or_, select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.models import Person
+from app.kernel.database import db
+from app.kernel.mail import outbox
+from app.kernel.mail.outbox import OutboxMessage
+
+
+def undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
+    """Return what did not arrive and somebody has to decide about, the newest first."""
+    statement = select(OutboxMessage).where(*outbox.undelivered_filters())
+    newest = statement.order_by(OutboxMessage.failed_at.desc(), OutboxMessage.id.desc())
+    return list(session.scalars(newest.limit(limit)))
+
+
+def number_undelivered(session: Session) -> int:
+    """Return how many they are."""
+    statement = select(func.count()).select_from(OutboxMessage).where(*outbox.undelivered_filters())
+    return session.scalar(statement) or 0
+
+
+def letter(session: Session, message_id: int) -> OutboxMessage:
+    """Return one letter, locked until the transaction ends; raises NotFound."""
+    return db.or_404(session.get(OutboxMessage, message_id, with_for_update=True))
+
+
+def people_at(session: Session, addresses: Iterable[str]) -> dict[str, tuple[int, str]]:
+    """Return who has each address in the register: its letters in lower case, (id, name)."""
+    wanted = {address.lower() for address in addresses}
+    # Lowered in Python too: SQLite leaves Å as it is.
+    holds = or_(Person.email.in_(wanted), func.lower(Person.email).in_(wanted))
+    rows = session.scalars(select(Person).where(holds).order_by(Person.id.desc()))
+    return {person.email.lower(): (person.id, person.name) for person in rows}

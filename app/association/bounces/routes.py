@@ -1,0 +1,62 @@
+"""The page of letters that did not arrive, and the office's task about them."""
+
+from datetime import date
+
+from flask import Blueprint, render_template, url_for
+from sqlalchemy.orm import Session
+
+from app.association.bounces import queries, services
+from app.kernel.core.actor import Actor, is_office, permission
+from app.kernel.core.hooks import Task
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import ViewResponse, flash_and_redirect
+from app.kernel.mail.outbox import get_status
+from app.kernel.text.swedish import pluralize
+
+SEND_AGAIN = permission("letters.send_again", is_office)
+SHOWN = 50
+pages = Blueprint("letters", __name__, url_prefix="/brev")
+
+
+@pages.get("")
+@requires(SEND_AGAIN)
+def index() -> ViewResponse:
+    """List them with what the server answered, and where the address is corrected."""
+    session = db.session()
+    found = queries.undelivered(session, limit=SHOWN)
+    people = queries.people_at(session, (one.recipient for one in found))
+    rows = []
+    for one in found:
+        chosen_at = next(filter(None, (ask(session, one) for ask in services.addressed_at)), None)
+        person = people.get(one.recipient.lower())
+        rows.append({"letter": one, "told": get_status(one), "person": person, "at": chosen_at})
+    number = queries.number_undelivered(session)
+    return render_template("association/bounces/index.html", rows=rows, number=number)
+
+
+@pages.post("/<int:message_id>/igen")
+@requires(SEND_AGAIN)
+def again(message_id: int) -> ViewResponse:
+    """Send one of them again, to the address that the register has now."""
+    with db.transaction() as session:
+        address = services.send_again(session, actor=require_actor(), message_id=message_id)
+    return flash_and_redirect(f"Brevet skickas igen till {address}.", "letters.index")
+
+
+@pages.post("/<int:message_id>/behovs-inte")
+@requires(SEND_AGAIN)
+def not_needed(message_id: int) -> ViewResponse:
+    """Take one of them off the list."""
+    with db.transaction() as session:
+        services.set_aside(session, actor=require_actor(), message_id=message_id)
+    return flash_and_redirect("Brevet är borttaget från listan.", "letters.index")
+
+
+def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """Return one task for all of them."""
+    number = queries.number_undelivered(session) if actor.may(SEND_AGAIN) else 0
+    if not number:
+        return []
+    what = pluralize(number, "ett brev", "brev")
+    return [Task(f"Skicka om {what} som inte kom fram", url_for("letters.index"))]

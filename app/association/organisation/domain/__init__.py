@@ -1,0 +1,439 @@
+"""What the charter and the rules of procedure decide, numbers, letterhead, and the refusals. Pure.
+
+People write ``{år}/{nummer:4}``; kept is ``{year}/{serial:04d}``, which is formatted as it stands.
+"""
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, fields, replace
+from datetime import date, timedelta
+from enum import StrEnum
+from typing import Any, Protocol, Self
+
+from app.kernel.core.actor import Role, is_auditor, is_office, permission
+from app.kernel.core.errors import DomainError
+
+
+class PartyType(StrEnum):
+    """The four kinds of members (rule F1, FinsamL 1 and 4 §§)."""
+
+    STATE_AF = "state_af"
+    STATE_FK = "state_fk"
+    REGION = "region"
+    MUNICIPALITY = "municipality"
+
+
+PARTY_WORDS = {
+    PartyType.STATE_AF: "Arbetsförmedlingen",
+    PartyType.STATE_FK: "Försäkringskassan",
+    PartyType.REGION: "Region",
+    PartyType.MUNICIPALITY: "Kommun",
+}
+
+# In "saknas …": authorities by name, the others by kind.
+MISSING_WORDS = PARTY_WORDS | {
+    PartyType.REGION: "en region",
+    PartyType.MUNICIPALITY: "en kommun",
+}
+
+
+class BodyKind(StrEnum):
+    """What a body is for: a board decides, a preparatory body never does."""
+
+    BOARD = "board"
+    PRESIDIUM = "presidium"
+    COMMITTEE = "committee"  # arbetsutskott and others that meet with minutes of their own
+    PREPARATORY = "preparatory"
+
+
+BODY_WORDS = {
+    BodyKind.BOARD: "Styrelse",
+    BodyKind.PRESIDIUM: "Presidium",
+    BodyKind.COMMITTEE: "Arbetsutskott eller annat utskott",
+    BodyKind.PREPARATORY: "Beredande grupp",
+}
+
+
+ROLE_WORDS = {
+    Role.DIRECTOR: "förbundschef",
+    Role.ADMINISTRATOR: "administratör",
+    Role.CHAIR: "ordförande",
+    Role.VICE_CHAIR: "vice ordförande",
+    Role.REGULAR: "ledamot",
+    Role.SUBSTITUTE: "ersättare",
+    Role.MEMBER: "gruppmedlem",
+    Role.APPLICANT: "sökande",
+    Role.AUDITOR: "revisor",
+}
+
+
+ROLES_IN: Mapping[BodyKind, tuple[Role, ...]] = {
+    BodyKind.BOARD: (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE),
+    BodyKind.PRESIDIUM: (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR),
+    BodyKind.COMMITTEE: (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE),
+    BodyKind.PREPARATORY: (Role.CHAIR, Role.VICE_CHAIR, Role.MEMBER, Role.SUBSTITUTE),
+}
+
+
+# Those that meet with a summons and minutes; preparatory groups have pages of their own.
+MEETS = frozenset({BodyKind.BOARD, BodyKind.PRESIDIUM, BodyKind.COMMITTEE})
+
+
+ROLES_OUTSIDE = (Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR, Role.APPLICANT)
+
+
+BODY_ROLES = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE, Role.MEMBER})
+
+
+REGULAR_SEATS = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR})
+
+
+_SHORT_NAME = re.compile(r"\s*\([^()]*\)\s*$")
+
+
+def spoken(body_name: str) -> str:
+    """Return "Arbetsutskottet" for "Arbetsutskottet (AU)"."""
+    return _SHORT_NAME.sub("", body_name) or body_name
+
+
+def in_text(body_name: str) -> str:
+    """Return "styrelsen" for "Styrelsen"; a name with capitals of its own keeps them."""
+    name = spoken(body_name)
+    return name if name[1:2].isupper() else name[:1].lower() + name[1:]
+
+
+def whose(body_name: str) -> str:
+    """Return the genitive: "Styrelsens", "arbetsutskottets", "LSG:s"."""
+    name = spoken(body_name)
+    if name.isupper():
+        return f"{name}:s"
+    return name if name.endswith(("s", "x", "z")) else f"{name}s"
+
+
+# What may stand within braces, and how many digits: read here alone, to check and to write.
+_FIELD = re.compile(r"\{(number|serial|year)(?::0?([1-9])d?)?\}")
+_YEAR_DIGITS = {None, "2", "4"}
+_DIGITS = re.compile(r"\d+")
+
+Series = tuple[int, int]  # body id and year
+
+
+@dataclass(frozen=True, slots=True)
+class BodyPattern:
+    """The pattern of one body, from a year until the body's next pattern."""
+
+    body_id: int
+    from_year: int
+    pattern: str
+    id: int = 0
+
+
+def pattern_for(patterns: Iterable[BodyPattern], body_id: int, year: int) -> BodyPattern | None:
+    """Return the pattern that a body has in a year; None: the association's own (rule NUM)."""
+    found = [one for one in patterns if one.body_id == body_id and one.from_year <= year]
+    return max(found, key=lambda one: one.from_year, default=None)
+
+
+def fields_in(pattern: str) -> set[str] | None:
+    """Return the names within braces, or None when the pattern cannot be written with."""
+    found = list(_FIELD.finditer(pattern))
+    years = {part[2] for part in found if part[1] == "year"}
+    if set("{}") & set(_FIELD.sub("", pattern)) or not years <= _YEAR_DIGITS:
+        return None
+    return {part[1] for part in found}
+
+
+def filled(pattern: str, numbers: str, year: int) -> str:
+    """Return the pattern with a number, or several as text, and the year: "§ 57/2016"."""
+
+    def written(part: re.Match[str]) -> str:
+        width = int(part[2] or 0)
+        if part[1] == "year":
+            return str(year)[-width:]
+        return _DIGITS.sub(lambda digits: digits[0].zfill(width), numbers)
+
+    return _FIELD.sub(written, pattern)
+
+
+def renumbered(
+    before: Sequence[BodyPattern], after: Sequence[BodyPattern], given: Iterable[Series]
+) -> list[Series]:
+    """Return the series whose numbers would read in another way, which they never may (NUM)."""
+    return [
+        (body_id, year)
+        for body_id, year in sorted(given)
+        if (kept := _pattern(before, body_id, year)) != _pattern(after, body_id, year)
+        and (kept is None or fields_in(kept) is not None)
+    ]
+
+
+def _pattern(patterns: Sequence[BodyPattern], body_id: int, year: int) -> str | None:
+    found = pattern_for(patterns, body_id, year)
+    return found.pattern if found else None
+
+
+APPEAL_TEXT = (
+    "Beslutet kan prövas genom laglighetsprövning enligt 13 kap. kommunallagen. Den som är medlem "
+    "(invånare) i en kommun eller region som ingår i förbundet har rätt att överklaga. "
+    "Kommunerna, regionen och myndigheterna själva har inte den rätten. "
+    "Överklagandet ska vara skriftligt och ha kommit in till förvaltningsrätten inom tre veckor "
+    "från den dag då det tillkännagavs på anslagstavlan att protokollet justerats."
+)
+
+_DECIDES = re.compile(r"\b(?:(?:Förbundss|S)tyrelsen|(?:Samordningsf|F)örbundet)\b")
+
+
+@dataclass(frozen=True, slots=True)
+class Charter:
+    """Everything that the charter and the rules of procedure decide, with defaults.
+
+    A stored setting has the field's name; lists are lines of text in the form.
+    """
+
+    summons_days: int = 7  # rule SUM
+    summons_reminder_days: int = 3  # before the meeting, to those who have not opened it
+    papers_by_link: bool = False  # each one's link in the summons opens them without a login
+    application_days: int = 42  # before a meeting: the last day to apply
+    group_days: int = 21  # before a meeting: the preparatory group meets
+    paragraph_pattern: str = "§ {number}"  # rule NUM
+    decision_first: bool = False  # the order inside a § in the minutes
+    decision_words: str = "Samordningsförbundet beslutar:"
+    proposal_words: str = "Samordningsförbundet föreslås besluta:"
+    qualified_majorities: str = ""  # rule F15: what needs one, by the charter; none when empty
+    arrivals_by_mail: bool = True  # whether the office is mailed about what comes in
+    report_days_before: int = 14  # rule LATE
+    report_days_after: int = 7
+    smallest_group: int = 5  # rule SMALL
+    smallest_answers: int = 10  # rule SMALL, in the results of surveys
+    move_percent: int = 10  # rule MOVE: of a year's grant, what the office may move between costs
+    interim_report: bool = True  # whether the year has a delårsrapport
+    equity_percent: int = 20  # rule EQ: of the year's contributions
+    case_pattern: str = "{year}/{serial:04d}"  # rule O9
+    appeal_text: str = APPEAL_TEXT  # rule F28
+    appeal_court: str = ""  # name and address, in lines; which one depends on where the seat is
+    decisions_by_mail: bool = True  # whether everybody may ask for the notices by mail
+    minutes_kept_at: str = "Förbundets kansli"
+    board_seats: int = 0  # rule F13: ordinary seats by the charter; 0: as many as are filled
+    term_years: int = 4  # rule F11
+    term_starts: str = "04-01"
+    attestation_days: int = 14  # rule K7
+    attestation_reminder_days: int = 10
+    opening_items: str = (
+        "Sammanträdet öppnas\nGodkännande av dagordning\nFöregående protokoll\nVal av justerare"
+    )
+    closing_items: str = "Informationsärenden\nÖvriga frågor"
+    board_shown_tolerance_hours: int = 12  # rule K20: a longer gap breaks the appeal period
+    published_months: int = 60  # rule GDPR: a term of office and a year; 0: until somebody ends it
+    login_second_factor: str = "enrolled"  # a LoginFactor; a signature asks for it always
+    per_capsulam: bool = False  # rule PC: the form lacks clear support in statute
+    data_protection_contact: str = ""  # rule GDPR: whom to ask; empty: the association's address
+    data_protection_officer: str = ""  # rule GDPR: name, address and telephone, in lines
+    paragraph_patterns: tuple[BodyPattern, ...] = ()  # rows of their own, no setting (rule NUM)
+
+    def pattern_of(self, body_id: int, year: int) -> str:
+        """Return how a body's § numbers of a year read; the body's own goes first (rule NUM)."""
+        own = pattern_for(self.paragraph_patterns, body_id, year)
+        return own.pattern if own else self.paragraph_pattern
+
+    @property
+    def how_to_appeal(self) -> str:
+        """Return how a decision is appealed, and to what address when it is known (rule F28)."""
+        lines = [line.strip() for line in self.appeal_court.splitlines() if line.strip()]
+        sent = f"Överklagandet skickas till {', '.join(lines)}." if lines else ""
+        return "\n".join(filter(None, [self.appeal_text.strip(), sent]))
+
+    @property
+    def fixed_items(self) -> str:
+        """Return the headings that every new agenda begins with, one a line."""
+        return f"{self.opening_items}\n{self.closing_items}"
+
+    def spoken_by(self, body_name: str) -> Self:
+        """Return the charter as another body than the board words its papers."""
+        name = spoken(body_name)
+        return replace(
+            self,
+            decision_words=_DECIDES.sub(name, self.decision_words),
+            proposal_words=_DECIDES.sub(name, self.proposal_words),
+        )
+
+
+LOGIN_FACTOR_WORDS: Mapping[str, str] = {
+    "never": "Fråga aldrig vid inloggning",
+    "enrolled": "Fråga dem som har lagt till en kodapp eller en passnyckel",
+    "office": "Fråga dem, och kräv att alla på kansliet har lagt till en",
+}
+
+SETTING_NAMES = tuple(field.name for field in fields(Charter) if field.name != "paragraph_patterns")
+
+
+def term_end(valid_from: date, charter: Charter) -> date:
+    """Return the last day of the term of office that a day lies in (rule F11)."""
+    month, day = (int(part) for part in charter.term_starts.split("-"))
+    start = date(valid_from.year, month, day)
+    year = start.year if start <= valid_from else start.year - 1
+    return date(year + charter.term_years, month, day) - timedelta(days=1)
+
+
+_IN_WORDS = {"number": "nummer", "serial": "nummer", "year": "år"}
+
+
+def check_pattern(field: str, pattern: str, number: str = "number") -> None:
+    """Refuse a pattern that nothing could be written with; ``number`` is its word (rule NUM).
+
+    Raises:
+        DomainError: on the field: ``association.pattern_needs``, ``…pattern_unreadable``.
+    """
+    names = fields_in(pattern)
+    if names is None or not names <= {number, "year"}:
+        allowed = "{nummer} eller {år}"
+        raise DomainError("association.pattern_unreadable", field=field, allowed=allowed)
+    if number not in names:
+        raise DomainError("association.pattern_needs", field=field, needed="{nummer}")
+
+
+def differing(charter: Charter) -> dict[str, Any]:
+    """Return the settings that differ from their defaults."""
+    default, values = Charter(), {name: getattr(charter, name) for name in SETTING_NAMES}
+    return {name: value for name, value in values.items() if value != getattr(default, name)}
+
+
+_PART = re.compile(r"\{(\w+)(?::0?(\d)d?)?\}")
+
+
+def as_written(charter: Charter) -> Charter:
+    """Return the settings with their patterns as people write them."""
+    return replace(
+        charter,
+        paragraph_pattern=pattern_as_written(charter.paragraph_pattern),
+        case_pattern=pattern_as_written(charter.case_pattern),
+    )
+
+
+def as_kept(charter: Charter) -> Charter:
+    """Return settings that people wrote with their patterns as they are kept."""
+    return replace(
+        charter,
+        paragraph_pattern=pattern_as_kept(charter.paragraph_pattern),
+        case_pattern=pattern_as_kept(charter.case_pattern, "serial"),
+    )
+
+
+def pattern_as_written(pattern: str) -> str:
+    """Return one pattern as people write it."""
+
+    def word(part: re.Match[str]) -> str:
+        digits = f":{part[2]}" if part[2] else ""
+        return f"{{{_IN_WORDS.get(part[1], part[1])}{digits}}}"
+
+    return _PART.sub(word, pattern)
+
+
+def pattern_as_kept(pattern: str, number: str = "number") -> str:
+    """Return a pattern that people wrote as it is kept; ``number`` is what it calls the number."""
+    names = {"nummer": number, "år": "year"}
+
+    def word(part: re.Match[str]) -> str:
+        digits = f":0{part[2]}d" if part[2] else ""
+        return f"{{{names.get(part[1], part[1])}{digits}}}"
+
+    return _PART.sub(word, pattern)
+
+
+class Letterhead(Protocol):
+    """An association as far as documents print it."""
+
+    name: Any
+    town: Any
+    organisation_number: Any
+    postal_address: Any
+    visiting_address: Any
+    telephone: Any
+    email: Any
+    web_page: Any
+
+
+def letterhead(association: Letterhead) -> dict[str, str]:
+    """Return the association as the templates' ``forbund`` wants it."""
+    return {
+        "namn": association.name,
+        "postadress": association.postal_address,
+        "besoksadress": association.visiting_address,
+        "telefon": association.telephone,
+        "epost": association.email,
+        "webb": association.web_page,
+        "orgnr": association.organisation_number,
+    }
+
+
+SENTENCES = {
+    "association.exists": "Förbundet finns redan. Logga in för att ändra uppgifterna.",
+    "association.bad_organisation_number": (
+        "Organisationsnumret stämmer inte. Det har tio siffror, till exempel 222000-0000, "
+        "och den sista är en kontrollsiffra. Jämför med registreringsbeviset."
+    ),
+    "association.members_missing": "Skriv minst en medlem.",
+    "association.member_exists": "{name} finns redan bland medlemmarna.",
+    "association.left_before_joining": "Sista dagen ligger före den första. Rätta en av dem.",
+    "association.body_exists": "Det finns redan ett organ som heter {name}.",
+    "association.one_board": "Förbundet har redan en styrelse. Ändra den i stället.",
+    "association.board_kept": "Styrelsen kan inte bli något annat eller upphöra.",
+    "association.notice_board_used": (
+        "Tavlan har haft anslag, så det går inte att ändra var de visas. Ange en sista dag för "
+        "tavlan och lägg till en ny."
+    ),
+    "association.notice_board_exists": "Det finns redan en anslagstavla som heter {name}.",
+    "association.seat_ends_before_start": (
+        "Uppdraget slutar innan det börjar. Välj ett slutdatum som är {valid_from} eller senare."
+    ),
+    "association.seat_needs_member": "Välj vilken medlem platsen hör till.",
+    "association.seat_overlaps": (
+        "{name} har redan en plats här som {role} under den tiden ({span}). "
+        "Ändra datumen eller den andra platsen."
+    ),
+    "association.chair_taken": (
+        "{name} är redan {role} under den tiden ({span}). Avsluta det uppdraget först."
+    ),
+    "association.role_not_here": "Den rollen finns inte i {body}. Välj en annan.",
+    "association.seat_used": (
+        "{name} har redan kallats, deltagit eller arbetat med stöd av uppdraget. Avsluta det med "
+        "en sista dag i stället."
+    ),
+    "association.nobody_left": (
+        "Då finns ingen förbundschef eller administratör kvar som kan sköta förbundet. "
+        "Lägg till en efterträdare först."
+    ),
+    "association.out_of_range": "Skriv ett tal från {low} till {high}.",
+    "association.reminder_after_deadline": (
+        "Påminnelsen kommer efter sista dagen. Skriv högst {high} dagar."
+    ),
+    "association.pattern_needs": "Mönstret ska innehålla {needed}, där numret skrivs.",
+    "association.pattern_unreadable": (
+        "Mönstret går inte att läsa. Inom klamrar får bara stå {allowed}."
+    ),
+    "association.pattern_exists": (
+        "{body} har redan ett mönster från {year}. Ta bort det först, eller välj ett annat år."
+    ),
+    "association.numbers_given": (
+        "{body} har redan numrerade paragrafer {year}, och nummer ändras aldrig. "
+        "Välj {first} eller ett senare år."
+    ),
+    "association.pattern_in_use": (
+        "{body} har redan numrerade paragrafer {year} enligt mönstret, och nummer ändras aldrig. "
+        "Lägg till ett nytt mönster från ett senare år i stället."
+    ),
+    "association.own_pattern_in_use": (
+        "{body} har redan numrerade paragrafer {year} enligt det förra mönstret, och nummer "
+        "ändras aldrig. Lägg till ett eget mönster för organet från ett senare år i stället."
+    ),
+    "association.year_out_of_range": "Skriv ett år från {low} till {high}.",
+    "association.term_start_unreadable": (
+        "Skriv månad och dag med fyra siffror, till exempel 04-01."
+    ),
+    "association.number_out_of_range": "Skriv ett nummer från 1 till {high}.",
+    "association.number_used": (
+        "{used} finns redan, och inget nummer ges två gånger. Skriv {least} eller högre."
+    ),
+}
+
+SEE_ASSOCIATION = permission("association.see", is_office, is_auditor)
+MANAGE_ASSOCIATION = permission("association.manage", is_office)

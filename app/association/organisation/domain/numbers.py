@@ -1,0 +1,57 @@
+"""The series that the association numbers its papers in, and where one may go on (rule NUM)."""
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+from enum import StrEnum
+
+from app.kernel.core.errors import DomainError
+
+HIGHEST = 99_999
+
+
+class Numbered(StrEnum):
+    """What gets numbers, as the page heads it."""
+
+    PARAGRAPHS = "Paragrafer i protokollen"
+    CASES = "Diariet"
+    OUTSIDE = "Beslut utanför sammanträde"
+
+
+@dataclass(frozen=True, slots=True)
+class NumberSeries:
+    """One series in one year; ``written`` says a number as the papers do: "§ 57"."""
+
+    counter: str
+    numbered: Numbered
+    asked: str  # "Nästa § i Styrelsen"
+    written: Callable[[int], str]
+
+    @property
+    def key(self) -> str:
+        """The name of its field in a form."""
+        return self.counter.replace(":", "_")
+
+
+def check_next(series: NumberSeries, wanted: int, *, used: int) -> None:
+    """Refuse a next number that something bears already, or that no series reaches (rule NUM)."""
+    if not 1 <= wanted <= HIGHEST:
+        raise DomainError("association.number_out_of_range", field=series.key, high=HIGHEST)
+    if wanted <= used:
+        raise DomainError(
+            "association.number_used", field=series.key, used=series.written(used), least=used + 1
+        )
+
+
+def serial_in(text: str, year: int) -> int | None:
+    """Return the serial of a number as the papers have it: "§ 57", "2025-14" or "3/25"."""
+    found = re.fullmatch(r"[^\d-]*(\d{1,9})(?:\s*[-–/:.]\s*(\d{1,9}))?\D*", text)
+    if found is None:
+        return None
+    first, second = found.groups()
+    if second is None:
+        return int(first)
+    for this_year in (str(year), str(year)[2:]):
+        if this_year in {first, second}:
+            return int(second if first == this_year else first)
+    return None

@@ -1,0 +1,170 @@
+"""The settings as their page and the log have them, and what they may be. Pure."""
+
+from collections.abc import Iterator
+from datetime import date
+from typing import NamedTuple
+
+from app.association.organisation import domain
+from app.association.organisation.domain import (
+    LOGIN_FACTOR_WORDS,
+    Charter,
+    as_written,
+    check_pattern,
+)
+from app.kernel.core.errors import DomainError
+
+
+class SettingDescription(NamedTuple):
+    """What a setting is called and where it comes from; of a number the unit and the bounds."""
+
+    label: str
+    source: str
+    unit: str = ""
+    least: int = 0
+    most: int = 0
+
+
+_CHARTER, _PROCEDURE, _CHOICE = "Förbundsordningen", "Arbetsordningen", "Förbundets val"
+BY_HEADING = {
+    "Kallelse och dagordning": {
+        "summons_days": SettingDescription("Kallelse senast", _PROCEDURE, "dagar före", 0, 60),
+        "summons_reminder_days": SettingDescription(
+            "Påminnelse om kallelsen", _CHOICE, "dagar före", 1, 30
+        ),
+        "papers_by_link": SettingDescription(
+            "Länken i kallelsen öppnar handlingarna utan inloggning", _CHOICE
+        ),
+        "opening_items": SettingDescription("Fasta punkter först på dagordningen", _PROCEDURE),
+        "closing_items": SettingDescription("Fasta punkter sist på dagordningen", _PROCEDURE),
+    },
+    "Beslut och paragrafer": {
+        "proposal_words": SettingDescription("Inledning till förslag", _PROCEDURE),
+        "decision_words": SettingDescription("Inledning till beslut", _PROCEDURE),
+        "decision_first": SettingDescription(
+            "Beslutet står först i paragrafen, före bakgrunden", _PROCEDURE
+        ),
+        "paragraph_pattern": SettingDescription("Så skrivs paragrafens nummer", _PROCEDURE),
+        "qualified_majorities": SettingDescription(
+            "Beslut som kräver kvalificerad majoritet", _CHARTER
+        ),
+        "per_capsulam": SettingDescription("Beslut per capsulam används", _PROCEDURE),
+    },
+    "Justering och anslag": {
+        "attestation_days": SettingDescription(
+            "Justering senast", "5 kap. 69 § kommunallagen", "dagar efter", 1, 60
+        ),
+        "attestation_reminder_days": SettingDescription(
+            "Påminnelse om justering", "Regel K7", "dagar efter", 1, 60
+        ),
+        "minutes_kept_at": SettingDescription("Protokollet förvaras hos", _CHARTER),
+        "appeal_text": SettingDescription("Så överklagar man", "13 kap. kommunallagen"),
+        "appeal_court": SettingDescription(
+            "Förvaltningsrätten", "Den förvaltningsrätt som förbundets säte hör till"
+        ),
+        "decisions_by_mail": SettingDescription("Alla kan få nya beslut med e-post", _CHOICE),
+        "board_shown_tolerance_hours": SettingDescription(
+            "Längsta avbrott på anslagstavlan", "Regel K20", "timmar", 1, 168
+        ),
+        "published_months": SettingDescription(
+            "Så länge är protokoll publicerade", _CHOICE, "månader", 0, 240
+        ),
+    },
+    "Sammanträdesplan": {
+        "application_days": SettingDescription(
+            "Sista dag att söka medel", _PROCEDURE, "dagar före", 0, 180
+        ),
+        "group_days": SettingDescription(
+            "Beredande grupp sammanträder", _PROCEDURE, "dagar före", 0, 180
+        ),
+    },
+    "Ansökningar": {
+        "arrivals_by_mail": SettingDescription("Brev till kansliet när något kommer in", _CHOICE),
+        "move_percent": SettingDescription(
+            "Kansliet får omfördela", "Delegationsordningen", "procent", 0, 100
+        ),
+    },
+    "Rapporter": {
+        "report_days_before": SettingDescription(
+            "Första påminnelsen om en rapport", _CHOICE, "dagar före", 0, 60
+        ),
+        "report_days_after": SettingDescription(
+            "Påminnelse om en sen rapport", _CHOICE, "dagar efter", 0, 60
+        ),
+        "smallest_group": SettingDescription(
+            "Minsta grupp deltagare som visas", _CHOICE, "personer", 3, 50
+        ),
+        "smallest_answers": SettingDescription(
+            "Minsta antal enkätsvar som visas", _CHOICE, "svar", 3, 50
+        ),
+    },
+    "Året": {
+        "interim_report": SettingDescription("Förbundet gör en delårsrapport", _CHARTER),
+        "equity_percent": SettingDescription("Gräns för eget kapital", _CHOICE, "procent", 0, 100),
+    },
+    "Diarium": {
+        "case_pattern": SettingDescription("Så skrivs ärendenummer", "Diarieplanen"),
+    },
+    "Inloggning": {
+        "login_second_factor": SettingDescription("Tvåstegsinloggning", _CHOICE),
+    },
+    "Personuppgifter": {
+        "data_protection_contact": SettingDescription(
+            "Frågor om personuppgifter", "Artikel 13 i EU:s dataskyddsförordning"
+        ),
+        "data_protection_officer": SettingDescription(
+            "Dataskyddsombud", "Artikel 37 i EU:s dataskyddsförordning"
+        ),
+    },
+    "Styrelsen": {
+        "board_seats": SettingDescription(
+            "Ordinarie platser i styrelsen", _CHARTER, "platser", 0, 99
+        ),
+        "term_years": SettingDescription("Mandatperiodens längd", _CHARTER, "år", 1, 10),
+        "term_starts": SettingDescription("Mandatperioden börjar", _CHARTER),
+    },
+}
+SETTINGS = {name: one for group in BY_HEADING.values() for name, one in group.items()}
+_LONGEST = 60  # letters of a value that a sentence quotes
+
+
+def changes(before: Charter, after: Charter) -> Iterator[tuple[str, list[tuple[str, str]]]]:
+    """Yield the log's sentence about each changed setting, and the long text that it replaced."""
+    for name in domain.SETTING_NAMES:
+        old, new = (_words(getattr(as_written(one), name)) for one in (before, after))
+        if old == new:
+            continue
+        sentence = f"ändrade inställningen ”{SETTINGS[name].label}”"
+        if "\n" in old + new or max(len(old), len(new)) > _LONGEST:
+            yield sentence, [(SETTINGS[name].label, old)]
+        else:
+            yield f"{sentence} från {old} till {new}", []
+
+
+def _words(value: object) -> str:
+    if isinstance(value, bool):
+        return "ja" if value else "nej"
+    return LOGIN_FACTOR_WORDS.get(str(value), str(value)) or "tomt"
+
+
+def check_charter(charter: Charter) -> None:
+    """Refuse settings that nothing could work with.
+
+    Raises:
+        DomainError: naming the field: a number out of range, a pattern without its number, a
+            day that does not exist.
+    """
+    for name, one in SETTINGS.items():
+        if one.unit and not one.least <= getattr(charter, name) <= one.most:
+            raise DomainError("association.out_of_range", field=name, low=one.least, high=one.most)
+    if charter.attestation_reminder_days > charter.attestation_days:
+        raise DomainError(
+            "association.reminder_after_deadline",
+            field="attestation_reminder_days",
+            high=charter.attestation_days,
+        )
+    check_pattern("paragraph_pattern", charter.paragraph_pattern)
+    check_pattern("case_pattern", charter.case_pattern, "serial")
+    try:
+        date.fromisoformat(f"2001-{charter.term_starts}")  # no leap year: every year has the day
+    except ValueError:
+        raise DomainError("association.term_start_unreadable", field="term_starts") from None

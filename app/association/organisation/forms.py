@@ -1,0 +1,545 @@
+"""Forms of the association: its facts, members, bodies, seats, notice boards, settings."""
+
+import re
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
+from enum import StrEnum
+from typing import Any, Self
+
+from flask_wtf.file import FileField
+from wtforms import BooleanField, RadioField, SelectField
+from wtforms.validators import InputRequired, NumberRange, Optional, StopValidation
+from wtforms.widgets import TelInput, URLInput
+
+from app.association.accounts.queries import PersonRow
+from app.association.organisation import domain
+from app.association.organisation.domain import BodyKind, Charter, PartyType
+from app.association.organisation.domain.numbers import HIGHEST, Numbered, NumberSeries, serial_in
+from app.association.organisation.domain.settings import SETTINGS
+from app.association.organisation.models import MemberOrganisation
+from app.association.organisation.services import SeatValues
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.kernel.http import forms
+from app.kernel.http.forms import (
+    DateField,
+    EmailField,
+    Form,
+    InlineConflictForm,
+    LongTextField,
+    RequiredPasswordField,
+    TextField,
+    WholeNumberField,
+)
+from app.kernel.text import parsing
+from app.kernel.text.cleaning import strip_list_marker
+
+_ADDRESS = 300
+_LINES = 1000
+
+
+def _one_of(
+    label: str, wrong: str, kind: Callable[[Any], StrEnum], words: Mapping[Any, str]
+) -> RadioField:
+    """Return radio buttons for an enum; ``wrong`` is said when none of them is chosen."""
+    choices = {str(value): word for value, word in words.items()}
+    messages: dict[str, Any] = {"invalid_value_message": wrong, "invalid_choice_message": wrong}
+    return RadioField(label, coerce=kind, choices=choices, **messages)
+
+
+class SetUpAssociationForm(Form):
+    """What is known about the legal person."""
+
+    name = TextField(
+        "Förbundets namn",
+        "Fyll i förbundets namn.",
+        description="Som det står i förbundsordningen.",
+    )
+    organisation_number = TextField(
+        "Organisationsnummer",
+        "Fyll i organisationsnumret.",
+        limit=20,
+        description="Tio siffror, till exempel 222000-0000.",
+    )
+    town = TextField(
+        "Ort", "Fyll i orten.", limit=100, description="Står i kallelser och protokoll."
+    )
+    postal_address = LongTextField("Postadress", limit=_ADDRESS)
+    visiting_address = LongTextField("Besöksadress", limit=_ADDRESS)
+    telephone = TextField("Telefon", limit=50, widget=TelInput())
+    email = EmailField("E-postadress")
+    web_page = TextField("Webbplats", limit=200, widget=URLInput())
+
+
+class AssociationForm(SetUpAssociationForm, forms.EditForm):
+    """A change of the same facts."""
+
+
+class MemberForm(InlineConflictForm):
+    """One member organisation."""
+
+    name = TextField("Namn", "Fyll i medlemmens namn.", limit=200)
+    party_type = _one_of(
+        "Slag av medlem", "Välj vilket slag av medlem det är.", PartyType, domain.PARTY_WORDS
+    )
+
+
+class MemberEditForm(MemberForm):
+    """One member organisation that may have left."""
+
+    joined_on = DateField(
+        "Första dag som medlem",
+        description="Bara om den kom med senare. Den prövar inte ansvarsfrihet för åren innan.",
+    )
+    left_on = DateField(
+        "Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller."
+    )
+
+
+class BoardForm(InlineConflictForm):
+    """The board: it neither ends nor becomes anything else."""
+
+    name = TextField("Namn", "Fyll i organets namn.", limit=200)
+
+
+class NewBodyForm(BoardForm):
+    """A new body of the association."""
+
+    kind = _one_of(
+        "Slag av organ",
+        "Välj vilket slag av organ det är.",
+        BodyKind,
+        {kind: word for kind, word in domain.BODY_WORDS.items() if kind is not BodyKind.BOARD},
+    )
+
+
+class BodyForm(NewBodyForm):
+    """A body that may have ended."""
+
+    ended_on = DateField("Sista dag", description="Lämna tomt så länge organet finns.")
+
+
+class NewNoticeBoardForm(InlineConflictForm):
+    """A board on which the association announces (rule F7)."""
+
+    name = TextField("Namn", "Fyll i anslagstavlans namn.", limit=200)
+    place = TextField(
+        "Plats",
+        "Skriv var anslagstavlan finns.",
+        limit=300,
+        description="Till exempel Förbundets webbplats eller Kommunhusets entré.",
+    )
+    digital = BooleanField("Anslagen visas på den här webbplatsen, under Anslagstavlan")
+
+
+class NoticeBoardForm(NewNoticeBoardForm):
+    """A notice board that may be used no longer."""
+
+    ended_on = DateField("Sista dag", description="Lämna tomt så länge anslagstavlan används.")
+
+
+def _number_or_none(value: Any) -> int | None:
+    return int(value) if value not in (None, "", "None") else None
+
+
+class AssignmentForm(InlineConflictForm):
+    """A role outside bodies; the choices depend on where it is."""
+
+    nobody = "Ingen"
+
+    person_id: Any = SelectField("Person", [InputRequired("Välj en person.")])
+    role = _one_of("Roll", "Välj en roll.", Role, {})
+    member_organisation_id = SelectField("Medlem", [Optional()], coerce=_number_or_none)
+    appointed_by = TextField(
+        "Utsedd av",
+        limit=300,
+        description="Till exempel Norrsele kommunfullmäktige 2022-12-12, § 90.",
+    )
+    valid_from = DateField("Från och med", "Fyll i från vilken dag uppdraget gäller.")
+    valid_to = DateField("Till och med")
+
+    def offer(
+        self,
+        people: Iterable[PersonRow],
+        members: Sequence[MemberOrganisation],
+        roles: Iterable[Role],
+    ) -> None:
+        """Fill the choices."""
+        if self.person_id is not None:
+            names = {str(p.id): f"{p.family_name}, {p.given_name}" for p in people}
+            self.person_id.choices = {"": "Välj en person"} | names
+        self.member_organisation_id.choices = {"": self.nobody} | {
+            str(m.id): m.name for m in members
+        }
+        self.role.choices = {role.value: domain.ROLE_WORDS[role].capitalize() for role in roles}
+
+    def to_values(self, body_id: int | None) -> SeatValues:
+        """Return what was typed, as the services want it."""
+        person_id = int(self.service_kwargs.get("person_id", 0))  # a newcomer has none yet
+        order = self.service_kwargs.get("order_of_call") or 0
+        return self.to_dataclass(
+            SeatValues, person_id=person_id, body_id=body_id, order_of_call=order
+        )
+
+
+class SeatForm(AssignmentForm):
+    """A seat in a body."""
+
+    order_of_call = WholeNumberField(
+        "Ordning",
+        [Optional()],
+        description="Ersättare kallas in i den här ordningen, med början på 1.",
+    )
+
+
+class BoardSeatForm(SeatForm):
+    """A seat in the board, which always belongs to a member (rule F9)."""
+
+    nobody = "Välj en medlem"
+    member_organisation_id = SelectField(
+        "Medlem",
+        [InputRequired("Välj vilken medlem platsen hör till.")],
+        coerce=_number_or_none,
+    )
+
+
+class NewcomerForm(SeatForm):
+    """A person who is not in the register yet, with a seat in a body."""
+
+    person_id = None
+    given_name = TextField("Förnamn", "Fyll i förnamnet.", limit=100)
+    family_name = TextField("Efternamn", "Fyll i efternamnet.", limit=100)
+    email = EmailField("E-postadress")
+    telephone = TextField("Telefon", limit=50, widget=TelInput())
+
+    def to_values(self, body_id: int | None) -> SeatValues:
+        """Return the seat; the order that was suggested is for a substitute only."""
+        values = super().to_values(body_id)
+        return values if values.role is Role.SUBSTITUTE else replace(values, order_of_call=0)
+
+
+class BoardNewcomerForm(NewcomerForm, BoardSeatForm):
+    """A new person in the board."""
+
+
+class SetUpCodeForm(Form):
+    """What only the one who runs the server knows."""
+
+    code = TextField(
+        "Kod", "Skriv koden.", limit=40, description="Tolv tecken, som ABCD-EFGH-IJKL."
+    )
+
+
+class SetUpMembersForm(Form):
+    """The members, written all at once when the association is set up."""
+
+    employment = TextField("Arbetsförmedlingen", limit=100)
+    insurance = TextField("Försäkringskassan", limit=100)
+    regions = LongTextField(
+        "Region", limit=300, description="Regionens hela namn. Är de flera, en på varje rad."
+    )
+    municipalities = LongTextField(
+        "Kommuner", limit=1200, description="Kommunernas hela namn, en på varje rad."
+    )
+
+    def to_members(self) -> list[tuple[str, PartyType]]:
+        """Return every name that was typed, with its party type."""
+        groups = (
+            (self.employment, PartyType.STATE_AF),
+            (self.insurance, PartyType.STATE_FK),
+            (self.regions, PartyType.REGION),
+            (self.municipalities, PartyType.MUNICIPALITY),
+        )
+        return [
+            (name, party_type)
+            for field, party_type in groups
+            for written in (field.data or "").splitlines()
+            for line in re.split(r"[,;]| och " if "," in written else r"[,;]", written)
+            if (name := strip_list_marker(line.strip()).strip())
+        ]
+
+
+class _Serial(WholeNumberField):
+    """The serial of a number, also when it is typed as the papers have it."""
+
+    def __init__(self, label: str, first: Any, year: int | None = None, **kwargs: Any) -> None:
+        within = NumberRange(1, HIGHEST, f"Skriv ett nummer från 1 till {HIGHEST}.")
+        super().__init__(label, [first, within], **kwargs)
+        self.year = year or clock.today().year
+
+    def parse(self, text: str) -> int:
+        """Read "57", "§ 57" or "2025-14"."""
+        found = serial_in(text, self.year)
+        if found is None:
+            raise parsing.ParseError(f"Skriv löpnumret för {self.year}, till exempel 57.")
+        return found
+
+    def pre_validate(self, _form: Any) -> None:
+        """Say one thing only about what could not be read."""
+        if self.process_errors:
+            raise StopValidation
+
+
+class NextNumbersForm(InlineConflictForm):
+    """The next number of each series in a year (rule NUM)."""
+
+    series: Sequence[NumberSeries] = ()
+
+    @classmethod
+    def of(cls, now: Sequence[tuple[NumberSeries, int]], year: int) -> Self:
+        """Return the form with a field for each series."""
+        fields: dict[str, Any] = {"series": [series for series, _ in now]}
+        for series, _ in now:
+            needed = InputRequired("Skriv ett nummer. En ny serie börjar på 1.")
+            fields[series.key] = _Serial(series.asked, needed, year)
+        return cls.with_fields(fields, data={series.key: number for series, number in now})
+
+    def changed(self) -> list[tuple[NumberSeries, int]]:
+        """Return what was typed anew; the other series may have gone on since the page came."""
+        typed = [(series, self[series.key].data) for series in self.series]
+        return [(one, number) for one, number in typed if number != self[one.key].object_data]
+
+
+class SetUpBoardForm(Form):
+    """What the board is called, and how far its §§ and the register have come this year."""
+
+    board_name = TextField(
+        "Vad kallas styrelsen?",
+        "Fyll i vad styrelsen kallas.",
+        limit=100,
+        description="Namnet står i kallelser och protokoll.",
+    )
+    next_paragraph = _Serial(
+        "Styrelsens nästa § i år", Optional(), description="Slutade ni på § 56 skriver du 57."
+    )
+    next_case = _Serial(
+        "Nästa löpnummer i diariet i år",
+        Optional(),
+        description="Är ärende 13 årets senaste skriver du 14.",
+    )
+
+    def to_numbers(self) -> dict[Numbered, int]:
+        """Return the numbers that were typed."""
+        typed = {Numbered.PARAGRAPHS: self.next_paragraph, Numbered.CASES: self.next_case}
+        return {numbered: field.data for numbered, field in typed.items() if field.data}
+
+
+class SetUpDirectorForm(Form):
+    """Who sets up the association and becomes its director."""
+
+    given_name = TextField("Förnamn", "Fyll i ditt förnamn.", limit=100)
+    family_name = TextField("Efternamn", "Fyll i ditt efternamn.", limit=100)
+    email = EmailField(
+        "E-postadress", "Fyll i din e-postadress.", description="Du loggar in med den."
+    )
+    telephone = TextField("Telefon", limit=50, widget=TelInput())
+
+
+class SetUpPasswordForm(Form):
+    """The director's password; the last thing, so that it is kept nowhere on the way."""
+
+    password = RequiredPasswordField(
+        "Välj ett lösenord",
+        "Välj ett lösenord.",
+        description="Minst 12 tecken. Några ord efter varandra är lätta att minnas.",
+    )
+    again = RequiredPasswordField("Samma lösenord en gång till", "Skriv lösenordet en gång till.")
+
+
+class ParagraphPatternForm(Form):
+    """How one body's § numbers are written from a year on (rule NUM)."""
+
+    body = SelectField("Organ", coerce=int)
+    from_year = WholeNumberField("Från år", [InputRequired("Skriv ett årtal.")])
+    pattern = TextField(
+        "Så skrivs paragrafens nummer",
+        "Skriv ett mönster.",
+        limit=60,
+        description="{nummer} blir löpnumret och {år} året. Till exempel § {nummer}, "
+        "§ {nummer}/{år} eller Nvsf {nummer}.",
+    )
+
+    @classmethod
+    def of(cls, bodies: Sequence[tuple[int, str]], year: int) -> Self:
+        """Return the form with the bodies there are, from next year on."""
+        form = cls(data={"from_year": year + 1, "pattern": "§ {nummer}/{år}"})
+        form.body.choices = {str(body_id): name for body_id, name in bodies}
+        return form
+
+
+def _called(name: str) -> str:
+    return SETTINGS[name].label
+
+
+def _count(name: str, help_text: str = "", required: str = "") -> WholeNumberField:
+    """Return the field of a setting that is a number, which asks for it in its unit."""
+    required = required or f"Skriv ett antal {SETTINGS[name].unit.split()[0]}."
+    return WholeNumberField(_called(name), [InputRequired(required)], description=help_text)
+
+
+class SettingsForm(InlineConflictForm):
+    """What the charter and the rules of procedure decide; field names are the Charter's."""
+
+    summons_days = _count("summons_days", "Så många dagar före sammanträdet ska den vara skickad.")
+    summons_reminder_days = _count(
+        "summons_reminder_days",
+        "Så många dagar före sammanträdet, till dem som inte har öppnat den. Den slås på vid varje "
+        "kallelse.",
+    )
+    application_days = _count("application_days", "Så många dagar före sammanträdet.")
+    group_days = _count("group_days", "Så många dagar före sammanträdet.")
+    opening_items = LongTextField(
+        _called("opening_items"), limit=_LINES, description="En punkt på varje rad."
+    )
+    closing_items = LongTextField(
+        _called("closing_items"), limit=_LINES, description="En punkt på varje rad."
+    )
+    proposal_words = TextField(
+        _called("proposal_words"), "Skriv orden som inleder ett förslag till beslut."
+    )
+    decision_words = TextField(_called("decision_words"), "Skriv orden som inleder ett beslut.")
+    decision_first = BooleanField(_called("decision_first"))
+    paragraph_pattern = TextField(
+        _called("paragraph_pattern"),
+        "Skriv ett mönster.",
+        limit=60,
+        description="{nummer} blir löpnumret, {år} året och {år:2} de två sista siffrorna i det.",
+    )
+    qualified_majorities = LongTextField(
+        _called("qualified_majorities"),
+        limit=_LINES,
+        description=(
+            "Ett slags beslut på varje rad, med den majoritet som förbundsordningen kräver. Lämnas "
+            "tomt när den inte nämner något."
+        ),
+    )
+    attestation_days = _count("attestation_days", "Så många dagar efter sammanträdet.")
+    attestation_reminder_days = _count(
+        "attestation_reminder_days", "Så många dagar efter sammanträdet."
+    )
+    minutes_kept_at = TextField(_called("minutes_kept_at"), "Skriv var protokollen förvaras.")
+    board_seats = _count(
+        "board_seats",
+        "Vakanta platser räknas med. 0 betyder så många som är tillsatta.",
+        "Skriv ett antal, eller 0.",
+    )
+    appeal_text = LongTextField(
+        _called("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000
+    )
+    appeal_court = LongTextField(
+        _called("appeal_court"),
+        limit=_ADDRESS,
+        description=(
+            "Namn och postadress, en rad för varje del. Står i allt som säger hur man överklagar."
+        ),
+    )
+    decisions_by_mail = BooleanField(
+        _called("decisions_by_mail"),
+        description=(
+            "På de publika sidorna kan den som vill lämna sin e-postadress och få ett brev när ett "
+            "protokoll är justerat."
+        ),
+    )
+    papers_by_link = BooleanField(
+        _called("papers_by_link"),
+        description=(
+            "Varje ledamot och ersättare får en egen länk, som gäller till 30 dagar efter "
+            "sammanträdet. Det som är sekretessmarkerat visas aldrig där. Slår du av detta slutar "
+            "länkarna att fungera."
+        ),
+    )
+    arrivals_by_mail = BooleanField(
+        _called("arrivals_by_mail"),
+        description="Det som kommer tätt står i samma brev. Breven går på vardagar.",
+    )
+    report_days_before = _count(
+        "report_days_before",
+        "Räknat från rapportens sista dag. En påminnelse går också på den dagen.",
+    )
+    report_days_after = _count("report_days_after")
+    smallest_group = _count(
+        "smallest_group", "Mindre grupper döljs i sammanställningar för styrelsen och allmänheten."
+    )
+    smallest_answers = _count(
+        "smallest_answers", "Resultat som bygger på färre svar döljs utanför kansliet."
+    )
+    interim_report = BooleanField(_called("interim_report"))
+    equity_percent = _count(
+        "equity_percent", "Av årets medlemsbidrag. Ett större eget kapital påpekas i bokslutet."
+    )
+    move_percent = _count(
+        "move_percent", "Så stor del av en insats belopp för ett år får flyttas mellan kostnader."
+    )
+    board_shown_tolerance_hours = _count(
+        "board_shown_tolerance_hours", "Är ett anslag borta längre än så bryts överklagandetiden."
+    )
+    login_second_factor = RadioField(
+        _called("login_second_factor"),
+        choices=dict(domain.LOGIN_FACTOR_WORDS),
+        description=(
+            "När inloggningen ska fråga efter en kod eller en passnyckel. Vid en underskrift "
+            "behövs den alltid."
+        ),
+    )
+    per_capsulam = BooleanField(
+        _called("per_capsulam"),
+        description=(
+            "Något tydligt stöd i lag för formen finns inte, och ett beslut kan bli upphävt om det "
+            "överklagas. Ett kort sammanträde på distans eller ett brådskande beslut av "
+            "ordföranden är säkrare. Slå på den bara om arbetsordningen medger formen."
+        ),
+    )
+    published_months = _count(
+        "published_months",
+        "Sedan avpubliceras de av sig själva. 0 betyder tills vidare.",
+        "Skriv ett antal månader, eller 0.",
+    )
+    data_protection_contact = LongTextField(
+        _called("data_protection_contact"),
+        limit=_ADDRESS,
+        description="Vem man frågar, och hur. Lämnas det tomt gäller förbundets egna uppgifter.",
+    )
+    data_protection_officer = LongTextField(
+        _called("data_protection_officer"),
+        limit=_ADDRESS,
+        description="Namn, e-postadress och telefon. Visas för alla på sidan om personuppgifter.",
+    )
+    case_pattern = TextField(
+        _called("case_pattern"),
+        "Skriv ett mönster.",
+        limit=60,
+        description="{nummer} är löpnumret, {år} året. {nummer:4} ger fyra siffror och {år:2} två.",
+    )
+    term_years = _count("term_years")
+    term_starts = TextField(
+        _called("term_starts"),
+        "Skriv månad och dag.",
+        limit=30,
+        description="Månad och dag, till exempel 04-01.",
+    )
+
+    def to_charter(self) -> Charter:
+        """Return what was typed, as the services want it."""
+        return domain.as_kept(self.to_dataclass(Charter))
+
+
+class PapersForm(Form):
+    """Files that give the documents the association's look; each page shows its own fields."""
+
+    logotype = FileField(
+        "Logotyp", description="PNG eller JPEG. Den står överst på första sidan i alla dokument."
+    )
+    letterhead = FileField(
+        "Brevmall",
+        description="Word (.docx eller .dotx). Sidhuvud, sidfot, teckensnitt, färger och "
+        "marginaler följer med, men inte texten på sidan.",
+    )
+    template = FileField("Er mall", description="Word (.docx eller .dotx).")
+
+    def chosen(self, *names: str) -> dict[str, tuple[str, bytes]]:
+        """Return name and content of the files that were chosen, and say so when none was."""
+        files = {name: self[name].data for name in names if self[name].data}
+        if not files:
+            self.add_domain_error(DomainError("documents.no_file", field=names[0]))
+        return {name: (file.filename or "", file.read()) for name, file in files.items()}

@@ -1,0 +1,326 @@
+"""Every question about the association, its bodies, seats and settings, in a certain order."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime, time, timedelta
+from functools import cache
+from operator import itemgetter
+from typing import Any, NamedTuple, TypeVar
+
+import sqlalchemy as sa
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from app.association.accounts.domain import LoginFactor
+from app.association.accounts.models import Person, User
+from app.association.organisation import domain, models
+from app.association.organisation.domain import BodyKind, BodyPattern, Charter, PartyType
+from app.association.organisation.domain.seats import SeatFacts
+from app.association.organisation.models import (
+    Association,
+    Body,
+    MemberOrganisation,
+    NoticeBoard,
+    Seat,
+    Setting,
+)
+from app.kernel.core import clock
+from app.kernel.core.actor import OFFICE_ROLES, Role
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.db import Base, Statement, prepared
+from app.kernel.text.swedish import format_day
+
+R = TypeVar("R", bound=Base)
+
+
+class PageHead(NamedTuple):
+    """What every page shows of the association."""
+
+    name: str
+    email: str
+    telephone: str
+    postal_address: str
+
+
+@dataclass(frozen=True, slots=True)
+class SeatRow(SeatFacts):
+    """One seat with its person, body and member organisation joined in."""
+
+    id: int
+    email: str
+    title: str
+    body_id: int | None
+    body_name: str | None
+    party_type: PartyType | None
+    order_of_call: int
+
+    @property
+    def role_word(self) -> str:
+        """Return the role in Swedish: "vice ordförande"."""
+        return domain.ROLE_WORDS[self.role]
+
+
+_RANK = {
+    Role.DIRECTOR: 0,
+    Role.ADMINISTRATOR: 1,
+    Role.CHAIR: 2,
+    Role.VICE_CHAIR: 3,
+    Role.REGULAR: 4,
+    Role.SUBSTITUTE: 5,
+    Role.MEMBER: 6,
+    Role.AUDITOR: 7,
+    Role.APPLICANT: 8,
+}
+
+
+def find_association(session: Session) -> Association | None:
+    """Return the association, or None before the set-up."""
+    return session.get(Association, 1)
+
+
+def page_head(session: Session) -> PageHead | None:
+    """Return the name and addresses that pages show of the association, or None before set-up."""
+    return db.fetch_first(session, PageHead, _page_head())
+
+
+@prepared
+def _page_head() -> Statement:
+    return select(
+        Association.name, Association.email, Association.telephone, Association.postal_address
+    )
+
+
+def one(session: Session, kind: type[R], row_id: int) -> R:
+    """Return one row of a kind, such as a seat; raises NotFound."""
+    return db.or_404(session.get(kind, row_id))
+
+
+def get_association(session: Session) -> Association:
+    """Return the association; raises NotFound before the set-up."""
+    return one(session, Association, 1)
+
+
+def _lasts(last_day: InstrumentedAttribute[date | None], day: date | None) -> ColumnElement[bool]:
+    """Hold for what has not ended before a day; for everything when no day is asked about."""
+    return sa.true() if day is None else or_(last_day.is_(None), last_day >= day)
+
+
+def members(session: Session, day: date | None = None) -> Sequence[MemberOrganisation]:
+    """Return the member organisations in their own order; with a day, those that remain on it."""
+    found = select(MemberOrganisation).where(_lasts(MemberOrganisation.left_on, day))
+    return session.scalars(found.order_by(MemberOrganisation.position, MemberOrganisation.id)).all()
+
+
+def bodies(session: Session, day: date | None = None) -> Sequence[Body]:
+    """Return the bodies, the board first; with a day, those that exist on it."""
+    rank = case({BodyKind.BOARD: 0, BodyKind.PREPARATORY: 2}, value=Body.kind, else_=1)
+    found = select(Body).where(_lasts(Body.ended_on, day))
+    return session.scalars(found.order_by(rank, Body.name, Body.id)).all()
+
+
+def body(session: Session, body_id: int) -> Body:
+    """Return one body; raises NotFound."""
+    return one(session, Body, body_id)
+
+
+def board(session: Session) -> Body:
+    """Return the association's board; raises NotFound before the set-up."""
+    return db.or_404(db.memoize(session, "board", lambda: session.scalar(_board())))
+
+
+@cache
+def _board() -> Select[Body]:
+    return (
+        select(Body)
+        .where(Body.kind == BodyKind.BOARD)
+        .order_by(Body.ended_on.is_not(None), Body.id)
+        .limit(1)
+    )
+
+
+def _valid(day: date) -> ColumnElement[bool]:
+    return and_(Seat.valid_from <= day, _lasts(Seat.valid_to, day))
+
+
+def _seats() -> Select[*tuple[Any, ...]]:
+    """Return the statement behind every list of seats: rank, order of call, name."""
+    return (
+        select(
+            Person.id.label("person_id"),
+            Person.name.label("name"),
+            Seat.role,
+            Seat.member_organisation_id,
+            MemberOrganisation.name.label("member_organisation"),
+            Seat.valid_from,
+            Seat.valid_to,
+            Seat.id,
+            Person.email,
+            Person.title,
+            Seat.body_id,
+            Body.name.label("body_name"),
+            MemberOrganisation.party_type,
+            Seat.order_of_call,
+        )
+        .join(Person, Person.id == Seat.person_id)
+        .outerjoin(Body, Body.id == Seat.body_id)
+        .outerjoin(MemberOrganisation, MemberOrganisation.id == Seat.member_organisation_id)
+        .order_by(
+            case(_RANK, value=Seat.role), Seat.order_of_call, Person.sort_key, Person.id, Seat.id
+        )
+    )
+
+
+def _rows(session: Session, *where: ColumnElement[bool]) -> list[SeatRow]:
+    return db.fetch_all(session, SeatRow, _seats().where(*where))
+
+
+def seats_at(session: Session, *, body_id: int, day: date) -> list[SeatRow]:
+    """Return who sits in a body on a day (rule F11).
+
+    In order: chair, vice chair, regulars, substitutes (by order of call, then by name), members.
+    """
+    return db.fetch_all(session, SeatRow, _seats_at(body_id=body_id, day=day))
+
+
+@prepared
+def _seats_at(*, body_id: int, day: date) -> Statement:
+    return _seats().where(Seat.body_id == body_id, _valid(day))
+
+
+def office_at(session: Session, day: date) -> list[SeatRow]:
+    """Return the director and the administrators on a day."""
+    return _rows(session, Seat.role.in_(sorted(OFFICE_ROLES)), _valid(day))
+
+
+def all_seats_at(session: Session, day: date) -> list[SeatRow]:
+    """Return every seat that is valid on a day, in bodies and outside them."""
+    return _rows(session, _valid(day))
+
+
+def seats_in(session: Session, *, body_id: int) -> list[SeatRow]:
+    """Return every seat that a body has had, has or will have."""
+    return _rows(session, Seat.body_id == body_id)
+
+
+def seats_outside_bodies(session: Session) -> list[SeatRow]:
+    """Return the office's, auditors' and applicants' assignments, past and coming ones too."""
+    return _rows(session, Seat.role.not_in(sorted(domain.BODY_ROLES)))
+
+
+def every_seat_of(session: Session, person_id: int) -> list[SeatRow]:
+    """Return every seat that a person has had, has or will have."""
+    return _rows(session, Seat.person_id == person_id)
+
+
+def term_words(session: Session, person_id: int, day: date) -> str:
+    """Tell somebody without a seat on a day when the last one ended and when the next begins."""
+    seats = every_seat_of(session, person_id)
+    ends = [(one.valid_to, one) for one in seats if one.valid_to and one.valid_to < day]
+    starts = [(one.valid_from, one) for one in seats if one.valid_from > day]
+    if len(ends) + len(starts) < len(seats):
+        return ""
+    told = []
+    if ends:
+        told.append(_term("Ditt", "gällde till och med", *max(ends, key=itemgetter(0))))
+    if starts:
+        which = "Ditt nästa" if ends else "Ditt"
+        told.append(_term(which, "börjar", *min(starts, key=itemgetter(0))))
+    return " ".join(told)
+
+
+def _term(which: str, verb: str, day: date, seat: SeatRow) -> str:
+    where = f" i {domain.in_text(seat.body_name)}" if seat.body_name else ""
+    return f"{which} uppdrag som {seat.role_word}{where} {verb} den {format_day(day)}."
+
+
+def seats_of_person(
+    session: Session, person_id: int, day: date
+) -> frozenset[tuple[Role, int | None]]:
+    """Return the person's (role, body id) pairs of a day: what somebody may do follows from it.
+
+    A group that prepares has members only: its chair is no chair of the board.
+    """
+    return frozenset(
+        (Role.MEMBER if row.kind is BodyKind.PREPARATORY else row.role, row.body_id)
+        for row in db.fetch_rows(session, _seats_of(person_id=person_id, day=day))
+    )
+
+
+@prepared
+def _seats_of(*, person_id: int, day: date) -> Statement:
+    return (
+        select(Seat.role, Seat.body_id, Body.kind)
+        .outerjoin(Body, Body.id == Seat.body_id)
+        .where(Seat.person_id == person_id, _valid(day))
+    )
+
+
+def assignments(session: Session, day: date) -> dict[int, list[str]]:
+    """Return what each person is on a day, in words, by person id."""
+    words: dict[int, list[str]] = {}
+    for row in all_seats_at(session, day):
+        where = f" i {row.body_name}" if row.body_name else ""
+        words.setdefault(row.person_id, []).append(f"{row.role_word}{where}")
+    return words
+
+
+def notice_boards(session: Session, day: date | None = None) -> Sequence[NoticeBoard]:
+    """Return the boards on which the association announces (rule F7), the digital one first."""
+    found = select(NoticeBoard).where(_lasts(NoticeBoard.ended_on, day))
+    return session.scalars(found.order_by(NoticeBoard.digital.desc(), NoticeBoard.id)).all()
+
+
+def last_position(session: Session) -> int:
+    """Return the position of the last member organisation in lists, or 0."""
+    return session.scalar(select(func.max(MemberOrganisation.position))) or 0
+
+
+def acted_in(session: Session, seat: Seat) -> bool:
+    """Say whether the person has done anything here while the seat has given a role."""
+    begins = datetime.combine(seat.valid_from, time(), clock.STOCKHOLM)
+    acts = (
+        select(AuditEntry.id)
+        .join(User, User.id == AuditEntry.user_id)
+        .where(User.person_id == seat.person_id, AuditEntry.at >= begins)
+    )
+    if seat.valid_to is not None:
+        ends = datetime.combine(seat.valid_to + timedelta(days=1), time(), clock.STOCKHOLM)
+        acts = acts.where(AuditEntry.at < ends)
+    return session.scalar(acts.limit(1)) is not None
+
+
+@prepared
+def _settings() -> Statement:
+    """Return the settings, and after them the bodies' own patterns: one question for both."""
+    none = (sa.literal(0).label(name) for name in ("id", "body_id", "from_year"))
+    stored = select(Setting.name, Setting.value, *none)
+    own = models.ParagraphPattern
+    patterns = select(own.pattern, sa.cast(sa.null(), sa.JSON), own.id, own.body_id, own.from_year)
+    return stored.union_all(patterns)
+
+
+def charter(session: Session) -> Charter:
+    """Return what the charter and the rules of procedure decide; asked once where nobody writes."""
+    return db.memoize(session, "charter", lambda: _charter(session))
+
+
+def _charter(session: Session) -> Charter:
+    """Return the defaults with what is stored."""
+    stored = db.fetch_rows(session, _settings()).all()
+    values = {
+        row.name: row.value for row in stored if not row.id and row.name in domain.SETTING_NAMES
+    }
+    own = [BodyPattern(row.body_id, row.from_year, row.name, row.id) for row in stored if row.id]
+    patterns = sorted(own, key=lambda one: (one.body_id, one.from_year))
+    return Charter(**values, paragraph_patterns=tuple(patterns))
+
+
+def login_factor(session: Session) -> LoginFactor:
+    """Return when a login asks for a second factor, for ``accounts``."""
+    return LoginFactor(charter(session).login_second_factor)
+
+
+def stored_settings(session: Session) -> Sequence[Setting]:
+    """Return the settings that differ from their defaults."""
+    return session.scalars(select(Setting).order_by(Setting.name)).all()

@@ -1,0 +1,368 @@
+"""The association's own page, its set-up, and what it shows on the pages of others."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any, TypeVar
+
+import flask
+from flask import Blueprint, g, render_template, request, url_for
+from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.orm import Session
+
+from app.association.accounts.services import PersonFacts
+from app.association.organisation import domain, forms, queries, services
+from app.association.organisation.domain.numbers import Numbered
+from app.association.organisation.domain.seats import (
+    Shortcoming,
+    ending_soon,
+    organisation_number,
+    shortcomings,
+)
+from app.association.organisation.domain.settings import BY_HEADING
+from app.config import COMMAND
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.settings import settings as kernel_settings
+from app.kernel.database import audit_log, db
+from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.ops import startup
+from app.kernel.text.swedish import pluralize
+
+pages = Blueprint("association", __name__)
+
+
+@pages.get("/forbundet")
+@requires(domain.SEE_ASSOCIATION)
+def index() -> ViewResponse:
+    """Show the association: facts, members, bodies, office, notice boards, what is missing."""
+    session, day = db.session(), clock.today()
+    members = queries.members(session)
+    bodies = queries.bodies(session)
+    seats = queries.all_seats_at(session, day)
+    association = queries.get_association(session)
+    boards = queries.notice_boards(session, day)
+    return render_template(
+        "association/organisation/index.html",
+        facts=association,
+        members=members,
+        party_words=domain.PARTY_WORDS,
+        bodies=[(b, sum(seat.body_id == b.id for seat in seats)) for b in bodies],
+        body_words=domain.BODY_WORDS,
+        outside=[seat for seat in seats if seat.body_id is None],
+        boards=boards,
+        missing=_missing(session, seats, has_boards=bool(boards)),
+        entries=audit_log.list_entries(session, association),
+        may_manage=require_actor().may(domain.MANAGE_ASSOCIATION),
+    )
+
+
+def _missing(
+    session: Session, seats: list[queries.SeatRow], *, has_boards: bool
+) -> list[PanelLink]:
+    """List what the rules say is missing today, each with its place (F1, F7, F9, F11)."""
+    board = queries.board(session)
+    places = {
+        "members": f"{url_for('association.index')}#medlemmar",
+        "board": url_for("association.body", body_id=board.id),
+        "term": f"{url_for('association.settings')}#term_starts",
+    }
+    seated = [seat for seat in seats if seat.body_id == board.id]
+    lines = [
+        (found.text, places[found.place]) for found in _shortcomings(session, seated, clock.today())
+    ]
+    if not queries.charter(session).data_protection_officer:
+        settings = f"{url_for('association.settings')}#data_protection_officer"
+        lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", settings))
+    if not queries.charter(session).appeal_court:
+        court = f"{url_for('association.settings')}#appeal_court"
+        lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
+    if not has_boards:
+        lines.append(("Ingen anslagstavla är inlagd.", "#anslagstavlor"))
+    return [PanelLink(text, href, kind="warning") for text, href in lines]
+
+
+def _shortcomings(
+    session: Session, seats: Sequence[queries.SeatRow], day: date
+) -> list[Shortcoming]:
+    members = {m.id: (m.name, m.party_type) for m in queries.members(session, day)}
+    return shortcomings(members, seats, queries.charter(session), day)
+
+
+@pages.route("/forbundet/andra", methods=GET_POST)
+@requires(domain.MANAGE_ASSOCIATION)
+def edit() -> ViewResponse:
+    """Change the association's facts."""
+    stored = queries.get_association(db.session())
+    form = forms.AssociationForm(obj=stored)
+    if form.validate_on_submit() and form.run_service(
+        services.edit_association,
+        actor=require_actor(),
+        version=form.expected_version,
+        facts=form.to_dataclass(services.AssociationFacts),
+    ):
+        return flash_and_redirect("Förbundets uppgifter är sparade.", "association.index")
+    return form.render("association/organisation/edit.html")
+
+
+@pages.route("/forbundet/installningar", methods=GET_POST)
+@requires(domain.SEE_ASSOCIATION)
+def settings() -> ViewResponse:
+    """Show what the charter and the rules of procedure decide; the office changes it."""
+    charter = queries.charter(db.session())
+    form = forms.SettingsForm(obj=domain.as_written(charter))
+    may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
+    if (
+        may_manage
+        and form.validate_on_submit()
+        and form.run_service(
+            services.change_settings, actor=require_actor(), charter=form.to_charter()
+        )
+    ):
+        return flash_and_redirect("Inställningarna är sparade.", "association.settings")
+    return form.render(
+        "association/organisation/settings.html",
+        charter=domain.as_written(charter),
+        default=domain.as_written(domain.Charter()),
+        changed=domain.differing(charter),
+        may_manage=may_manage,
+        groups=BY_HEADING,
+        words=domain.LOGIN_FACTOR_WORDS,
+    )
+
+
+_KEPT = "kom-igang"
+_KNOWN = "kom-igang-kod"  # in the signed cookie of whoever has written the code
+F = TypeVar("F", bound=Form)
+
+
+@dataclass(frozen=True, slots=True)
+class _Step:
+    """One page of the set-up; ``start`` is what the form holds the first time."""
+
+    name: str
+    label: str
+    form: type[Form]
+    start: dict[str, str]
+    check: Callable[[Any], None] = lambda _form: None
+
+
+def _check_number(form: forms.SetUpAssociationForm) -> None:
+    number = form.organisation_number
+    number.data = organisation_number(number.data or "")
+
+
+def _check_members(form: forms.SetUpMembersForm) -> None:
+    names = [name for name, _ in form.to_members()]
+    if not names:
+        raise DomainError("association.members_missing")
+    for name in names:
+        if names.count(name) > 1:
+            raise DomainError("association.member_exists", name=name)
+
+
+_STEPS = (
+    _Step("forbundet", "Förbundet", forms.SetUpAssociationForm, {}, _check_number),
+    _Step(
+        "medlemmar",
+        "Medlemmarna",
+        forms.SetUpMembersForm,
+        {"employment": "Arbetsförmedlingen", "insurance": "Försäkringskassan"},
+        _check_members,
+    ),
+    _Step("styrelsen", "Styrelsen", forms.SetUpBoardForm, {"board_name": "Styrelsen"}),
+    _Step("du", "Du själv", forms.SetUpDirectorForm, {}),
+)
+_BY_NAME = {step.name: step for step in _STEPS}
+
+
+def _only_when_empty() -> None:
+    if queries.find_association(db.session()) is not None:
+        raise NotFound
+
+
+def _may_set_up() -> bool:
+    """Say whether this is the one who runs the server, not the first who happened to come by."""
+    return not kernel_settings().production or _KNOWN in flask.session
+
+
+def _kept() -> dict[str, dict[str, Any]]:
+    kept: dict[str, dict[str, Any]] = flask.session.get(_KEPT, {})
+    return kept
+
+
+def _steps(current: str) -> list[dict[str, Any]]:
+    """Return the steps as the component ``stepper`` wants them."""
+    states = dict.fromkeys(_kept(), "done") | {current: "current"}
+    names = [(step.name, step.label) for step in _STEPS] + [("kontrollera", "Kontrollera")]
+    return [
+        {"label": label, "state": states.get(name, "coming"), "date": None, "note": None}
+        for name, label in names
+    ]
+
+
+def _next() -> ViewResponse:
+    """Go to the first step that has not been answered, or to the check."""
+    left = next((step.name for step in _STEPS if step.name not in _kept()), None)
+    if left is None:
+        return redirect_to("association.set_up_check")
+    return redirect_to("association.set_up_step", name=left)
+
+
+@pages.route("/kom-igang", methods=GET_POST)
+@requires(PUBLIC)
+def set_up() -> ViewResponse:
+    """Tell what the set-up asks for; in production, ask for the code that the server prints."""
+    _only_when_empty()
+    if _may_set_up():
+        return render_template("association/organisation/set_up.html", started=bool(_kept()))
+    form = forms.SetUpCodeForm()
+    if form.validate_on_submit():
+        with form.catch_domain_errors():
+            startup.check_set_up_code(kernel_settings().secret_key, form.code.data or "")
+        if not form.summary_errors:
+            flask.session[_KNOWN] = True
+            return _next()
+    return form.render("association/organisation/set_up_code.html", command=COMMAND)
+
+
+@pages.route("/kom-igang/<name>", methods=GET_POST)
+@requires(PUBLIC)
+def set_up_step(name: str) -> ViewResponse:
+    """Ask one thing, keep the answer and go on."""
+    _only_when_empty()
+    if not _may_set_up():
+        return redirect_to("association.set_up")
+    step = db.or_404(_BY_NAME.get(name))
+    form = step.form(data=_kept().get(name, step.start))
+    if form.validate_on_submit():
+        with form.catch_domain_errors():
+            step.check(form)
+        if not form.summary_errors:
+            flask.session[_KEPT] = _kept() | {name: form.service_kwargs}
+            return _next()
+    return form.render(
+        f"association/organisation/set_up_{name}.html", steps=_steps(name), back=_back(step)
+    )
+
+
+def _back(step: _Step) -> str:
+    at = _STEPS.index(step)
+    if at == 0:
+        return url_for("association.set_up")
+    return url_for("association.set_up_step", name=_STEPS[at - 1].name)
+
+
+def _answered(form: type[F], name: str) -> F:
+    """Return a step's form filled with what was kept, for reading."""
+    return form(formdata=None, data=_kept()[name])
+
+
+@pages.route("/kom-igang/kontrollera", methods=GET_POST)
+@requires(PUBLIC)
+def set_up_check() -> ViewResponse:
+    """Show every answer, ask for a password, and make everything in one go."""
+    _only_when_empty()
+    if not _may_set_up():
+        return redirect_to("association.set_up")
+    if any(step.name not in _kept() for step in _STEPS):
+        return _next()
+    form = forms.SetUpPasswordForm()
+    if form.validate_on_submit() and form.run_service(_make, form):
+        flask.session.pop(_KEPT)
+        flask.session.pop(_KNOWN, None)
+        told = "Förbundet är upplagt. Logga in med din e-postadress och lösenordet."
+        return flash_and_redirect(told, "accounts.login")
+    given = _whole_answer()
+    present = {party for _, party in given["members"]}
+    given["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in given["members"]]
+    missing = [domain.MISSING_WORDS[party] for party in domain.PartyType if party not in present]
+    steps = _steps("kontrollera")
+    return form.render(
+        "association/organisation/set_up_check.html",
+        steps=steps,
+        missing=missing,
+        numbered=Numbered,
+        **given,
+    )
+
+
+def _whole_answer() -> dict[str, Any]:
+    """Return what every step has been answered with, as the services want it."""
+    return {
+        "facts": _answered(forms.SetUpAssociationForm, "forbundet").to_dataclass(
+            services.AssociationFacts
+        ),
+        "members": _answered(forms.SetUpMembersForm, "medlemmar").to_members(),
+        "board_name": _answered(forms.SetUpBoardForm, "styrelsen").board_name.data,
+        "next_numbers": _answered(forms.SetUpBoardForm, "styrelsen").to_numbers(),
+        "director": _answered(forms.SetUpDirectorForm, "du").to_dataclass(
+            PersonFacts, title="förbundschef"
+        ),
+    }
+
+
+def _make(session: Session, form: forms.SetUpPasswordForm) -> None:
+    if form.password.data != form.again.data:
+        raise DomainError("accounts.passwords_differ", field="again")
+    services.set_up(session, password=form.password.data or "", **_whole_answer())
+
+
+def _found() -> queries.PageHead | None:
+    """Return the association; one statement per request."""
+    if "association" not in g:
+        g.association = queries.page_head(db.session())
+    found: queries.PageHead | None = g.association
+    return found
+
+
+def association_of_page() -> queries.PageHead | None:
+    """Return the association for the page's head; None when the database does not answer."""
+    try:
+        return _found()
+    except SQLAlchemyError:
+        # This may be the page that tells that the database is gone.
+        return None
+
+
+def set_up_first() -> ViewResponse | None:
+    """Send whoever opens an empty installation to the set-up; nobody has a login before it."""
+    endpoint = request.endpoint or "static"
+    if request.method != "GET" or endpoint in {"static", "health"}:
+        return None
+    if endpoint.startswith("association.set_up") or current_actor() is not None:
+        return None
+    return None if _found() else redirect_to("association.set_up")
+
+
+def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Return what the office has to see to among members and seats (rules F1, F9, F11, F13)."""
+    if not actor.may(domain.MANAGE_ASSOCIATION):
+        return []
+    board = queries.board(session)
+    seats = queries.seats_in(session, body_id=board.id)
+    ending = [
+        Task(
+            text=_ending_words(names),
+            href=url_for("association.body", body_id=board.id),
+            due=day,
+            rule="mandatperiodens slut",
+        )
+        for day, names in ending_soon(seats, today).items()
+    ]
+    sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
+    if lacking := _shortcomings(session, sitting, today):
+        words = pluralize(len(lacking), "En sak saknas", "saker saknas")
+        text = f"{words} bland medlemmar och platser i styrelsen"
+        ending.append(Task(text=text, href=url_for("association.index")))
+    return ending
+
+
+def _ending_words(names: list[str]) -> str:
+    if len(names) == 1:
+        return f"Låt utse någon efter {names[0]} i styrelsen"
+    return f"Låt utse {len(names)} nya i styrelsen, deras mandat går ut"

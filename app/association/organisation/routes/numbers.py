@@ -1,0 +1,73 @@
+"""The page where the office says which number comes next in each series (rule NUM)."""
+
+from itertools import groupby
+
+from flask import request
+
+from app.association.organisation import queries, routes, services
+from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION
+from app.association.organisation.forms import NextNumbersForm
+from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
+from app.kernel.database import audit_log, counters, db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import ViewResponse, flash_and_redirect, year_tabs
+
+_PAGE = "/forbundet/nummer"
+
+
+@routes.pages.get(_PAGE)
+@requires(SEE_ASSOCIATION)
+def next_numbers() -> ViewResponse:
+    """Show the next number of every series in a year."""
+    return _page(_form())
+
+
+@routes.pages.post(_PAGE)
+@requires(MANAGE_ASSOCIATION)
+def set_next_numbers() -> ViewResponse:
+    """Keep the numbers that were changed."""
+    form = _form()
+    if form.validate_on_submit() and form.run_service(
+        services.set_next_numbers, actor=require_actor(), wanted=form.changed()
+    ):
+        now = [series.written(number) for series, number in form.changed()]
+        told = f"Nästa nummer blir {', '.join(now)}." if now else "Inget nummer är ändrat."
+        return flash_and_redirect(told, "association.next_numbers", ar=_year())
+    return _page(form)
+
+
+def _years() -> range:
+    """Last year's minutes may still be unwritten, and a series may go on over New Year."""
+    return range(clock.today().year - 1, clock.today().year + 2)
+
+
+def _year() -> int:
+    year = request.args.get("ar", clock.today().year, type=int)
+    if year not in _years():
+        raise NotFound
+    return year
+
+
+def _form() -> NextNumbersForm:
+    session = db.session()
+    found = services.series_of_year(session, _year())
+    return NextNumbersForm.of(
+        [(series, counters.get_last(session, series.counter) + 1) for series in found], _year()
+    )
+
+
+def _page(form: NextNumbersForm) -> ViewResponse:
+    session, year = db.session(), _year()
+    logged = audit_log.list_entries(session, queries.get_association(session))
+    return form.render(
+        "association/organisation/next_numbers.html",
+        year=year,
+        years=year_tabs(_years(), year, ".next_numbers", "ar"),
+        groups=[
+            (heading, [(series, counters.get(session, series.counter)) for series in found])
+            for heading, found in groupby(form.series, key=lambda series: series.numbered)
+        ],
+        entries=[one for one in logged if one.action == "association.next_number"],
+        may_manage=require_actor().may(MANAGE_ASSOCIATION),
+    )

@@ -1,0 +1,149 @@
+"""Pages where the office gives the documents its logotype, letterhead and own templates."""
+
+import hashlib
+from typing import Any
+
+from flask import Response, request, url_for
+
+from app.association.organisation import domain, queries
+from app.association.organisation.forms import PapersForm
+from app.association.organisation.routes import pages
+from app.documents.files import queries as files
+from app.documents.files import services as documents
+from app.documents.files.domain import DOCX, LETTERHEAD, LOGOTYPE
+from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL, DocumentKind
+from app.documents.pdf import libreoffice, page_images
+from app.kernel.core.errors import format_error
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect
+
+_PAGE = "/forbundet/brevpapper"
+_ONE = f"{_PAGE}/<document>"
+_WORDS = {LOGOTYPE: "Logotypen", LETTERHEAD: "Brevmallen"}
+_FROM_NOW = "Dokument som redan är gjorda ändras inte."
+
+
+@pages.route(_PAGE, methods=GET_POST)
+@requires(domain.MANAGE_ASSOCIATION)
+def papers() -> ViewResponse:
+    """Show how the documents look; take a logotype or a letterhead, or take one away."""
+    session, form = db.session(), PapersForm()
+    if form.validate_on_submit():
+        gone = request.form.get("remove", "")
+        if gone in _WORDS and form.run_service(
+            documents.remove_branding, actor=require_actor(), what=gone
+        ):
+            return flash_and_redirect(
+                f"{_WORDS[gone]} är borttagen. {_FROM_NOW}", "association.papers"
+            )
+        chosen = form.chosen(LOGOTYPE, LETTERHEAD)
+        if chosen and form.run_service(
+            documents.upload_branding, actor=require_actor(), files=chosen
+        ):
+            told = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
+            return flash_and_redirect(told, "association.papers")
+    kept = files.get_current_stationery(session)
+    worn = {
+        what: file for what, row in kept.items() if what in _WORDS and (file := row.file_version)
+    }
+    facts = (one.data or {}) if (one := worn.get(LETTERHEAD)) else {}
+    return form.render(
+        "association/organisation/papers.html",
+        worn=worn,
+        facts=facts,
+        lacks_font=bool(facts.get("font")) and not libreoffice.has_font(facts["font"]),
+        shown=[
+            (kind, _version(kind))
+            for kind in (KALLELSE, PROTOKOLL)
+            if libreoffice.find_executable()
+        ],
+        kinds=[
+            {
+                "text": kind.title,
+                "href": url_for("association.paper", document=kind.name),
+                "state": "Egen mall" if documents.read_custom_template(kept, kind) else "",
+                "kind": "done",
+            }
+            for kind in sorted(KINDS.values(), key=lambda kind: kind.title)
+        ],
+    )
+
+
+@pages.route(_ONE, methods=GET_POST)
+@requires(domain.MANAGE_ASSOCIATION)
+def paper(document: str) -> ViewResponse:
+    """Show one kind of document; take the office's own template of it, or go back to Klubba's."""
+    kind, form = _kind(document), PapersForm()
+    if form.validate_on_submit():
+        if "remove" in request.form:
+            if form.run_service(documents.reset_template, actor=require_actor(), kind=kind):
+                told = f"Klubbas mall används igen. {_FROM_NOW}"
+                return flash_and_redirect(told, "association.paper", document=document)
+        elif (chosen := form.chosen("template")) and form.run_service(
+            documents.upload_template, actor=require_actor(), kind=kind, file=chosen["template"]
+        ):
+            told = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
+            return flash_and_redirect(told, "association.paper", document=document)
+    return form.render(
+        "association/organisation/paper.html",
+        kind=kind,
+        own=documents.read_custom_template(files.get_current_stationery(db.session()), kind),
+        version=_version(kind),
+        **_pictures(kind),
+    )
+
+
+@pages.get(f"{_ONE}/mall.docx")
+@requires(domain.MANAGE_ASSOCIATION)
+def paper_template(document: str) -> ViewResponse:
+    """Give the template that is in use, to be restyled in Word."""
+    kind = _kind(document)
+    content = documents.read_active_template(files.get_current_stationery(db.session()), kind)
+    return download(content, filename=f"mall-{kind.name}.docx", media_type=DOCX)
+
+
+@pages.get(f"{_ONE}/exempel.docx")
+@requires(domain.MANAGE_ASSOCIATION)
+def paper_example(document: str) -> ViewResponse:
+    """Give an example of the document as Word."""
+    return download(_example(_kind(document)), filename=f"exempel-{document}.docx", media_type=DOCX)
+
+
+@pages.get(f"{_ONE}/sida/<int:sheet>.webp")
+@requires(domain.MANAGE_ASSOCIATION)
+def paper_picture(document: str, sheet: int) -> ViewResponse:
+    """Give one page of the example as a picture."""
+    try:
+        picture = page_images.render_page(
+            libreoffice.to_preview_pdf(_example(_kind(document))), sheet
+        )
+    except libreoffice.ConversionError:
+        picture = None
+    return Response(db.or_404(picture), mimetype="image/webp")
+
+
+def _kind(name: str) -> DocumentKind:
+    return db.or_404(KINDS.get(name))
+
+
+def _example(kind: DocumentKind) -> bytes:
+    session = db.session()
+    return documents.render_example(
+        session, kind, domain.letterhead(queries.get_association(session))
+    )
+
+
+def _version(kind: DocumentKind) -> str:
+    """Return what makes the address of a picture another when the document is."""
+    return hashlib.sha256(_example(kind)).hexdigest()[:12]
+
+
+def _pictures(kind: DocumentKind) -> dict[str, Any]:
+    try:
+        return {
+            "sizes": page_images.get_page_sizes(libreoffice.to_preview_pdf(_example(kind))),
+            "why_not": "",
+        }
+    except libreoffice.ConversionError as error:
+        return {"sizes": (), "why_not": format_error(error)}

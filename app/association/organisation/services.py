@@ -1,0 +1,535 @@
+"""Everything that can be done with the association, its bodies, seats and settings."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
+from datetime import date
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts.services import PersonFacts, create_first_login, create_person
+from app.association.organisation import domain, models, queries
+from app.association.organisation.domain import Series, fields_in, settings
+from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next
+from app.association.organisation.domain.seats import SeatFacts, check_seat, organisation_number
+from app.kernel.core import clock
+from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.kernel.database import audit_log, counters, db, editing
+from app.kernel.database.db import Base
+
+_note = audit_log.Recorder("association")
+
+
+def _free(
+    session: Session,
+    kind: type[models.MemberOrganisation | models.Body | models.NoticeBoard],
+    name: str,
+    code: str,
+    row_id: int | None = None,
+) -> None:
+    """Refuse a new name that another row of the same kind has, whatever its capitals."""
+    names = dict(session.execute(select(kind.id, kind.name)).all())
+    if names.pop(row_id or 0, None) != name:
+        for other in names.values():
+            if other.casefold() == name.casefold():
+                raise DomainError(code, field="name", name=other)
+
+
+def _change(row: Base, values: Mapping[str, object]) -> dict[str, str]:
+    """Put values in the place of the stored ones, and return those as the log keeps them."""
+    before = {name: str(getattr(row, name)) for name in values}
+    for name, value in values.items():
+        setattr(row, name, value)
+    return before
+
+
+def add_member(
+    session: Session, *, actor: Actor | None, name: str, party_type: domain.PartyType
+) -> models.MemberOrganisation:
+    """Add a member organisation, last in lists; raises DomainError when it is there already."""
+    _free(session, models.MemberOrganisation, name, "association.member_exists")
+    position = queries.last_position(session) + 1
+    member = models.MemberOrganisation(name=name, party_type=party_type, position=position)
+    session.add(member)
+    _note(session, actor, member, "add_member", f"lade till medlemmen {name}")
+    return member
+
+
+def edit_member(
+    session: Session,
+    *,
+    actor: Actor,
+    member_id: int,
+    name: str,
+    party_type: domain.PartyType,
+    joined_on: date | None,
+    left_on: date | None,
+) -> None:
+    """Change a member organisation; with a last day it stays in what has been."""
+    member = queries.one(session, models.MemberOrganisation, member_id)
+    _free(session, models.MemberOrganisation, name, "association.member_exists", member_id)
+    if joined_on and left_on and left_on < joined_on:
+        raise DomainError("association.left_before_joining", field="left_on")
+    days = {"joined_on": joined_on, "left_on": left_on}
+    before = _change(member, {"name": name, "party_type": party_type, **days})
+    _note(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
+
+
+def order_members(session: Session, *, actor: Actor, order: Sequence[int]) -> None:
+    """Put the member organisations in this order of ids; those left out come after."""
+    rank = {member_id: place for place, member_id in enumerate(order)}
+    rows = sorted(queries.members(session), key=lambda m: (rank.get(m.id, len(rank)), m.position))
+    for position, row in enumerate(rows, start=1):
+        row.position = position
+    association = queries.get_association(session)
+    _note(session, actor, association, "order_members", "ändrade medlemmarnas ordning")
+
+
+def add_body(
+    session: Session, *, actor: Actor | None, name: str, kind: domain.BodyKind
+) -> models.Body:
+    """Add a body; raises DomainError for a name that is taken or a second board."""
+    _free(session, models.Body, name, "association.body_exists")
+    if kind is domain.BodyKind.BOARD and any(b.kind is kind for b in queries.bodies(session)):
+        raise DomainError("association.one_board", field="kind")
+    body = models.Body(name=name, kind=kind)
+    session.add(body)
+    _note(session, actor, body, "add_body", f"lade till {name}")
+    return body
+
+
+def edit_body(
+    session: Session,
+    *,
+    actor: Actor,
+    body_id: int,
+    name: str,
+    kind: domain.BodyKind,
+    ended_on: date | None,
+) -> None:
+    """Change a body; the board remains the board.
+
+    Raises:
+        DomainError: a name that is taken; a board that would end, or become or cease to be one.
+    """
+    body = queries.body(session, body_id)
+    _free(session, models.Body, name, "association.body_exists", body_id)
+    if body.kind is domain.BodyKind.BOARD and (kind is not body.kind or ended_on is not None):
+        raise DomainError("association.board_kept")
+    if body.kind is not domain.BodyKind.BOARD and kind is domain.BodyKind.BOARD:
+        raise DomainError("association.one_board", field="kind")
+    before = _change(body, {"name": name, "kind": kind, "ended_on": ended_on})
+    _note(session, actor, body, "edit_body", f"ändrade {name}", before=before)
+
+
+def add_notice_board(
+    session: Session, *, actor: Actor | None, name: str, place: str, digital: bool
+) -> None:
+    """Add a board on which the association announces, as its charter says (rule F7)."""
+    _free(session, models.NoticeBoard, name, "association.notice_board_exists")
+    board = models.NoticeBoard(name=name, place=place, digital=digital)
+    session.add(board)
+    _note(session, actor, board, "add_notice_board", f"lade till anslagstavlan {name}")
+
+
+board_used: Hook[[Session, int], bool] = Hook("association.board_used")
+"""Answers whether anything has been posted on a notice board."""
+
+
+def edit_notice_board(
+    session: Session,
+    *,
+    actor: Actor,
+    board_id: int,
+    name: str,
+    place: str,
+    digital: bool,
+    ended_on: date | None,
+) -> None:
+    """Change a notice board; with a last day nothing more is posted on it (rule F7)."""
+    board = queries.one(session, models.NoticeBoard, board_id)
+    _free(session, models.NoticeBoard, name, "association.notice_board_exists", board_id)
+    if digital != board.digital and any(board_used(session, board_id)):  # its notices would move
+        raise DomainError("association.notice_board_used", field="digital")
+    _change(board, {"name": name, "place": place, "digital": digital, "ended_on": ended_on})
+    _note(session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}")
+
+
+seat_used: Hook[[Session, models.Seat], bool] = Hook("association.seat_used")
+"""Answers whether somebody has been called to a meeting, or been at it, by a seat."""
+
+
+@dataclass(frozen=True, slots=True)
+class SeatValues:
+    """What a seat says; ``body_id`` is None for the office, auditors and applicants."""
+
+    person_id: int
+    role: Role
+    valid_from: date
+    valid_to: date | None = None
+    body_id: int | None = None
+    member_organisation_id: int | None = None
+    appointed_by: str = ""
+    order_of_call: int = 0
+
+
+def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> models.Seat:
+    """Give a person a seat (rules F9, F11, SUB).
+
+    Raises:
+        DomainError: ends before it starts, a role that the body does not have, no member for a
+            seat in the board, the person sits there already, or the chair is taken.
+    """
+    name = _check(session, values, seat_id=None)
+    seat = models.Seat(**asdict(values))
+    session.add(seat)
+    sentence = f"gjorde {name} till {_words(session, values)} från {values.valid_from}"
+    _note(session, actor, seat, "add_seat", sentence)
+    return seat
+
+
+def person_for(session: Session, *, actor: Actor | None, facts: PersonFacts) -> int:
+    """Return the id of a person, who is added unless the register has this one already."""
+    known = accounts.same_person(session, facts.name, facts.email)
+    return known.id if known else create_person(session, actor=actor, facts=facts).id
+
+
+def add_newcomer(
+    session: Session, *, actor: Actor, facts: PersonFacts, values: SeatValues
+) -> models.Seat:
+    """Add a person together with a seat; raises DomainError as ``add_seat`` does."""
+    person_id = person_for(session, actor=actor, facts=facts)
+    return add_seat(session, actor=actor, values=replace(values, person_id=person_id))
+
+
+def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValues) -> None:
+    """Change a seat; it is ended by its last day.
+
+    Raises:
+        DomainError: as for ``add_seat``, and when nobody would be left at the office.
+    """
+    seat = queries.one(session, models.Seat, seat_id)
+    name = _check(session, values, seat_id=seat_id)
+    of_office = seat.role in OFFICE_ROLES
+    before = _change(seat, asdict(values))
+    session.flush()
+    if of_office:
+        _keep_office(session, field="valid_to")
+    sentence = f"ändrade platsen för {name} som {_words(session, values)}"
+    _note(session, actor, seat, "edit_seat", sentence, before=before)
+
+
+def _keep_office(session: Session, field: str | None = None) -> None:
+    """Refuse that nobody is left who can look after the association."""
+    if not queries.office_at(session, clock.today()):
+        raise DomainError("association.nobody_left", field=field)
+
+
+def _is_used(session: Session, seat: models.Seat) -> bool:
+    acted = seat.body_id is None and queries.acted_in(session, seat)
+    return acted or any(seat_used(session, seat))
+
+
+def used_seats(session: Session, seat_ids: Sequence[int]) -> list[str]:
+    """Return who holds those of the seats that something has followed from.
+
+    What somebody does who has another seat at the office follows from that one.
+    """
+    office = queries.office_at(session, clock.today())
+    anyway = {one.person_id for one in office if one.id not in seat_ids}
+    seats = (seat for one in seat_ids if (seat := session.get(models.Seat, one)))
+    needed = (seat for seat in seats if seat.body_id or seat.person_id not in anyway)
+    return [seat.person.name for seat in needed if _is_used(session, seat)]
+
+
+def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
+    """Remove a seat that was entered by mistake and that nothing has followed from.
+
+    Raises:
+        DomainError: ``association.seat_used``, or nobody would be left at the office.
+    """
+    seat = queries.one(session, models.Seat, seat_id)
+    name = seat.person.name
+    if _is_used(session, seat):
+        raise DomainError("association.seat_used", name=name)
+    sentence = f"tog bort platsen för {name}, som hade lagts till av misstag"
+    before = {field: str(getattr(seat, field)) for field in SeatValues.__dataclass_fields__}
+    _note(session, actor, seat, "remove_seat", sentence, before=before, gone=True)
+    session.delete(seat)
+    session.flush()
+    if seat.role in OFFICE_ROLES:
+        _keep_office(session)
+
+
+def _words(session: Session, values: SeatValues) -> str:
+    role = domain.ROLE_WORDS[values.role]
+    return f"{role} i {queries.body(session, values.body_id).name}" if values.body_id else role
+
+
+def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
+    """Refuse what cannot stand, and return the person's name."""
+    person = accounts.person(session, values.person_id)
+    if values.body_id is None:
+        others = queries.seats_outside_bodies(session)
+        others = [row for row in others if row.role is values.role]
+        _role_exists(values.role, domain.ROLES_OUTSIDE, "förbundet")
+    else:
+        body = queries.body(session, values.body_id)
+        others = queries.seats_in(session, body_id=body.id)
+        _role_exists(values.role, domain.ROLES_IN[body.kind], body.name)
+        if body.kind is domain.BodyKind.BOARD and values.member_organisation_id is None:
+            raise DomainError("association.seat_needs_member", field="member_organisation_id")
+    new = db.from_row(SeatFacts, values, name=person.name, member_organisation=None)
+    check_seat(new, [row for row in others if row.id != seat_id])
+    return person.name
+
+
+def _role_exists(role: Role, allowed: tuple[Role, ...], body: str) -> None:
+    if role not in allowed:
+        raise DomainError("association.role_not_here", field="role", body=body)
+
+
+FIRST_YEAR, LAST_YEAR = 1990, 2200
+
+numbers_given: Hook[[Session], Sequence[Series]] = Hook("association.numbers_given")
+"""Answers with the (body id, year) in which §§ have got numbers; those are never changed."""
+
+
+def given(session: Session) -> list[Series]:
+    """Return every body and year in which §§ have got numbers."""
+    return sorted({one for answer in numbers_given(session) for one in answer})
+
+
+def add_paragraph_pattern(
+    session: Session, *, actor: Actor, body_id: int, from_year: int, pattern: str
+) -> models.ParagraphPattern:
+    """Let a body number its §§ in its own way from a year on (rule NUM).
+
+    Raises:
+        DomainError: on ``pattern`` one that cannot be written with; on ``from_year``
+            ``association.year_out_of_range``, ``association.pattern_exists``,
+            ``association.numbers_given``.
+    """
+    domain.check_pattern("pattern", pattern)
+    if not FIRST_YEAR <= from_year <= LAST_YEAR:
+        raise DomainError(
+            "association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR
+        )
+    body, stored = queries.body(session, body_id), queries.charter(session).paragraph_patterns
+    if any((one.body_id, one.from_year) == (body_id, from_year) for one in stored):
+        raise DomainError(
+            "association.pattern_exists", field="from_year", body=body.name, year=from_year
+        )
+    new = domain.BodyPattern(body_id, from_year, pattern)
+    if found := domain.renumbered(stored, [*stored, new], given(session)):
+        year = found[-1][1]
+        raise DomainError(
+            "association.numbers_given",
+            field="from_year",
+            body=body.name,
+            year=year,
+            first=year + 1,
+        )
+    made = models.ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
+    session.add(made)
+    sentence = f"lade till {_numbering_words(made)} för {body.name}"
+    _note(session, actor, made, "add_pattern", sentence, body_id=body_id, pattern=pattern)
+    return made
+
+
+def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int) -> None:
+    """Remove a body's own pattern while no § has got a number by it (rule NUM).
+
+    Raises:
+        DomainError: ``association.pattern_in_use``.
+    """
+    found = queries.one(session, models.ParagraphPattern, pattern_id)
+    body, stored = queries.body(session, found.body_id), queries.charter(session).paragraph_patterns
+    left = [one for one in stored if one.id != found.id]
+    if used := domain.renumbered(stored, left, given(session)):
+        raise DomainError("association.pattern_in_use", body=body.name, year=used[0][1])
+    sentence = f"tog bort {_numbering_words(found)} för {body.name}"
+    facts = {"body_id": body.id, "pattern": found.pattern}
+    _note(session, actor, found, "remove_pattern", sentence, **facts)
+    session.delete(found)
+
+
+def keep_own_pattern(session: Session, charter: domain.Charter) -> None:
+    """Refuse another pattern of the association's own where §§ have got numbers by it (NUM).
+
+    Raises:
+        DomainError: ``association.own_pattern_in_use`` on ``paragraph_pattern``.
+    """
+    now = queries.charter(session)
+    readable = fields_in(now.paragraph_pattern) is not None
+    if charter.paragraph_pattern == now.paragraph_pattern or not readable:
+        return
+    used = [
+        one for one in given(session) if domain.pattern_for(now.paragraph_patterns, *one) is None
+    ]
+    if used:
+        raise DomainError(
+            "association.own_pattern_in_use",
+            field="paragraph_pattern",
+            body=queries.body(session, used[-1][0]).name,
+            year=used[-1][1],
+        )
+
+
+def _numbering_words(row: models.ParagraphPattern) -> str:
+    return f"mönstret {domain.filled(row.pattern, '1', row.from_year)} från {row.from_year}"
+
+
+number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook("association.number_series")
+"""Answers with the series that a capability takes numbers from in a year."""
+
+
+def series_of_year(session: Session, year: int) -> list[NumberSeries]:
+    """Return every series of a year: §§ with the board's first, cases, then other decisions."""
+    found = [series for answer in number_series(session, year) for series in answer]
+    return sorted(found, key=lambda series: list(Numbered).index(series.numbered))
+
+
+def set_next_numbers(
+    session: Session, *, actor: Actor, wanted: Sequence[tuple[NumberSeries, int]]
+) -> None:
+    """Let series go on with these numbers, lower ones too while nothing bears them (rule NUM).
+
+    Raises:
+        DomainError: on the series' key, ``association.number_used`` or ``number_out_of_range``.
+    """
+    association = queries.get_association(session)
+    for series, number in wanted:
+        counter = counters.lock(session, series.counter)
+        check_next(series, number, used=counter.used)
+        before, counter.said = counter.last + 1, number - 1
+        if number != before:
+            change = f"från {series.written(before)} till {series.written(number)}"
+            sentence = f"ändrade {series.asked[0].lower()}{series.asked[1:]} {change}"
+            facts = {"series": series.counter, "before": before, "after": number}
+            _note(session, actor, association, "next_number", sentence, **facts)
+
+
+settings_changing: Hook[[domain.Charter], None] = Hook("association.settings_changing")
+"""Called before settings are kept, so that those who live by one can refuse it (DomainError)."""
+
+
+@dataclass(frozen=True, slots=True)
+class AssociationFacts:
+    """What is known about the legal person; addresses are lines of text."""
+
+    name: str
+    organisation_number: str
+    town: str
+    postal_address: str = ""
+    visiting_address: str = ""
+    telephone: str = ""
+    email: str = ""
+    web_page: str = ""
+
+
+_LABELS = {
+    "name": "Namn",
+    "organisation_number": "Organisationsnummer",
+    "town": "Ort",
+    "postal_address": "Postadress",
+    "visiting_address": "Besöksadress",
+    "telephone": "Telefon",
+    "email": "E-postadress",
+    "web_page": "Webbplats",
+}
+
+
+def set_up(
+    session: Session,
+    *,
+    facts: AssociationFacts,
+    members: Sequence[tuple[str, domain.PartyType]],
+    board_name: str,
+    director: PersonFacts,
+    password: str,
+    next_numbers: Mapping[Numbered, int] | None = None,
+) -> models.Association:
+    """Make the association, its members, its board and the director's login, all or nothing.
+
+    A digital notice board is made too (rule F7). ``next_numbers`` are this year's.
+
+    Raises:
+        DomainError: there is an association already, a bad organisation number, the same member
+            twice, no e-mail address, or a weak password.
+    """
+    if queries.find_association(session) is not None:
+        raise DomainError("association.exists")
+    association = models.Association(**asdict(_checked(facts)))
+    session.add(association)
+    user = create_first_login(session, facts=director, password=password)
+    actor = Actor(user.id, user.person_id, director.name)
+    _note(session, actor, association, "set_up", f"lade upp {facts.name}")
+    for name, party_type in members:
+        add_member(session, actor=actor, name=name, party_type=party_type)
+    add_body(session, actor=actor, name=board_name, kind=domain.BodyKind.BOARD)
+    add_notice_board(
+        session,
+        actor=actor,
+        name="Digital anslagstavla",
+        place="Förbundets webbplats",
+        digital=True,
+    )
+    values = SeatValues(user.person_id, Role.DIRECTOR, valid_from=clock.today())
+    add_seat(session, actor=actor, values=values)
+    said, series = next_numbers or {}, series_of_year(session, clock.today().year)
+    wanted = [(one, said[one.numbered]) for one in series if one.numbered in said]
+    set_next_numbers(session, actor=actor, wanted=wanted)
+    return association
+
+
+def _checked(facts: AssociationFacts) -> AssociationFacts:
+    return replace(facts, organisation_number=organisation_number(facts.organisation_number))
+
+
+def edit_association(
+    session: Session, *, actor: Actor, version: int, facts: AssociationFacts
+) -> None:
+    """Change the association's facts.
+
+    Raises:
+        EditConflict: when somebody else saved first; carries both texts.
+        DomainError: the organisation number's check digit is wrong.
+    """
+    facts = _checked(facts)
+    association = queries.get_association(session)
+    earlier = editing.save(session, association, asdict(facts), version=version, labels=_LABELS)
+    if earlier is not None:
+        _note(session, actor, association, "edit", "ändrade förbundets uppgifter", **earlier)
+
+
+def change_settings(session: Session, *, actor: Actor | None, charter: domain.Charter) -> None:
+    """Keep what the charter and the rules of procedure decide; only what differs is stored.
+
+    Raises:
+        DomainError: a setting that nothing could work with; names its field.
+    """
+    settings.check_charter(charter)
+    keep_own_pattern(session, charter)
+    settings_changing(charter)
+    told = list(settings.changes(queries.charter(session), charter))
+    if not told:
+        return
+    wanted = domain.differing(charter)
+    for row in queries.stored_settings(session):
+        if row.name not in wanted:
+            session.delete(row)
+    for name, value in wanted.items():
+        session.merge(models.Setting(name=name, value=value, changed_at=clock.now()))
+    association = queries.get_association(session)
+    for sentence, replaced in told:
+        _note(session, actor, association, "settings", sentence, replaced=replaced)
+
+
+def name_of(session: Session) -> str:
+    """Return what the association is called, empty before it is set up."""
+    found = queries.page_head(session)
+    return found.name if found else ""

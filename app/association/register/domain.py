@@ -1,0 +1,380 @@
+"""The register's words and rules: numbers, confidentiality, lateness, permissions. Pure."""
+
+import json
+import re
+import string
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from datetime import date, datetime
+from enum import StrEnum
+from typing import Any, NamedTuple
+
+from app.kernel.core.actor import is_auditor, is_office, permission
+from app.kernel.core.days import count_working_days, next_working_day
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import PanelLink
+from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.text.cleaning import fold_for_search
+from app.kernel.text.table_writer import to_csv
+
+
+class CaseState(StrEnum):
+    """A case is open until it is closed; it is never removed (rule O7)."""
+
+    OPEN = "open"
+    CLOSED = "closed"
+
+
+class CaseEvent(StrEnum):
+    """What can happen to a case."""
+
+    CLOSE = "close"
+    REOPEN = "reopen"
+
+
+class RecordDirection(StrEnum):
+    """Where a record comes from: in, out, or made inside the association."""
+
+    IN = "in"
+    OUT = "out"
+    INTERNAL = "internal"
+
+
+STATE_WORDS = {CaseState.OPEN: "Pågår", CaseState.CLOSED: "Avslutat"}
+DIRECTION_WORDS = {
+    RecordDirection.IN: "Inkommen",
+    RecordDirection.OUT: "Utgående",
+    RecordDirection.INTERNAL: "Upprättad",
+}
+COUNTERPART_WORDS = {
+    RecordDirection.IN: "Från",
+    RecordDirection.OUT: "Till",
+    RecordDirection.INTERNAL: "Av",
+}
+
+CASE_MACHINE: StateMachine[CaseState, CaseEvent, None] = StateMachine(
+    "case",
+    CaseState.OPEN,
+    [
+        Transition(CaseState.OPEN, CaseEvent.CLOSE, CaseState.CLOSED),
+        Transition(CaseState.CLOSED, CaseEvent.REOPEN, CaseState.OPEN),
+    ],
+)
+
+SENTENCES = {
+    "registry.heading_missing": "Fyll i en ärendemening: vad ärendet gäller, i en rad.",
+    "registry.counterpart_missing": "Fyll i vem handlingen kom från eller skickades till.",
+    "registry.content_missing": "Fyll i kort vad handlingen gäller.",
+    "registry.dated_in_future": (
+        "Dagen {day} har inte varit ännu. Ange den dag då handlingen kom in, skickades "
+        "eller upprättades."
+    ),
+    "registry.provision_missing": (
+        "Ange vilken bestämmelse som sekretessen stöder sig på, "
+        "till exempel 25 kap. 1 § offentlighets- och sekretesslagen."
+    ),
+    "registry.authority_missing": "Ange vilken myndighet som har gjort anteckningen.",
+    "registry.number_taken": "Ärendenumret {number} finns redan i diariet.",
+    "registry.built_on": (
+        "Ärendet {number} har använts sedan det flyttades in: det har nya handlingar, eller står "
+        "på en dagordning, i ett beslut eller i en insats. Därför går det inte att ta tillbaka."
+    ),
+    "registry.pattern_fields": (
+        "Mönstret ska innehålla {{år}} och {{nummer}} en gång var, "
+        "till exempel {{år}}/{{nummer:4}} eller SF-{{år}}-{{nummer}}."
+    ),
+    "registry.pattern_signs": (
+        "Mönstret får bara innehålla bokstäver, siffror, mellanslag och tecknen / - . :"
+    ),
+}
+
+# Rule O9: a pattern is letters and signs around the year and the serial; no other fields.
+_PATTERN_TEXT = re.compile(r"[\w /.:-]*")
+_SERIAL_FORMAT = re.compile(r"(0?[1-9]d)?")
+_SHORT_YEAR = "02d"  # its last two digits
+
+
+def check_case_pattern(pattern: str) -> None:
+    """Refuse a pattern that does not give unique, readable numbers (rule O9).
+
+    Raises:
+        DomainError: on ``case_pattern``.
+    """
+    try:
+        parts = list(string.Formatter().parse(pattern))
+    except ValueError:
+        raise DomainError("registry.pattern_fields", field="case_pattern") from None
+    fields = sorted(name for _, name, _, _ in parts if name is not None)
+    formats_known = all(
+        conversion is None and (name != "serial" or _SERIAL_FORMAT.fullmatch(form or ""))
+        and (name != "year" or form in {"", _SHORT_YEAR})
+        for _, name, form, conversion in parts
+    )  # fmt: skip
+    if fields != ["serial", "year"] or not formats_known:
+        raise DomainError("registry.pattern_fields", field="case_pattern")
+    if not all(_PATTERN_TEXT.fullmatch(text) for text, *_ in parts):
+        raise DomainError("registry.pattern_signs", field="case_pattern")
+
+
+def case_number(pattern: str, *, year: int, serial: int) -> str:
+    """Write a case number by the association's pattern: "2017/0003" (rule O9)."""
+    short = f"{{year:{_SHORT_YEAR}}}" in pattern
+    return pattern.format(year=year % 100 if short else year, serial=serial)
+
+
+def read_case_number(pattern: str, number: str) -> tuple[int, int] | None:
+    """Return (year, serial) of a number written by the pattern, or None when it is another's."""
+    short = f"{{year:{_SHORT_YEAR}}}" in pattern
+    groups = {"year": rf"(?P<year>\d{{{2 if short else 4}}})", "serial": r"(?P<serial>\d+)"}
+    written = "".join(
+        re.escape(text) + groups.get(name or "", "")
+        for text, name, _, _ in string.Formatter().parse(pattern)
+    )
+    found = re.fullmatch(written, number)
+    return (int(found["year"]) + _CENTURY * short, int(found["serial"])) if found else None
+
+
+def series(year: int) -> str:
+    """Return the name of the locked counter behind a year's case numbers."""
+    return f"case:{year}"
+
+
+class OthersNumber(NamedTuple):
+    """A number of another register, and the pattern that gives the following ones."""
+
+    year: int
+    serial: int
+    pattern: str
+
+
+_TWO_NUMBERS = re.compile(r"([^\W\d]*[ .:/-]?)(\d{1,6})( ?[/:. -] ?)(\d{1,6})([ /-]?[^\W\d]*)")
+_A_CLASS = re.compile(r"(?<=\d[-/:.]\d)(\d*)[-.]0\d\d$")  # of a diarieplan: 2025/1-042
+_YEARS, _CENTURY = range(1990, 2100), 2000
+
+
+def read_others_number(number: str, near: int) -> OthersNumber | None:
+    """Read "2025-07", "SF 2025:7", "7/2025" or "7/25"; None when it is no year and serial.
+
+    Where both could be the year it is the one nearest to ``near``, the year of the case's papers.
+    """
+    found = _TWO_NUMBERS.fullmatch(_A_CLASS.sub(r"\1", number))
+    if found is None:
+        return None
+    before, first, between, second, after = found.groups()
+    ways = []
+    for year, serial, order in (
+        (first, second, "{{year{2}}}{0}{{serial{1}}}"),
+        (second, first, "{{serial{1}}}{0}{{year{2}}}"),
+    ):
+        whole = int(year) + (_CENTURY if len(year) == len("25") else 0)
+        if whole in _YEARS:
+            digits = f":0{len(serial)}d" if serial.startswith("0") else ""
+            short = f":{_SHORT_YEAR}" if len(year) == len("25") else ""
+            pattern = before + order.format(between, digits, short) + after
+            ways.append((len(year) != len("2025"), OthersNumber(whole, int(serial), pattern)))
+    ways.sort(key=lambda way: (way[0], abs(way[1].year - near)))
+    return ways[0][1] if ways else None
+
+
+_DNR = re.compile(r"^(?:dnr|diarienr|diarienummer|ärende(?:nr|nummer)?)\b[.:]?\s*", re.IGNORECASE)
+# With another sign only as files are named, "2017-0003": 2017-03 is a month.
+_ANYHOW = re.compile(r"(?P<year>\d{4})(?:\s*/\s*|[- ](?=\d{4}))(?P<serial>\d+)")
+
+
+def sought(pattern: str, text: str) -> str:
+    """Return what is looked for; a case number as the register writes it ("Dnr 2017/3")."""
+    bare = _DNR.sub("", fold_for_search(text))
+    number = bare.rstrip(".,;")
+    found = read_case_number(pattern, number)
+    if found is None and (anyhow := _ANYHOW.fullmatch(number)):
+        found = int(anyhow["year"]), int(anyhow["serial"])
+    return case_number(pattern, year=found[0], serial=found[1]) if found else bare
+
+
+@dataclass(frozen=True, slots=True)
+class Confidentiality:
+    """A mark: a reminder that is tried anew at every request, never a decision (rule O3)."""
+
+    provision: str
+    authority: str
+    marked_on: date
+
+
+def check_confidentiality(mark: Confidentiality, *, today: date) -> None:
+    """Refuse a mark without provision, authority or a day that has been (rule O3).
+
+    Raises:
+        DomainError: on ``provision``, ``authority`` or ``marked_on``.
+    """
+    if not mark.provision.strip():
+        raise DomainError("registry.provision_missing", field="provision")
+    if not mark.authority.strip():
+        raise DomainError("registry.authority_missing", field="authority")
+    if mark.marked_on > today:
+        raise DomainError("registry.dated_in_future", field="marked_on", day=mark.marked_on)
+
+
+@dataclass(frozen=True, slots=True)
+class RecordFacts:
+    """What the law asks of every record: date, other party, content (rule O2)."""
+
+    direction: RecordDirection
+    dated: date
+    counterpart: str
+    content: str
+
+
+def check_record(facts: RecordFacts, *, today: date) -> None:
+    """Refuse a record that lacks one of its statutory facts (rule O2, OSL 5:2).
+
+    Raises:
+        DomainError: on ``dated``, ``counterpart`` or ``content``.
+    """
+    if facts.dated > today:
+        raise DomainError("registry.dated_in_future", field="dated", day=facts.dated)
+    if facts.direction is not RecordDirection.INTERNAL and not facts.counterpart.strip():
+        raise DomainError("registry.counterpart_missing", field="counterpart")
+    if not facts.content.strip():
+        raise DomainError("registry.content_missing", field="content")
+
+
+def should_be_registered_by(dated: date) -> date:
+    """Return the last day to register a record without being late (rule O1, OSL 5:1)."""
+    return next_working_day(dated)
+
+
+def days_late(direction: RecordDirection, *, dated: date, registered_on: date) -> int:
+    """Return how many working days too late a record was registered; 0 when in time (rule O1).
+
+    What is made inside the association becomes a record when the matter is finished, so only
+    what came in or went out has a day to count from.
+    """
+    if direction is RecordDirection.INTERNAL:
+        return 0
+    return max(0, count_working_days(dated, registered_on) - 1)
+
+
+class PutOff(NamedTuple):
+    """How a § puts off the whole matter: tabled until a day, or referred back for a purpose."""
+
+    tabled: bool
+    until: date | None  # None is the next meeting
+    purpose: str
+
+
+@dataclass(frozen=True, slots=True)
+class DecisionRecorded:
+    """A decision that an attested or frozen § sends back to its case."""
+
+    case_id: int
+    record_id: int
+    meeting_on: date
+    body_name: str
+    paragraph_label: str
+    clauses: tuple[str, ...]
+    put_off: PutOff | None = None
+
+
+class DecisionCited(NamedTuple):
+    """A decision as others name it: its record in the case, and the § ("§ 63")."""
+
+    record_id: int
+    paragraph_label: str
+    earlier_on: date | None = None  # one from before Klubba has no record, and is known by its day
+
+
+@dataclass(frozen=True, slots=True)
+class CasePanel:
+    """What another capability shows on the case's page; without links it is not shown."""
+
+    heading: str = ""
+    links: tuple[PanelLink, ...] = ()
+
+
+class CaseDeadline(NamedTuple):
+    """What a case waits for, in a word or two; ``ours`` when the office is to do it."""
+
+    text: str
+    due: date | None = None
+    ours: bool = True
+
+    def mark(self, today: date) -> str:
+        """Return the kind of tag that shows it: colour only where somebody has to act."""
+        if self.due is not None and self.due < today:
+            return "late"
+        return "warning" if self.ours else "coming"
+
+
+@dataclass(frozen=True, slots=True)
+class MeetingAhead:
+    """A meeting whose agenda can still be written."""
+
+    meeting_id: int
+    held_on: date
+    body_name: str
+    summoned: bool = False  # others read its agenda as it was sent
+
+
+@dataclass(frozen=True, slots=True)
+class MatterPaper:
+    """A stored file that follows a case to a meeting, and what it is called there."""
+
+    title: str
+    file_version_id: int
+
+
+@dataclass(frozen=True, slots=True)
+class AgendaMatter:
+    """A case as it stands on an agenda; ``clauses`` are att-satser without the word "att".
+
+    ``lacks`` says in a few words what keeps a waiting one from being taken up.
+    """
+
+    case_id: int
+    heading: str
+    background: str = ""
+    presenter: str = ""
+    clauses: tuple[str, ...] = ()
+    papers: tuple[MatterPaper, ...] = ()
+    lacks: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class RecusalHint:
+    """Somebody who may be recused in a case, and what points to it (rules K12, K13)."""
+
+    person_id: int
+    name: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class Beside:
+    """What stands beside a case on an agenda and in the minutes."""
+
+    panels: tuple[CasePanel, ...] = ()
+    hints: tuple[RecusalHint, ...] = ()
+
+
+def differences(before: Mapping[str, str], after: Mapping[str, str]) -> dict[str, list[str]]:
+    """Return {field: [before, after]} of what changed, for the log (rule O4)."""
+    return {name: [before[name], after[name]] for name in before if before[name] != after[name]}
+
+
+LogRow = tuple[datetime, str, str, str, Mapping[str, Any]]
+_LOG_HEAD = ("Tid", "Vem", "Vad (kod)", "Händelse", "Uppgifter")
+
+
+def log_as_csv(rows: Iterable[LogRow]) -> bytes:
+    """Return the log as CSV that Excel opens (rule O4)."""
+    return to_csv(_LOG_HEAD, map(_log_row, rows))
+
+
+def _log_row(row: LogRow) -> tuple[str, ...]:
+    at, *texts, details = row
+    facts = json.dumps(details, ensure_ascii=False, sort_keys=True) if details else ""
+    return (f"{at:%Y-%m-%d %H:%M:%S}", *map(str, texts), facts)
+
+
+READ_REGISTER = permission("registry.read", is_office, is_auditor)
+KEEP_REGISTER = permission("registry.keep", is_office)

@@ -1,0 +1,145 @@
+"""Forms of the register."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any, Self
+
+from wtforms import MultipleFileField, RadioField, SearchField, SelectField
+
+from app.association.register import domain
+from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.models import Case, Record
+from app.association.register.queries import CaseFilter
+from app.kernel.core import clock
+from app.kernel.http.forms import DateField, EditForm, Form, InlineConflictForm, TextField
+from app.kernel.text import cleaning
+
+_LATE = "late"
+_NOBODY = {"": "Ingen ännu"}
+
+
+def _number(text: Any) -> int | None:
+    """Read a choice that is a number, or nothing."""
+    return int(text) if str(text).isdigit() and len(str(text)) < 10 else None  # noqa: PLR2004 -- an id or a year
+
+
+class FilterForm(Form):
+    """What the list of cases is narrowed to; sent by GET, so it never fails."""
+
+    text = SearchField("Sök i diariet", filters=[cleaning.clean_query])
+    year = SelectField("År", coerce=_number, validate_choice=False)
+    state = SelectField(
+        "Läge",
+        choices={
+            "": "Alla",
+            **{str(state): word for state, word in domain.STATE_WORDS.items()},
+            _LATE: "Sent registrerade",
+        },
+        validate_choice=False,
+    )
+
+    @classmethod
+    def from_query(cls, query: Any, years: Sequence[int]) -> Self:
+        """Read the address; the years to choose from are those that have cases."""
+        form = cls(query, meta={"csrf": False})
+        form.year.choices = {"": "Alla år"} | {str(year): str(year) for year in years}
+        return form
+
+    def to_filter(self) -> CaseFilter:
+        """Return what to look for; what cannot be understood is left out."""
+        year = self.year.data if self.year.data and 1900 < self.year.data < 3000 else None  # noqa: PLR2004 -- centuries that a register can hold
+        state = CaseState(self.state.data) if self.state.data in set(CaseState) else None
+        return CaseFilter(self.text.data or "", year, state, late=self.state.data == _LATE)
+
+
+class CaseForm(EditForm):
+    """A case: what it is about, with whom, and who is responsible."""
+
+    heading = TextField(
+        "Ärendemening",
+        "Fyll i en ärendemening: vad ärendet gäller, i en rad.",
+        description="Skriv kort vad ärendet gäller. Ta inte med personuppgifter eller något "
+        "som kan omfattas av sekretess.",
+    )
+    counterpart = TextField(
+        "Avsändare eller mottagare", description="Den som ärendet rör, om någon."
+    )
+    responsible_id = SelectField("Ansvarig", coerce=_number)
+
+    @classmethod
+    def for_case(cls, found: Case | None, people: Mapping[int, str]) -> Self:
+        """Return the form, filled from the case when there is one; ``people`` are {id: name}."""
+        form = cls(obj=found)
+        if found is not None and found.responsible is not None:
+            people = {**people, found.responsible.id: found.responsible.name}
+        form.responsible_id.choices = _NOBODY | {
+            str(number): name for number, name in people.items()
+        }
+        return form
+
+
+class RecordForm(Form):
+    """A record with its statutory facts and files."""
+
+    prevent_double_submit = True
+    direction = RadioField(
+        "Vilken sorts handling är det?",
+        choices={str(value): word for value, word in domain.DIRECTION_WORDS.items()},
+        default=str(RecordDirection.IN),
+    )
+    dated = DateField("Datum", "Fyll i den dag då handlingen kom in, skickades eller upprättades.")
+    counterpart = TextField(
+        "Avsändare eller mottagare",
+        description="Vem handlingen kom från eller skickades till. "
+        "Behövs inte för en upprättad handling.",
+    )
+    content = TextField(
+        "Innehåll",
+        "Fyll i kort vad handlingen gäller.",
+        description="Skriv kort vad handlingen gäller, utan uppgifter som kan omfattas av "
+        "sekretess.",
+    )
+    file = MultipleFileField(
+        "Filer", description="Alla slags filer. De sparas som de kom. Högst 25 MB."
+    )
+
+    @classmethod
+    def for_today(cls) -> Self:
+        """Return the form with today as the day."""
+        form = cls()
+        # Who the other party is may be left out only for what is made inside.
+        form.counterpart.flags.optional = False
+        form.file.flags.optional = True
+        if not form.is_submitted():
+            form.dated.data = clock.today()
+        return form
+
+    def uploads(self) -> list[tuple[str, bytes]]:
+        """Return the name and the bytes of every chosen file."""
+        chosen = [file for file in self.file.data or [] if getattr(file, "filename", "")]
+        return [(file.filename, file.read()) for file in chosen]
+
+
+class MarkForm(InlineConflictForm):
+    """A confidentiality mark: provision, day, authority (rule O3)."""
+
+    provision = TextField(
+        "Bestämmelse",
+        "Ange vilken bestämmelse som sekretessen stöder sig på.",
+        description="Till exempel 26 kap. 1 § offentlighets- och sekretesslagen.",
+    )
+    authority = TextField(
+        "Myndighet",
+        "Ange vilken myndighet som har gjort anteckningen.",
+        description="Den myndighet som gör anteckningen, oftast förbundet självt.",
+    )
+    marked_on = DateField("Dag", "Fyll i den dag då anteckningen görs.")
+
+    @classmethod
+    def for_marked(cls, marked: Case | Record, authority: str) -> Self:
+        """Return the form, filled from an earlier mark or with what is usual."""
+        names = ("provision", "authority", "marked_on")
+        form = cls(data={name: getattr(marked, f"confidentiality_{name}") for name in names})
+        if not form.is_submitted():
+            form.authority.data = form.authority.data or authority
+            form.marked_on.data = form.marked_on.data or clock.today()
+        return form

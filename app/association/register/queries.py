@@ -1,0 +1,334 @@
+"""Every question about cases and records, with a deterministic order."""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.organisation import queries as association
+from app.association.organisation.domain import Charter
+from app.association.register import domain
+from app.association.register.domain import CaseState, RecordDirection, days_late
+from app.association.register.models import Case, Record, RecordFile
+from app.documents.files.domain import format_size
+from app.documents.files.models import FileVersion
+from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
+from app.kernel.database import audit_log, db, text_search
+from app.kernel.database.db import Base, Statement, prepared
+from app.kernel.text import search_terms
+
+PAGE = 50
+_CASE_STANDS, _RECORD_STANDS = Case.struck_at.is_(None), Record.struck_at.is_(None)
+
+
+@dataclass(frozen=True, slots=True)
+class CaseFilter:
+    """What a list of cases is narrowed to; ``late`` keeps those with a late record (rule O1)."""
+
+    text: str = ""
+    year: int | None = None
+    state: CaseState | None = None
+    late: bool = False
+
+
+class Latest(NamedTuple):
+    """The newest record of a case."""
+
+    case_id: int
+    dated: date
+    direction: RecordDirection
+    content: str
+
+
+class CaseRow(NamedTuple):
+    """One case in a list."""
+
+    id: int
+    number: str
+    heading: str
+    counterpart: str
+    state: CaseState
+    opened_on: date
+    provision: str
+    records: int
+    late: int  # records that were registered too late (rule O1)
+    latest: Latest | None
+
+
+@dataclass(frozen=True, slots=True)
+class FileRow:
+    """One file of a record."""
+
+    id: int
+    filename: str
+    size: int
+    media_type: str
+
+    @property
+    def size_words(self) -> str:
+        """Return the size in words: "120 kB"."""
+        return format_size(self.size)
+
+
+@dataclass(frozen=True, slots=True)
+class RecordRow:
+    """One record of a case with its files."""
+
+    id: int
+    serial: int
+    direction: RecordDirection
+    dated: date
+    counterpart: str
+    content: str
+    registered_at: datetime
+    registered_by: str
+    provision: str
+    authority: str
+    marked_on: date | None
+    files: tuple[FileRow, ...]
+    moved_in: bool = False
+
+    @property
+    def days_late(self) -> int:
+        """Return how many working days too late the record was registered (rule O1)."""
+        return 0 if self.moved_in else _days_late(self.direction, self.dated, self.registered_at)
+
+
+def _days_late(direction: RecordDirection, dated: date, registered_at: datetime) -> int:
+    registered_on = clock.local_date(registered_at)
+    return days_late(direction, dated=dated, registered_on=registered_on)
+
+
+def case(session: Session, case_id: int) -> Case:
+    """Return one case with the person responsible; raises NotFound."""
+    found = session.get(Case, case_id, options=[joinedload(Case.responsible)])
+    if found is None or found.struck_at is not None:
+        raise NotFound
+    return found
+
+
+def find_case(session: Session, number: str) -> Case | None:
+    """Return the case with a number, or None."""
+    return session.scalar(select(Case).where(Case.number == number, _CASE_STANDS))
+
+
+def find_cases(session: Session, numbers: Collection[str]) -> Sequence[Case]:
+    """Return the cases that have one of some numbers."""
+    return session.scalars(select(Case).where(Case.number.in_(numbers), _CASE_STANDS)).all()
+
+
+def case_by_number(session: Session, number: str) -> Case:
+    """Return the case with a number; raises NotFound."""
+    return db.or_404(find_case(session, number))
+
+
+def years(session: Session) -> tuple[int, ...]:
+    """Return the years from the newest case to the oldest."""
+    return db.list_years(session, Case.opened_on)
+
+
+def cases(
+    session: Session, wanted: CaseFilter, *among: ColumnElement[bool], page: int = 1
+) -> list[CaseRow]:
+    """Return one page of cases, newest first; one row more than a page when there are others."""
+    asked = _listed(wanted.year, wanted.state, (page - 1) * PAGE, PAGE + 1).where(
+        *among, *_narrowing(session, wanted)
+    )
+    found = db.fetch_rows(session, asked).mappings().all()
+    ids = [row["id"] for row in found]
+    late = _late_in(session, ids)
+    latest = {one.case_id: one for one in db.fetch_all(session, Latest, _newest(case_ids=ids))}
+    return [
+        CaseRow(**row, late=late.get(row["id"], 0), latest=latest.get(row["id"])) for row in found
+    ]
+
+
+@prepared
+def _newest(*, case_ids: Sequence[int]) -> Statement:
+    newest = (
+        select(Record.id)
+        .where(Record.case_id == Case.id, _RECORD_STANDS)
+        .order_by(Record.dated.desc(), Record.serial.desc())
+        .limit(1)
+    )
+    of_each = select(newest.correlate(Case).scalar_subquery()).where(Case.id.in_(case_ids))
+    return select(Record.case_id, Record.dated, Record.direction, Record.content).where(
+        Record.id.in_(of_each)
+    )
+
+
+def counted(session: Session, *groups: ColumnElement[bool]) -> tuple[int, ...]:
+    """Return how many cases each condition holds for."""
+    counts = (select(func.count(Case.id)).where(one, _CASE_STANDS) for one in groups)
+    return tuple(session.execute(select(*(one.scalar_subquery() for one in counts))).one())
+
+
+def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:
+    """Return the condition that a case is among those that other capabilities ask for."""
+    return or_(false(), *map(Case.id.in_, asked))
+
+
+@prepared
+def _listed(year: int | None, state: CaseState | None, start: int, number: int) -> Statement:
+    statement = (
+        select(
+            Case.id,
+            Case.number,
+            Case.heading,
+            Case.counterpart,
+            Case.state,
+            Case.opened_on,
+            Case.confidentiality_provision.label("provision"),
+            select(func.count(Record.id))
+            .where(Record.case_id == Case.id, _RECORD_STANDS)
+            .scalar_subquery()
+            .label("records"),
+        )
+        .where(_CASE_STANDS)
+        .order_by(Case.opened_on.desc(), Case.id.desc())
+        .offset(start)
+        .limit(number)
+    )
+    if year is not None:
+        statement = statement.where(Case.opened_on.between(date(year, 1, 1), date(year, 12, 31)))
+    return statement if state is None else statement.where(Case.state == state)
+
+
+def _narrowing(session: Session, wanted: CaseFilter) -> Iterator[ColumnElement[bool]]:
+    for word in search_terms.split_query(sought(session, wanted.text)):
+        in_record = text_search.contains_any_spelling(
+            session, word, Record.content, Record.counterpart
+        )
+        yield or_(
+            text_search.contains_any_spelling(
+                session, word, Case.number, Case.heading, Case.counterpart
+            ),
+            select(Record.id).where(Record.case_id == Case.id, _RECORD_STANDS, in_record).exists(),
+        )
+    if wanted.late:  # which the database cannot see by itself
+        yield Case.id.in_(_late_in(session))
+
+
+def sought(session: Session, text: str) -> str:
+    """Return what is looked for, a case number as the association writes it."""
+    if not any(sign.isdigit() for sign in text):
+        return text
+    pattern = association.charter(session).case_pattern
+    written, typed = (domain.sought(one, text) for one in (pattern, Charter().case_pattern))
+    if written == typed:
+        return written
+    # A case keeps the number that it got, also when the pattern is changed.
+    return typed if session.scalar(select(Case.id).where(Case.number == typed)) else written
+
+
+def _late_in(session: Session, case_ids: Sequence[int] | None = None) -> dict[int, int]:
+    """Return {case id: number of records registered too late}, in all cases or in these."""
+    asked = _registered_after() if case_ids is None else _registered_after(case_ids=case_ids)
+    return Counter(
+        row.case_id
+        for row in db.fetch_rows(session, asked)
+        if _days_late(row.direction, row.dated, row.registered_at)
+    )
+
+
+@prepared
+def _registered_after(*, case_ids: Sequence[int] | None = None) -> Statement:
+    statement = select(
+        Record.case_id, Record.direction, Record.dated, Record.registered_at
+    ).where(  # the database sorts out what cannot be late; working days are counted here
+        Record.direction != RecordDirection.INTERNAL,
+        ~Record.moved_in,
+        func.date(Record.registered_at, type_=Date) > Record.dated,
+    )
+    return statement if case_ids is None else statement.where(Record.case_id.in_(case_ids))
+
+
+def records(session: Session, case_id: int) -> list[RecordRow]:
+    """Return a case's records with their files, in the order of registration; one statement."""
+    rows = session.execute(
+        select(
+            Record, FileVersion.id, FileVersion.filename, FileVersion.size, FileVersion.media_type
+        )
+        .outerjoin(Record.files)
+        .outerjoin(RecordFile.file_version)
+        .where(Record.case_id == case_id, _RECORD_STANDS)
+        .order_by(Record.serial, RecordFile.id)
+    )
+    files: dict[Record, list[FileRow]] = {}
+    for row in rows:
+        own = files.setdefault(row.Record, [])
+        if row.id is not None:
+            own.append(db.from_row(FileRow, row))
+    return [_record_row(row, tuple(own)) for row, own in files.items()]
+
+
+def _record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
+    mark = {
+        name: getattr(row, f"confidentiality_{name}")
+        for name in ("provision", "authority", "marked_on")
+    }
+    return db.from_row(RecordRow, row, files=files, **mark)
+
+
+def record(session: Session, *, case_id: int, serial: int) -> Record:
+    """Return one record with its case; raises NotFound, also for another case's record."""
+    found = session.scalar(
+        select(Record)
+        .where(Record.case_id == case_id, Record.serial == serial, _RECORD_STANDS)
+        .options(joinedload(Record.case))
+    )
+    return db.or_404(found)
+
+
+def record_file(
+    session: Session, *, case_id: int, serial: int, file_version_id: int
+) -> FileVersion:
+    """Return a file of one record; raises NotFound for any other file."""
+    files = record(session, case_id=case_id, serial=serial).files
+    own = (one.file_version for one in files if one.file_version_id == file_version_id)
+    return db.or_404(next(own, None))
+
+
+def standing(session: Session, *among: ColumnElement[bool]) -> Sequence[Case]:
+    """Return the cases that are not struck."""
+    return session.scalars(select(Case).where(_CASE_STANDS, *among).order_by(Case.id)).all()
+
+
+def records_among(session: Session, ids: Collection[int]) -> Sequence[Record]:
+    """Return those of some records that are not struck, with their cases."""
+    asked = select(Record).where(Record.id.in_(ids), _RECORD_STANDS).order_by(Record.id)
+    return session.scalars(asked.options(joinedload(Record.case))).all()
+
+
+def built_on(
+    session: Session, case_ids: Collection[int], record_ids: Collection[int]
+) -> Case | None:
+    """Return a case that holds other records than these, or that anything else points at."""
+    others = select(Record.case_id).where(_RECORD_STANDS, Record.id.not_in(record_ids))
+    used = [others, *_pointing_at(Case)]
+    cited = select(Record.case_id).where(
+        Record.id.in_(record_ids), or_(*map(Record.id.in_, _pointing_at(Record)))
+    )
+    found = standing(session, (Case.id.in_(case_ids) & one_of(used)) | Case.id.in_(cited))
+    return next(iter(found), None)
+
+
+def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
+    """Ask every table outside the register, so that one that is added later is not forgotten."""
+    for table in Base.metadata.tables.values():
+        if table not in (Record.__table__, RecordFile.__table__):
+            for key in table.foreign_keys:
+                if key.column.table is model.__table__:
+                    yield select(key.parent)
+
+
+def log(session: Session, *, year: int) -> Sequence[audit_log.AuditEntry]:
+    """Return everything that was done in the register during a year, oldest first (rule O4)."""
+    own = audit_log.AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__])
+    found = select(audit_log.AuditEntry).where(own, *audit_log.in_year(year))
+    return session.scalars(found.order_by(audit_log.AuditEntry.id)).all()

@@ -1,0 +1,309 @@
+"""Pages of the register, for the office and the auditors."""
+
+from collections.abc import Sequence
+from functools import cache
+from typing import Any
+
+from flask import Blueprint, render_template, request
+from sqlalchemy import ColumnElement
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.register import domain, queries, services
+from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
+from app.association.register.forms import CaseForm, FilterForm, MarkForm, RecordForm
+from app.association.register.models import Case, Record
+from app.association.register.queries import CaseFilter
+from app.documents.files import services as documents
+from app.kernel.core import clock
+from app.kernel.database import audit_log, db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import (
+    GET_POST,
+    ViewResponse,
+    download,
+    download_stored,
+    flash_and_redirect,
+    redirect_to,
+)
+from app.kernel.text import sensitive
+
+pages = Blueprint("registry", __name__, url_prefix="/diarium")
+
+_CASE = "/<int:case_id>"
+_RECORD = f"{_CASE}/handling/<int:serial>"
+_FILE = f"{_RECORD}/fil/<int:file_version_id>"
+
+
+@pages.get("")
+@requires(domain.READ_REGISTER)
+def index() -> ViewResponse:
+    """List all cases, or those that are asked for."""
+    form = FilterForm.from_query(request.args, queries.years(db.session()))
+    return _list_page(form.to_filter(), form=form)
+
+
+@pages.get("/pagar")
+@requires(domain.READ_REGISTER)
+def ongoing() -> ViewResponse:
+    """List the open cases, without those of the meetings themselves."""
+    waits = {k: v for found in services.case_deadlines(db.session()) for k, v in found.items()}
+    return _list_page(CaseFilter(), "Pågår", waits, empty="Inga ärenden pågår")
+
+
+@pages.get("/avslutade")
+@requires(domain.READ_REGISTER)
+def closed() -> ViewResponse:
+    """List the closed cases, without those of the meetings themselves."""
+    return _list_page(CaseFilter(), "Avslutade", empty="Inga ärenden är avslutade")
+
+
+@pages.get("/sammantraden")
+@requires(domain.READ_REGISTER)
+def of_meetings() -> ViewResponse:
+    """List the cases that keep summonses and minutes."""
+    return _list_page(CaseFilter(), "Sammanträden", empty="Inga sammanträden är planerade")
+
+
+@pages.get("/oregistrerat")
+@requires(domain.READ_REGISTER)
+def unregistered() -> ViewResponse:
+    """List the cases in which something waits to be registered."""
+    return _list_page(CaseFilter(), "Oregistrerat", empty="Ingen ansökan väntar på att registreras")
+
+
+_COUNTED = ("Pågår", "Oregistrerat")  # what there is to do; the other tabs only grow
+
+
+@cache
+def _tabs() -> dict[str, ColumnElement[bool]]:
+    """Return which cases each tab has, by its label."""
+    meetings = queries.one_of(services.meeting_cases())
+    return {
+        "Pågår": (Case.state == CaseState.OPEN) & ~meetings,
+        "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
+        "Sammanträden": meetings,
+        "Oregistrerat": queries.one_of(services.unregistered_cases()),
+    }
+
+
+def _list_page(
+    wanted: CaseFilter, tab: str = "", waits: dict[int, CaseDeadline] | None = None, **values: Any
+) -> ViewResponse:
+    session, tabs = db.session(), _tabs()
+    among = [tabs[tab]] if tab else []
+    page = max(1, request.args.get("sida", 1, type=int))
+    found = queries.cases(session, wanted, *among, page=min(page, 10_000))
+    counts = queries.counted(session, *(tabs[one] for one in _COUNTED))
+    return render_template(
+        "association/register/index.html",
+        wanted=wanted,
+        cases=found[: queries.PAGE],
+        waits=waits,
+        directions=domain.DIRECTION_WORDS,
+        place_counts=tuple(zip(_COUNTED, counts, strict=True)),
+        more=len(found) > queries.PAGE,
+        page=page,
+        today=clock.today(),
+        may_keep=require_actor().may(domain.KEEP_REGISTER),
+        **values,
+    )
+
+
+@pages.route("/nytt", methods=GET_POST)
+@requires(domain.KEEP_REGISTER)
+def new_case() -> ViewResponse:
+    """Open a case."""
+    form = CaseForm.for_case(None, _responsible())
+    form.prevent_double_submit = True
+    if form.validate_on_submit() and (
+        made := form.run_for_result(
+            services.open_case, actor=require_actor(), **form.service_kwargs_except("version")
+        )
+    ):
+        return flash_and_redirect(
+            f"Ärendet har fått nummer {made.number}.", "registry.case", case_id=made.id
+        )
+    return form.render("association/register/case_form.html", case=None)
+
+
+@pages.get(_CASE)
+@requires(domain.READ_REGISTER)
+def case(case_id: int) -> ViewResponse:
+    """Show one case with its records."""
+    session, actor = db.session(), require_actor()
+    found = queries.case(session, case_id)
+    records = queries.records(session, case_id)
+    files = [file.id for record in records for file in record.files]
+    return render_template(
+        "association/register/case.html",
+        numbers=sensitive.truncated_personal_numbers(found.heading),
+        case=found,
+        panels=sorted(  # what warns comes first
+            (panel for panel in services.case_panels(session, found, actor) if panel.links),
+            key=lambda panel: panel.links[0].kind != "warning",
+        ),
+        state_word=domain.STATE_WORDS[found.state],
+        records=records,
+        signed=services.with_signatures(session, files),
+        directions=domain.DIRECTION_WORDS,
+        counterparts=domain.COUNTERPART_WORDS,
+        entries=audit_log.list_entries(session, found),
+        may_keep=actor.may(domain.KEEP_REGISTER),
+    )
+
+
+@pages.get("/nummer/<path:number>")
+@requires(domain.READ_REGISTER)
+def numbered(number: str) -> ViewResponse:
+    """Lead to the case with a number, for texts that know no more of it."""
+    found = queries.case_by_number(db.session(), number)
+    return redirect_to("registry.case", case_id=found.id)
+
+
+@pages.route(f"{_CASE}/andra", methods=GET_POST)
+@requires(domain.KEEP_REGISTER)
+def edit_case(case_id: int) -> ViewResponse:
+    """Change a case's facts."""
+    found = queries.case(db.session(), case_id)
+    form = CaseForm.for_case(found, _responsible())
+    if form.run_on_submit(services.edit_case, case_id=case_id):
+        return flash_and_redirect("Ärendet är sparat.", "registry.case", case_id=case_id)
+    return form.render("association/register/case_form.html", case=found)
+
+
+@pages.post(f"{_CASE}/avsluta")
+@requires(domain.KEEP_REGISTER)
+def close_case(case_id: int) -> ViewResponse:
+    """Close a case."""
+    with db.transaction() as session:
+        services.close_case(session, actor=require_actor(), case_id=case_id)
+    return flash_and_redirect(
+        "Ärendet är avslutat. Det kan öppnas igen om det behövs.", "registry.case", case_id=case_id
+    )
+
+
+@pages.post(f"{_CASE}/oppna")
+@requires(domain.KEEP_REGISTER)
+def reopen_case(case_id: int) -> ViewResponse:
+    """Open a closed case again."""
+    with db.transaction() as session:
+        services.reopen_case(session, actor=require_actor(), case_id=case_id)
+    return flash_and_redirect("Ärendet är öppet igen.", "registry.case", case_id=case_id)
+
+
+@pages.route(f"{_CASE}/ny-handling", methods=GET_POST)
+@requires(domain.KEEP_REGISTER)
+def new_record(case_id: int) -> ViewResponse:
+    """Register a record with its files."""
+    found = queries.case(db.session(), case_id)
+    form = RecordForm.for_today()
+    uploads = form.uploads()
+    if form.validate_on_submit() and (
+        made := form.run_for_result(_register, case_id, form, uploads)
+    ):
+        told = f"Handlingen är registrerad som {found.number}-{made.serial}."
+        return flash_and_redirect(told, "registry.case", case_id=case_id)
+    return form.render(
+        "association/register/record_form.html", case=found, files_lost=bool(uploads)
+    )
+
+
+def _register(
+    session: Session, case_id: int, form: RecordForm, uploads: Sequence[tuple[str, bytes]]
+) -> Record:
+    checked = [(name, data, documents.received_type(name, data)) for name, data in uploads]
+    stored = [
+        documents.store(
+            session,
+            actor=require_actor(),
+            kind="handling",
+            title=form.content.data or name,
+            filename=name,
+            media_type=media_type,
+            content=data,
+        )
+        for name, data, media_type in checked
+    ]
+    return services.register_record(
+        session,
+        actor=require_actor(),
+        case_id=case_id,
+        direction=RecordDirection(form.direction.data),
+        dated=form.dated.data or clock.today(),
+        counterpart=form.counterpart.data or "",
+        content=form.content.data or "",
+        file_version_ids=[version.id for version in stored],
+    )
+
+
+@pages.route(f"{_CASE}/sekretess", methods=GET_POST)
+@requires(domain.KEEP_REGISTER)
+def mark_case(case_id: int) -> ViewResponse:
+    """Mark a case as possibly confidential, or take the mark off."""
+    return _mark_page(queries.case(db.session(), case_id), None)
+
+
+@pages.route(f"{_RECORD}/sekretess", methods=GET_POST)
+@requires(domain.KEEP_REGISTER)
+def mark_record(case_id: int, serial: int) -> ViewResponse:
+    """Mark a record as possibly confidential, or take the mark off."""
+    found = queries.record(db.session(), case_id=case_id, serial=serial)
+    return _mark_page(found.case, found)
+
+
+def _mark_page(case: Case, record: Record | None) -> ViewResponse:
+    form = MarkForm.for_marked(record or case, association.get_association(db.session()).name)
+    which: dict[str, Any] = {"case_id": case.id, "serial": record and record.serial}
+    if request.form.get("do") == "unmark":
+        with db.transaction() as session:
+            services.unmark_case(session, actor=require_actor(), **which)
+        told = "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna."
+        return flash_and_redirect(told, "registry.case", case_id=case.id)
+    if form.validate_on_submit() and form.run_service(
+        services.mark_case,
+        actor=require_actor(),
+        mark=form.to_dataclass(domain.Confidentiality),
+        **which,
+    ):
+        return flash_and_redirect(
+            "Sekretessmarkeringen är sparad.", "registry.case", case_id=case.id
+        )
+    return form.render("association/register/mark_form.html", case=case, record=record)
+
+
+@pages.get(_FILE)
+@requires(domain.READ_REGISTER)
+def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
+    """Hand out a file of a record."""
+    found = queries.record_file(
+        db.session(), case_id=case_id, serial=serial, file_version_id=file_version_id
+    )
+    return download_stored(found)
+
+
+@pages.get(f"{_FILE}/med-underskrifter")
+@requires(domain.READ_REGISTER)
+def signed_file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
+    """Hand out the copy of a signed file that has the signatures in."""
+    session = db.session()
+    queries.record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
+    copies = services.with_signatures(session, [file_version_id])
+    return download_stored(db.or_404(copies.get(file_version_id)))
+
+
+@pages.get("/logg-<int(min=1900, max=2999):year>.csv")
+@requires(domain.READ_REGISTER)
+def log(year: int) -> ViewResponse:
+    """Hand out the year's log of the register, for Excel (rule O4)."""
+    content = domain.log_as_csv(
+        (row.at.astimezone(clock.STOCKHOLM), row.actor_name, row.action, row.sentence, row.details)
+        for row in queries.log(db.session(), year=year)
+    )
+    return download(content, filename=f"diariets-logg-{year}.csv", media_type="text/csv")
+
+
+def _responsible() -> dict[int, str]:
+    """Return those who may be responsible for a case: the office of today."""
+    seats = association.office_at(db.session(), clock.today())
+    return {seat.person_id: seat.name for seat in seats}

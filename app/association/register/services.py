@@ -1,0 +1,526 @@
+"""What can be done in the register, where nothing is ever deleted (rule O7); the capabilities' hub.
+
+Applications and meetings never import each other. The one asks here, and the other answers by
+subscribing in its ``init_app``, in the same transaction.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import asdict
+from datetime import date
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sqlalchemy import Select
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries as association
+from app.association.organisation.domain import Charter
+from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.register import domain, queries
+from app.association.register.models import Case, Record, RecordFile
+from app.documents.files import services as documents
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.database import audit_log, counters, editing
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+    from app.documents.kinds import DocumentKind
+    from app.documents.word import Properties, Value
+
+decision_recorded: Hook[[Session, Actor | None, domain.DecisionRecorded], None] = Hook(
+    "registry.decision_recorded"
+)
+"""Called when a board's decision has come back to its case, in the same transaction."""
+
+case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook("registry.case_panels")
+"""Answers with what other capabilities show a person on the case's page."""
+
+# Ask for the ids of the cases that keep a meeting's own records, and of those in which something
+# has come in that the office has yet to register.
+meeting_cases: Hook[[], Select[int]] = Hook("registry.meeting_cases")
+unregistered_cases: Hook[[], Select[int | None]] = Hook("registry.unregistered_cases")
+
+case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook("registry.case_deadlines")
+"""Answers with what open cases wait for, by their ids."""
+
+matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook("registry.matter_panels")
+"""Answers with what stands beside a case on an agenda and in the minutes, by the case's id."""
+
+meetings_ahead: Hook[[Session, date], tuple[domain.MeetingAhead, ...]] = Hook(
+    "registry.meetings_ahead"
+)
+"""Answers with the meetings from a day on whose agenda can still be written, nearest first."""
+
+appeal_ends: Hook[[Session, int], date | None] = Hook("registry.appeal_ends")
+"""Answers with the last day to appeal a decision (its record's id); None before it is posted."""
+
+decisions_published: Hook[
+    [Session, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
+] = Hook("registry.decisions_published")
+"""Answers with where everybody reads the decisions that are published, of those asked for."""
+
+decisions_read: Hook[
+    [Session, Actor, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
+] = Hook("registry.decisions_read")
+"""Answers with where somebody reads decisions in the minutes, of those that she may read there."""
+
+matter_placed: Hook[[Session, Actor, int, domain.AgendaMatter], None] = Hook(
+    "registry.matter_placed"
+)
+"""Puts a case on the agenda of a meeting, or writes anew the item that it already has there."""
+
+matters_waiting: Hook[[Session], tuple[domain.AgendaMatter, ...]] = Hook("registry.matters_waiting")
+"""Answers with the cases that are ready for the board and stand on no agenda, the oldest first."""
+
+matter_called: Hook[[Session, Actor, int, int], bool] = Hook("registry.matter_called")
+"""Puts a waiting case (its id) on the agenda of a meeting (its id) as whoever has it would do.
+
+Answers whether the case was waiting there.
+"""
+
+matter_taken_off: Hook[[Session, Actor, int], bool] = Hook("registry.matter_taken_off")
+"""Takes a case (its id) off the agendas that can still be written; answers whether it could."""
+
+matter_meetings: Hook[[Session, int], tuple[domain.MeetingAhead, ...]] = Hook(
+    "registry.matter_meetings"
+)
+"""Answers with the meetings on whose agenda a case (its id) stands, the latest first."""
+
+matter_lost: Hook[[Session, Actor | None, int], None] = Hook("registry.matter_lost")
+"""Called when a case (its id) is no longer on the agenda that it was put on."""
+
+matter_moved: Hook[[Session, int, date], None] = Hook("registry.matter_moved")
+"""Called when the meeting that has a case (its id) on its agenda is moved to another day."""
+
+matter_regained: Hook[[Session, Actor | None, int, date], bool] = Hook("registry.matter_regained")
+"""Called when a cancelled meeting, which had a case (its id) on its agenda, is held after all.
+
+Answers whether the case still comes up there; it does not when it has gone another way since.
+"""
+
+decision_worded: Hook[[Session, Actor, int, Sequence[str], Sequence[str]], int] = Hook(
+    "registry.decision_worded"
+)
+"""Writes a decision's att-satser into the open minutes' §§ about a case; answers with how many."""
+
+decision_unstated: Hook[[Session, int, Actor, Sequence[str]], PanelLink | None] = Hook(
+    "registry.decision_unstated"
+)
+"""Answers with what is left to enter before a § about a case, with its att-satser, has effect."""
+
+returns_itself: Hook[[Session, int], bool] = Hook("registry.returns_itself")
+"""Answers whether a case (its id) comes back to a meeting by a way of its own once put off."""
+
+signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook(
+    "registry.signed_copies"
+)
+"""Answers with the documents that have the signatures in, by the registered file (its id)."""
+
+recusal_hints: Hook[[Session, int], tuple[domain.RecusalHint, ...]] = Hook("registry.recusal_hints")
+"""Answers with who may be recused in a case (its id) and why (rules K12, K13)."""
+
+
+def places_of(
+    session: Session, actor: Actor, cited: Collection[domain.DecisionCited]
+) -> dict[domain.DecisionCited, str]:
+    """Return where somebody reads decisions: in the minutes, or else where everybody does.
+
+    What she may read nowhere is not there, so that no link leads to a refusal.
+    """
+    if not cited:
+        return {}
+    own = [one for one in cited if one.record_id]  # what was decided before Klubba is not published
+    published = decisions_published(session, own) if own else []
+    answers = [*published, *decisions_read(session, actor, cited)]
+    return {one: place for answer in answers for one, place in answer.items()}
+
+
+def with_signatures(session: Session, files: Sequence[int]) -> dict[int, FileVersion]:
+    """Return which registered files (their ids) have a copy with the signatures in, and it."""
+    answers = signed_copies(session, files) if files else ()
+    return {file: copy for answer in answers for file, copy in answer.items()}
+
+
+def beside(session: Session, case_id: int | None, actor: Actor) -> domain.Beside:
+    """Return what other capabilities show a person beside a case, and who may be recused in it."""
+    if case_id is None:
+        return domain.Beside()
+    panels = matter_panels(session, case_id, actor)
+    return domain.Beside(
+        panels=tuple(panel for panel in panels if panel.links),
+        hints=tuple(hint for answer in recusal_hints(session, case_id) for hint in answer),
+    )
+
+
+_note = audit_log.Recorder("registry")
+_step = audit_log.Transitioner(domain.CASE_MACHINE)
+_LABELS = {
+    "heading": "Ärendemening",
+    "counterpart": "Avsändare eller mottagare",
+    "responsible_id": "Ansvarig",
+}
+
+
+def check_settings(charter: Charter) -> None:
+    """Refuse a pattern of case numbers that does not give unique numbers (rule O9).
+
+    Raises:
+        DomainError: on ``case_pattern``.
+    """
+    domain.check_case_pattern(charter.case_pattern)
+
+
+def open_case(
+    session: Session,
+    *,
+    actor: Actor | None,
+    heading: str,
+    counterpart: str = "",
+    opened_on: date | None = None,
+    responsible_id: int | None = None,
+) -> Case:
+    """Open a case with the next number of the year by the association's pattern (rule O9).
+
+    Raises:
+        DomainError: when the heading is empty (field ``heading``).
+        NotFound: when there is no such person to be responsible.
+    """
+    _check_heading(heading)
+    day = opened_on or clock.today()
+    made = Case(
+        number=_next_number(session, day.year),
+        heading=heading.strip(),
+        counterpart=counterpart.strip(),
+        opened_on=day,
+        responsible_id=accounts.person(session, responsible_id).id if responsible_id else None,
+    )
+    return _add_case(session, actor, made)
+
+
+def adopt_case(
+    session: Session,
+    *,
+    actor: Actor | None,
+    number: str,
+    heading: str,
+    opened_on: date,
+    counterpart: str = "",
+) -> Case:
+    """Open a case that already has its number, from another register; the series goes on after it.
+
+    Raises:
+        DomainError: when the number is taken (field ``number``) or the heading empty.
+    """
+    _check_heading(heading)
+    if queries.find_case(session, number) is not None:
+        raise DomainError("registry.number_taken", field="number", number=number)
+    pattern = association.charter(session).case_pattern
+    if read := domain.read_case_number(pattern, number):
+        year, serial = read
+        counters.continue_from(session, domain.series(year), serial)
+    made = Case(number=number, heading=heading, counterpart=counterpart, opened_on=opened_on)
+    return _add_case(session, actor, made)
+
+
+def _add_case(session: Session, actor: Actor | None, case: Case) -> Case:
+    session.add(case)
+    facts = {"heading": case.heading, "counterpart": case.counterpart}
+    _note(session, actor, case, "open_case", f"öppnade ärendet {case.number}", **facts)
+    return case
+
+
+def _check_heading(heading: str) -> None:
+    if not heading.strip():
+        raise DomainError("registry.heading_missing", field="heading")
+
+
+def _next_number(session: Session, year: int) -> str:
+    """Take numbers from the year's locked counter until one is free (rule O9)."""
+    pattern = association.charter(session).case_pattern
+    while True:
+        serial = counters.allocate(session, domain.series(year))
+        number = domain.case_number(pattern, year=year, serial=serial)
+        # A number may have come in from another register, or by an earlier pattern.
+        if queries.find_case(session, number) is None:
+            return number
+
+
+def case_series(session: Session, year: int) -> list[NumberSeries]:
+    """Return the series that the year's cases are numbered in (rule O9)."""
+    pattern = association.charter(session).case_pattern
+
+    def written(serial: int) -> str:
+        return domain.case_number(pattern, year=year, serial=serial)
+
+    return [
+        NumberSeries(domain.series(year), Numbered.CASES, "Nästa löpnummer för ärenden", written)
+    ]
+
+
+def edit_case(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int,
+    version: int,
+    heading: str,
+    counterpart: str = "",
+    responsible_id: int | None = None,
+) -> Case:
+    """Change what a case is called, who the other party is, and who is responsible.
+
+    Raises:
+        EditConflict: when somebody else saved first; carries both texts.
+        DomainError: when the heading is empty (field ``heading``).
+    """
+    _check_heading(heading)
+    found = queries.case(session, case_id)
+    responsible = accounts.person(session, responsible_id).name if responsible_id else ""
+    mine = dict(zip(_LABELS, (heading.strip(), counterpart.strip(), responsible), strict=True))
+    stored = found.responsible.name if found.responsible else ""
+    theirs = dict(zip(_LABELS, (found.heading, found.counterpart, stored), strict=True))
+    changed = domain.differences(theirs, mine)
+    values = {**mine, "responsible_id": responsible_id}
+    labels = {name: _LABELS[name] for name in ("heading", "counterpart")}
+    if not editing.save(session, found, values, version=version, labels=labels):
+        return found
+    sentence = f"ändrade ärendet: {', '.join(_LABELS[name].lower() for name in changed)}"
+    replaced = [(_LABELS[name], before) for name, (before, _) in changed.items()]
+    _note(session, actor, found, "edit_case", sentence, changes=changed, replaced=replaced)
+    session.expire(found, ["responsible"])
+    return found
+
+
+def close_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
+    """Close a case; records can still be registered in it, and it can be opened again.
+
+    Raises:
+        DomainError: when it is closed already.
+    """
+    _step(
+        session, actor, queries.case(session, case_id), domain.CaseEvent.CLOSE, "avslutade ärendet"
+    )
+
+
+def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
+    """Open a closed case again.
+
+    Raises:
+        DomainError: when it is open already.
+    """
+    _step(
+        session,
+        actor,
+        queries.case(session, case_id),
+        domain.CaseEvent.REOPEN,
+        "öppnade ärendet igen",
+    )
+
+
+def register_record(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int,
+    content: str,
+    direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
+    dated: date | None = None,
+    counterpart: str = "",
+    file_version_ids: Sequence[int] = (),
+    moved_in: bool = False,
+) -> Record:
+    """Register a record in a case with its statutory facts and files (rule O2); dated today.
+
+    What is ``moved_in`` was registered elsewhere first, and is not late here.
+
+    Raises:
+        DomainError: on ``dated``, ``counterpart`` or ``content``.
+        NotFound: when there is no such case.
+    """
+    today = clock.today()
+    facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
+    domain.check_record(facts, today=today)
+    return _register(
+        session, actor, queries.case(session, case_id), facts, file_version_ids, moved_in=moved_in
+    )
+
+
+def register_document(
+    session: Session,
+    kind: DocumentKind,
+    context: Mapping[str, Value],
+    properties: Properties | None = None,
+    *,
+    actor: Actor | None,
+    filename: str,
+    case_id: int,
+    content: str,
+    after: FileVersion | None = None,
+    direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
+    dated: date | None = None,
+    counterpart: str = "",
+) -> FileVersion:
+    """Make a document, as :func:`documents.make` does, and register it as ``content`` in a case."""
+    made = documents.render_and_store(
+        session, kind, context, properties, actor=actor, filename=filename, after=after
+    )
+    register_record(
+        session,
+        actor=actor,
+        case_id=case_id,
+        content=content,
+        direction=direction,
+        dated=dated,
+        counterpart=counterpart,
+        file_version_ids=[made.id],
+    )
+    return made
+
+
+def _register(
+    session: Session,
+    actor: Actor | None,
+    case: Case,
+    facts: domain.RecordFacts,
+    files: Sequence[int],
+    *,
+    moved_in: bool = False,
+) -> Record:
+    made = Record(
+        case=case,
+        serial=counters.allocate(session, f"record:{case.id}"),
+        registered_at=clock.now(),
+        registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        moved_in=moved_in,
+        files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(files)],
+        **asdict(facts),
+    )
+    session.add(made)
+    sentence = f"registrerade handlingen {case.number}-{made.serial}: {facts.content}"
+    details = {"serial": made.serial, "direction": made.direction, "dated": made.dated.isoformat()}
+    _note(
+        session, actor, case, "register_record", sentence, **details, counterpart=made.counterpart
+    )
+    return made
+
+
+def record_decision(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int,
+    meeting_on: date,
+    body_name: str,
+    paragraph_label: str,
+    clauses: Sequence[str],
+    file_version_id: int | None = None,
+    put_off: domain.PutOff | None = None,
+) -> Record:
+    """Bring a decision back to its case: a record, and word to those who subscribe.
+
+    ``clauses`` are the att-satser without the word "att".
+
+    Raises:
+        NotFound: when there is no such case.
+    """
+    what = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
+    facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, what)
+    files = () if file_version_id is None else (file_version_id,)
+    made = _register(session, actor, queries.case(session, case_id), facts, files)
+    session.flush()
+    decision = domain.DecisionRecorded(
+        case_id, made.id, meeting_on, body_name, paragraph_label, tuple(clauses), put_off
+    )
+    decision_recorded(session, actor, decision)
+    return made
+
+
+def strike(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_ids: Collection[int] = (),
+    record_ids: Collection[int] = (),
+) -> None:
+    """Strike what was moved in by mistake: the rows and the log stay, the numbers are free (O7).
+
+    Raises:
+        DomainError: when a case has other records, or anything points at what is to be struck.
+    """
+    used = queries.built_on(session, case_ids, record_ids)
+    if used is not None:
+        raise DomainError("registry.built_on", number=used.number)
+    for record in queries.records_among(session, record_ids):
+        record.struck_at = clock.now()
+        name = f"{record.case.number}-{record.serial}"
+        _note(session, actor, record.case, "strike", f"makulerade den inflyttade handlingen {name}")
+    cases = queries.standing(session, Case.id.in_(case_ids))
+    for case in cases:
+        case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
+        _note(session, actor, case, "strike", f"makulerade det inflyttade ärendet {case.number}")
+    for year in sorted({year for year, _ in _serials(session, cases)}):
+        counters.release_imported(session, domain.series(year), partial(_highest, session, year))
+
+
+def _serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:
+    pattern = association.charter(session).case_pattern
+    read = (
+        domain.read_case_number(pattern, case.number)
+        or domain.read_others_number(case.number, case.opened_on.year)
+        for case in cases
+    )
+    return [(one[0], one[1]) for one in read if one]
+
+
+def _highest(session: Session, year: int) -> int:
+    left = _serials(session, queries.standing(session))
+    return max((serial for its_year, serial in left if its_year == year), default=0)
+
+
+def mark_case(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int,
+    mark: domain.Confidentiality,
+    serial: int | None = None,
+) -> None:
+    """Mark a case, or its record with a serial, as possibly confidential (rule O3).
+
+    Raises:
+        DomainError: on ``provision``, ``authority`` or ``marked_on``.
+    """
+    case, marked, words = _to_mark(session, case_id, serial)
+    domain.check_confidentiality(mark, today=clock.today())
+    ground = {"provision": mark.provision.strip(), "authority": mark.authority.strip()}
+    marked.confidentiality_provision, marked.confidentiality_authority = ground.values()
+    marked.confidentiality_marked_on = mark.marked_on
+    sentence, day = f"satte sekretessmarkering på {words}", mark.marked_on.isoformat()
+    _note(session, actor, case, "mark_confidential", sentence, **ground, marked_on=day)
+
+
+def unmark_case(
+    session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None
+) -> None:
+    """Take the mark off a case, or its record with a serial; the log keeps it (rules O3, O4)."""
+    case, marked, words = _to_mark(session, case_id, serial)
+    if before := marked.confidentiality_provision:
+        marked.confidentiality_provision = marked.confidentiality_authority = ""
+        marked.confidentiality_marked_on = None
+        sentence = f"tog bort sekretessmarkeringen på {words}"
+        _note(session, actor, case, "unmark_confidential", sentence, provision=before)
+
+
+def _to_mark(session: Session, case_id: int, serial: int | None) -> tuple[Case, Case | Record, str]:
+    """Return the case, what bears the mark, and what the log calls that."""
+    if serial is None:
+        case = queries.case(session, case_id)
+        return case, case, f"ärendet {case.number}"
+    record = queries.record(session, case_id=case_id, serial=serial)
+    return record.case, record, f"handlingen {record.case.number}-{serial}"

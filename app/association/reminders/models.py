@@ -1,0 +1,48 @@
+"""Rows about reminders that were sent or stopped, and about what the office has not heard of."""
+
+from datetime import date, datetime
+
+from sqlalchemy import UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.kernel.database.db import Base
+
+
+class Reminder(Base):
+    """One reminder as it was sent; about the same thing at most one a day."""
+
+    __tablename__ = "reminder"
+    __table_args__ = (UniqueConstraint("subject_type", "subject_id", "sent_on"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    subject_type: Mapped[str]  # the table of what is awaited
+    subject_id: Mapped[int]
+    sent_on: Mapped[date]
+    sent_at: Mapped[datetime] = mapped_column(index=True)
+    sent_by: Mapped[str]
+    people: Mapped[str]  # their names
+    heading: Mapped[str]
+    text: Mapped[str]
+
+
+class StoppedReminder(Base):
+    """Something that the program reminds nobody of until the office says so."""
+
+    __tablename__ = "stopped_reminder"
+    __table_args__ = (UniqueConstraint("subject_type", "subject_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    subject_type: Mapped[str]
+    subject_id: Mapped[int]
+    stopped_at: Mapped[datetime]
+
+
+class Arrival(Base):
+    """Something that has come and that the office is to hear of by mail; gone once it has."""
+
+    __tablename__ = "arrival"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    came_at: Mapped[datetime]
+    text: Mapped[str]
+    place: Mapped[str]  # the path of the page where it is dealt with

@@ -1,0 +1,71 @@
+"""Telling the office by mail what has come, several things in one letter.
+
+A capability calls :func:`arrived` in the transaction that takes something in.
+"""
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.reminders import queries
+from app.association.reminders.domain import is_time_for_news
+from app.association.reminders.models import Arrival
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.days import is_office_hours
+from app.kernel.core.settings import settings
+from app.kernel.mail.outbox import queue_mail
+
+
+def arrived(session: Session, *, actor: Actor | None, text: str, place: str) -> None:
+    """Remember that something has come; what the office did itself is no news.
+
+    ``text`` is the line of the letter, and ``place`` the path of the page that deals with it.
+    """
+    if actor is None or not is_office(actor, None):
+        session.add(Arrival(came_at=clock.now(), text=text, place=place))
+
+
+_LETTER = """Hej {name}
+
+{text}
+
+--
+Du får det här brevet för att du arbetar på kansliet hos {association}. Breven stängs av under
+Inställningar: {settings}
+"""
+
+
+def mail_office(session: Session) -> None:
+    """Mail the office what has come since the last letter; what the worker does now and then.
+
+    What comes at night or on a day off waits until somebody is at work.
+    """
+    now = clock.now()
+    found = queries.arrivals(session)
+    if (
+        not found
+        or not is_office_hours(now)
+        or not is_time_for_news([one.came_at for one in found], now)
+    ):
+        return
+    if association.charter(session).arrivals_by_mail:
+        base, name = settings().base_url.rstrip("/"), association.get_association(session).name
+        heading = found[0].text if len(found) == 1 else f"{len(found)} nya händelser hos {name}"
+        text = "\n\n".join(f"{one.text}\n{base}{one.place}" for one in found)
+        people = {one.email.lower(): one.name for one in association.office_at(session, now.date())}
+        for email in filter(None, people):
+            queue_mail(
+                session,
+                recipient=email,
+                heading=heading,
+                body=_LETTER.format(
+                    name=people[email],
+                    text=text,
+                    association=name,
+                    settings=f"{base}/forbundet/installningar",
+                ),
+                subject_type=Arrival.__tablename__,
+                subject_id=found[0].id,
+            )
+    for one in found:
+        session.delete(one)

@@ -1,0 +1,181 @@
+"""Commissions: what a decision asks somebody to do, by when, and how far it has come. Pure."""
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+from enum import StrEnum
+
+from app.kernel.core.actor import Actor, is_auditor, is_board, is_office, is_signed_in, permission
+from app.kernel.text import parsing
+from app.kernel.text.swedish import capfirst, format_day
+
+SENTENCES = {
+    "commission.no_what": "Skriv vad som ska göras.",
+    "commission.no_one": "Skriv vem som får uppdraget, eller välj en person.",
+    "commission.due_passed": "Ange en dag efter sammanträdet den {day}.",
+    "commission.given_here": "Paragrafen ger ett uppdrag. Ta bort uppdraget först.",
+    "commission.stands": (
+        "Uppdraget står i ett justerat protokoll och kan inte tas bort. Redovisa det i stället."
+    ),
+    "commission.waits": "Uppdraget gäller när protokollet är justerat och kan redovisas då.",
+    "commission.reported": "Uppdraget är redan redovisat.",
+    "commission.no_report": "Skriv vad som har gjorts.",
+    "commission.reported_early": (
+        "Uppdraget gavs den {day}. Ange den dagen eller en senare som redovisningsdag."
+    ),
+    "commission.reported_late": "Dagen har inte varit ännu. Ange den dag då uppdraget redovisades.",
+    "commission.no_case": "Paragrafen hör inte till något ärende. Redovisa utan att registrera.",
+}
+# So long before the last day a commission is put in the queue for the meeting that comes then.
+AHEAD = timedelta(days=21)
+
+_WORDED = re.compile(
+    r"uppdra (?:till|åt) .+? att (?P<what>.+?)"
+    r"(?:,? (?:och återrapportera )?senast (?:den )?(?P<due>.+))?\.?",
+    re.IGNORECASE | re.DOTALL,
+)
+_TAKEN = re.compile(r"(?:anteckna|godkänna|lägga)\b", re.IGNORECASE)
+
+
+class CommissionState(StrEnum):
+    """How far a commission has come; it stands when its § is attested."""
+
+    WAITING = "waiting"
+    OPEN = "open"
+    LATE = "late"
+    REPORTED = "reported"
+
+
+STATE_WORDS = {
+    CommissionState.WAITING: "Väntar på justering",
+    CommissionState.OPEN: "Öppet",
+    CommissionState.LATE: "Försenat",
+    CommissionState.REPORTED: "Redovisat",
+}
+STATE_MARKS = {
+    CommissionState.WAITING: "draft",
+    CommissionState.OPEN: "current",
+    CommissionState.LATE: "late",
+    CommissionState.REPORTED: "done",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class CommissionRow:
+    """A commission with the § that gave it and the person who has it."""
+
+    id: int
+    paragraph_id: int
+    what: str  # without "att": "ta fram en plan"
+    to_words: str  # as the decision says: "förbundschefen"
+    person_id: int | None
+    person: str
+    due_on: date | None
+    reported_on: date | None
+    report: str
+    reported_by: str
+    stands: bool  # the § is attested
+    paragraph: str  # "§ 63"; empty before the § has its number
+    heading: str
+    body_id: int
+    body: str
+    meeting_on: date
+    case_id: int | None
+    case_number: str
+
+    def state(self, today: date) -> CommissionState:
+        """Return how far it has come on a day."""
+        if self.reported_on is not None:
+            return CommissionState.REPORTED
+        if not self.stands:
+            return CommissionState.WAITING
+        late = self.due_on is not None and self.due_on < today
+        return CommissionState.LATE if late else CommissionState.OPEN
+
+    @property
+    def whom(self) -> str:
+        """Return who has it: as the decision says, with the person's name when it says another."""
+        if not self.person or self.person == self.to_words:
+            return capfirst(self.to_words)
+        return f"{capfirst(self.to_words)} ({self.person})"
+
+    @property
+    def given_at(self) -> str:
+        """Return "§ 63, 24 februari 2017", or the meeting before the § has its number."""
+        day = format_day(self.meeting_on)
+        return f"{self.paragraph}, {day}" if self.paragraph else f"sammanträdet den {day}"
+
+    @property
+    def listed_at(self) -> str:
+        """Return "§ 63, 2017-02-24", as it reads in a list."""
+        return ", ".join(filter(None, (self.paragraph, self.meeting_on.isoformat())))
+
+
+def task_words(what: str) -> str:
+    """Return what is to be done as part of a sentence: no "att" first, no full stop."""
+    return re.sub(r"^att(?:\s+|$)", "", " ".join(what.split()), flags=re.IGNORECASE).rstrip(".")
+
+
+def commission_clause(to_words: str, what: str, due_on: date | None) -> str:
+    """Return "uppdra till förbundschefen att … och återrapportera senast den 31 maj 2017"."""
+    clause = f"uppdra till {to_words} att {what}"
+    return f"{clause} och återrapportera senast den {format_day(due_on)}" if due_on else clause
+
+
+def decided_as(rows: Sequence[CommissionRow], clauses: Sequence[str]) -> list[str | None]:
+    """Return the att-sats that gives each commission in the end; None where there is none.
+
+    An att-sats may have been rewritten: one that still asks for something counts for one of those
+    whose own words are gone.
+    """
+    left, found = list(clauses), []
+    for row in rows:
+        own = next((one for one in left if row.what.casefold() in one.casefold()), None)
+        found.append(own)
+        if own is not None:
+            left.remove(own)
+    rewritten = (one for one in left if "uppdra" in one.casefold())
+    return [own or next(rewritten, None) for own in found]
+
+
+def as_worded(row: CommissionRow, clause: str) -> tuple[str, date | None]:
+    """Return what is to be done and by when, as far as the attested att-sats tells it."""
+    if clause == commission_clause(row.to_words, row.what, row.due_on):
+        return row.what, row.due_on
+    if not (worded := _WORDED.fullmatch(clause)):
+        return row.what, row.due_on
+    try:
+        return worded["what"], parsing.parse_date(worded["due"]) if worded["due"] else None
+    except parsing.ParseError:  # "senast före sommaren"
+        return worded["what"], None
+
+
+def took_report(clauses: Sequence[str]) -> bool:
+    """Say whether a decision takes a report as it is, and does not give more time, for example."""
+    return not clauses or any(_TAKEN.match(clause.strip()) for clause in clauses)
+
+
+def stands(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a commission whose § is attested, and so is public (rule O5)."""
+    return not isinstance(obj, CommissionRow) or obj.stands
+
+
+def has_it(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for the person who is to do it."""
+    if actor is None or not isinstance(obj, CommissionRow):
+        return actor is not None
+    return actor.person_id == obj.person_id
+
+
+# The list; before the § is attested only the office sees what it gives.
+SEE_COMMISSIONS = permission("commissions.see", is_office, is_board, is_auditor)
+READ_COMMISSION = permission(
+    "commissions.read",
+    is_office,
+    (is_board, stands),
+    (is_auditor, stands),
+    (is_signed_in, has_it, stands),
+)
+# Tell what was done, for oneself or for whoever has it.
+REPORT_COMMISSION = permission("commissions.report", is_office, (is_signed_in, has_it, stands))

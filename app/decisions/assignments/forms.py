@@ -1,0 +1,49 @@
+"""Forms of commissions: to give one at a §, to tell what was done."""
+
+from collections.abc import Iterable
+from typing import Any, Self
+
+from wtforms import BooleanField, SelectField
+from wtforms.validators import Optional
+
+from app.association.accounts.queries import PersonRow
+from app.kernel.http.forms import DateField, Form, LongTextField, TextField, coerce_id
+
+NOBODY = 0
+
+
+class CommissionForm(Form):
+    """Who is asked to do what, by when."""
+
+    prevent_double_submit = True
+    to_words = TextField(
+        "Uppdraget ges till",
+        limit=200,
+        description="Som det ska stå i beslutet, till exempel förbundschefen.",
+    )
+    person = SelectField("Person som följer upp uppdraget", [Optional()], coerce=coerce_id)
+    what = LongTextField("Att", "Skriv vad som ska göras.", limit=2000)
+    due_on = DateField("Redovisas senast")
+
+    @classmethod
+    def of(cls, people: Iterable[PersonRow]) -> Self:
+        """Return the form with everybody in the register to choose among."""
+        form = cls()
+        form.person.choices = {str(NOBODY): "Ingen vald"} | {
+            str(person.id): person.name for person in people
+        }
+        return form
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        typed = super().service_kwargs
+        return {"person_id": typed.pop("person") or None, **typed}
+
+
+class ReportForm(Form):
+    """What was done, and when it was told."""
+
+    text = LongTextField("Vad har gjorts?", "Skriv vad som har gjorts.", limit=20_000)
+    reported_on = DateField("Redovisat den", "Ange vilken dag uppdraget redovisades.")
+    register = BooleanField("Registrera redovisningen i ärendet")

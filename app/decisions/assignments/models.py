@@ -1,0 +1,46 @@
+"""Rows about commissions."""
+
+from datetime import date, datetime
+
+from sqlalchemy import CheckConstraint, ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.association.accounts.models import Person
+from app.association.register.models import Record
+from app.kernel.database.append_only import freeze_once_set
+from app.kernel.database.db import Base
+from app.meetings.minutes.models import Paragraph
+
+
+class Commission(Base):
+    """What a § asks somebody to do; reported once, in words and perhaps as a record too."""
+
+    __tablename__ = "commission"
+    __table_args__ = (
+        CheckConstraint("what <> ''", name="says_what"),
+        CheckConstraint("to_words <> ''", name="says_to_whom"),
+        CheckConstraint(
+            "(reported_on IS NULL) = (report = '') AND (reported_on IS NULL) = (reported_by = '')",
+            name="reported_by_somebody",
+        ),
+        CheckConstraint("record_id IS NULL OR reported_on IS NOT NULL", name="record_of_report"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey(Paragraph.id), index=True)
+    what: Mapped[str]  # without "att"
+    to_words: Mapped[str]  # as the decision says
+    person_id: Mapped[int | None] = mapped_column(ForeignKey(Person.id), index=True)
+    due_on: Mapped[date | None]
+    given_at: Mapped[datetime]
+    given_by: Mapped[str]
+    reported_on: Mapped[date | None]
+    report: Mapped[str] = mapped_column(default="")
+    reported_by: Mapped[str] = mapped_column(default="")
+    record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
+
+
+freeze_once_set(
+    Commission,
+    *("reported_on", "report", "reported_by", "what", "to_words", "due_on", "paragraph_id"),
+)

@@ -1,0 +1,115 @@
+"""Every question about commissions, with a deterministic order."""
+
+from collections.abc import Sequence
+from datetime import date
+from typing import Any
+
+from sqlalchemy import ColumnElement, String, cast, exists, func, literal, select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.models import Person
+from app.association.organisation import queries as association
+from app.association.organisation.domain import Charter
+from app.association.organisation.models import Body
+from app.association.register.models import Case
+from app.decisions.assignments.domain import AHEAD, CommissionRow
+from app.decisions.assignments.models import Commission
+from app.kernel.database import audit_log, db
+from app.meetings.agenda.models import Meeting, WaitingMatter
+from app.meetings.minutes.domain.terms import ATTESTED, label
+from app.meetings.minutes.models import Paragraph
+
+_SOURCE = "commission:"
+_STANDS: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED))
+
+
+def commissions(session: Session, *which: ColumnElement[bool]) -> list[CommissionRow]:
+    """Return every commission, or some: those not reported first, by the day that they are due."""
+    rows = session.execute(
+        select(
+            Commission.id,
+            Commission.paragraph_id,
+            Commission.what,
+            Commission.to_words,
+            Commission.person_id,
+            func.coalesce(Person.name, "").label("person"),
+            Commission.due_on,
+            Commission.reported_on,
+            Commission.report,
+            Commission.reported_by,
+            _STANDS.label("stands"),
+            Paragraph.number,
+            Paragraph.heading,
+            Meeting.body_id,
+            Body.name.label("body"),
+            Meeting.day,
+            Paragraph.case_id,
+            func.coalesce(Case.number, "").label("case_number"),
+        )
+        .join(Paragraph, Paragraph.id == Commission.paragraph_id)
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .join(Body, Body.id == Meeting.body_id)
+        .outerjoin(Case, Case.id == Paragraph.case_id)
+        .outerjoin(Person, Person.id == Commission.person_id)
+        .where(*which)
+        .order_by(
+            Commission.reported_on.is_not(None),
+            Commission.reported_on.desc(),
+            Commission.due_on.is_(None),
+            Commission.due_on,
+            Commission.id,
+        )
+    ).mappings()
+    charter = association.charter(session)
+    return [_row(charter, **row) for row in rows]
+
+
+def _row(
+    charter: Charter, *, number: int | None, day: date, body_id: int, **columns: Any
+) -> CommissionRow:
+    pattern = charter.pattern_of(body_id, day.year)
+    paragraph = "" if number is None else label(pattern, number, day.year)
+    return CommissionRow(body_id=body_id, meeting_on=day, paragraph=paragraph, **columns)
+
+
+def commission(session: Session, commission_id: int) -> CommissionRow:
+    """Return one commission; raises NotFound."""
+    return db.or_404(next(iter(commissions(session, Commission.id == commission_id)), None))
+
+
+def given_at(session: Session, paragraph_id: int) -> list[CommissionRow]:
+    """Return what a § asks somebody to do, in the order it was given."""
+    return commissions(session, Commission.paragraph_id == paragraph_id)
+
+
+def unreported(session: Session) -> list[CommissionRow]:
+    """Return the commissions that stand and are not reported, by the day that they are due."""
+    return commissions(session, Commission.reported_on.is_(None), _STANDS)
+
+
+def to_bring_up(session: Session, today: date) -> list[CommissionRow]:
+    """Return the commissions due before long that have not been put in a queue for a meeting."""
+    source = literal(_SOURCE) + cast(Commission.id, String)
+    return commissions(
+        session,
+        Commission.reported_on.is_(None),
+        _STANDS,
+        Commission.due_on <= today + AHEAD,
+        ~exists().where(WaitingMatter.source == source),
+    )
+
+
+def entity(session: Session, commission_id: int) -> Commission:
+    """Return one commission's row, held for this transaction; raises NotFound."""
+    wanted = select(Commission).where(Commission.id == commission_id).with_for_update()
+    return db.or_404(session.scalar(wanted))
+
+
+def events(session: Session, commission_id: int) -> Sequence[audit_log.AuditEntry]:
+    """Return what has been done with a commission, newest first."""
+    return audit_log.list_entries_for_row(session, Commission.__tablename__, commission_id)
+
+
+def source_of(commission_id: int) -> str:
+    """Return what names a commission in the queue for a meeting."""
+    return f"{_SOURCE}{commission_id}"

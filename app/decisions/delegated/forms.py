@@ -1,0 +1,67 @@
+"""The form of a decision outside a meeting."""
+
+from collections.abc import Iterable
+from typing import Any
+
+from wtforms import SelectField
+from wtforms.validators import InputRequired, Optional
+
+from app.association.accounts.queries import PersonRow
+from app.decisions.delegated.domain import KIND_WORDS, DecisionKind
+from app.kernel.http import forms
+from app.kernel.http.forms import (
+    ClauseForm,
+    DateField,
+    EnumRadioField,
+    LongTextField,
+    RichTextField,
+    TextField,
+    ValidationError,
+)
+
+
+class DecisionForm(ClauseForm):
+    """A decision on delegation, or the chair's urgent one."""
+
+    kind = EnumRadioField(
+        "Slag av beslut", KIND_WORDS, "Välj slag av beslut.", default=DecisionKind.DELEGATED
+    )
+    decided_on = DateField("Beslutsdag", "Fyll i vilken dag beslutet fattades.")
+    decided_by_id = SelectField(
+        "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=forms.coerce_id
+    )
+    heading = TextField("Vad beslutet gäller", "Fyll i vad beslutet gäller.")
+    ground = TextField(
+        "Stöd för beslutet",
+        description=(
+            "Till exempel: Delegationsordningen punkt 3.2. Vid ett brådskande beslut skrivs "
+            "lagrummet in om rutan lämnas tom."
+        ),
+    )
+    urgency = LongTextField(
+        "Varför beslutet inte kan vänta",
+        limit=4000,
+        description="Behövs i ett brådskande beslut.",
+    )
+    background = RichTextField("Bakgrund")
+    clauses = forms.clauses_field()
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id)
+
+    def offer(self, people: Iterable[PersonRow], cases: dict[str, str]) -> None:
+        """Let these people and cases be chosen; what the kind asks for is not told as optional."""
+        self.ground.flags.optional = False
+        self.urgency.flags.optional = False
+        self.decided_by_id.choices = {"0": "Välj en person"} | {
+            str(one.id): one.name for one in people
+        }
+        self.case_id.choices = cases
+
+    def validate_decided_by_id(self, field: Any) -> None:
+        """Ask for a person."""
+        if not field.data:
+            raise ValidationError("Välj vem som har beslutat.")
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return {**self.service_kwargs_except(), "clauses": self.clause_texts}

@@ -1,0 +1,80 @@
+"""Every question about decisions outside meetings, with a deterministic order."""
+
+from collections.abc import Sequence
+
+from sqlalchemy import Select, String, cast, exists, literal, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.decisions.delegated.domain import SOURCE, DecisionKind
+from app.decisions.delegated.models import DelegatedDecision
+from app.kernel.database import db
+from app.meetings.agenda.models import WaitingMatter
+
+
+def decision(session: Session, decision_id: int) -> DelegatedDecision:
+    """Return one decision with its case and document; raises NotFound."""
+    options = (joinedload(DelegatedDecision.case), joinedload(DelegatedDecision.file_version))
+    return db.or_404(session.get(DelegatedDecision, decision_id, options=options))
+
+
+def decisions(
+    session: Session, *, year: int, kind: DecisionKind | None = None
+) -> Sequence[DelegatedDecision]:
+    """Return a year's decisions, of one kind or all, the latest first."""
+    statement = (
+        select(DelegatedDecision)
+        .where(DelegatedDecision.year == year)
+        .order_by(
+            DelegatedDecision.decided_on.desc(),
+            DelegatedDecision.kind,
+            DelegatedDecision.number.desc(),
+        )
+        .options(joinedload(DelegatedDecision.case))
+    )
+    if kind is not None:
+        statement = statement.where(DelegatedDecision.kind == kind)
+    return session.scalars(statement).all()
+
+
+def same_decision(session: Session, made: DelegatedDecision) -> DelegatedDecision | None:
+    """Return a registered decision by the same person on the same day in the same words."""
+    same = ("kind", "decided_on", "decided_by_id", "heading", "background")
+    found = select(DelegatedDecision).filter_by(**{name: getattr(made, name) for name in same})
+    return next((one for one in session.scalars(found) if one.clauses == made.clauses), None)
+
+
+def unreported(session: Session) -> Sequence[DelegatedDecision]:
+    """Return what no attested § has notified yet, the oldest first (rules F17/K16)."""
+    return session.scalars(_unreported()).all()
+
+
+def to_take_up(session: Session) -> Sequence[DelegatedDecision]:
+    """Return the unreported that stand on no agenda, the oldest first."""
+    placed = exists().where(
+        WaitingMatter.source == literal(SOURCE) + cast(DelegatedDecision.id, String),
+        WaitingMatter.agenda_item_id.is_not(None),
+    )
+    return session.scalars(_unreported().where(~placed)).all()
+
+
+def _unreported() -> Select[DelegatedDecision]:
+    return (
+        select(DelegatedDecision)
+        .where(DelegatedDecision.notified_in.is_(None))
+        .order_by(DelegatedDecision.decided_on, DelegatedDecision.id)
+    )
+
+
+def years(session: Session) -> list[int]:
+    """Return the years that have decisions, the latest first."""
+    year = DelegatedDecision.year
+    return list(session.scalars(select(year).distinct().order_by(year.desc())))
+
+
+def of_case(session: Session, case_id: int) -> Sequence[DelegatedDecision]:
+    """Return the decisions in a case, the latest first."""
+    return session.scalars(
+        select(DelegatedDecision)
+        .where(DelegatedDecision.case_id == case_id)
+        .order_by(DelegatedDecision.decided_on.desc(), DelegatedDecision.id.desc())
+    ).all()

@@ -1,0 +1,298 @@
+"""Registering decisions outside meetings, and seeing to it that they are notified (F17/K16, PC).
+
+What every kind of them shares stands here: its document, its record, its place on the next agenda.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from datetime import date
+from functools import partial
+from typing import TYPE_CHECKING, Any, Protocol
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries as association_queries
+from app.association.organisation.domain import BodyKind, in_text, letterhead, whose
+from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.register import queries as register
+from app.association.register import services as register_services
+from app.decisions.delegated import domain, queries
+from app.decisions.delegated.domain import DecisionFacts, DecisionKind, label
+from app.decisions.delegated.models import DelegatedDecision
+from app.documents.files import services as documents
+from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
+from app.documents.word import parse_prose
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, counters
+from app.kernel.http import ui
+from app.kernel.text import cleaning
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.outcomes import treated
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import Body
+    from app.association.register.models import Case
+    from app.documents.files.models import FileVersion
+
+_note = audit_log.Recorder("delegation")
+_COMMITTEE = "committee:"  # the version of its minutes that waits to be notified
+
+
+class Decided(audit_log.HasIdentity, Protocol):
+    """A decision outside meetings, whichever way it was made."""
+
+    body_id: Any
+    case_id: Any
+    heading: Any
+    file_version_id: Any
+    notified_in: Any
+    notified_on: Any
+
+    @property
+    def label(self) -> str:
+        """What it is called, with its number."""
+
+
+def register_decision(
+    session: Session,
+    *,
+    actor: Actor | None,
+    kind: DecisionKind,
+    decided_on: date,
+    decided_by_id: int,
+    heading: str,
+    clauses: Iterable[str],
+    ground: str = "",
+    urgency: str = "",
+    background: str = "",
+    case_id: int | None = None,
+) -> DelegatedDecision:
+    """Number, write and register a decision, and put it in the queue for notification (F17/K16).
+
+    The number is the next of its kind and year, from a locked counter. Without ``case_id`` a case
+    is opened for it.
+
+    Raises:
+        DomainError: what :func:`check_decision` raises; ``delegation.not_on_board`` on
+            ``decided_by_id`` for an urgent decision by somebody outside the board, and
+            ``.not_chair`` by another member without a ground; ``delegation.twice``.
+        NotFound: when there is no such person or case.
+    """
+    grounded = bool(ground.strip())
+    wanted, ground = (
+        cleaning.split_att_clauses(clauses),
+        domain.ground_words(kind, ground, decided_on),
+    )
+    facts = DecisionFacts(kind, decided_on, heading, wanted, ground, urgency)
+    domain.check_decision(facts, today=clock.today())
+    body = association_queries.board(session)
+    made = DelegatedDecision(
+        kind=kind,
+        year=decided_on.year,
+        body_id=body.id,
+        decided_on=decided_on,
+        decided_by_id=decided_by_id,
+        heading=heading.strip(),
+        background=background.strip(),
+        clauses=list(wanted),
+        ground=ground,
+        urgency=urgency.strip(),
+        registered_at=clock.now(),
+        registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
+    )
+    made.decided_by = _decider(session, made, grounded=grounded)
+    if earlier := queries.same_decision(session, made):
+        raise DomainError("delegation.twice", label=earlier.label)
+    case = (
+        register.case(session, case_id)
+        if case_id
+        else register_services.open_case(session, actor=actor, heading=heading)
+    )
+    made.case_id = case.id
+    made.number = counters.allocate(session, domain.series(kind, made.year))
+    context = {**head(session, body, case, made.heading, made.label, decided_on), **_context(made)}
+    made.file_version_id = write(session, actor, DELEGATIONSBESLUT, context).id
+    session.add(made)
+    session.flush()
+    _note(session, actor, made, "registered", f"registrerade {made.label}, {made.heading}")
+    told = f"beslutat den {decided_on.isoformat()} av {made.decided_by}"
+    register_and_notify(session, actor, made, decided_on, told=told, source=domain.SOURCE)
+    return made
+
+
+def case_choices(session: Session) -> dict[str, str]:
+    """Return the cases that a decision can belong to, a new one first."""
+    known = {
+        str(one.id): f"{one.number}  {one.heading}" for one in meetings.cases_for_items(session)
+    }
+    return {"0": "Lägg upp ett nytt ärende"} | known
+
+
+def _decider(session: Session, made: DelegatedDecision, *, grounded: bool) -> str:
+    """Return who decided, name and role; an urgent one is the board's own people's (KL 6:39)."""
+    person, day = accounts.person(session, made.decided_by_id), made.decided_on
+    held = [
+        seat
+        for seat in association_queries.every_seat_of(session, made.decided_by_id)
+        if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
+    ]
+    if made.kind is DecisionKind.URGENT:
+        held = [seat for seat in held if seat.body_id == made.body_id]
+        if not held:
+            raise DomainError("delegation.not_on_board", field="decided_by_id", name=person.name)
+        if not grounded and not {seat.role for seat in held} & {Role.CHAIR, Role.VICE_CHAIR}:
+            raise DomainError("delegation.not_chair", field="decided_by_id", name=person.name)
+    role = held[0].role_word if held else person.title
+    return f"{person.name}, {role}" if role else person.name
+
+
+def head(
+    session: Session, body: Body, case: Case | None, heading: str, name: str, day: date
+) -> dict[str, Any]:
+    """Return what the document of every decision outside a meeting says."""
+    return {
+        "forbund": letterhead(association_queries.get_association(session)),
+        "organ": body.name,
+        "datum": day.isoformat(),
+        "dnr": case.number if case else "",
+        "rubrik": heading,
+        "beteckning": name,
+        "beslutsdag": ui.long_date(day),
+        "anmals": f"Beslutet anmäls vid nästa sammanträde i {in_text(body.name)}.",
+    }
+
+
+def _context(made: DelegatedDecision) -> dict[str, Any]:
+    """Return the rest of the document, in the vocabulary of DELEGATIONSBESLUT."""
+    urgent = made.kind is DecisionKind.URGENT
+    chair = urgent and made.decided_by.endswith(", ordförande")
+    who = made.decided_by + "," * (", " in made.decided_by)
+    return {
+        "dokumenttyp": "Ordförandens brådskande beslut" if urgent else "Beslut på delegation",
+        "beslutsfattare": made.decided_by,
+        "stod": made.ground,
+        "bakgrund": parse_prose(made.background, marked=True),
+        "bradska": parse_prose(made.urgency, marked=True),
+        "beslut_inledning": "Ordföranden beslutar" if chair else f"{who} beslutar",
+        "att": list(made.clauses),
+    }
+
+
+def write(
+    session: Session, actor: Actor | None, kind: DocumentKind, context: Mapping[str, Any]
+) -> FileVersion:
+    """Make the document of a decision, called as the decision: "Delegationsbeslut 3-2017.docx"."""
+    label = context["beteckning"]
+    filename = f"{label.replace('/', '-')}.docx"
+    return documents.render_and_store(
+        session, kind, context, actor=actor, filename=filename, title=label
+    )
+
+
+def register_and_notify(
+    session: Session,
+    actor: Actor | None,
+    made: Decided,
+    day: date,
+    *,
+    told: str,
+    source: str,
+    papers: Iterable[int] = (),
+) -> None:
+    """Register a decision in its case, and put it on the next agenda (rules F17/K16, PC)."""
+    content = f"{made.label}, {made.heading}"
+    register_services.register_record(
+        session,
+        actor=actor,
+        case_id=made.case_id,
+        dated=day,
+        content=content,
+        file_version_ids=[made.file_version_id, *papers],
+    )
+    _wait(session, actor, made.body_id, content, made.case_id, f"{source}{made.id}", told)
+
+
+def _wait(
+    session: Session,
+    actor: Actor | None,
+    body_id: int,
+    heading: str,
+    case_id: int | None,
+    source: str,
+    told: str = "",
+) -> None:
+    meeting_services.wait(
+        session,
+        actor=actor,
+        body_id=body_id,
+        reason=WaitingReason.NOTIFICATION,
+        kind=ItemKind.NOTIFICATION,
+        heading=heading,
+        case_id=case_id,
+        told=told,
+        source=source,
+    )
+
+
+def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
+    """Let the board be told at its next meeting what a committee has decided for it (F17/K16)."""
+    if meetings.meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
+        return
+    day = ui.long_date(attested.meeting_on)
+    heading = f"{whose(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
+    board, source = association_queries.board(session), f"{_COMMITTEE}{attested.version_id}"
+    _wait(session, actor, board.id, heading, attested.case_id, source)
+
+
+def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
+    """Mark what the attested §§ have notified; what they have not treated waits again (F17/K16)."""
+    mark_notified(session, actor, attested, _note, domain.SOURCE, queries.decision)
+    mark_notified(session, actor, attested, _note, _COMMITTEE, lambda *_: None)
+
+
+def mark_notified(
+    session: Session,
+    actor: Actor | None,
+    attested: AttestedMinutes,
+    note: audit_log.Recorder,
+    source: str,
+    find: Callable[[Session, int], Decided | None],
+) -> None:
+    """Mark the decisions of one source that the attested §§ have notified (rules F17/K16, PC).
+
+    What they have not treated waits again. ``find`` gives None for what there is nothing to mark.
+    """
+    paragraphs = minutes.minutes_whole(session, attested.meeting_id).paragraphs
+    for matter in meetings.taken_up_at(session, attested.meeting_id):
+        if not (matter.source or "").startswith(source):
+            continue
+        made = find(session, int((matter.source or "").removeprefix(source)))
+        item_id = matter.agenda_item_id
+        at = next((one for one in paragraphs if one.agenda_item_id == item_id), None)
+        if at is None or not treated(at, made.label if made else matter.heading):
+            meeting_services.wait_again(session, [matter])
+        elif made:
+            made.notified_in, made.notified_on = at.label, attested.meeting_on
+            told = f"noterade att {made.label} anmäldes i {at.label} den {attested.meeting_on}"
+            note(session, actor, made, "notified", told)
+
+
+def decision_series(_session: Session, year: int) -> list[NumberSeries]:
+    """Return the year's series, one for each kind of decision (rule NUM)."""
+    return [
+        NumberSeries(
+            domain.series(kind, year),
+            Numbered.OUTSIDE,
+            f"Nästa {word.lower()}",
+            partial(label, kind, year=year),
+        )
+        for kind, word in domain.KIND_WORDS.items()
+    ]

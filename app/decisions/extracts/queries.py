@@ -1,0 +1,315 @@
+"""Every question about what is sent out, with a deterministic order."""
+
+from collections.abc import Iterable, Sequence
+from datetime import date, datetime
+from itertools import chain
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, and_, func, literal, or_, select, union_all
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.accounts.models import Person
+from app.association.register.models import Case
+from app.decisions.extracts.domain import Known, Sent, Way, is_applicant
+from app.decisions.extracts.models import Dispatch, DispatchRecipient
+from app.documents.files.models import FileVersion
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db
+from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.text.sensitive import SensitiveFinding, scan_data, secrecy_findings
+from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.corrections.models import Correction
+from app.meetings.minutes.models import (
+    Dissent,
+    Extract,
+    MinutesVersion,
+    Motion,
+    Paragraph,
+    Statement,
+)
+
+
+class WaitingLine(NamedTuple):
+    """A recipient that somebody at the office has to do something about."""
+
+    meeting_id: int
+    held_on: date
+    case_id: int | None
+    name: str
+    way: Way | None  # None: nothing has been done yet
+
+
+class LetterRow(NamedTuple):
+    """A decision letter to an applicant, sent or to be sent, about a § on a case."""
+
+    case_id: int
+    held_on: date
+    application_id: int
+    organisation: str
+    sent_at: datetime | None
+
+
+class CaseRow(NamedTuple):
+    """An extract that was sent to somebody about a case."""
+
+    held_on: date
+    paragraphs: str
+    recipient: str
+    way: Way
+    posted_on: date | None
+    sent_at: datetime | None
+    failed_at: datetime | None
+    last_error: str | None
+
+
+applicant_letters: Hook[[Session, Sequence[int]], list[LetterRow]] = Hook("applicant_letters")
+"""The decision letters about some cases. Their applicants need no extract."""
+
+applicant_contacts: Hook[[Session], list[Known]] = Hook("applicant_contacts")
+"""The people behind each application, to suggest as recipients."""
+
+
+def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[SensitiveFinding]:
+    """Return what in some §§ may have to stay inside when they are mailed (rules O3, GDPR)."""
+    every = {one.id: one for one in paragraphs}
+    rows = session.execute(_marks_and_acts(list(every))).all()
+    found: list[SensitiveFinding] = []
+    for one in every.values():
+        place, where = f"paragraph:{one.id}", f"§ {one.number}"
+        own = [row for row in rows if row.id == one.id]
+        found += secrecy_findings(max(row.secrecy for row in own), place=place, where=where)
+        texts = [one.heading, one.background, one.notes, *(clause.text for clause in one.clauses)]
+        found += scan_data([*texts, *sorted(row.said for row in own)], place=place, where=where)
+    return found
+
+
+def _marks_and_acts(paragraph_ids: Sequence[int]) -> db.Statement:
+    """Ask for the provision on secrecy of each §'s item or case, what was said, and rättelser."""
+    provision = func.coalesce(
+        func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, ""
+    )
+    marks = (
+        select(Paragraph.id, provision.label("secrecy"), literal("").label("said"))
+        .outerjoin(AgendaItem, AgendaItem.id == Paragraph.agenda_item_id)
+        .outerjoin(Case, Case.id == Paragraph.case_id)
+        .where(Paragraph.id.in_(paragraph_ids))
+    )
+    acts = (
+        select(at, literal(""), said).where(at.in_(paragraph_ids))
+        for at, said in (
+            (Motion.paragraph_id, Motion.text),
+            (Dissent.paragraph_id, Dissent.motivation),
+            (Statement.paragraph_id, Statement.text),
+            (Correction.paragraph_id, Correction.was),
+            (Correction.paragraph_id, Correction.should_be),
+            (Correction.paragraph_id, Correction.reason),
+        )
+    )
+    return union_all(marks, *acts)
+
+
+def recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecipient]:
+    """Return everybody that the §§ of a meeting go to, in the order of the minutes."""
+    return session.scalars(
+        select(DispatchRecipient)
+        .join(DispatchRecipient.paragraph)
+        .where(DispatchRecipient.meeting_id == meeting_id)
+        .order_by(Paragraph.number, DispatchRecipient.position, DispatchRecipient.id)
+        .options(
+            joinedload(DispatchRecipient.paragraph),
+            joinedload(DispatchRecipient.dispatch).joinedload(Dispatch.message),
+            joinedload(DispatchRecipient.dispatch).joinedload(Dispatch.extract),
+        )
+        .execution_options(populate_existing=True)
+    ).all()
+
+
+def recipient(session: Session, *, meeting_id: int, recipient_id: int) -> DispatchRecipient:
+    """Return one recipient of this very meeting; raises NotFound."""
+    found = session.scalar(
+        select(DispatchRecipient)
+        .where(DispatchRecipient.id == recipient_id, DispatchRecipient.meeting_id == meeting_id)
+        .options(joinedload(DispatchRecipient.dispatch).joinedload(Dispatch.message))
+        .execution_options(populate_existing=True)
+    )
+    return db.or_404(found)
+
+
+def frozen_rows(version: MinutesVersion) -> list[dict[str, Any]]:
+    """Return the §§ of a frozen version as they were printed."""
+    rows: list[dict[str, Any]] = (version.file_version.data or {}).get("paragrafer") or []
+    return rows
+
+
+def sent_of(dispatch: Dispatch) -> Sent:
+    """Return what is known about a sending, as a value; its mail is loaded."""
+    mail = dispatch.message
+    if mail is None:
+        return Sent(dispatch.way, posted_on=dispatch.posted_on)
+    return Sent(dispatch.way, mail.sent_at, mail.failed_at, mail.last_error or "")
+
+
+def listed(session: Session, paragraph_ids: Iterable[int]) -> set[tuple[int, str]]:
+    """Return what has been listed before of some §§: (paragraph id, name)."""
+    rows = session.execute(
+        select(DispatchRecipient.paragraph_id, DispatchRecipient.name).where(
+            DispatchRecipient.paragraph_id.in_(list(paragraph_ids))
+        )
+    )
+    return {(paragraph_id, name) for paragraph_id, name in rows}
+
+
+def numbered(session: Session, meeting_id: int) -> dict[int, Paragraph]:
+    """Return the §§ of a meeting that have numbers, by number."""
+    rows = session.scalars(
+        select(Paragraph)
+        .where(Paragraph.meeting_id == meeting_id, Paragraph.number.is_not(None))
+        .order_by(Paragraph.number)
+    )
+    return {one.number: one for one in rows if one.number is not None}
+
+
+def dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Dispatch:
+    """Return one sending of this very meeting; raises NotFound."""
+    found = session.scalar(
+        select(Dispatch)
+        .join(Dispatch.extract)
+        .join(MinutesVersion, MinutesVersion.id == Extract.minutes_version_id)
+        .where(Dispatch.id == dispatch_id, MinutesVersion.meeting_id == meeting_id)
+        .options(
+            joinedload(Dispatch.message),
+            joinedload(Dispatch.extract)
+            .joinedload(Extract.file_version)
+            .joinedload(FileVersion.document),
+        )
+        .execution_options(populate_existing=True)
+    )
+    return db.or_404(found)
+
+
+def day_of(session: Session, message_id: int) -> date | None:
+    """Return the day of the meeting whose extract a letter carries, or None."""
+    return session.scalar(
+        select(Meeting.day)
+        .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
+        .join(Extract, Extract.minutes_version_id == MinutesVersion.id)
+        .join(Dispatch, Dispatch.extract_id == Extract.id)
+        .where(Dispatch.outbox_message_id == message_id)
+    )
+
+
+def dispatch_to(session: Session, *, extract_id: int, address: str) -> Dispatch | None:
+    """Return the sending of an extract to an address, or None."""
+    return session.scalar(
+        select(Dispatch)
+        .where(Dispatch.extract_id == extract_id, Dispatch.address == address)
+        .options(joinedload(Dispatch.message))
+    )
+
+
+def extract_of(session: Session, *, version_id: int, paragraphs: str) -> Extract | None:
+    """Return the latest extract of the same §§ of the same minutes, or None."""
+    return session.scalar(
+        select(Extract)
+        .where(Extract.minutes_version_id == version_id, Extract.paragraphs == paragraphs)
+        .order_by(Extract.id.desc())
+        .limit(1)
+        .options(joinedload(Extract.file_version))
+    )
+
+
+def _to_do() -> ColumnElement[bool]:
+    """Hold for what somebody has to do something about: domain.WAITING in words of the database."""
+    untouched = and_(DispatchRecipient.dispatch_id.is_(None), DispatchRecipient.not_needed == "")
+    unposted = and_(Dispatch.way == Way.LETTER, Dispatch.posted_on.is_(None))
+    return or_(untouched, unposted, OutboxMessage.failed_at.is_not(None))
+
+
+def waiting(session: Session) -> list[WaitingLine]:
+    """Return everything of every meeting that somebody has to do something about.
+
+    An applicant who gets a decision letter about the same § is not among them.
+    """
+    found = db.fetch_all(
+        session,
+        WaitingLine,
+        select(
+            DispatchRecipient.meeting_id,
+            Meeting.day.label("held_on"),
+            Paragraph.case_id,
+            DispatchRecipient.name,
+            Dispatch.way,
+        )
+        .join(Meeting, Meeting.id == DispatchRecipient.meeting_id)
+        .join(Paragraph, Paragraph.id == DispatchRecipient.paragraph_id)
+        .outerjoin(Dispatch, Dispatch.id == DispatchRecipient.dispatch_id)
+        .outerjoin(OutboxMessage, OutboxMessage.id == Dispatch.outbox_message_id)
+        .where(_to_do())
+        .order_by(Meeting.held_on, DispatchRecipient.id),
+    )
+    cases = {one.case_id for one in found if one.case_id is not None and one.way is None}
+    letters = decision_letters(session, cases)
+    return [
+        one
+        for one in found
+        if one.way or not applicants_letter(one.name, one.case_id, one.held_on, letters)
+    ]
+
+
+def applicants_letter(
+    name: str, case_id: int | None, held_on: date, letters: Iterable[LetterRow]
+) -> LetterRow | None:
+    """Return the decision letter to the applicant that a line means, about that day's decision."""
+    return next(
+        (
+            one
+            for one in letters
+            if (one.case_id, one.held_on) == (case_id, held_on)
+            and is_applicant(name, one.organisation)
+        ),
+        None,
+    )
+
+
+def decision_letters(session: Session, case_ids: Iterable[int]) -> list[LetterRow]:
+    """Return the attested decisions about applications on some cases, with their letters."""
+    ids = sorted(case_ids)
+    return list(chain.from_iterable(applicant_letters(session, ids))) if ids else []
+
+
+def known(session: Session) -> list[Known]:
+    """Return everybody who can be written to: people, and those behind each application."""
+    people = (
+        select(Person.name.label("name"), Person.organisation, Person.email)
+        .where(Person.email != "")
+        .order_by(Person.sort_key, Person.id)
+    )
+    return [
+        *db.fetch_all(session, Known, people),
+        *chain.from_iterable(applicant_contacts(session)),
+    ]
+
+
+def about_case(session: Session, case_id: int) -> list[CaseRow]:
+    """Return the extracts that were sent about a case, in one statement."""
+    statement = (
+        select(
+            Meeting.day.label("held_on"),
+            Extract.paragraphs,
+            Dispatch.recipient,
+            Dispatch.way,
+            Dispatch.posted_on,
+            OutboxMessage.sent_at,
+            OutboxMessage.failed_at,
+            OutboxMessage.last_error,
+        )
+        .select_from(Dispatch)
+        .join(DispatchRecipient, DispatchRecipient.dispatch_id == Dispatch.id)
+        .join(Paragraph, Paragraph.id == DispatchRecipient.paragraph_id)
+        .join(Meeting, Meeting.id == DispatchRecipient.meeting_id)
+        .join(Extract, Extract.id == Dispatch.extract_id)
+        .outerjoin(OutboxMessage, OutboxMessage.id == Dispatch.outbox_message_id)
+        .where(Paragraph.case_id == case_id)
+        .order_by(Dispatch.id)
+    )
+    return list(dict.fromkeys(db.fetch_all(session, CaseRow, statement)))

@@ -1,0 +1,151 @@
+"""The data that a proof of posting is filled with, and that its page shows."""
+
+from collections.abc import Iterator, Sequence
+from datetime import date, timedelta
+from typing import Any
+
+from app.association.organisation.domain import Charter
+from app.decisions.notice_board.domain import Pause, Shown, duration
+from app.decisions.notice_board.models import Posting
+from app.kernel.database.audit_log import SYSTEM_NAME
+from app.kernel.text.swedish import format_datetime, format_day
+from app.meetings.minutes.domain.freezing import AttestedMinutes
+
+Context = dict[str, Any]
+
+
+def proof_context(
+    posting: Posting,
+    minutes: AttestedMinutes,
+    *,
+    charter: Charter,
+    address: str,
+    signed_by: tuple[str, str],
+    replaces_broken: bool,
+) -> Context:
+    """Return the data of the proof that a notice was put up on one board.
+
+    ``address`` is where a digital board is read, ``signed_by`` a name and what the person is.
+    """
+    return {
+        **_about(posting, minutes, "Bevis om anslag", address, signed_by),
+        "datum": posting.posted_on.isoformat(),
+        "inledning": _introduction(minutes),
+        "justerare": "; ".join(minutes.signers),
+        "anslaget_tas_ned": posting.take_down_on.isoformat(),
+        "avbrott": "Ett tidigare anslag visades inte hela tiden och har ersatts av detta."
+        if replaces_broken
+        else "",
+        "overklagande": charter.how_to_appeal,
+    }
+
+
+def _about(
+    posting: Posting, minutes: AttestedMinutes, heading: str, address: str, signed: tuple[str, str]
+) -> Context:
+    """Return what both proofs say."""
+    board = posting.notice_board
+    return {
+        "forbund": dict(minutes.letterhead),
+        "dokumenttyp": heading,
+        "organ": f"{posting.body_name} för {minutes.letterhead['namn']}",
+        "dnr": minutes.case_number,
+        "rubrik": heading,
+        "tavla": {"namn": board.name, "plats": address if board.digital else board.place},
+        "sammantradesdatum": minutes.dates,
+        "paragrafspann": posting.paragraphs,
+        "justerat": posting.attested_on.isoformat(),
+        "anslaget_satts_upp": posting.posted_on.isoformat(),
+        "overklagande_sista_dag": posting.last_day.isoformat(),
+        "forvaras": posting.kept_at,
+        "fingeravtryck": minutes.sha256,
+        "underskrift": {"namn": signed[0], "roll": signed[1]},
+    }
+
+
+def _introduction(minutes: AttestedMinutes) -> str:
+    told = "Justeringen har tillkännagetts på förbundets anslagstavla."
+    if minutes.paragraph_id is None:
+        return f"Protokollet är justerat. {told}"
+    return (
+        f"{minutes.paragraphs} i protokollet är omedelbart justerad, före resten av protokollet. "
+        f"{told}"
+    )
+
+
+def closing_context(
+    posting: Posting,
+    minutes: AttestedMinutes,
+    *,
+    down_on: date,
+    down_by: str,
+    address: str,
+    signed_by: tuple[str, str],
+    shown: Shown | None,
+    tolerance: timedelta,
+    vouched: Sequence[str] = (),
+) -> Context:
+    """Return the data of the proof of how long a notice was up, and that it was shown (rule K20).
+
+    ``shown`` is what the watch saw of a digital board, None of another; a pause up to
+    ``tolerance`` does not break the period. ``vouched`` are sentences on longer ones that somebody
+    answers for.
+    """
+    whole = posting.broken_at is None
+    return {
+        **_about(posting, minutes, "Bevis om anslagstid", address, signed_by),
+        "datum": down_on.isoformat(),
+        "slutsats": _conclusion(posting, down_on),
+        "avbrott": ""
+        if whole
+        else "Överklagandetiden räknas från det nya anslaget, som har ett eget bevis.",
+        "uppsatt_av": _by(posting.posted_by),
+        "anslaget_togs_ned": down_on.isoformat(),
+        "nedtaget_av": _by(down_by),
+        "visning": [*_how(posting, shown, tolerance), *vouched],
+        "uppehall": [_pause(one) for one in shown.notable] if shown else [],
+    }
+
+
+def _by(name: str) -> str:
+    """Return who did it: a person, or the system by itself."""
+    return "Automatiskt, av ärendehanteringssystemet Klubba" if name == SYSTEM_NAME else name
+
+
+def _conclusion(posting: Posting, down_on: date) -> str:
+    first, last = format_day(posting.posted_on), format_day(posting.last_day)
+    if posting.broken_at is not None:
+        return (
+            f"Anslaget sattes upp den {first} men visades inte hela tiden. Det togs ned den "
+            f"{format_day(down_on)} och ersattes av ett nytt anslag."
+        )
+    return (
+        f"Anslaget satt uppe från och med den {first} till och med den {last}, "
+        "den sista dagen för överklagande."
+    )
+
+
+def _how(posting: Posting, shown: Shown | None, tolerance: timedelta) -> Iterator[str]:
+    """Tell how it is known that the notice was there."""
+    if shown is None:
+        yield (
+            "Anslagstavlan är fysisk. Uppgifterna om när anslaget sattes upp och togs ned är "
+            "registrerade av dem som gjorde det."
+        )
+        if posting.broken_at is None:
+            yield "Ingen har registrerat att anslaget saknades under tiden."
+        return
+    yield (
+        "Klubba kontrollerade ungefär var femte minut att anslagstavlans publika sida gick att "
+        "läsa och att anslaget fanns där."
+    )
+    yield shown.sentence
+    yield f"Ett uppehåll på högst {duration(tolerance)} bryter inte överklagandetiden."
+
+
+def _pause(pause: Pause) -> dict[str, str]:
+    return {
+        "fran": format_datetime(pause.begins),
+        "till": format_datetime(pause.ends),
+        "langd": duration(pause.length),
+    }

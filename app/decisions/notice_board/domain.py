@@ -1,0 +1,246 @@
+"""The notice board's dates: when to post, how long to appeal, when shown too little. Pure."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, time, timedelta
+
+from app.association.organisation.domain import in_text, whose
+from app.kernel.core import clock, days
+from app.kernel.text.swedish import format_datetime, format_day
+
+APPEAL_DAYS = 21
+POSTING_DAYS = 2
+NOTABLE = timedelta(minutes=15)  # a pause as long as this is told one by one
+
+SENTENCES = {
+    "posting.not_attested": (
+        "Protokollet är inte justerat. Anslaget sätts upp när alla har justerat."
+    ),
+    "posting.before_attestation": (
+        "Anslaget kan inte ha satts upp före den {day}, då protokollet blev justerat. "
+        "Kontrollera datumet."
+    ),
+    "posting.nothing_posted": "Justeringen är inte anslagen ännu.",
+    "posting.in_future": "Dagen har inte varit ännu. Ange den dag då det verkligen gjordes.",
+    "posting.already_up": "Anslaget sitter redan uppe på {board}.",
+    "posting.no_such_board": "Förbundet anslår inte på den anslagstavlan.",
+    "posting.digital_today": (
+        "Den digitala anslagstavlan visar anslaget från och med i dag. Det kan inte sättas upp "
+        "för en annan dag."
+    ),
+    "posting.not_asked": (
+        "Frågan om anslaget visades är redan besvarad, eller behövs inte längre. Läs på sidan vad "
+        "som gäller."
+    ),
+    "posting.not_broken": "Anslaget har visats hela tiden och behöver inte sättas upp på nytt.",
+    "posting.down_too_early": (
+        "Anslaget ska sitta uppe till och med den {day}. Det tas ned tidigast dagen efter."
+    ),
+    "posting.already_down": "Anslaget är redan nedtaget.",
+    "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget av sig själv.",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Period:
+    """The days of one notice: put up, last day to appeal, taken down."""
+
+    posted_on: date
+    last_day: date
+    take_down_on: date
+
+
+@dataclass(frozen=True, slots=True)
+class DecisionLine:
+    """One published decision as the public meets it: a line that leads to it."""
+
+    when: str  # "18 dec § 62"
+    text: str
+    href: str
+    note: str = ""
+    state: str = ""  # until when it can be appealed, with its mark
+    kind: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Span:
+    """A time during which the notice board was seen to answer without a break.
+
+    ``longest_pause`` is the longest time between two looks inside it.
+    """
+
+    first_seen_at: datetime
+    last_seen_at: datetime
+    longest_pause: timedelta = timedelta(0)
+
+
+@dataclass(frozen=True, slots=True)
+class Pause:
+    """A time during which nobody saw the notice."""
+
+    begins: datetime
+    ends: datetime
+
+    @property
+    def length(self) -> timedelta:
+        """Return how long it was."""
+        return self.ends - self.begins
+
+
+@dataclass(frozen=True, slots=True)
+class Shown:
+    """How a notice was shown: on how many of its days it was seen, and the longest pause."""
+
+    days: int
+    days_seen: int
+    longest: timedelta
+    pauses: tuple[Pause, ...]  # between the spans, in order of time
+
+    @property
+    def notable(self) -> list[Pause]:
+        """Return the pauses that are named one by one."""
+        return [one for one in self.pauses if one.length >= NOTABLE]
+
+    @property
+    def sentence(self) -> str:
+        """Return "Visad 22 dagar av 22, längsta uppehåll 4 minuter."."""
+        days = "dag" if self.days_seen == 1 else "dagar"
+        return (
+            f"Visad {self.days_seen} {days} av {self.days}, längsta uppehåll "
+            f"{duration(self.longest)}."
+        )
+
+
+def notice_title(body_name: str, meeting_on: date, *, immediate: str = "") -> str:
+    """Return "Styrelsens protokoll den 18 november 2016 är justerat".
+
+    ``immediate`` is the § of one attested at once: "§ 62 i styrelsens protokoll den … är omedelbart
+    justerad" (rule IMM).
+    """
+    day = format_day(meeting_on)
+    if not immediate:
+        return f"{whose(body_name)} protokoll den {day} är justerat"
+    lower = whose(in_text(body_name))
+    return f"{immediate} i {lower} protokoll den {day} är omedelbart justerad"
+
+
+def last_day_to_appeal(posted_on: date) -> date:
+    """Return the last day of the appeal period (rule K20, KL 13:5 and lagen 1930:173).
+
+    Three weeks from the day of posting, moved past Saturdays, Sundays and public holidays.
+    """
+    return days.working_day_on_or_after(posted_on + timedelta(days=APPEAL_DAYS))
+
+
+def period(posted_on: date) -> Period:
+    """Return the days of a notice that is put up on a day; taken down the day after (K20)."""
+    last_day = last_day_to_appeal(posted_on)
+    return Period(posted_on, last_day, last_day + timedelta(days=1))
+
+
+def by_hand_on(take_down_on: date) -> date:
+    """Return when somebody takes a notice down by hand: the first working day from that day on."""
+    return days.working_day_on_or_after(take_down_on)
+
+
+def post_by(attested_on: date) -> date:
+    """Return the last day for putting the notice up (rule K19, KL 8:12 and lagen 1930:173).
+
+    The second day after, moved past days off.
+    """
+    return days.working_day_on_or_after(attested_on + timedelta(days=POSTING_DAYS))
+
+
+def midnight(day: date) -> datetime:
+    """Return the moment when a Swedish day begins.
+
+    As UTC: between two Swedish moments Python would count clock faces, an hour off in summer.
+    """
+    return datetime.combine(day, time.min, clock.STOCKHOLM).astimezone(UTC)
+
+
+def shown(spans: Iterable[Span], *, posted_at: datetime, until: datetime) -> Shown:
+    """Return how a notice was shown from its posting until a moment (rule K20).
+
+    ``spans`` are when the board was seen, in order of time. A pause inside a span counts as long
+    as the span's longest, even when it may have been before the posting: never too little is said.
+    """
+    seen = _within(spans, posted_at, until)
+    pauses = tuple(_pauses(seen, posted_at, until))
+    days = list(_days(posted_at, until))
+    lengths = [pause.length for pause in pauses] + [span.longest_pause for span in seen]
+    return Shown(
+        days=len(days),
+        days_seen=sum(any(_meets(span, *day) for span in seen) for day in days),
+        longest=max(lengths, default=timedelta(0)),
+        pauses=pauses,
+    )
+
+
+def _within(spans: Iterable[Span], posted_at: datetime, until: datetime) -> list[Span]:
+    return [one for one in spans if one.last_seen_at >= posted_at and one.first_seen_at < until]
+
+
+def _pauses(spans: Iterable[Span], posted_at: datetime, until: datetime) -> Iterator[Pause]:
+    last = posted_at
+    for span in spans:
+        if span.first_seen_at > last:
+            yield Pause(last, span.first_seen_at)
+        last = max(last, span.last_seen_at)
+    if until > last:
+        yield Pause(last, until)
+
+
+def _days(posted_at: datetime, until: datetime) -> Iterator[tuple[datetime, datetime]]:
+    """Return the parts of Swedish days between two moments."""
+    begins = posted_at
+    while begins < until:
+        ends = midnight(clock.local_date(begins) + timedelta(days=1))
+        yield begins, min(ends, until)
+        begins = ends
+
+
+def _meets(span: Span, begins: datetime, ends: datetime) -> bool:
+    return span.first_seen_at < ends and span.last_seen_at >= begins
+
+
+def duration(length: timedelta) -> str:
+    """Return "under en minut", "4 minuter", "3 timmar 20 minuter" or "2 dygn 3 timmar"."""
+    minutes = int(length.total_seconds()) // 60
+    days, hours, minutes = minutes // 1440, minutes // 60 % 24, minutes % 60
+    parts = [
+        f"{days} dygn" if days else "",
+        _counted(hours, "timme", "timmar"),
+        _counted(minutes, "minut", "minuter") if not days else "",
+    ]
+    return " ".join(filter(None, parts)) or "under en minut"
+
+
+def between(pauses: Iterable[Pause]) -> str:
+    """Return "mellan 2016-12-01 kl. 02.00 och 2016-12-02 kl. 05.20", and so on for each."""
+    return " samt ".join(
+        f"mellan {format_datetime(one.begins)} och {format_datetime(one.ends)}" for one in pauses
+    )
+
+
+def _counted(number: int, one: str, many: str) -> str:
+    return f"{number} {one if number == 1 else many}" if number else ""
+
+
+def unseen(
+    spans: Iterable[Span],
+    vouched: Iterable[Pause] = (),
+    *,
+    posted_at: datetime,
+    until: datetime,
+    tolerance: timedelta,
+) -> tuple[Pause, ...]:
+    """Return the times, longer than tolerated, when nobody knows that the notice was shown (K20).
+
+    ``spans`` are when the board was seen, ``vouched`` when somebody answers for it; ``until`` is
+    now, or the moment when the notice comes down.
+    """
+    known = [*spans, *(Span(one.begins, one.ends) for one in vouched)]
+    known.sort(key=lambda span: span.first_seen_at)
+    pauses = _pauses(_within(known, posted_at, until), posted_at, until)
+    return tuple(pause for pause in pauses if pause.length > tolerance)

@@ -1,0 +1,458 @@
+"""Every question about notices, with a deterministic order; no draft is public (K18, O5)."""
+
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime, time, timedelta
+from functools import cache
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
+from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
+
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.models import Body, NoticeBoard
+from app.decisions.notice_board.domain import Span, notice_title
+from app.decisions.notice_board.models import BoardWatch, Posting
+from app.documents.files.models import FileVersion
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.db import Statement, prepared
+from app.kernel.text import sensitive
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
+
+VOUCHED = "publication.vouched"
+
+
+class MeetingNotice(NamedTuple):
+    """A coming meeting that the board has been summoned to."""
+
+    id: int
+    body_name: str
+    held_on: date
+    starts_at: time
+    place: str
+    summoned_at: datetime | None  # the first time
+    told_at: datetime | None  # the last time
+    cancelled: bool
+
+
+@dataclass(frozen=True, slots=True)
+class WaitingBoard:
+    """A physical board that the notice of attested minutes has not been put up on.
+
+    ``paragraph_id`` and ``number`` are those of a § attested at once, None for the whole minutes.
+    """
+
+    held_on: date
+    board_name: str
+    attested_on: date
+    paragraph_id: int | None
+    number: int | None
+    body_id: int
+
+
+class NoticeRow(NamedTuple):
+    """A notice of attested minutes as the public sees it."""
+
+    id: int
+    body_name: str
+    meeting_on: date
+    paragraphs: str
+    attested_on: date
+    posted_on: date
+    last_day: date
+    take_down_on: date
+    kept_at: str
+    broken_at: datetime | None
+    posted_at: datetime
+    immediate: bool  # one § attested at once (rule IMM)
+    dates: str  # every day of the meeting, as the minutes say them
+
+    @property
+    def title(self) -> str:
+        """Return what the notice is called."""
+        immediate = self.paragraphs if self.immediate else ""
+        return notice_title(self.body_name, self.meeting_on, immediate=immediate)
+
+
+class AppealRow(NamedTuple):
+    """Until when what a notice is about can be appealed (rule K20)."""
+
+    meeting_id: int
+    number: int | None  # of a § attested at once, None for the whole minutes
+    last_day: date | None  # None while a broken notice waits to be put up anew
+
+
+class Vouched(NamedTuple):
+    """A time when somebody answers for that the board was shown, though nobody noted it (K20)."""
+
+    begins: datetime
+    ends: datetime
+    by: str
+    at: datetime
+
+
+@prepared
+def _up(*, today: date) -> Statement:
+    """Ask for the digital notices that are up (rule K20).
+
+    A whole one is shown until midnight after its last day, whatever a worker whose clock is wrong
+    has noted; a broken one until it has been replaced.
+    """
+    still = or_(
+        and_(Posting.broken_at.is_(None), Posting.take_down_on > today),
+        and_(Posting.broken_at.is_not(None), Posting.taken_down_at.is_(None)),
+    )
+    return (
+        select(
+            Posting.id,
+            Posting.body_name,
+            Posting.meeting_on,
+            Posting.paragraphs,
+            Posting.attested_on,
+            Posting.posted_on,
+            Posting.last_day,
+            Posting.take_down_on,
+            Posting.kept_at,
+            # The public is told only what a person has confirmed.
+            case((_marked_by_machine(), None), else_=Posting.broken_at).label("broken_at"),
+            Posting.posted_at,
+            MinutesVersion.paragraph_id.is_not(None).label("immediate"),
+            FileVersion.data["sammantradesdatum"].as_string().label("dates"),
+        )
+        .join(NoticeBoard, NoticeBoard.id == Posting.notice_board_id)
+        .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
+        .join(FileVersion, FileVersion.id == MinutesVersion.file_version_id)
+        .where(NoticeBoard.digital.is_(True), still)
+        .order_by(Posting.posted_on.desc(), Posting.id.desc())
+    )
+
+
+def _marked_by_machine() -> ColumnElement[bool]:
+    """Say whether the program by itself took a notice for broken, as its first release did."""
+    told = select(AuditEntry.id).where(
+        AuditEntry.subject_type == Meeting.__tablename__,
+        AuditEntry.subject_id == MinutesVersion.meeting_id,
+        AuditEntry.action == "publication.broken",
+        AuditEntry.user_id.is_(None),
+        AuditEntry.details["posting"].as_integer() == Posting.id,
+    )
+    return and_(Posting.broken_at.is_not(None), told.exists())
+
+
+def marked_by_machine(session: Session, postings: Sequence[int]) -> set[int]:
+    """Return which of some notices the program by itself took for broken."""
+    found = select(Posting.id).join(Posting.minutes_version)
+    return set(session.scalars(found.where(Posting.id.in_(postings), _marked_by_machine())))
+
+
+def notices(session: Session, today: date) -> list[NoticeRow]:
+    """Return the notices of attested minutes on the public board, the newest first.
+
+    What stands alike on two digital boards is one notice.
+    """
+    rows = db.fetch_all(session, NoticeRow, _up(today=today))
+    alike = {(x.body_name, x.meeting_on, x.paragraphs, x.posted_on, x.broken_at): x for x in rows}
+    return list(alike.values())
+
+
+def notice(session: Session, posting_id: int, today: date) -> NoticeRow | None:
+    """Return one notice on the public board, None when it has come down; raises NotFound."""
+    for row in db.fetch_all(session, NoticeRow, _up(today=today)):
+        if row.id == posting_id:
+            return row
+    digital = select(Posting.id).join(Posting.notice_board).where(NoticeBoard.digital)
+    db.or_404(session.scalar(digital.where(Posting.id == posting_id)))
+    return None
+
+
+def has_notices(session: Session, board_id: int) -> bool:
+    """Say whether anything has ever been posted on a board."""
+    posted = select(Posting.id).filter_by(notice_board_id=board_id).limit(1)
+    return session.scalar(posted) is not None
+
+
+def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
+    """Return the coming meetings of the board whose summons has been sent, also the cancelled."""
+    coming = db.fetch_all(session, MeetingNotice, _coming(today=today))
+    return [one._replace(place=sensitive.mask_personal_numbers(one.place)) for one in coming]
+
+
+@prepared
+def _coming(*, today: date) -> Statement:
+    summoned, told = (
+        select(pick(Summons.sent_at)).where(Summons.meeting_id == Meeting.id).scalar_subquery()
+        for pick in (func.min, func.max)
+    )
+    cancelled = and_(Meeting.state == MeetingState.CANCELLED, Meeting.calendar_sequence > 0)
+    return (
+        select(
+            Meeting.id,
+            Body.name.label("body_name"),
+            Meeting.day.label("held_on"),
+            Meeting.starts_at,
+            Meeting.place,
+            summoned.label("summoned_at"),
+            told.label("told_at"),
+            cancelled.label("cancelled"),
+        )
+        .join(Body, Body.id == Meeting.body_id)
+        .where(
+            Body.kind == BodyKind.BOARD,
+            or_(Meeting.state == MeetingState.SUMMONED, cancelled),
+            Meeting.held_on >= today,
+        )
+        .order_by(Meeting.held_on, Meeting.id)
+    )
+
+
+def _postings(meeting_id: int) -> Select[Posting]:
+    return (
+        select(Posting)
+        .join(Posting.minutes_version)
+        .where(MinutesVersion.meeting_id == meeting_id)
+        .order_by(Posting.notice_board_id, Posting.id)
+        .options(
+            joinedload(Posting.notice_board),
+            joinedload(Posting.proof),
+            joinedload(Posting.closing_proof),
+            contains_eager(Posting.minutes_version),
+        )
+    )
+
+
+def postings_of(session: Session, meeting_id: int) -> Sequence[Posting]:
+    """Return every notice about a meeting's minutes, by board and then as they were posted.
+
+    Those about one § attested at once are among them: their ``minutes_version`` says which.
+    """
+    return _last_of_each(session.scalars(_postings(meeting_id)))
+
+
+def _last_of_each(postings: Iterable[Posting]) -> list[Posting]:
+    """Leave out a notice that was taken for broken and then let count, by one like it."""
+    last = {(one.minutes_version_id, one.notice_board_id, one.posted_at): one for one in postings}
+    return list(last.values())
+
+
+def postings_about(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> list[Posting]:
+    """Return the notices about the whole minutes, or about one § attested at once (rule IMM)."""
+    found = postings_of(session, meeting_id)
+    return [one for one in found if one.minutes_version.paragraph_id == paragraph_id]
+
+
+def _day_to_tell(whole: ColumnElement[bool]) -> ColumnElement[date]:
+    """Choose among the last days of several boards so that nobody loses an appeal (rule K20).
+
+    It is the first that has not passed, since whoever keeps it is in time by every count. The time
+    is over only when it is on all boards, and no broken notice waits to be put up anew.
+    """
+    running = func.min(case((and_(whole, Posting.last_day >= clock.today()), Posting.last_day)))
+    waiting = func.count(case((and_(~whole, Posting.taken_down_at.is_(None)), 1)))
+    return func.coalesce(running, case((waiting == 0, func.max(case((whole, Posting.last_day))))))
+
+
+def last_day(session: Session, version_id: int) -> date | None:
+    """Return the last day to appeal what one frozen version holds; None while it is not known."""
+    told = select(_day_to_tell(Posting.broken_at.is_(None)))
+    return session.scalar(told.where(Posting.minutes_version_id == version_id))
+
+
+def last_days(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]:
+    """Return until when minutes of meetings, and §§ attested at once, can be appealed.
+
+    As :func:`last_day`, but the public is told that a notice is broken only when a person has said
+    so.
+    """
+    unasked = and_(Posting.taken_down_at.is_(None), _marked_by_machine())
+    whole = or_(Posting.broken_at.is_(None), unasked)
+    statement = (
+        select(
+            MinutesVersion.meeting_id,
+            Paragraph.number,
+            _day_to_tell(whole).label("last_day"),
+        )
+        .join_from(Posting, MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
+        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .where(MinutesVersion.meeting_id.in_(meeting_ids))
+        .group_by(MinutesVersion.meeting_id, Paragraph.number)
+    )
+    return db.fetch_all(session, AppealRow, statement)
+
+
+def attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
+    """Return what everybody has signed of a meeting, in the order it was frozen (rules ATT, IMM).
+
+    The whole minutes, and each § attested at once.
+    """
+    rows = session.scalars(
+        select(MinutesVersion)
+        .where(
+            MinutesVersion.meeting_id == meeting_id,
+            MinutesVersion.voided_at.is_(None),
+            ~_unsigned().exists(),
+        )
+        .order_by(MinutesVersion.id)
+        .options(
+            joinedload(MinutesVersion.file_version),
+            selectinload(MinutesVersion.signers),
+            selectinload(MinutesVersion.attestations),
+        )
+    )
+    return list(rows)
+
+
+def _unsigned() -> Select[*tuple[int]]:
+    """Select the signers of a version who have not signed it."""
+    given = select(Attestation.id).where(
+        Attestation.minutes_version_id == Signer.minutes_version_id,
+        Attestation.person_id == Signer.person_id,
+    )
+    of_version = Signer.minutes_version_id == MinutesVersion.id
+    return select(Signer.id).where(of_version, ~given.exists())
+
+
+def postings_of_version(session: Session, version_id: int) -> Sequence[Posting]:
+    """Return every notice about one frozen version, as they were posted."""
+    found = session.scalars(
+        select(Posting)
+        .where(Posting.minutes_version_id == version_id)
+        .order_by(Posting.id)
+        .options(joinedload(Posting.notice_board))
+    ).all()
+    return _last_of_each(found)
+
+
+def posting(session: Session, *, meeting_id: int, posting_id: int) -> Posting:
+    """Return one notice about this very meeting; raises NotFound."""
+    return db.or_404(session.scalar(_postings(meeting_id).where(Posting.id == posting_id)))
+
+
+def still_up(session: Session) -> Sequence[Posting]:
+    """Return every notice that has not been taken down, on all boards, with its meeting."""
+    return session.scalars(_still_up()).all()
+
+
+@cache
+def _still_up() -> Select[Posting]:
+    return (
+        select(Posting)
+        .where(Posting.taken_down_at.is_(None))
+        .order_by(Posting.id)
+        .options(
+            joinedload(Posting.notice_board),
+            joinedload(Posting.minutes_version).joinedload(MinutesVersion.meeting),
+        )
+    )
+
+
+def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
+    """Return the boards in force that attested minutes wait for (rules K19, F7), one statement.
+
+    A § attested at once waits from its own last signature, whatever the meeting's state (IMM).
+    """
+    attested_on = (
+        select(func.max(Attestation.attested_on))
+        .where(Attestation.minutes_version_id == MinutesVersion.id)
+        .scalar_subquery()
+    )
+    posted = select(Posting.id).where(
+        Posting.minutes_version_id == MinutesVersion.id,
+        Posting.notice_board_id == NoticeBoard.id,
+    )
+    ended = NoticeBoard.ended_on
+    whole = and_(MinutesVersion.paragraph_id.is_(None), Meeting.state == MeetingState.ATTESTED)
+    immediate = and_(
+        MinutesVersion.paragraph_id.is_not(None),
+        Meeting.state != MeetingState.FINAL,
+        ~_unsigned().exists(),
+    )
+    statement = (
+        select(
+            Meeting.day.label("held_on"),
+            NoticeBoard.name.label("board_name"),
+            attested_on.label("attested_on"),
+            MinutesVersion.paragraph_id,
+            Paragraph.number,
+            Meeting.body_id,
+        )
+        .select_from(MinutesVersion)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .join(NoticeBoard, or_(ended.is_(None), ended >= today))
+        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .where(
+            or_(whole, immediate),
+            MinutesVersion.voided_at.is_(None),
+            ~posted.exists(),
+        )
+        .order_by(Meeting.held_on, MinutesVersion.id, NoticeBoard.id)
+    )
+    return db.fetch_all(session, WaitingBoard, statement)
+
+
+def spans(session: Session, since: datetime) -> list[Span]:
+    """Return when the board was seen after a moment, in order of time (rule K20)."""
+    rows = session.execute(
+        select(BoardWatch.first_seen_at, BoardWatch.last_seen_at, BoardWatch.longest_pause)
+        .where(BoardWatch.last_seen_at >= since)
+        .order_by(BoardWatch.first_seen_at, BoardWatch.id)
+    )
+    return [Span(first, last, timedelta(seconds=pause)) for first, last, pause in rows]
+
+
+def vouched(session: Session, since: datetime) -> list[Vouched]:
+    """Return when somebody answers for that the board was shown, as they answered (rule K20)."""
+    rows = session.execute(
+        select(AuditEntry.details, AuditEntry.actor_name, AuditEntry.at)
+        .where(AuditEntry.action == VOUCHED, AuditEntry.at >= since)
+        .order_by(AuditEntry.id)
+    )
+    return [
+        Vouched(datetime.fromisoformat(begins), datetime.fromisoformat(ends), name, at)
+        for details, name, at in rows
+        for begins, ends in details["pauses"]
+    ]
+
+
+def last_change(session: Session) -> datetime | None:
+    """Return when anything last changed on the digital boards: up, broken or down."""
+    digital = Posting.notice_board_id.in_(select(NoticeBoard.id).where(NoticeBoard.digital))
+    moments = (Posting.posted_at, Posting.broken_at, Posting.taken_down_at)
+    row = session.execute(select(*(func.max(one) for one in moments)).where(digital)).one()
+    return max((one for one in row if one is not None), default=None)
+
+
+def last_watch(session: Session, at: datetime) -> BoardWatch | None:
+    """Return the newest span that had begun at a moment, locked until the commit.
+
+    One from a time that has not been yet, which a clock gone wrong leaves behind, is passed over.
+    """
+    return session.scalar(
+        select(BoardWatch)
+        .where(BoardWatch.first_seen_at <= at)
+        .order_by(BoardWatch.last_seen_at.desc(), BoardWatch.id.desc())
+        .limit(1)
+        .with_for_update()
+    )
+
+
+def every_posting(session: Session) -> Sequence[Posting]:
+    """Return every notice there has been, with its proof, for the one who verifies."""
+    return session.scalars(
+        select(Posting).order_by(Posting.id).options(joinedload(Posting.proof))
+    ).all()
+
+
+def logged_postings(session: Session) -> dict[int, str]:
+    """Return {id of a notice: what the log says of its putting up}."""
+    rows = session.execute(
+        select(AuditEntry.details, AuditEntry.sentence).where(
+            AuditEntry.action == "publication.posted"
+        )
+    )
+    return {details["posting"]: sentence for details, sentence in rows if "posting" in details}

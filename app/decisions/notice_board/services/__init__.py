@@ -1,0 +1,462 @@
+"""Notices put up and taken down, and the days that follow from it (rules K19, K20, F7).
+
+A posting date cannot be changed alone: the log, the proof of posting and the arithmetic of rule
+K20 each say what it was.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import asdict
+from datetime import date, timedelta
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import inspect
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.decisions.notice_board import domain, queries
+from app.decisions.notice_board.models import Posting
+from app.decisions.notice_board.services.proving import (
+    attested_behind,
+    prove_closing,
+    prove_posting,
+)
+from app.kernel.core import clock, clock_jumps
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.database import audit_log
+from app.kernel.database.audit_chain import Finding, Verification
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.domain import MeetingEvent, MeetingState
+from app.meetings.agenda.services import step
+from app.meetings.minutes import queries as minutes_queries
+from app.meetings.minutes import services as minutes_services
+from app.meetings.minutes.domain.freezing import AttestedMinutes
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import NoticeBoard
+
+
+def _note(
+    session: Session, actor: Actor | None, meeting_id: int, action: str, sentence: str, **more: Any
+) -> None:
+    meeting = meetings.meeting(session, meeting_id)
+    audit_log.Recorder("publication")(session, actor, meeting, action, sentence, **more)
+
+
+def _locked(session: Session, meeting_id: int, posting_id: int) -> Posting:
+    """Return a notice as it is now, with its meeting locked; raises NotFound for another's."""
+    meetings.lock_meeting(session, meeting_id)
+    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
+    session.refresh(found)
+    return found
+
+
+def announce(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
+    """Put the notice up on every digital board the day that the last one signs (rule K19).
+
+    The system does that by itself, whoever it was that signed last. A § attested at once has a
+    notice of its own, which does not take the meeting further (rule IMM).
+    """
+    for board in association.notice_boards(session, clock.today()):
+        if board.digital:
+            _put_up(session, None, minutes, board, clock.today())
+    _step_when_on_every_board(session, actor, minutes)
+
+
+def attested_of(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> AttestedMinutes:
+    """Return the whole minutes that everybody has signed, or one § attested at once (rule IMM).
+
+    Raises:
+        DomainError: ``attest.not_done`` before that.
+    """
+    found = queries.attested_versions(session, meeting_id)
+    version = next((one for one in found if one.paragraph_id == paragraph_id), None)
+    if version is None:
+        raise DomainError("attest.not_done")
+    return minutes_services.attested_version(session, version)
+
+
+def register_posting(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting_id: int,
+    board_id: int,
+    posted_on: date,
+    paragraph_id: int | None = None,
+) -> Posting:
+    """Register that the notice has been put up on a physical board (rules K19, F7).
+
+    ``paragraph_id`` is the § when the notice is about one attested at once (rule IMM).
+
+    Raises:
+        DomainError: on ``posted_on``; ``posting.already_up``, ``posting.no_such_board``,
+            ``attest.not_done``.
+    """
+    meetings.lock_meeting(session, meeting_id)
+    minutes = attested_of(session, meeting_id, paragraph_id)
+    boards = association.notice_boards(session, clock.today())
+    board = next((one for one in boards if one.id == board_id), None)
+    if board is None:
+        raise DomainError("posting.no_such_board")
+    posted = queries.postings_about(session, meeting_id, paragraph_id)
+    if any(one.notice_board_id == board.id for one in posted):
+        raise DomainError("posting.already_up", board=board.name)
+    _check_day(minutes, board, posted_on)
+    made = _put_up(session, actor, minutes, board, posted_on)
+    _step_when_on_every_board(session, actor, minutes)
+    return made
+
+
+def post_anew(
+    session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, posted_on: date
+) -> Posting:
+    """Put a broken notice up anew: a new posting with a new appeal period (rule K20).
+
+    Raises:
+        DomainError: ``posting.not_broken``; on ``posted_on`` as :func:`register_posting`.
+        NotFound: when the posting is not about this meeting's minutes.
+    """
+    broken = _locked(session, meeting_id, posting_id)
+    if broken.broken_at is None or broken.taken_down_at is not None:
+        raise DomainError("posting.not_broken")
+    minutes = attested_behind(session, broken)
+    _check_day(minutes, broken.notice_board, posted_on)
+    broken.taken_down_at = clock.now()
+    prove_closing(session, actor, broken, minutes, down_on=clock.today())
+    return _put_up(session, actor, minutes, broken.notice_board, posted_on, anew=True)
+
+
+def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int) -> None:
+    """Note that a notice was not shown for the whole time, so that it is posted anew (K20).
+
+    Raises:
+        DomainError: ``posting.already_down``.
+        NotFound: when the posting is not about this meeting's minutes.
+    """
+    found = _locked(session, meeting_id, posting_id)
+    if found.taken_down_at is not None:
+        raise DomainError("posting.already_down")
+    found.broken_at = found.broken_at or clock.now()
+    sentence = f"noterade att anslaget på {found.notice_board.name} inte visades hela tiden"
+    _note(session, actor, meeting_id, "broken", sentence)
+
+
+def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) -> Posting:
+    """Let a notice that the program took for broken count as it was put up, with the same days.
+
+    What was set of a notice is never changed back, so another one with the same days follows it.
+    """
+    posting.taken_down_at = clock.now()
+    session.flush()
+    columns = (column.key for column in inspect(Posting).columns)
+    own = {"id", "broken_at", "taken_down_at"}
+    made = Posting(**{name: getattr(posting, name) for name in columns if name not in own})
+    session.add(made)
+    session.flush()
+    sentence = (
+        f"lät anslaget på {posting.notice_board.name} gälla som det sattes upp, sista dag "
+        f"för överklagande är {made.last_day.isoformat()}"
+    )
+    _note(session, actor, posting.minutes_version.meeting_id, "posted", sentence, posting=made.id)
+    return made
+
+
+def missing_boards(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> list[NoticeBoard]:
+    """Return the boards in force that the notice has not been put up on (rule F7)."""
+    postings = queries.postings_about(session, meeting_id, paragraph_id)
+    posted = {one.notice_board_id for one in postings}
+    boards = association.notice_boards(session, clock.today())
+    return [board for board in boards if board.id not in posted]
+
+
+def announced_sentence(session: Session, version_id: int) -> str:
+    """Return a sentence on when the attestation was announced, for extracts; or nothing."""
+    postings = queries.postings_of_version(session, version_id)
+    if not postings:
+        return ""
+    first = min(one.posted_on for one in postings)
+    return f"Justeringen tillkännagavs på förbundets anslagstavla den {format_day(first)}."
+
+
+def appeal_ends(session: Session, record_id: int) -> date | None:
+    """Return the last day to appeal a decision, by its record; None before it is posted (K20)."""
+    version_id = minutes_queries.version_behind(session, record_id)
+    return queries.last_day(session, version_id) if version_id else None
+
+
+def _check_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:
+    if posted_on < minutes.attested_on:
+        day = minutes.attested_on.isoformat()
+        raise DomainError("posting.before_attestation", field="posted_on", day=day)
+    if posted_on > clock.today():
+        raise DomainError("posting.in_future", field="posted_on")
+    if board.digital and posted_on != clock.today():
+        raise DomainError("posting.digital_today", field="posted_on")
+
+
+def _put_up(
+    session: Session,
+    actor: Actor | None,
+    minutes: AttestedMinutes,
+    board: NoticeBoard,
+    posted_on: date,
+    *,
+    anew: bool = False,
+) -> Posting:
+    days = domain.period(posted_on)
+    made = Posting(
+        notice_board=board,
+        minutes_version_id=minutes.version_id,
+        body_name=minutes.body_name,
+        meeting_on=minutes.meeting_on,
+        paragraphs=minutes.paragraphs,
+        attested_on=minutes.attested_on,
+        **asdict(days),
+        posted_at=clock.now(),
+        posted_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        kept_at=minutes.kept_at,
+    )
+    session.add(made)
+    session.flush()
+    what = "" if minutes.paragraph_id is None else f"av {minutes.paragraphs} "
+    again = "på nytt " if anew else ""
+    sentence = (
+        f"anslog justeringen {what}{again}på {board.name}, sista dag för "
+        f"överklagande är {days.last_day.isoformat()}"
+    )
+    _note(session, actor, minutes.meeting_id, "posted", sentence, posting=made.id)
+    prove_posting(session, actor, made, minutes, again=anew)
+    return made
+
+
+def _step_when_on_every_board(
+    session: Session, actor: Actor | None, minutes: AttestedMinutes
+) -> None:
+    session.flush()
+    meeting = meetings.meeting(session, minutes.meeting_id)
+    postings = queries.postings_about(session, minutes.meeting_id)
+    if meeting.state is not MeetingState.ATTESTED or not postings:
+        return
+    if not missing_boards(session, minutes.meeting_id):
+        sentence = "noterade att justeringen är anslagen på alla anslagstavlor"
+        step(session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence)
+
+
+Pauses = tuple[domain.Pause, ...]
+
+
+def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
+    """Return {id: when nobody knows whether it was shown} for those that somebody must answer for.
+
+    Only digital notices that are up are asked about: whole ones, and those that an earlier release
+    took for broken without asking. Nothing is asked while the clock has just jumped.
+    """
+    up = [one for one in postings if one.notice_board.digital and one.taken_down_at is None]
+    broken = [one.id for one in up if one.broken_at is not None]
+    marked = queries.marked_by_machine(session, broken) if broken else set()
+    asked = [one for one in up if one.broken_at is None or one.id in marked]
+    if not asked or not clock_jumps.is_steady():
+        return {}
+    found = _unseen(session, asked)
+    for one in asked:
+        if one.broken_at is not None:
+            found.setdefault(one.id, (domain.Pause(one.posted_at, one.broken_at),))
+    return found
+
+
+def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
+    since = min(one.posted_at for one in postings)
+    tolerance = timedelta(hours=association.charter(session).board_shown_tolerance_hours)
+    spans, vouched = queries.spans(session, since), list[domain.Pause]()
+
+    def pauses(one: Posting) -> Pauses:
+        until = min(clock.now(), domain.midnight(one.take_down_on))
+        return domain.unseen(
+            spans, vouched, posted_at=one.posted_at, until=until, tolerance=tolerance
+        )
+
+    if any(pauses(one) for one in postings):  # seldom: the log is not asked for nothing
+        vouched += [domain.Pause(row.begins, row.ends) for row in queries.vouched(session, since)]
+    return {one.id: found for one in postings if (found := pauses(one))}
+
+
+def answer(
+    session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, shown: bool
+) -> None:
+    """Answer for that a notice was shown all the time, or put it up anew (rule K20).
+
+    Raises:
+        DomainError: ``posting.not_asked`` when nobody needs to know.
+        NotFound: when the posting is not about this meeting's minutes.
+    """
+    found = _locked(session, meeting_id, posting_id)
+    pauses = unanswered(session, [found]).get(found.id)
+    if pauses is None:
+        raise DomainError("posting.not_asked")
+    if shown:
+        _vouch(session, actor, found, pauses)
+        if found.broken_at is not None:
+            count_after_all(session, actor=actor, posting=found)
+        return
+    if found.broken_at is None:
+        mark_broken(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id)
+    today = clock.today()
+    post_anew(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id, posted_on=today)
+
+
+def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Pauses) -> None:
+    """Keep the answer in the log; it counts for every notice that was up at the time."""
+    sentence = (
+        f"intygade att anslaget på {posting.notice_board.name} visades "
+        f"{domain.between(pauses)}, då Klubba inte hade sett det"
+    )
+    _note(
+        session,
+        actor,
+        posting.minutes_version.meeting_id,
+        "vouched",
+        sentence,
+        posting=posting.id,
+        pauses=[[one.begins.isoformat(), one.ends.isoformat()] for one in pauses],
+    )
+
+
+def take_down_due(session: Session) -> None:
+    """Take down the digital notices whose appeal period is over, from midnight on (rule K20).
+
+    One that may not have been shown waits until somebody has answered; nothing is done while the
+    clock has just jumped.
+    """
+    today = clock.today()
+    due = [
+        one
+        for one in queries.still_up(session)
+        if one.notice_board.digital and one.broken_at is None and one.take_down_on <= today
+    ]
+    if not due or not clock_jumps.is_steady():
+        return
+    asked = unanswered(session, due)
+    for one in due:
+        if one.id in asked:
+            continue
+        one.taken_down_at = clock.now()
+        meeting_id = one.minutes_version.meeting_id
+        sentence = f"tog ned anslaget på {one.notice_board.name}"
+        _note(session, None, meeting_id, "taken_down", sentence, posting=one.id)
+        # The page itself shows it no more from midnight, whenever the worker comes to it.
+        behind = attested_behind(session, one)
+        prove_closing(session, None, one, behind, down_on=one.take_down_on)
+        finish_when_all_are_down(session, None, meeting_id)
+
+
+def register_taken_down(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting_id: int,
+    posting_id: int,
+    taken_down_on: date,
+) -> None:
+    """Register that somebody has taken the notice down from a physical board (rule K19).
+
+    Raises:
+        DomainError: on ``taken_down_on``; ``posting.is_digital``, ``posting.already_down``.
+        NotFound: when the posting is not about this meeting's minutes.
+    """
+    found = _locked(session, meeting_id, posting_id)
+    if found.notice_board.digital:
+        raise DomainError("posting.is_digital")
+    if found.taken_down_at is not None:
+        raise DomainError("posting.already_down")
+    if taken_down_on < found.take_down_on:
+        last = found.last_day.isoformat()
+        raise DomainError("posting.down_too_early", field="taken_down_on", day=last)
+    if taken_down_on > clock.today():
+        raise DomainError("posting.in_future", field="taken_down_on")
+    found.taken_down_at = clock.now()
+    sentence = (
+        f"registrerade att anslaget på {found.notice_board.name} togs ned "
+        f"{taken_down_on.isoformat()}"
+    )
+    _note(session, actor, meeting_id, "taken_down", sentence)
+    prove_closing(session, actor, found, attested_behind(session, found), down_on=taken_down_on)
+    finish_when_all_are_down(session, actor, meeting_id)
+
+
+def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: int) -> None:
+    """Take the meeting to its end when every notice is down after a whole appeal period.
+
+    The notices of the whole minutes decide; those of §§ attested at once have their own (IMM).
+    """
+    session.flush()
+    meeting = meetings.meeting(session, meeting_id)
+    postings = queries.postings_about(session, meeting_id)
+    newest = {one.notice_board_id: one for one in postings}.values()
+    if meeting.state is not MeetingState.POSTED or not newest:
+        return
+    if all(one.taken_down_at is not None and one.broken_at is None for one in newest):
+        sentence = "avslutade ärendegången: överklagandetiden är slut och anslaget är nedtaget"
+        step(session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence)
+
+
+read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook("publication.read_at")
+"""Asked with ids of postings: where everybody reads what they are about, of what is published."""
+
+decided_at: Hook[[Session, int], tuple[domain.DecisionLine, ...]] = Hook("publication.decided_at")
+"""Asked with the id of a posting: the published decisions that it is about, a line each."""
+
+
+_PROVED = {
+    "anslaget_satts_upp": "posted_on",
+    "overklagande_sista_dag": "last_day",
+    "anslaget_tas_ned": "take_down_on",
+}
+
+
+def verify_postings(session: Session) -> list[Verification]:
+    """Look whether the days of every notice are those it was put up with (rules K19, K20)."""
+    told = queries.logged_postings(session)
+    postings = queries.every_posting(session)
+    findings = [
+        Finding(f"posting {one.id}", f"Anslaget om {one.paragraphs} från {one.meeting_on}: {what}")
+        for one in postings
+        for what in _wrong(one, told.get(one.id))
+    ]
+    gone = sorted(set(told) - {one.id for one in postings})
+    findings += [
+        Finding(f"posting {number}", "Anslaget finns i loggen men har tagits bort.")
+        for number in gone
+    ]
+    return [Verification(f"{len(postings)} anslag", tuple(findings))]
+
+
+def _wrong(one: Posting, told: str | None) -> Iterator[str]:
+    days = domain.period(one.posted_on)
+    if (one.last_day, one.take_down_on) != (days.last_day, days.take_down_on):
+        yield (
+            f"dagarna stämmer inte, anslaget den {one.posted_on.isoformat()} ska sitta till och "
+            f"med den {days.last_day.isoformat()}."
+        )
+    if one.posted_on > clock.local_date(one.posted_at):
+        yield "dagen för anslaget ligger efter den dag då det registrerades."
+    down = one.taken_down_at
+    if down and not one.broken_at and down < domain.midnight(one.take_down_on):
+        yield f"det togs ned före den {one.take_down_on.isoformat()}."
+    if told is None:
+        yield "det finns inte i loggen."
+    elif one.last_day.isoformat() not in told:
+        yield "loggen anger en annan sista dag för överklagande."
+    proof: dict[str, Any] = (one.proof.data if one.proof else None) or {}
+    for name, column in _PROVED.items():
+        day = getattr(one, column).isoformat()
+        if proof.get(name, day) != day:
+            yield f"beviset om anslag anger {proof[name]} i stället för {day}."

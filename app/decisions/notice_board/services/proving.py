@@ -1,0 +1,371 @@
+"""That a notice was shown all the time: watched, proven, and told when nobody sees the board (K20).
+
+The worker does it: when the web server is down, no page can.
+
+It looks at the board now and then as the public does, and remembers in between that somebody got
+the page. What is noted are spans of time that only grow.
+"""
+
+import logging
+import mmap
+import socket
+from collections.abc import Sequence
+from datetime import UTC, date, datetime, timedelta
+from enum import Enum, auto
+from http import HTTPStatus
+from http.client import HTTPConnection, HTTPException
+from typing import Any
+from urllib.error import HTTPError
+from urllib.parse import urlsplit
+from urllib.request import ProxyHandler, Request, build_opener
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.organisation.domain import ROLE_WORDS
+from app.association.register import services as register
+from app.decisions.notice_board import domain, queries
+from app.decisions.notice_board.documents import closing_context, proof_context
+from app.decisions.notice_board.models import BoardWatch, Posting
+from app.documents import kinds
+from app.documents.files import services as documents
+from app.documents.word import Rendered
+from app.kernel.core import clock, clock_jumps
+from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import absolute_url, settings
+from app.kernel.database import audit_log, db
+from app.kernel.mail import outbox
+from app.kernel.text.swedish import format_datetime, format_day
+from app.meetings.agenda import queries as meetings
+from app.meetings.minutes import queries as minutes_queries
+from app.meetings.minutes import services as minutes_services
+from app.meetings.minutes.domain.freezing import AttestedMinutes
+
+BOARD_PATH = "/anslagstavla"
+
+
+def board_address() -> str:
+    """Return where the digital board is read."""
+    return absolute_url(BOARD_PATH)
+
+
+def attested_behind(session: Session, posting: Posting) -> AttestedMinutes:
+    """Return what a notice is about: the whole minutes, or one § attested at once."""
+    version = minutes_queries.version(session, posting.minutes_version_id)
+    return minutes_services.attested_version(session, version)
+
+
+def shown(session: Session, posting: Posting) -> domain.Shown | None:
+    """Return how a digital notice has been shown until now or its end; None on other boards."""
+    if not posting.notice_board.digital:
+        return None
+    until = min(
+        posting.broken_at or clock.now(), clock.now(), domain.midnight(posting.take_down_on)
+    )
+    spans = queries.spans(session, posting.posted_at)
+    return domain.shown(spans, posted_at=posting.posted_at, until=until)
+
+
+def prove_posting(
+    session: Session,
+    actor: Actor | None,
+    posting: Posting,
+    minutes: AttestedMinutes,
+    *,
+    again: bool,
+) -> None:
+    """Make the proof that the notice was put up on this board and register it (rules K19, F7)."""
+    context = proof_context(
+        posting,
+        minutes,
+        charter=association.charter(session),
+        address=board_address(),
+        signed_by=_official(session, actor),
+        replaces_broken=again,
+    )
+    posting.proof_id = register.register_document(
+        session,
+        kinds.ANSLAGSBEVIS,
+        context,
+        kinds.ANSLAGSBEVIS.properties(context, posting.posted_at),
+        actor=actor,
+        filename=f"anslagsbevis-{_name(posting)}.docx",
+        case_id=minutes.case_id,
+        dated=posting.posted_on,
+        content=f"Bevis om anslag {minutes.paragraphs}, {posting.notice_board.name}",
+    ).id
+
+
+def prove_closing(
+    session: Session,
+    actor: Actor | None,
+    posting: Posting,
+    minutes: AttestedMinutes,
+    *,
+    down_on: date,
+) -> None:
+    """Make the proof of how long the notice was up and that it was shown, and register it (K20).
+
+    ``down_on`` is the day when it came down. Of a broken notice, the proof says that it was broken.
+    """
+    context = closing_context(
+        posting,
+        minutes,
+        down_on=down_on,
+        down_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        address=board_address(),
+        signed_by=_official(session, actor),
+        shown=shown(session, posting),
+        tolerance=timedelta(hours=association.charter(session).board_shown_tolerance_hours),
+        vouched=_vouched(session, posting) if posting.notice_board.digital else (),
+    )
+    posting.closing_proof_id = register.register_document(
+        session,
+        kinds.ANSLAGSTID,
+        context,
+        actor=actor,
+        filename=f"anslagstid-{_name(posting)}.docx",
+        case_id=minutes.case_id,
+        dated=down_on,
+        content=f"Bevis om anslagstid {minutes.paragraphs}, {posting.notice_board.name}",
+    ).id
+
+
+def _vouched(session: Session, posting: Posting) -> list[str]:
+    """Tell who answers for that the notice was shown while nobody noted it."""
+    return [
+        f"{row.by} har den {format_day(clock.local_date(row.at))} intygat att "
+        f"anslaget visades {domain.between([domain.Pause(row.begins, row.ends)])}."
+        for row in queries.vouched(session, posting.posted_at)
+        if row.begins < domain.midnight(posting.take_down_on)
+    ]
+
+
+def _name(posting: Posting) -> str:
+    return f"{posting.meeting_on.isoformat()}-{posting.notice_board_id}"
+
+
+def _official(session: Session, actor: Actor | None) -> tuple[str, str]:
+    """Return who certifies: whoever at the office acted, or the director when nobody did."""
+    held = [role for role in Role if actor and role in actor.roles & OFFICE_ROLES]
+    if actor and held:
+        return actor.name, ROLE_WORDS[held[0]]
+    office = association.office_at(session, clock.today())
+    return next(
+        ((one.name, one.role_word) for one in office if one.role is Role.DIRECTOR), ("", "")
+    )
+
+
+def render_proof(session: Session, day: date, _paragraph: int | None) -> documents.RenderedFile:
+    """Return the newest proof of posting of a meeting for the command line.
+
+    Raises:
+        DomainError: ``posting.nothing_posted``.
+    """
+    meeting = meetings.meeting_on(session, day)
+    postings = queries.postings_about(session, meeting.id)
+    file = postings[-1].proof if postings else None
+    if file is None:
+        raise DomainError("posting.nothing_posted")
+    return documents.RenderedFile(
+        file.filename, Rendered(documents.read_content(file), file.sha256, ())
+    )
+
+
+OURSELVES = "Klubba"  # what a look of our own says that it is
+TIMEOUT = 3  # seconds
+MOST = 2_000_000  # bytes that are read of the page
+_ANY_BOARD = f'href="{BOARD_PATH}/flode.xml"'  # on every notice board that Klubba shows
+
+
+class Look(Enum):
+    """What a look found."""
+
+    SHOWN = auto()  # every notice was there
+    HIDDEN = auto()  # the public gets an error, or the board without its notices
+    UNKNOWN = auto()  # nobody could be asked, or somebody else answered
+
+
+def look(base_url: str, expected: Sequence[int]) -> Look:
+    """Ask at the public address, past any proxy of this machine, for every notice expected.
+
+    A server may be unable to reach its own address though everybody else can: that says nothing
+    of what the public sees.
+    """
+    opener = build_opener(ProxyHandler({}))
+    try:
+        asked = Request(  # noqa: S310 -- the address that the installation is configured with
+            base_url.rstrip("/") + BOARD_PATH, headers={"User-Agent": OURSELVES}
+        )
+        with opener.open(asked, timeout=TIMEOUT) as answer:
+            return _found(answer.read(MOST), expected)
+    except HTTPError as error:
+        error.close()
+        return Look.HIDDEN if error.code >= HTTPStatus.INTERNAL_SERVER_ERROR else Look.UNKNOWN
+    except (OSError, ValueError, HTTPException):
+        return Look.UNKNOWN
+
+
+def look_inside(listening: socket.socket, base_url: str, expected: Sequence[int]) -> Look:
+    """Ask the web server at the very socket that it listens on."""
+    connection = _Inside(listening)
+    headers = {"User-Agent": OURSELVES, "Host": urlsplit(base_url).netloc or "localhost"}
+    try:
+        connection.request("GET", BOARD_PATH, headers=headers)
+        answer = connection.getresponse()
+        page = answer.read(MOST)
+    except (OSError, ValueError, HTTPException):
+        return Look.UNKNOWN
+    finally:
+        connection.close()
+    return _found(page, expected) if answer.status == HTTPStatus.OK else Look.HIDDEN
+
+
+class _Inside(HTTPConnection):
+    """A connection to a socket of this machine, by TCP or by file."""
+
+    def __init__(self, listening: socket.socket) -> None:
+        super().__init__("localhost", timeout=TIMEOUT)
+        self._listening = listening
+
+    def connect(self) -> None:
+        address: Any = self._listening.getsockname()
+        self.sock = socket.socket(self._listening.family)
+        self.sock.settimeout(TIMEOUT)
+        self.sock.connect(address)
+
+
+def _found(page: bytes, expected: Sequence[int]) -> Look:
+    text = page.decode("utf-8", "replace")
+    if all(f'id="anslag-{number}"' in text for number in expected):
+        return Look.SHOWN
+    return Look.HIDDEN if _ANY_BOARD in text else Look.UNKNOWN
+
+
+ABOUT = "notice_board"
+_A_WHILE = timedelta(minutes=45)
+_HEADING = "Anslagstavlan har inte gått att läsa"
+_BODY = """Hej {name}
+
+Klubba har inte sett att förbundets anslagstavla visas sedan {since}.
+
+Se efter att den går att läsa, och be annars den som sköter servern om hjälp:
+{link}
+
+Anslagen gäller tills någon av er har svarat på om de visades. Frågan finns i Klubba om det behövs.
+
+Med vänlig hälsning
+{association}
+"""
+
+
+def queue_warning_when_unseen(session: Session) -> None:
+    """Write to the office once when the board, with notices on it, has not been seen for a while.
+
+    Waits until this process has gone for a while too: after a standstill the web comes back first.
+    """
+    now, today = clock.now(), clock.today()
+    up = queries.notices(session, today)
+    if not up or not clock_jumps.is_settled():
+        return
+    last = queries.last_watch(session, now)
+    posted_at = min(one.posted_at for one in up)
+    since = max(last.last_seen_at, posted_at) if last else posted_at
+    about = up[-1].id
+    told = outbox.messages_about(session, subject_type=ABOUT, subject_id=about)
+    if now - since < _A_WHILE or any(one.created_at >= since for one in told):
+        return
+    people = {one.email: one.name for one in association.office_at(session, today) if one.email}
+    for email, name in people.items():
+        outbox.queue_mail(
+            session,
+            recipient=email,
+            heading=_HEADING,
+            body=_BODY.format(
+                name=name,
+                since=format_datetime(since),
+                link=board_address(),
+                association=association.get_association(session).name,
+            ),
+            subject_type=ABOUT,
+            subject_id=about,
+        )
+
+
+log = logging.getLogger(__name__)
+
+SELDOM = timedelta(minutes=4)  # between two notes, however many web processes there are
+ONE_SPAN = timedelta(minutes=15)  # between two looks that count as the same span
+
+
+class Window:
+    """What the web processes know together about the board that they show; nothing is stored.
+
+    Made before the server divides itself, the memory is shared by all of its processes.
+    """
+
+    def __init__(self) -> None:
+        self._moments = memoryview(mmap.mmap(-1, mmap.PAGESIZE)).cast("d")
+
+    def _moment(self, place: int) -> datetime | None:
+        at = self._moments[place]
+        return datetime.fromtimestamp(at, UTC) if at else None
+
+    @property
+    def read_at(self) -> datetime | None:
+        """When somebody last got the page with its notices."""
+        at = self._moment(0)
+        return None if at and at > clock.now() else at  # the clock was ahead then
+
+    def read(self) -> None:
+        """Remember that somebody got the page now."""
+        self._moments[0] = clock.now().timestamp()
+
+    @property
+    def out_of_reach_since(self) -> datetime | None:
+        """Since when the public address has not shown the notices, to us or to anybody."""
+        since, read_at = self._moment(1), self.read_at
+        return None if since and read_at and read_at >= since else since
+
+    def looked(self, *, in_vain: bool) -> None:
+        """Remember how a look at the public address went."""
+        if not in_vain:
+            self._moments[1] = 0
+        elif not self._moments[1]:
+            self._moments[1] = clock.now().timestamp()
+
+
+def keep_watch(own: Window, listening: socket.socket | None = None) -> None:
+    """Look at the board, and note when it was last seen to show every notice (rule K20).
+
+    When the public address cannot be asked from here, what the server itself shows counts.
+    """
+    with db.new_session(read_only=True) as session:
+        expected = [one.id for one in queries.notices(session, clock.today())]
+    if not expected:
+        own.looked(in_vain=False)
+        return
+    address = settings().base_url
+    found = look(address, expected)
+    own.looked(in_vain=found is not Look.SHOWN)
+    if found is Look.UNKNOWN and listening is not None:
+        found = look_inside(listening, address, expected)
+    at = clock.now() if found is Look.SHOWN else own.read_at
+    if found is not Look.SHOWN:
+        log.warning("Den publika anslagstavlan visade inte sina anslag.")
+    if at is not None and clock_jumps.is_steady():
+        with db.new_transaction() as session:
+            note_seen(session, at=at)
+
+
+def note_seen(session: Session, *, at: datetime) -> None:
+    """Note that the board was seen: the last span grows, or a new one begins after a break."""
+    last = queries.last_watch(session, at)
+    if last is None or at - last.last_seen_at > ONE_SPAN:
+        session.add(BoardWatch(first_seen_at=at, last_seen_at=at, longest_pause=0))
+    elif at - last.last_seen_at >= SELDOM:
+        pause = int((at - last.last_seen_at).total_seconds())
+        last.longest_pause = max(last.longest_pause, pause)
+        last.last_seen_at = at
+    session.flush()

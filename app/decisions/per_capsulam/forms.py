@@ -1,0 +1,128 @@
+"""Forms of questions per capsulam: the question, its papers, sending it, answering it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any
+
+from flask_wtf.file import MultipleFileField
+from wtforms import BooleanField, RadioField, SelectField
+from wtforms.validators import InputRequired, Optional
+
+from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, MatterAnswer
+from app.decisions.per_capsulam.services import QuestionFacts
+from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
+from app.kernel.http import forms
+from app.kernel.http.forms import (
+    ClauseForm,
+    DateField,
+    EnumRadioField,
+    Form,
+    LongTextField,
+    ReauthForm,
+    RichTextField,
+    TextField,
+)
+
+if TYPE_CHECKING:
+    from app.association.organisation.queries import SeatRow
+    from app.decisions.per_capsulam.models import PerCapsulamDecision
+
+
+class QuestionForm(ClauseForm, forms.InlineConflictForm):
+    """A question to every regular, with the proposal."""
+
+    considered = BooleanField(
+        "Vi har övervägt ett kort sammanträde på distans och ett brådskande beslut av ordföranden"
+    )
+    heading = TextField("Vad frågan gäller", "Fyll i vad frågan gäller.")
+    reason = LongTextField(
+        "Varför frågan inte kan vänta till ett sammanträde",
+        "Skriv varför frågan inte kan vänta till ett sammanträde.",
+        limit=4000,
+    )
+    background = RichTextField("Bakgrund")
+    clauses = forms.clauses_field()
+    deadline = DateField(
+        "Sista dag att svara",
+        "Fyll i sista dag att svara.",
+        description="Har inte alla svarat den dagen fattas inget beslut.",
+    )
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id)
+
+    @classmethod
+    def from_question(cls, found: PerCapsulamDecision) -> QuestionForm:
+        """Return the form filled with a draft."""
+        names = ("heading", "reason", "background", "deadline", "case_id")
+        values: dict[str, Any] = {name: getattr(found, name) for name in names}
+        return cls(data={**values, "clauses": list(found.clauses) or [""], "considered": True})
+
+    def to_facts(self) -> QuestionFacts:
+        """Return what was typed, as the services want it."""
+        return QuestionFacts(**self.service_kwargs_except("clauses"), clauses=self.clause_texts)
+
+
+class PapersForm(Form):
+    """Files that go with the question; a title of one's own is for a single file."""
+
+    file = MultipleFileField(
+        "Filer",
+        [InputRequired("Välj minst en fil.")],
+        description=f"{ALLOWED_TYPES_TEXT}. Högst 25 MB åt gången.",
+        render_kw={"accept": ACCEPT, "multiple": True},
+    )
+    title = TextField("Titel", limit=200, description="Lämnas den tom används filens namn.")
+
+
+class SendForm(forms.VersionForm):
+    """What the office confirms before the question is sent."""
+
+    nobody_recused = BooleanField("Ingen av de ordinarie ledamöterna är jävig i frågan")
+
+
+class CallInForm(Form):
+    """Which substitute answers for a place that stands empty."""
+
+    person_id = RadioField(
+        "Ersättare", [InputRequired("Välj en ersättare.")], coerce=forms.coerce_id
+    )
+
+    def offer(self, seats: Iterable[SeatRow], *, member: str) -> None:
+        """Let these be chosen: the member's own first, each in the order of call (rule SUB)."""
+        ordered = sorted(seats, key=lambda seat: seat.member_organisation != member)
+        self.person_id.choices = [
+            (seat.person_id, f"{seat.name}, {seat.member_organisation}") for seat in ordered
+        ]
+
+
+class WithdrawForm(Form):
+    """Why a question is taken back."""
+
+    reason = LongTextField("Skäl", "Skriv varför frågan tas tillbaka.", limit=1000)
+
+
+class AnswerForm(ReauthForm):
+    """A regular's answer, about the form and about the matter."""
+
+    form = EnumRadioField(
+        "Godtar du att beslutet fattas per capsulam?",
+        FORM_WORDS | {FormAnswer.RECUSED: "Jag är jävig"},
+        "Svara om du godtar formen.",
+    )
+    matter = RadioField(
+        "Vad svarar du på förslaget?",
+        [Optional()],
+        choices={str(value): word for value, word in MATTER_WORDS.items()},
+        validate_choice=False,
+    )
+    statement = LongTextField("Yttrande", limit=4000)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.matter.flags.optional = False  # it is asked of everybody who accepts the form
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        known = {str(value): value for value in MatterAnswer}
+        return {**self.service_kwargs_except(), "matter": known.get(self.matter.data)}

@@ -1,0 +1,220 @@
+"""Every question about decisions per capsulam, with a deterministic order."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import and_, or_, select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries as association_queries
+from app.association.organisation.queries import SeatRow
+from app.decisions.per_capsulam import domain
+from app.decisions.per_capsulam.domain import Answer, AskingFacts, PcState
+from app.decisions.per_capsulam.models import (
+    PerCapsulamAnswer,
+    PerCapsulamDecision,
+    PerCapsulamPaper,
+    PerCapsulamVoter,
+)
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.database import db
+
+_WHOLE = (
+    joinedload(PerCapsulamDecision.case),
+    joinedload(PerCapsulamDecision.body),
+    joinedload(PerCapsulamDecision.file_version),
+    selectinload(PerCapsulamDecision.papers).joinedload(PerCapsulamPaper.file_version),
+    selectinload(PerCapsulamDecision.voters),
+    selectinload(PerCapsulamDecision.answers).joinedload(PerCapsulamAnswer.voter),
+)
+
+
+def decision(session: Session, decision_id: int, *, locked: bool = False) -> PerCapsulamDecision:
+    """Return one question with papers, voters and answers; raises NotFound.
+
+    It is ``locked`` to be changed: two answers at once are counted one after the other.
+    """
+    if locked:
+        own = PerCapsulamDecision.id == decision_id
+        session.execute(select(PerCapsulamDecision.id).where(own).with_for_update())
+    found = session.get(PerCapsulamDecision, decision_id, options=_WHOLE, populate_existing=locked)
+    return db.or_404(found)
+
+
+def decisions(session: Session, *, drafts: bool) -> Sequence[PerCapsulamDecision]:
+    """Return every question, the latest first; those that are not sent only when asked for."""
+    statement = select(PerCapsulamDecision).options(
+        joinedload(PerCapsulamDecision.case),
+        selectinload(PerCapsulamDecision.voters),
+        selectinload(PerCapsulamDecision.answers),
+    )
+    if not drafts:
+        statement = statement.where(PerCapsulamDecision.sent_at.is_not(None))
+    return session.scalars(statement.order_by(PerCapsulamDecision.id.desc())).all()
+
+
+def asked(session: Session) -> Sequence[int]:
+    """Return the ids of the questions that wait for answers, the first due first."""
+    return session.scalars(
+        select(PerCapsulamDecision.id)
+        .where(PerCapsulamDecision.state == PcState.ASKED)
+        .order_by(PerCapsulamDecision.deadline, PerCapsulamDecision.id)
+    ).all()
+
+
+def unanswered_by(session: Session, person_id: int) -> Sequence[PerCapsulamDecision]:
+    """Return the questions that this person was asked and has not answered, the first due first.
+
+    Whether the place is still the person's is for ``ANSWER_PER_CAPSULAM`` to say.
+    """
+    answered = select(PerCapsulamAnswer.voter_id)
+    return session.scalars(
+        select(PerCapsulamDecision)
+        .join(PerCapsulamVoter, PerCapsulamVoter.decision_id == PerCapsulamDecision.id)
+        .where(
+            PerCapsulamDecision.state == PcState.ASKED,
+            PerCapsulamVoter.person_id == person_id,
+            PerCapsulamVoter.id.not_in(answered),
+        )
+        .order_by(PerCapsulamDecision.deadline, PerCapsulamDecision.id)
+        .options(selectinload(PerCapsulamDecision.voters))
+    ).all()
+
+
+def unfinished(session: Session) -> Sequence[PerCapsulamDecision]:
+    """Return what waits for answers, and what no attested § has notified yet, the oldest first."""
+    state = PerCapsulamDecision.state
+    unreported = and_(state == PcState.DECIDED, PerCapsulamDecision.notified_in.is_(None))
+    return session.scalars(
+        select(PerCapsulamDecision)
+        .where(or_(state == PcState.ASKED, unreported))
+        .order_by(PerCapsulamDecision.id)
+        .options(selectinload(PerCapsulamDecision.voters))
+    ).all()
+
+
+def of_case(session: Session, case_id: int) -> Sequence[PerCapsulamDecision]:
+    """Return the sent questions in a case, the latest first."""
+    return session.scalars(
+        select(PerCapsulamDecision)
+        .where(PerCapsulamDecision.case_id == case_id, PerCapsulamDecision.sent_at.is_not(None))
+        .order_by(PerCapsulamDecision.id.desc())
+    ).all()
+
+
+def paper(found: PerCapsulamDecision, paper_id: int) -> PerCapsulamPaper:
+    """Return one paper of a question; raises NotFound."""
+    return db.or_404(next((one for one in found.papers if one.id == paper_id), None))
+
+
+def of_file(session: Session, file_version_id: int) -> PerCapsulamDecision | None:
+    """Return the decision whose document a file version is."""
+    return session.scalar(
+        select(PerCapsulamDecision).where(PerCapsulamDecision.file_version_id == file_version_id)
+    )
+
+
+def regulars(session: Session, body_id: int) -> list[SeatRow]:
+    """Return the regulars of a body today, the chair first."""
+    seats = association_queries.seats_at(session, body_id=body_id, day=clock.today())
+    return [seat for seat in seats if seat.role in domain.REGULARS]
+
+
+def leader(seats: Iterable[SeatRow]) -> int | None:
+    """Return whose vote breaks a tie: the chair, or else the vice chair (rule F14)."""
+    by_role = {seat.role: seat.person_id for seat in seats}
+    return by_role.get(Role.CHAIR, by_role.get(Role.VICE_CHAIR))
+
+
+@dataclass(frozen=True, slots=True)
+class Places:
+    """Who answers for the places of a question as the board sits today (rule PC)."""
+
+    seated: tuple[PerCapsulamVoter, ...]
+    vacant: tuple[PerCapsulamVoter, ...]  # whose seat has ended and nobody has taken
+    new: tuple[tuple[SeatRow, PerCapsulamVoter | None], ...]  # not asked yet, and whose place it is
+    substitutes: tuple[SeatRow, ...]  # who can be called in, in the order of call
+
+    @property
+    def complete(self) -> bool:
+        """Say whether every regular of today has been asked, and every place has somebody."""
+        return not self.vacant and not self.new
+
+
+def places(session: Session, found: PerCapsulamDecision) -> Places:
+    """Return how the places of a question stand today."""
+    sitting = association_queries.seats_at(session, body_id=found.body_id, day=clock.today())
+    roles = {seat.person_id: seat.role for seat in sitting}
+    seated: list[PerCapsulamVoter] = []
+    left: list[PerCapsulamVoter] = []
+    for voter in found.holders:
+        held = [roles[voter.person_id]] if voter.person_id in roles else []
+        (seated if domain.answers_for_place(held, called_in=voter.serves) else left).append(voter)
+    asked = {voter.person_id for voter in seated}
+    others = [seat for seat in sitting if seat.person_id not in asked]
+    new = _successions([seat for seat in others if seat.role in domain.REGULARS], seated, left)
+    taken = {voter.id for _, voter in new if voter is not None}
+    return Places(
+        seated=tuple(voter for voter in seated if voter.id not in taken),
+        vacant=tuple(voter for voter in left if voter.id not in taken),
+        new=tuple(new),
+        substitutes=tuple(seat for seat in others if seat.role is Role.SUBSTITUTE),
+    )
+
+
+def _successions(
+    seats: Sequence[SeatRow], seated: Iterable[PerCapsulamVoter], left: Iterable[PerCapsulamVoter]
+) -> list[tuple[SeatRow, PerCapsulamVoter | None]]:
+    """Pair new regulars with the places they take: their own member's first, a substitute's too."""
+    free = [*left, *(voter for voter in seated if voter.serves)]
+    found: dict[int, PerCapsulamVoter | None] = {}
+    for own in (True, False):
+        for seat in seats:
+            if found.get(seat.id) is None:
+                fitting = (one for one in free if _of_member(one, seat) or not own)
+                found[seat.id] = next(fitting, None)
+                free = [one for one in free if one is not found[seat.id]]
+    return [(seat, found[seat.id]) for seat in seats]
+
+
+def _of_member(voter: PerCapsulamVoter, seat: SeatRow) -> bool:
+    before = voter.successor_of if voter.serves else voter
+    return before is not None and before.member == seat.member_organisation
+
+
+def lacks(session: Session, seat: SeatRow) -> str:
+    """Return what somebody must have before being asked, or nothing."""
+    person = accounts.person(session, seat.person_id)
+    if person.login is not accounts.LoginState.ACTIVE:
+        return "inloggning"
+    return "" if person.email else "e-postadress"
+
+
+def asking_facts(
+    session: Session, found: PerCapsulamDecision, *, nobody_recused: bool
+) -> AskingFacts:
+    """Return what is looked at before the question is sent."""
+    charter = association_queries.charter(session)
+    seats = regulars(session, found.body_id)
+    lacking = ((seat.name, lacks(session, seat)) for seat in seats)
+    return AskingFacts(
+        allowed=charter.per_capsulam,
+        heading=found.heading,
+        clauses=tuple(found.clauses),
+        deadline=found.deadline,
+        today=clock.today(),
+        regulars=len(seats),
+        seats=charter.board_seats,
+        chaired=leader(seats) is not None,
+        unreachable=tuple(f"{name} ({what})" for name, what in lacking if what),
+        nobody_recused=nobody_recused,
+    )
+
+
+def answers_of(found: PerCapsulamDecision, *, led_by: int | None = None) -> list[Answer]:
+    """Return the answers that count as the rules want them, in the order they came."""
+    return [
+        Answer(one.form, one.matter, leads=one.voter.person_id == led_by) for one in found.counted
+    ]

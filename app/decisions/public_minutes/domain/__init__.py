@@ -1,0 +1,383 @@
+"""Published minutes in words: what is found and decided, and the texts that the public reads. Pure.
+
+Signatures, places to sign, who took part in each § as figures and the posting's form are left out
+before anything is looked for (rule GDPR).
+"""
+
+import hashlib
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from typing import Any
+
+from dateutil.relativedelta import relativedelta
+
+from app.kernel.text.swedish import format_day
+
+
+class Kind(StrEnum):
+    """What a finding or a masked passage is."""
+
+    PERSONAL_NUMBER = "personal_number"
+    TELEPHONE = "telephone"
+    EMAIL = "email"
+    CONFIDENTIALITY = "confidentiality"
+    PERSONAL_DATA = "personal_data"  # masked by hand
+
+
+class Verdict(StrEnum):
+    """What a person has decided about a finding; the latest decision holds."""
+
+    MASK = "mask"
+    STAND = "stand"
+    UNDONE = "undone"
+
+
+KIND_WORDS: Mapping[Kind, str] = {
+    Kind.PERSONAL_NUMBER: "personnummer",
+    Kind.TELEPHONE: "telefonnummer",
+    Kind.EMAIL: "e-postadress",
+    Kind.CONFIDENTIALITY: "sekretess",
+    Kind.PERSONAL_DATA: "personuppgift",
+}
+IN_THE_LOG: Mapping[Kind, str] = {
+    Kind.PERSONAL_NUMBER: "ett personnummer",
+    Kind.TELEPHONE: "ett telefonnummer",
+    Kind.EMAIL: "en e-postadress",
+    Kind.CONFIDENTIALITY: "en uppgift som omfattas av sekretess",
+    Kind.PERSONAL_DATA: "en personuppgift",
+}
+# What the office may say that a passage masked by hand is.
+BY_HAND = (Kind.PERSONAL_DATA, Kind.CONFIDENTIALITY)
+
+_EXPLANATIONS: Mapping[str, str] = {
+    "personnummer": "Personnummer publiceras inte (3 kap. 10 § lagen (2018:218) med kompletterande "
+    "bestämmelser till EU:s dataskyddsförordning).",
+    "telefonnummer": "Telefonnummer till enskilda publiceras inte när de inte behövs för att "
+    "förstå beslutet (artikel 5.1 c i EU:s dataskyddsförordning).",
+    "e-postadress": "E-postadresser till enskilda publiceras inte när de inte behövs för att "
+    "förstå beslutet (artikel 5.1 c i EU:s dataskyddsförordning).",
+    "personuppgift": "Uppgifter om enskilda personer publiceras inte när de inte behövs för att "
+    "förstå beslutet (artikel 5.1 c i EU:s dataskyddsförordning).",
+}
+MASK = re.compile(r"\[maskat: ([^\[\]]+)\]")
+"""What stands where something was masked; the group is why."""
+
+SENTENCES: Mapping[str, str] = {
+    "disclosure.not_attested": "Protokollet kan publiceras när alla har justerat det.",
+    "disclosure.unknown": "Det som skulle avgöras finns inte längre. Läs sidan på nytt.",
+    "disclosure.no_other_number": "Ett personnummer får inte publiceras. Skriv vad det är i "
+    "stället, till exempel en period, eller maska det.",
+    "disclosure.no_reason": "Skriv varför uppgiften kan stå kvar.",
+    "disclosure.no_trial": "Skriv hur sekretessen har prövats och vad prövningen ledde till.",
+    "disclosure.no_provision": "Skriv den bestämmelse som uppgiften är hemlig enligt, till exempel "
+    "26 kap. 1 § OSL.",
+    "disclosure.holds_number": "Skriv inget personnummer här.",
+    "disclosure.holds_masked": "Skriv inte den uppgift som ska maskas. Texten visas i loggen.",
+    "disclosure.not_there": "Texten finns inte på det stället. Skriv den exakt som den står i "
+    "protokollet.",
+    "disclosure.too_short": "Skriv minst två tecken.",
+    "disclosure.undecided": "Protokollet kan inte publiceras: {left}",
+    "disclosure.number_left": "Protokollet kan inte publiceras: det som skulle visas innehåller "
+    "fortfarande ett personnummer, i {places}.",
+    "disclosure.changed": "Något har ändrats sedan du förhandsgranskade. Läs igenom på nytt.",
+    "disclosure.same": "Protokollet är redan publicerat, precis så här.",
+    "disclosure.not_published": "Protokollet är inte publicerat.",
+    "disclosure.no_unpublish_reason": "Skriv varför protokollet avpubliceras.",
+    "disclosure.past": "Dagen då protokollet avpubliceras måste ligga framåt i tiden.",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Passage:
+    """Where something stands: the path of a text, and from and to which letter of it.
+
+    A path is "paragrafer.3.bakgrund.0.stycke". An empty span stands for the whole §.
+    """
+
+    path: str
+    start: int = 0
+    end: int = 0
+
+    @property
+    def place(self) -> int | None:
+        """Return the index of the §; None on the front page."""
+        head, _, rest = self.path.partition(".")
+        return int(rest.split(".", 1)[0]) if head == "paragrafer" else None
+
+    @property
+    def whole(self) -> bool:
+        """Say whether the whole § is meant."""
+        return self.start == self.end
+
+
+def mark_of(key: str) -> str:
+    """Return a short name of a finding for addresses and forms, from its key."""
+    return hashlib.sha256(key.encode()).hexdigest()[:12]
+
+
+@dataclass(frozen=True, slots=True)
+class SecrecyFinding:
+    """Something that a person must decide about: mask it, or let it stand.
+
+    ``before``, ``text`` and ``after`` are shown to the office alone. ``grounds`` say why a § is
+    thought to be confidential, ``provision`` what the register's mark names.
+    """
+
+    key: str
+    kind: Kind
+    passage: Passage
+    where: str
+    before: str = ""
+    text: str = ""
+    after: str = ""
+    grounds: tuple[str, ...] = ()
+    provision: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    """What somebody has decided about a finding, or a passage masked by hand."""
+
+    key: str
+    kind: Kind
+    verdict: Verdict
+    passage: Passage
+    provision: str = ""
+    reason: str = ""
+
+
+def mask_word(kind: Kind, provision: str = "") -> str:
+    """Return "[maskat: personnummer]" or "[maskat: sekretess, 26 kap. 1 § OSL]"."""
+    clean = provision.translate({ord("["): None, ord("]"): None}).strip()
+    return f"[maskat: {KIND_WORDS[kind]}{f', {clean}' if clean else ''}]"
+
+
+def explanation(why: str) -> str:
+    """Return in a sentence why something was masked, from what stands in the mask itself."""
+    known = _EXPLANATIONS.get(why)
+    if known:
+        return known
+    provision = why.removeprefix(KIND_WORDS[Kind.CONFIDENTIALITY]).lstrip(", ")
+    return f"Uppgiften omfattas av sekretess ({provision})." if provision else "Sekretess."
+
+
+Data = dict[str, Any]
+
+_FRONT = (
+    "dokumenttyp",
+    "organ",
+    "datum",
+    "sammantradesdatum",
+    "dnr",
+    "rubrik",
+    "plats_och_tid",
+    "justerare",
+    "paragrafspann",
+    "beslut_forst",
+)
+_PERSON = ("namn", "roll", "organisation", "titel", "paragrafer", "ersatter")
+_PEOPLE = ("beslutande", "ej_tjanstgorande", "ovriga", "franvarande")
+# Nothing else of a § is ever published: what is new in the frozen data has to be let in here.
+PARAGRAPH_WORDS = (
+    "forslag_inledning",
+    "beslut_inledning",
+    "reservationer_rubrik",
+    "omedelbart_justerad",
+)
+PARAGRAPH_LISTS = (
+    "narvaro",
+    "jav",
+    "bakgrund",
+    "forslag",
+    "yrkanden",
+    "propositionsordning",
+    "omrostningar",
+    "beslut",
+    "reservationer",
+    "anteckningar",
+    "bilagor",
+    "expedieras",
+    "rattelser",
+)
+FIELD_WORDS: Mapping[str, str] = {
+    "rubrik": "Rubrik",
+    "plats_och_tid": "Plats och tid",
+    "beslutande": "Beslutande",
+    "ej_tjanstgorande": "Ej tjänstgörande ersättare",
+    "ovriga": "Övriga deltagande",
+    "franvarande": "Frånvarande ledamöter",
+    "justerare": "Utses att justera",
+    "justerat": "Justering",
+    "narvaro": "Närvaro",
+    "jav": "Jäv",
+    "bakgrund": "Bakgrund",
+    "forslag": "Förslag",
+    "yrkanden": "Yrkanden",
+    "propositionsordning": "Propositionsordning",
+    "omrostningar": "Omröstning",
+    "beslut": "Beslut",
+    "reservationer": "Reservationer",
+    "anteckningar": "Anteckningar",
+    "bilagor": "Bilagor",
+    "expedieras": "Expedieras till",
+    "rattelser": "Rättelser",
+}
+"""The parts of the minutes that a passage may be masked in, in the order of the minutes."""
+
+_NOT_TEXT = frozenset({"tal", "nummer", "dnr", "datum", "sammantradesdatum", "paragrafspann"})
+
+
+def public_data(
+    frozen: Mapping[str, Any],
+    *,
+    signed: Sequence[tuple[str, str, str, str]],
+    corrections: Mapping[int, Sequence[str]] | None = None,
+) -> Data:
+    """Return what may be shown of attested minutes, before anything is masked.
+
+    ``signed`` is (name, role, §§ when not all, ISO day) of each signature, told without any mark;
+    ``corrections`` are sentences by the number of the §.
+    """
+    told = corrections or {}
+    return {
+        **{name: frozen.get(name, "") for name in _FRONT},
+        "forbund": {"namn": frozen["forbund"]["namn"]},
+        **{name: [_person(one) for one in frozen.get(name, ())] for name in _PEOPLE},
+        "justerat": [signed_sentence(*one) for one in signed],
+        "paragrafer": [_paragraph(one, told.get(one["tal"], ())) for one in frozen["paragrafer"]],
+    }
+
+
+def signed_sentence(name: str, role: str, spans: str, day: str) -> str:
+    """Return "Justerat av Bo Almqvist, ordförande (§§ 57–63), den 28 november 2016."."""
+    signed = f"{role} ({spans})" if spans else role
+    return f"Justerat av {name}, {signed}, den {format_day(date.fromisoformat(day))}."
+
+
+def _person(one: Mapping[str, Any]) -> Data:
+    return {name: one[name] for name in _PERSON if name in one}
+
+
+def _paragraph(one: Mapping[str, Any], corrections: Sequence[str]) -> Data:
+    return {
+        **{name: one[name] for name in ("tal", "nummer", "rubrik", "dnr")},
+        **{name: one.get(name, "") for name in PARAGRAPH_WORDS},
+        **{name: one.get(name, []) for name in PARAGRAPH_LISTS},
+        "bilagor": [{"text": annex["text"]} for annex in one["bilagor"]],
+        "rattelser": list(corrections),
+    }
+
+
+def texts(value: Any, *steps: str) -> Iterator[tuple[str, str]]:
+    """Give the path and the text of everything that is read, in the order of the data."""
+    if isinstance(value, str):
+        if value:
+            yield ".".join(steps), value
+    elif isinstance(value, Mapping | Sequence):
+        for name, inner in value.items() if isinstance(value, Mapping) else enumerate(value):
+            if name not in _NOT_TEXT:
+                yield from texts(inner, *steps, str(name))
+
+
+def part_of(path: str) -> str:
+    """Return the part that a path lies in: "bakgrund" of "paragrafer.3.bakgrund.0.stycke"."""
+    steps = path.split(".")
+    part = steps[2] if steps[0] == "paragrafer" else steps[0]
+    return {
+        "forslag_inledning": "forslag",
+        "beslut_inledning": "beslut",
+        "reservationer_rubrik": "reservationer",
+        "omedelbart_justerad": "anteckningar",
+    }.get(part, part)
+
+
+def where(data: Mapping[str, Any], path: str) -> str:
+    """Return in words where a path leads: "§ 63, Bakgrund", "Första sidan, Plats och tid"."""
+    steps = path.split(".")
+    if steps[0] != "paragrafer":
+        return f"Första sidan, {FIELD_WORDS.get(steps[0], 'Sidhuvud')}"
+    label = str(data["paragrafer"][int(steps[1])]["nummer"])
+    return f"{label}, {FIELD_WORDS[part_of(path)]}" if len(steps) > 2 else label  # noqa: PLR2004
+
+
+def anchor(label: str) -> str:
+    """Return the id of a § on its page: "p-63" from "§ 63", "p-63-2026" from "§ 63/2026"."""
+    kept = "".join(sign if sign.isalnum() else " " for sign in label.replace("§", ""))
+    return "-".join(["p", *kept.split()])
+
+
+def plain(paragraph: Mapping[str, Any]) -> str:
+    """Return the text of a § for the search, a line each, without the words before every list."""
+    return "\n".join(
+        text
+        for path, text in texts(paragraph)
+        if path not in PARAGRAPH_WORDS and not path.endswith(".lank")
+    )
+
+
+def last_day_default(published_on: date, months: int) -> date | None:
+    """Return the day when publication ends, so many months later; None without an end.
+
+    The last day of a shorter month stands in for a day that it lacks.
+    """
+    return published_on + relativedelta(months=months) if months else None
+
+
+_AROUND = 90  # letters on each side of the first hit
+
+
+@dataclass(frozen=True, slots=True)
+class Piece:
+    """A piece of a text; ``hit`` when it is what was searched for."""
+
+    text: str
+    hit: bool = False
+
+
+def highlighted(text: str, wanted: Iterable[str]) -> list[Piece]:
+    """Return the text around the first hit in pieces, every hit of any of the words marked.
+
+    Without a hit, the beginning of the text.
+    """
+    flat = " ".join(text.split())
+    words = [re.escape(" ".join(word.split())) for word in wanted if word.strip()]
+    found = re.compile("|".join(sorted(words, key=len, reverse=True)), re.IGNORECASE)
+    first = found.search(flat) if words else None
+    middle = first.start() if first else 0
+    start, end = _cut(flat, middle)
+    shown = flat[start:end]
+    pieces = [Piece("… ")] if start else []
+    at = 0
+    for hit in found.finditer(shown) if first else ():
+        pieces += [Piece(shown[at : hit.start()]), Piece(hit[0], hit=True)]
+        at = hit.end()
+    pieces += [Piece(shown[at:]), Piece(" …" if end < len(flat) else "")]
+    return [piece for piece in pieces if piece.text]
+
+
+def _cut(flat: str, middle: int) -> tuple[int, int]:
+    """Return where the shown part begins and ends, between words."""
+    start = flat.rfind(" ", 0, max(0, middle - _AROUND)) + 1 if middle > _AROUND else 0
+    end = flat.find(" ", middle + 2 * _AROUND)
+    return start, len(flat) if end < 0 else end
+
+
+# What every meeting decides about itself, in the words that minutes use for it.
+_FORMAL = re.compile(
+    r"(?:godkänna (?:dagordningen|informationen)\b"
+    r"|(?:godkänna|lägga) protokollet\b"
+    r"|utse .+ justera protokollet$"
+    r"|anteckna (?:informationen|redovisningen|rapporten) till protokollet$"
+    r"|lägga (?:informationen|redovisningen|rapporten) till handlingarna$"
+    r"|förklara paragrafen omedelbart justerad$)",
+    re.IGNORECASE,
+)
+
+
+def matters(paragraph: Mapping[str, Any]) -> list[str]:
+    """Return the att-satser that decide something else than how the meeting goes on."""
+    clauses = (one["text"] if isinstance(one, Mapping) else one for one in paragraph["beslut"])
+    return [one for one in clauses if not _FORMAL.match(one.strip())]

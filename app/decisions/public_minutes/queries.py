@@ -1,0 +1,402 @@
+"""Every question about published minutes, with a deterministic order.
+
+What the public sees starts from published versions: a draft has no way there (rule O5).
+"""
+
+from collections.abc import Collection, Iterable, Sequence
+from datetime import date, datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, and_, exists, func, or_, select, text
+from sqlalchemy import extract as part_of
+from sqlalchemy.orm import Session, aliased, joinedload
+
+from app.association.register import queries as register
+from app.association.register.domain import DecisionCited
+from app.association.register.models import Case, Record, RecordFile
+from app.decisions.public_minutes.domain import Decision, Passage
+from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
+from app.documents.sealing.models import PdfExport
+from app.kernel.database import db, text_search
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.text import lemmas, search_terms
+from app.meetings.agenda.models import Meeting
+from app.meetings.corrections.models import Correction
+from app.meetings.minutes.domain.terms import ATTESTED
+from app.meetings.minutes.models import MinutesVersion, Paragraph
+
+MOST_HITS = 100
+PUBLISHED = "disclosure.published"
+"""The action of the log row that says what was published, with its SHA-256."""
+
+
+class NewestRow(NamedTuple):
+    """Published minutes as they read now, masked."""
+
+    meeting_id: int
+    meeting_on: date
+    body_name: str
+    minutes_version_id: int
+    published_at: datetime
+    data: dict[str, Any]
+    paragraphs: str = ""
+    number: int = 1
+
+
+class Hit(NamedTuple):
+    """One published § that holds what was searched for."""
+
+    meeting_on: date
+    body_name: str
+    label: str
+    anchor: str
+    heading: str
+    text: str
+
+
+class DecidedRow(NamedTuple):
+    """A published § of the minutes that the record of a decision comes from."""
+
+    record_id: int
+    label: str
+    anchor: str
+    meeting_on: date
+
+
+class Waiting(NamedTuple):
+    """Attested minutes that have never been published, or corrected since they were."""
+
+    held_on: date
+    published: bool
+
+
+def shown(today: date) -> ColumnElement[bool]:
+    """Hold for the newest version of minutes, as long as it is published.
+
+    One whose day has come is gone at midnight, before the worker has noted it.
+    """
+    newer = aliased(PublishedVersion)
+    return and_(
+        PublishedVersion.unpublished_at.is_(None),
+        or_(
+            PublishedVersion.unpublish_on.is_(None),
+            PublishedVersion.unpublish_on > today,
+        ),
+        ~select(newer.id)
+        .where(
+            newer.minutes_version_id == PublishedVersion.minutes_version_id,
+            newer.number > PublishedVersion.number,
+        )
+        .exists(),
+    )
+
+
+def years(session: Session, today: date) -> list[int]:
+    """Return the years that have published minutes, the newest first."""
+    year = part_of("year", PublishedVersion.meeting_on)
+    found = session.scalars(select(year).where(shown(today)).distinct())
+    return sorted(map(int, found), reverse=True)
+
+
+def search(session: Session, typed: str, today: date) -> list[Hit]:
+    """Return the published §§ that hold every word, the latest meeting first, in one statement.
+
+    Those of a case are found by its number too, however it is written, and a meeting by its day.
+    At most one more than ``MOST_HITS``, so that the page can say that there are others.
+    """
+    number = register.sought(session, " ".join(typed.split()))
+    texts = (PublishedParagraph.text, PublishedParagraph.label)
+    words = map(lemmas.stem, search_terms.split_query(number))
+    holds_every_word = and_(
+        *(text_search.contains_any_spelling(session, word, *texts) for word in words)
+    )
+    of_day = and_(
+        PublishedVersion.meeting_on == search_terms.try_parse_date(number),
+        PublishedParagraph.position == 0,
+    )
+    of_case = _OF_CASE[session.get_bind().dialect.name].bindparams(number=number)
+    statement = (
+        select(
+            Meeting.day.label("meeting_on"),
+            PublishedVersion.body_name,
+            PublishedParagraph.label.label("label"),
+            PublishedParagraph.anchor,
+            PublishedParagraph.heading,
+            PublishedParagraph.text,
+        )
+        .join(PublishedVersion, PublishedVersion.id == PublishedParagraph.published_version_id)
+        .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .where(shown(today), or_(holds_every_word, of_case, of_day))
+        .order_by(PublishedVersion.meeting_on.desc(), PublishedParagraph.position)
+        .limit(MOST_HITS + 1)
+    )
+    return db.fetch_all(session, Hit, statement)
+
+
+# The case of a §, and of the meeting, which its first § stands for.
+_OF_CASE = {
+    "sqlite": text(
+        "(:number = json_extract(data, '$.paragrafer[' || published_paragraph.position || '].dnr')"
+        " OR published_paragraph.position = 0 AND :number = json_extract(data, '$.dnr'))"
+    ),
+    "postgresql": text(
+        "(:number = data #>> ARRAY['paragrafer', CAST(published_paragraph.position AS TEXT), 'dnr']"
+        " OR published_paragraph.position = 0 AND :number = data ->> 'dnr')"
+    ),
+}
+
+
+def newest(
+    session: Session,
+    today: date,
+    *,
+    year: int | None = None,
+    day: date | None = None,
+    most: int | None = None,
+) -> list[NewestRow]:
+    """Return the published minutes as they read now, the latest meeting first."""
+    statement = (
+        select(
+            MinutesVersion.meeting_id,
+            Meeting.day.label("meeting_on"),
+            PublishedVersion.body_name,
+            PublishedVersion.minutes_version_id,
+            PublishedVersion.published_at,
+            PublishedVersion.data,
+            PublishedVersion.paragraphs,
+            PublishedVersion.number,
+        )
+        .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .where(shown(today))
+        .order_by(PublishedVersion.meeting_on.desc(), PublishedVersion.id.desc())
+        .limit(most)
+    )
+    if year is not None:
+        statement = statement.where(part_of("year", PublishedVersion.meeting_on) == year)
+    if day is not None:
+        statement = statement.where(PublishedVersion.meeting_on == day)
+    return db.fetch_all(session, NewestRow, statement)
+
+
+def decided(session: Session, record_ids: Collection[int], today: date) -> list[DecidedRow]:
+    """Return the published §§ of the minutes that records of decisions come from."""
+    frozen = aliased(MinutesVersion)  # of the whole minutes, or of one § by itself
+    statement = (
+        select(
+            RecordFile.record_id,
+            PublishedParagraph.label.label("label"),
+            PublishedParagraph.anchor,
+            Meeting.day.label("meeting_on"),
+        )
+        .join(frozen, frozen.file_version_id == RecordFile.file_version_id)
+        .join(Meeting, Meeting.id == frozen.meeting_id)
+        .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
+        .join(PublishedVersion, PublishedVersion.minutes_version_id == MinutesVersion.id)
+        .join(PublishedParagraph, PublishedParagraph.published_version_id == PublishedVersion.id)
+        .where(shown(today), RecordFile.record_id.in_(record_ids))
+    )
+    return db.fetch_all(session, DecidedRow, statement)
+
+
+def masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
+    """Return the §§ that have masks as they were last published, also when taken away since."""
+    frozen, later = aliased(MinutesVersion), aliased(PublishedVersion)
+    whole = PublishedParagraph.heading + " " + PublishedParagraph.text
+    statement = (
+        select(RecordFile.record_id, PublishedParagraph.label, whole)
+        .join(frozen, frozen.file_version_id == RecordFile.file_version_id)
+        .join(MinutesVersion, MinutesVersion.meeting_id == frozen.meeting_id)
+        .join(PublishedVersion, PublishedVersion.minutes_version_id == MinutesVersion.id)
+        .join(PublishedParagraph, PublishedParagraph.published_version_id == PublishedVersion.id)
+        .where(
+            whole.contains("[maskat: "),
+            ~exists().where(
+                later.minutes_version_id == MinutesVersion.id,
+                later.number > PublishedVersion.number,
+            ),
+        )
+    )
+    rows = session.execute(statement)
+    return {DecisionCited(record_id, label): left for record_id, label, left in rows}
+
+
+def published_on_day(session: Session, day: date) -> list[PublishedVersion]:
+    """Return every published version of a meeting's minutes, the newest first, also taken away."""
+    return list(
+        session.scalars(
+            select(PublishedVersion)
+            .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
+            .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+            .where(Meeting.day == day)
+            .order_by(PublishedVersion.minutes_version_id.desc(), PublishedVersion.number.desc())
+            .options(
+                joinedload(PublishedVersion.word), joinedload(PublishedVersion.minutes_version)
+            )
+        )
+    )
+
+
+def versions(session: Session, minutes_version_id: int) -> list[PublishedVersion]:
+    """Return every published version of frozen minutes, the newest first."""
+    return list(
+        session.scalars(
+            select(PublishedVersion)
+            .where(PublishedVersion.minutes_version_id == minutes_version_id)
+            .order_by(PublishedVersion.number.desc())
+            .options(joinedload(PublishedVersion.word))
+        )
+    )
+
+
+def decisions(session: Session, minutes_version_id: int) -> list[Decision]:
+    """Return every decision about frozen minutes, in the order they were made."""
+    rows = session.scalars(
+        select(Masking).where(Masking.minutes_version_id == minutes_version_id).order_by(Masking.id)
+    )
+    return [
+        db.from_row(Decision, row, passage=Passage(row.path, row.starts_at, row.ends_at))
+        for row in rows
+    ]
+
+
+def marks(session: Session, numbers: Iterable[str]) -> dict[str, list[str]]:
+    """Return the provisions that cases and their records are marked with, by case number (O3)."""
+    wanted = sorted({number for number in numbers if number})
+    of_case = select(Case.number, Case.confidentiality_provision)
+    of_record = select(Case.number, Record.confidentiality_provision).join(
+        Record, Record.case_id == Case.id
+    )
+    found: dict[str, list[str]] = {}
+    for number, provision in session.execute(
+        of_case.where(Case.number.in_(wanted), Case.confidentiality_provision != "")
+        .union(of_record.where(Case.number.in_(wanted), Record.confidentiality_provision != ""))
+        .order_by("number", "confidentiality_provision")
+    ):
+        found.setdefault(number, []).append(provision)
+    return found
+
+
+def paragraph_numbers(session: Session, meeting_id: int) -> dict[int, int]:
+    """Return the numbers of a meeting's numbered §§ by their ids."""
+    rows = session.execute(select(Paragraph.id, Paragraph.number).filter_by(meeting_id=meeting_id))
+    return {paragraph_id: number for paragraph_id, number in rows if number is not None}
+
+
+def corrected_since(
+    session: Session, minutes_version_id: int, moment: datetime
+) -> list[tuple[int, datetime]]:
+    """Return the numbers of the §§ corrected after a moment, and when each was last corrected."""
+    rows = session.execute(
+        select(Paragraph.number, func.max(Correction.made_at))
+        .join(Correction, Correction.paragraph_id == Paragraph.id)
+        .join(MinutesVersion, MinutesVersion.meeting_id == Correction.meeting_id)
+        .where(
+            MinutesVersion.id == minutes_version_id,
+            Correction.made_at > moment,
+        )
+        .group_by(Paragraph.number)
+        .order_by(Paragraph.number)
+    ).all()
+    return [(number, at) for number, at in rows if number is not None]
+
+
+def waiting(session: Session, since: date) -> list[Waiting]:
+    """Return the attested minutes that the office may publish, the oldest meeting first.
+
+    Those of meetings since a day that never have been, and any that were corrected since.
+    """
+    published = (
+        select(PublishedVersion.id)
+        .where(PublishedVersion.minutes_version_id == MinutesVersion.id)
+        .exists()
+    )
+    last = (
+        select(func.max(PublishedVersion.published_at))
+        .where(
+            PublishedVersion.minutes_version_id == MinutesVersion.id,
+            PublishedVersion.unpublished_at.is_(None),
+        )
+        .scalar_subquery()
+    )
+    corrected = (
+        select(Correction.id)
+        .where(Correction.meeting_id == Meeting.id, Correction.made_at > last)
+        .exists()
+    )
+    statement = (
+        select(Meeting.day.label("held_on"), published.label("published"))
+        .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
+        .where(
+            Meeting.state.in_(sorted(ATTESTED)),
+            MinutesVersion.paragraph_id.is_(None),
+            MinutesVersion.voided_at.is_(None),
+            or_(and_(Meeting.held_on >= since, ~published), corrected),
+        )
+        .order_by(Meeting.held_on, Meeting.id)
+    )
+    return db.fetch_all(session, Waiting, statement)
+
+
+def newest_number(session: Session, meeting_id: int) -> tuple[int, datetime | None] | None:
+    """Return the number of a meeting's newest version, and when it was taken away if it was."""
+    row = session.execute(
+        select(PublishedVersion.number, PublishedVersion.unpublished_at)
+        .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
+        .where(MinutesVersion.meeting_id == meeting_id)
+        .order_by(PublishedVersion.number.desc())
+        .limit(1)
+    ).first()
+    return (row.number, row.unpublished_at) if row else None
+
+
+def ended(session: Session, today: date) -> Sequence[PublishedVersion]:
+    """Return the versions that are to be taken away by now, the oldest first."""
+    return session.scalars(
+        select(PublishedVersion)
+        .where(
+            PublishedVersion.unpublished_at.is_(None),
+            PublishedVersion.unpublish_on <= today,
+        )
+        .order_by(PublishedVersion.id)
+    ).all()
+
+
+def every(session: Session) -> Sequence[PublishedVersion]:
+    """Return every version ever published, for the verification."""
+    return session.scalars(select(PublishedVersion).order_by(PublishedVersion.id)).all()
+
+
+def logged(session: Session) -> dict[int, str]:
+    """Return the SHA-256 that the log tells of each published version, by its id."""
+    rows = session.scalars(
+        select(AuditEntry.details).where(AuditEntry.action == PUBLISHED).order_by(AuditEntry.id)
+    )
+    return {row["published_version_id"]: row["sha256"] for row in rows}
+
+
+def one_of(found: Sequence[PublishedVersion], number: int) -> PublishedVersion:
+    """Return the version with a number; raises NotFound."""
+    return db.or_404(next((one for one in found if one.number == number), None))
+
+
+def public_pdf(session: Session, one: PublishedVersion) -> PdfExport | None:
+    """Return the making of the PDF that the public gets: the sealed one as soon as it is ready."""
+    return session.scalar(
+        select(PdfExport)
+        .where(PdfExport.source_id == one.word_id)
+        .order_by(PdfExport.file_version_id.is_(None), PdfExport.sealed.desc())
+        .options(joinedload(PdfExport.file_version))
+        .limit(1)
+    )
+
+
+def unsealed(session: Session) -> Sequence[PublishedVersion]:
+    """Return what is published and has no sealed PDF, not even asked for."""
+    asked = exists().where(PdfExport.source_id == PublishedVersion.word_id, PdfExport.sealed)
+    return session.scalars(
+        select(PublishedVersion)
+        .where(PublishedVersion.unpublished_at.is_(None), ~asked)
+        .order_by(PublishedVersion.id)
+    ).all()

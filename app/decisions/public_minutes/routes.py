@@ -1,0 +1,492 @@
+"""Pages of published minutes: the public archive, and the office's about one meeting."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from datetime import date, datetime, timedelta
+from typing import TYPE_CHECKING, Any
+
+from flask import (
+    Blueprint,
+    Response,
+    current_app,
+    flash,
+    make_response,
+    render_template,
+    request,
+    url_for,
+)
+from markupsafe import Markup
+from sqlalchemy.orm import Session
+
+from app.association.organisation.domain import whose
+from app.association.register.domain import CasePanel, DecisionCited
+from app.decisions.notice_board.domain import DecisionLine
+from app.decisions.public_minutes import domain, queries, services
+from app.decisions.public_minutes.domain import Decision, Kind, SecrecyFinding, Verdict, masking
+from app.decisions.public_minutes.forms import HandForm, PublishForm, UnpublishForm, VerdictForm
+from app.decisions.public_minutes.models import PublishedVersion
+from app.documents.files import services as documents
+from app.documents.files.domain import PDF
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office, permission
+from app.kernel.core.errors import NotFound
+from app.kernel.core.hooks import Task
+from app.kernel.database import audit_log, db
+from app.kernel.http import ui
+from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import (
+    GET_POST,
+    ViewResponse,
+    download,
+    download_stored,
+    flash_and_redirect,
+    redirect_to,
+)
+from app.kernel.text import cleaning, lemmas, search_terms
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.domain import Panel, PanelLink
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.terms import ATTESTED
+
+if TYPE_CHECKING:
+    from app.association.register.models import Case
+    from app.meetings.agenda.models import Meeting
+
+# Decide what is masked, preview, publish and take away.
+PUBLISH_MINUTES = permission("disclosure.publish", is_office)
+
+
+public = Blueprint("published", __name__, url_prefix="/protokoll")
+pages = Blueprint("disclosure", __name__, url_prefix="/sammantraden/<day:day>/publicering")
+
+
+def _marked(found: re.Match[str]) -> str:
+    """Mark a mask; a bracket that somebody has left open may reach over tags, and is none."""
+    return found[0] if "<" in found[0] else f'<span class="masked">{found[0]}</span>'
+
+
+def minutes_markup(data: Mapping[str, Any]) -> Markup:
+    """Return the masked minutes as HTML; what is masked is marked, and says why in words."""
+    template = current_app.jinja_env.get_template("decisions/public_minutes/_minutes.html")
+    text = template.render(d=data, anchor=domain.anchor, reasons=masking.reasons_for_masks(data))
+    return Markup(domain.MASK.sub(_marked, text))  # noqa: S704 -- the template escapes
+
+
+def title_of(body_name: str) -> str:
+    """Return "Styrelsens protokoll"."""
+    return f"{whose(body_name)} protokoll"
+
+
+_YEAR = "int(fixed_digits=4)"
+_ONE = f"/<{_YEAR}:year>/<day:day>"
+_VERSION = f"{_ONE}/version/<int:number>"
+_GONE = 410
+
+
+@public.get("")
+@requires(PUBLIC)
+def index() -> ViewResponse:
+    """Show the newest year, or the §§ that hold what somebody searches for."""
+    wanted = " ".join(cleaning.clean_query(request.args.get("sok")).split())
+    if wanted:
+        return _found(wanted)
+    years = queries.years(db.session(), clock.today())
+    return _year(years[0] if years else clock.today().year, years)
+
+
+@public.get(f"/<{_YEAR}:year>")
+@requires(PUBLIC)
+def of_year(year: int) -> ViewResponse:
+    """Show the minutes of a year."""
+    years = queries.years(db.session(), clock.today())
+    if year not in years:
+        raise NotFound
+    return _year(year, years)
+
+
+def _year(year: int, years: Sequence[int]) -> ViewResponse:
+    return render_template(
+        "decisions/public_minutes/archive.html",
+        year=year,
+        years=years,
+        rows=queries.newest(db.session(), clock.today(), year=year),
+        headings=_headings,
+        title_of=title_of,
+    )
+
+
+def _headings(data: Mapping[str, Any]) -> str:
+    """Return what was decided in minutes: "Verksamhetsplan och budget, Rapport från LSG"."""
+    return ", ".join(one["rubrik"] for one in data["paragrafer"] if domain.matters(one))
+
+
+def _found(wanted: str) -> ViewResponse:
+    hits = queries.search(db.session(), wanted, clock.today())
+    return render_template(
+        "decisions/public_minutes/search.html",
+        wanted=wanted,
+        hits=hits[: queries.MOST_HITS],
+        more=len(hits) > queries.MOST_HITS,
+        marked=[
+            way
+            for word in search_terms.split_query(wanted)
+            for way in dict.fromkeys((*search_terms.spellings(word), lemmas.stem(word)))
+        ],
+        highlighted=domain.highlighted,
+        title_of=title_of,
+    )
+
+
+@public.get(_ONE)
+@requires(PUBLIC)
+def newest(year: int, day: date) -> ViewResponse:
+    """Show the newest published version of a day's minutes."""
+    found = _versions(year, day)
+    return _page(day, found, found[0])
+
+
+@public.get(_VERSION)
+@requires(PUBLIC)
+def version(year: int, day: date, number: int) -> ViewResponse:
+    """Show one version at its own address, which it keeps."""
+    found = _versions(year, day)
+    return _page(day, found, queries.one_of(found, number))
+
+
+def _versions(year: int, day: date) -> list[PublishedVersion]:
+    """Return the versions of a day, the newest first; 404 for what was never published (O5)."""
+    found = queries.published_on_day(db.session(), day)
+    if not found or year != day.year:
+        raise NotFound
+    return found
+
+
+def _ended(one: PublishedVersion) -> date | None:
+    """Return since when a version is no longer published, or None."""
+    if one.unpublished_at is not None:
+        return clock.local_date(one.unpublished_at)
+    over = one.unpublish_on is not None and one.unpublish_on <= clock.today()
+    return one.unpublish_on if over else None
+
+
+def _page(day: date, found: Sequence[PublishedVersion], one: PublishedVersion) -> ViewResponse:
+    since = _ended(one)
+    newer = found[0] if found[0] is not one else None
+    facts = {"day": day, "one": one, "newer": newer, "title": title_of(one.body_name)}
+    if since is not None:
+        newer_is_shown = newer is not None and _ended(newer) is None
+        page = render_template(
+            "decisions/public_minutes/gone.html",
+            **facts,
+            since=since,
+            newer_is_shown=newer_is_shown,
+        )
+        return _unlisted(make_response(page, _GONE))
+    export = queries.public_pdf(db.session(), one)
+    page = render_template(
+        "decisions/public_minutes/minutes.html",
+        **facts,
+        minutes=minutes_markup(one.data),
+        corrected=_corrected(one),
+        pdf=export.file_version if export else None,
+        decided=[] if newer else _decided_in(day, one),
+        older=[other for other in found[1:] if newer is None and _ended(other) is None],
+    )
+    return _unlisted(make_response(page)) if newer else page
+
+
+def _decided_in(day: date, one: PublishedVersion) -> list[DecisionLine]:
+    """Return the decisions in published minutes, a line each."""
+    row = db.from_row(
+        queries.NewestRow, one, meeting_id=one.minutes_version.meeting_id, meeting_on=day
+    )
+    return [line for lines in services.decided_in(db.session(), row) for line in lines]
+
+
+def _corrected(one: PublishedVersion) -> list[tuple[str, str, datetime]]:
+    """Return (label, anchor, moment) of the §§ corrected since this version was published."""
+    session = db.session()
+    rows = queries.corrected_since(session, one.minutes_version_id, one.published_at)
+    labels = {row["tal"]: row["nummer"] for row in one.data["paragrafer"]}
+    return [(labels[number], domain.anchor(labels[number]), at) for number, at in rows]
+
+
+def _unlisted(response: Response) -> Response:
+    """Ask search engines to keep away from what is not the newest, or is published no longer."""
+    response.headers["X-Robots-Tag"] = "noindex"
+    return response
+
+
+@public.get(f"{_VERSION}/protokoll.docx")
+@requires(PUBLIC)
+def word(year: int, day: date, number: int) -> ViewResponse:
+    """Give the masked minutes as Word, without metadata."""
+    one = queries.one_of(_versions(year, day), number)
+    if _ended(one) is not None:
+        return version(year, day, number)
+    return download_stored(one.word)
+
+
+@public.get(f"{_VERSION}/protokoll.pdf")
+@requires(PUBLIC)
+def pdf(year: int, day: date, number: int) -> ViewResponse:
+    """Give the masked minutes as an accessible PDF; 404 until the worker has made it."""
+    one = queries.one_of(_versions(year, day), number)
+    if _ended(one) is not None:
+        return version(year, day, number)
+    export = queries.public_pdf(db.session(), one)
+    if export is None or export.file_version is None:
+        raise NotFound
+    name = one.word.filename.removesuffix(".docx") + ".pdf"
+    return download(documents.read_content(export.file_version), filename=name, media_type=PDF)
+
+
+_MARK = "string(length=12)"
+
+
+def _meeting(day: date) -> Meeting:
+    """Return the meeting of a day with attested minutes; 404 before that (rule O5)."""
+    found = meetings.meeting_on(db.session(), day)
+    authorize(PUBLISH_MINUTES, found)
+    if found.state not in ATTESTED:
+        raise NotFound
+    return found
+
+
+@pages.get("")
+@requires(PUBLISH_MINUTES)
+def show(day: date) -> ViewResponse:
+    """Show what was found in the minutes, what is decided, and what is published."""
+    return _office_page(_meeting(day))
+
+
+@pages.post(f"/fynd/<{_MARK}:mark>")
+@requires(PUBLISH_MINUTES)
+def decide(day: date, mark: str) -> ViewResponse:
+    """Mask one finding, or let it stand with a reason."""
+    meeting = _meeting(day)
+    treatment = services.gather(db.session(), meeting.id)
+    finding = db.or_404({domain.mark_of(one.key): one for one in treatment.found}.get(mark))
+    if finding not in treatment.left:
+        flash(
+            f"Fyndet i {finding.where} är redan avgjort. Ångra beslutet för att ändra det.", "info"
+        )
+        return redirect_to("disclosure.show", day=day)
+    form = VerdictForm.about(finding, mark, sent=True)
+    verdict = Verdict.STAND if request.form.get("verdict") == Verdict.STAND else Verdict.MASK
+    if form.run_on_submit(services.decide, meeting_id=meeting.id, key=finding.key, verdict=verdict):
+        return flash_and_redirect(
+            f"Beslutet om {finding.where} är noterat.", "disclosure.show", day=day
+        )
+    return _office_page(meeting, verdicts={mark: form})
+
+
+@pages.post("/maska")
+@requires(PUBLISH_MINUTES)
+def mask(day: date) -> ViewResponse:
+    """Mask a passage that a person has chosen."""
+    meeting = _meeting(day)
+    form = HandForm(prefix="hand-")
+    form.offer(services.gather(db.session(), meeting.id).data)
+    if form.run_on_submit(services.mask_by_hand, meeting_id=meeting.id):
+        return flash_and_redirect("Texten är maskad.", "disclosure.show", day=day)
+    return _office_page(meeting, hand=form)
+
+
+@pages.post(f"/angra/<{_MARK}:mark>")
+@requires(PUBLISH_MINUTES)
+def undo(day: date, mark: str) -> ViewResponse:
+    """Take back a decision."""
+    meeting = _meeting(day)
+    held = services.gather(db.session(), meeting.id).held
+    key = next((key for key in held if domain.mark_of(key) == mark), None)
+    form = Form()
+    if key is None:
+        flash("Beslutet är redan ångrat.", "info")
+    elif form.validate_on_submit():
+        form.run_service(services.undo, actor=require_actor(), meeting_id=meeting.id, key=key)
+        flash("Beslutet är ångrat.", "success")
+    return redirect_to("disclosure.show", day=day)
+
+
+def _office_page(
+    meeting: Meeting, *, verdicts: dict[str, Form] | None = None, hand: HandForm | None = None
+) -> ViewResponse:
+    session = db.session()
+    treatment = services.gather(session, meeting.id)
+    if hand is None:
+        hand = HandForm(formdata=None, prefix="hand-")
+        hand.offer(treatment.data)
+    forms = verdicts or {}
+    every = [*forms.values(), hand]
+    wrong = next((form for form in every if form.summary_errors), None)
+    published = queries.versions(session, treatment.version.id)
+    page = render_template(
+        "decisions/public_minutes/publish.html",
+        meeting=meeting,
+        kind_words=domain.KIND_WORDS,
+        left=[_row(one, forms) for one in treatment.left],
+        decided=_decided(treatment),
+        total=len(treatment.found),
+        hand=hand,
+        hand_open=bool(hand.summary_errors),
+        published=published,
+        exports={one.id: queries.public_pdf(session, one) for one in published[:1]},
+        immediate=minutes.immediate_versions(session, meeting.id),
+        newest_is_same=_is_same(published, treatment),
+        events=audit_log.list_entries(session, treatment.version),
+        wrong=wrong,
+    )
+    return page, 422 if wrong else 200
+
+
+def _is_same(published: list[Any], treatment: services.Treatment) -> bool:
+    """Say whether what would be published now is what the public reads already."""
+    shown = published and published[0].unpublished_at is None
+    return bool(shown) and published[0].sha256 == treatment.sha256
+
+
+def _row(one: SecrecyFinding, forms: dict[str, Form]) -> dict[str, Any]:
+    mark = domain.mark_of(one.key)
+    return {
+        "finding": one,
+        "mark": mark,
+        "form": forms.get(mark) or VerdictForm.about(one, mark, sent=False),
+        "number": one.kind is Kind.PERSONAL_NUMBER,
+        "secret": one.kind is Kind.CONFIDENTIALITY,
+    }
+
+
+def _decided(treatment: services.Treatment) -> list[dict[str, Any]]:
+    """Return what is decided, findings first in the order of the minutes, then what is by hand."""
+    known = [
+        (one.where, treatment.held[one.key]) for one in treatment.found if one.key in treatment.held
+    ]
+    by_hand = [(domain.where(treatment.data, one.passage.path), one) for one in treatment.by_hand]
+    return [_decision(place, one) for place, one in (*known, *by_hand)]
+
+
+def _decision(place: str, one: Decision) -> dict[str, Any]:
+    return {
+        "where": place,
+        "decision": one,
+        "masked": one.verdict is Verdict.MASK,
+        "whole": one.passage.whole,
+        "mark": domain.mark_of(one.key),
+    }
+
+
+@pages.route("/forhandsgranska", methods=GET_POST)
+@requires(PUBLISH_MINUTES)
+def preview(day: date) -> ViewResponse:
+    """Show the minutes as the public will read them, and publish them."""
+    meeting = _meeting(day)
+    session = db.session()
+    treatment = services.gather(session, meeting.id)
+    form = PublishForm()
+    if form.validate_on_submit() and (
+        made := form.run_for_result(
+            services.publish, actor=require_actor(), meeting_id=meeting.id, **form.service_kwargs
+        )
+    ):
+        words = f"Protokollet är publicerat, version {made.number}."
+        return flash_and_redirect(words, "disclosure.show", day=meeting.day)
+    if request.method == "GET":
+        form.unpublish_on.data = services.default_end(session)
+    form.sha256.data = treatment.sha256
+    return form.render(
+        "decisions/public_minutes/preview.html",
+        meeting=meeting,
+        left=len(treatment.left),
+        minutes=minutes_markup(treatment.masked),
+        earlier=len(queries.versions(session, treatment.version.id)),
+    )
+
+
+@pages.route("/avpublicera", methods=GET_POST)
+@requires(PUBLISH_MINUTES)
+def unpublish(day: date) -> ViewResponse:
+    """Ask for the reason, and take the published minutes away."""
+    meeting = _meeting(day)
+    form = UnpublishForm()
+    if form.run_on_submit(services.unpublish, meeting_id=meeting.id):
+        return flash_and_redirect(
+            "Protokollet är inte längre publicerat.", "disclosure.show", day=day
+        )
+    return form.render("decisions/public_minutes/unpublish.html", meeting=meeting)
+
+
+_ASKED_FOR = timedelta(days=60)
+"""How long after the meeting the office is reminded; nothing compels anybody to publish."""
+
+
+def published_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
+    """Return where the public reads a meeting's minutes, and where the office publishes them."""
+    if meeting.state not in ATTESTED:
+        return Panel()
+    newest = queries.newest_number(session, meeting.id)
+    day = meeting.day
+    shown = newest is not None and newest[1] is None
+    links = []
+    if shown:
+        public = url_for("published.newest", year=day.year, day=day)
+        links.append(PanelLink("Protokollet på webben", public, state="Publicerat", kind="done"))
+    if actor.may(PUBLISH_MINUTES, meeting):
+        text = "Publicering och maskning" if newest else "Publicera protokollet"
+        state, kind = ("", "") if shown else ("Inte publicerat", "coming")
+        href = url_for("disclosure.show", day=day)
+        links.append(PanelLink(text, href, state=state, kind=kind))
+    return Panel(heading="Publicering", links=tuple(links)) if links else Panel()
+
+
+def published_decisions(
+    session: Session, cited: Collection[DecisionCited]
+) -> dict[DecisionCited, str]:
+    """Return where everybody reads the §§ that are published, of those asked for."""
+    if not cited:
+        return {}
+    rows = queries.decided(session, [one.record_id for one in cited], clock.today())
+    return {
+        key: url_for("published.newest", year=row.meeting_on.year, day=row.meeting_on)
+        + f"#{row.anchor}"
+        for row in rows
+        if (key := DecisionCited(row.record_id, row.label)) in cited
+    }
+
+
+def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+    """Warn of §§ that were published before their case was marked as secret (rule O3)."""
+    marked_on = case.confidentiality_marked_on
+    if marked_on is None or not actor.may(PUBLISH_MINUTES):
+        return CasePanel()
+    links = tuple(
+        PanelLink(
+            f"{one['nummer']} i protokollet från den {ui.long_date(row.meeting_on)}",
+            url_for("disclosure.show", day=row.meeting_on),
+            note="Markeringen tar inte bort det som redan är publicerat.",
+            state="Pröva om den ska maskas",
+            kind="warning",
+        )
+        for row in queries.newest(session, clock.today())
+        for one in row.data["paragrafer"]
+        if one["dnr"] == case.number and clock.local_date(row.published_at) <= marked_on
+        if not domain.MASK.fullmatch(one["rubrik"])  # the whole § is masked already
+    )
+    return CasePanel("Publicerat på webben", links)
+
+
+def publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Return the attested minutes that the office may publish, for a while after the meeting."""
+    if not actor.may(PUBLISH_MINUTES):
+        return []
+    return [
+        Task(
+            f"Publicera {'rättelsen i protokollet' if row.published else 'protokollet'} "
+            f"från den {ui.long_date(row.held_on)}",
+            url_for("disclosure.show", day=row.held_on),
+        )
+        for row in queries.waiting(session, today - _ASKED_FOR)
+    ]

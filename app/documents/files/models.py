@@ -1,0 +1,64 @@
+"""Models for stored files. A document is a sequence of immutable versions."""
+
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.kernel.database.append_only import append_only
+from app.kernel.database.db import Base
+from app.kernel.database.storage import FILE_REFERENCE
+
+
+class Document(Base):
+    """A file that may exist in several versions: an annex, a summons, minutes, a scan."""
+
+    __tablename__ = "document"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    kind: Mapped[str]  # kallelse, protokoll, protokollsutdrag, anslagsbevis, bilaga, skanning
+    title: Mapped[str]
+
+
+class FileVersion(Base):
+    """One immutable version of a document; the bytes lie in the storage under their SHA-256."""
+
+    __tablename__ = "file_version"
+    __table_args__ = (
+        UniqueConstraint("document_id", "number"),
+        CheckConstraint("size >= 0", name="size_known"),
+        CheckConstraint("length(sha256) = 64", name="sha256_whole"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    document_id: Mapped[int] = mapped_column(ForeignKey("document.id"))
+    number: Mapped[int]
+    sha256: Mapped[str] = mapped_column(index=True, info={FILE_REFERENCE: True})
+    size: Mapped[int]
+    media_type: Mapped[str]
+    filename: Mapped[str]
+    data: Mapped[dict[str, Any] | None]  # template context of a generated document
+    edited_by_hand: Mapped[bool]  # re-uploaded after a user edited it in Word
+    created_at: Mapped[datetime]
+    created_by: Mapped[str]
+
+    document: Mapped[Document] = relationship()
+
+
+append_only(FileVersion)
+
+
+class Stationery(Base):
+    """A logotype, a letterhead or a template from the office; the newest of each name holds."""
+
+    __tablename__ = "stationery"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    name: Mapped[str]  # logotype, letterhead, or the name of a kind of document
+    file_version_id: Mapped[int | None] = mapped_column(
+        ForeignKey("file_version.id")
+    )  # None: removed
+    passed_over: Mapped[str] = mapped_column(default="")  # SHA-256 of an on-disk template to ignore
+
+    file_version: Mapped[FileVersion | None] = relationship()

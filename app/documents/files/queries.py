@@ -1,0 +1,77 @@
+"""Queries for stored files. Results have a deterministic order."""
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.documents.files.models import Document, FileVersion, Stationery
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+
+
+def get_file_version(session: Session, file_version_id: int) -> FileVersion:
+    """Load a version together with its document. Raises NotFound."""
+    return db.or_404(
+        session.get(FileVersion, file_version_id, options=[joinedload(FileVersion.document)])
+    )
+
+
+def list_versions(session: Session, document_id: int) -> Sequence[FileVersion]:
+    """List a document's versions, oldest first."""
+    return session.scalars(
+        select(FileVersion)
+        .where(FileVersion.document_id == document_id)
+        .order_by(FileVersion.number)
+    ).all()
+
+
+def get_document_for_update(session: Session, document_id: int) -> Document:
+    """Load a document with a row lock held until commit. Raises NotFound."""
+    return db.or_404(session.get(Document, document_id, with_for_update=True))
+
+
+def get_last_version_number(session: Session, document_id: int) -> int:
+    """Return the highest version number, or 0 if there are no versions."""
+    statement = select(func.max(FileVersion.number)).where(FileVersion.document_id == document_id)
+    return session.scalar(statement) or 0
+
+
+def get_current_stationery(session: Session) -> dict[str, Stationery]:
+    """Return the newest row for each name. A row without a file records a removal."""
+    newest_ids = select(func.max(Stationery.id)).group_by(Stationery.name)
+    statement = select(Stationery).where(Stationery.id.in_(newest_ids))
+    return {
+        row.name: row
+        for row in session.scalars(statement.options(joinedload(Stationery.file_version)))
+    }
+
+
+class ChecksumRow(NamedTuple):
+    """A file version's checksum, with the one in the audit log (``logged``) for comparison."""
+
+    id: int
+    filename: str
+    sha256: str
+    size: int
+    logged: str | None
+
+
+def list_checksums(session: Session) -> list[ChecksumRow]:
+    """List the checksums of all file versions, oldest first."""
+    logged_hashes = {
+        row_id: details.get("sha256")
+        for row_id, details in session.execute(
+            select(AuditEntry.subject_id, AuditEntry.details).where(
+                AuditEntry.subject_type == FileVersion.__tablename__,
+                AuditEntry.action == "documents.stored",
+            )
+        )
+    }
+    rows = session.execute(
+        select(FileVersion.id, FileVersion.filename, FileVersion.sha256, FileVersion.size).order_by(
+            FileVersion.id
+        )
+    )
+    return [ChecksumRow(**row._asdict(), logged=logged_hashes.get(row.id)) for row in rows]

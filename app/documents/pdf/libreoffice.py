@@ -1,0 +1,327 @@
+"""Converts Office files to PDF with LibreOffice, and checks that the server is able to."""
+
+import os
+import re
+import shutil
+import signal
+import subprocess
+import zipfile
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+from threading import Lock
+
+from app.config import ROOT
+from app.kernel.core.errors import DomainError
+from app.kernel.core.state_machine import RetryableError, ServiceUnavailableError
+from app.kernel.database import storage
+from app.kernel.health import conditions
+from app.kernel.health.conditions import CheckResult, HealthState
+
+# An untrusted file may try to fetch links or run macros; the profile forbids both.
+_PROFILE_SETTINGS = (
+    ("/org.openoffice.Office.Common/Security/Scripting", "MacroSecurityLevel", "3"),
+    ("/org.openoffice.Office.Common/Security/Scripting", "DisableMacrosExecution", "true"),
+    ("/org.openoffice.Office.Common/Security/Scripting", "BlockUntrustedRefererLinks", "true"),
+    ("/org.openoffice.Office.Writer/Content/Update", "Link", "0"),
+    ("/org.openoffice.Office.Calc/Content/Update", "Link", "2"),
+    # Skip the graphics self-test that follows an upgrade; it takes two thirds of the run time.
+    ("/org.openoffice.Setup/Product", "ooSetupLastVersion", "999.9"),
+    ("/org.openoffice.Office.Common/Font/Substitution", "Replacement", "true"),
+)
+_SETTING_XML = (
+    '<item oor:path="{path}"><prop oor:name="{name}" oor:op="fuse">'
+    "<value>{value}</value></prop></item>"
+)
+_FONT_SUBSTITUTES = {  # substitutes for letterhead fonts that servers seldom have
+    "Liberation Serif": (
+        *("Garamond", "Adobe Garamond Pro", "Book Antiqua", "Palatino Linotype", "Georgia"),
+        *("Baskerville Old Face", "Constantia", "Minion Pro"),
+    ),
+    "Liberation Sans": (
+        *("Aptos", "Aptos Display", "Calibri Light", "Candara", "Corbel", "Segoe UI", "Tahoma"),
+        *("Century Gothic", "Franklin Gothic Book", "Gill Sans MT", "Trebuchet MS", "Open Sans"),
+    ),
+}
+_FONT_PAIR_XML = (
+    '<item oor:path="/org.openoffice.Office.Common/Font/Substitution/FontPairs">'
+    '<node oor:name="_{0}" oor:op="replace">'
+    '<prop oor:name="Always"><value>true</value></prop>'
+    '<prop oor:name="OnScreenOnly"><value>false</value></prop>'
+    '<prop oor:name="ReplaceFont"><value>{1}</value></prop>'
+    '<prop oor:name="SubstituteFont"><value>{2}</value></prop></node></item>'
+)
+_PREVIEW_LOCK = Lock()
+_PROFILE_XML = (
+    '<?xml version="1.0" encoding="UTF-8"?>\n'
+    '<oor:items xmlns:oor="http://openoffice.org/2001/registry">{items}</oor:items>\n'
+)
+# Each LibreOffice component is a separate package in Debian and Ubuntu.
+_COMPONENT_SUFFIXES = {
+    "writer": (".docx", ".odt"),
+    "calc": (".xlsx", ".ods"),
+    "impress": (".pptx", ".odp"),
+}
+_PROBE_CONTENT = b"Klubba"  # any working installation can convert this
+_SHORT_TIMEOUT = 60  # seconds, for the probe and for previews
+
+
+class ConversionError(DomainError):
+    """The conversion failed; the error code selects the message that says why."""
+
+
+class ConverterUnavailableError(ConversionError, ServiceUnavailableError):
+    """The server is at fault, not the file, so a retry works once the server is fixed."""
+
+
+class ConversionTimeoutError(ConversionError, RetryableError):
+    """The conversion timed out."""
+
+
+class _ConversionTimeoutError(Exception):
+    """LibreOffice did not finish in time and was killed."""
+
+
+def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = "") -> bytes:
+    """Convert a file to PDF with LibreOffice. ``suffix`` is its extension, such as ".docx".
+
+    ``timeout`` is in seconds, and ``options`` are LibreOffice's PDF export options as JSON.
+    Safe to call from several threads and processes at once.
+
+    Raises:
+        PdfLater: ``documents.pdf_no_program`` if LibreOffice is not installed,
+            ``documents.pdf_no_part`` if its component for this file type is not,
+            ``documents.pdf_program_down`` if it cannot convert anything.
+        PdfSlow: ``documents.pdf_too_slow`` on timeout.
+        PdfUnavailable: ``documents.pdf_failed`` if LibreOffice works but cannot read the file.
+    """
+    program = find_executable()
+    if program is None:
+        raise ConverterUnavailableError("documents.pdf_no_program")
+    for component in list_missing_components(program):
+        if suffix.lower() in _COMPONENT_SUFFIXES[component]:
+            raise ConverterUnavailableError(
+                "documents.pdf_no_part", package=f"libreoffice-{component}-nogui"
+            )
+    try:
+        # Try twice: the first run may have been killed by a restart.
+        pdf = _try_convert(program, content, suffix, timeout, options) or _try_convert(
+            program, content, suffix, timeout, options
+        )
+        if pdf:
+            return pdf
+        error: ConversionError = ConversionError("documents.pdf_failed")
+    except _ConversionTimeoutError:
+        error = ConversionTimeoutError("documents.pdf_too_slow")
+    raise error if _is_working(program) else ConverterUnavailableError("documents.pdf_program_down")
+
+
+def _is_working(program: str) -> bool:
+    """Tell whether LibreOffice can convert a file that is known to be good."""
+    try:
+        return bool(_try_convert(program, _PROBE_CONTENT, ".txt", _SHORT_TIMEOUT))
+    except _ConversionTimeoutError:
+        return False
+
+
+def find_executable() -> str | None:
+    """Return the path of the LibreOffice executable, or None."""
+    return shutil.which("soffice") or shutil.which("libreoffice")
+
+
+def list_missing_components(program: str) -> list[str]:
+    """Return which of "writer", "calc" and "impress" are not installed.
+
+    Looks for each component's registry file, since asking LibreOffice would take seconds.
+    """
+    registry = Path(program).resolve().parent.parent / "share" / "registry"
+    if not (registry / "main.xcd").exists():  # unknown layout: let the conversion find out
+        return []
+    return [
+        component
+        for component in _COMPONENT_SUFFIXES
+        if not (registry / f"{component}.xcd").exists()
+    ]
+
+
+def _try_convert(
+    program: str, content: bytes, suffix: str, timeout: float, options: str = ""
+) -> bytes:
+    """Run one conversion in a temporary directory; b"" if it produced no PDF."""
+    with storage.temp_directory("pdf") as folder:
+        source = folder / f"fil{suffix}"
+        source.write_bytes(content)
+        _write_profile(folder / "profile")
+        _run_libreoffice(program, folder, source, timeout, options)
+        output = folder / "ut" / "fil.pdf"
+        pdf = output.read_bytes() if output.exists() else b""
+    return pdf if pdf.startswith(b"%PDF-") else b""
+
+
+def _font_substitutions() -> str:
+    """Return profile XML that replaces missing fonts with ones of similar width.
+
+    LibreOffice's own fallback font is too wide.
+    """
+    installed = _installed_fonts()
+    pairs = [
+        (name, substitute)
+        for substitute, names in _FONT_SUBSTITUTES.items()
+        for name in names
+        if substitute in installed and name not in installed
+    ]
+    return "".join(_FONT_PAIR_XML.format(index, *pair) for index, pair in enumerate(pairs))
+
+
+def _installed_fonts() -> set[str]:
+    if not shutil.which("fc-list"):
+        return set()
+    command = ["fc-list", "-f", "%{family[0]}\n"]
+    with suppress(OSError, subprocess.TimeoutExpired):
+        process = subprocess.run(command, capture_output=True, text=True, timeout=5, check=False)  # noqa: S603
+        return set(process.stdout.splitlines())
+    return set()
+
+
+def has_font(name: str) -> bool:
+    """Tell whether this font, or a metric-compatible one, is installed."""
+    return bool(({name} | _METRIC_COMPATIBLE.get(name, ("", set()))[1]) & _installed_fonts())
+
+
+def to_preview_pdf(content: bytes) -> bytes:
+    """Convert a small Word file during a request. The last few results are cached.
+
+    Raises:
+        PdfUnavailable: as :func:`to_pdf`.
+    """
+    with _PREVIEW_LOCK:  # a document's pages are requested concurrently; convert it once
+        return _cached_preview(content)
+
+
+@lru_cache(maxsize=8)
+def _cached_preview(content: bytes) -> bytes:
+    return to_pdf(content, suffix=".docx", timeout=_SHORT_TIMEOUT)
+
+
+def _write_profile(profile: Path) -> None:
+    items = "".join(_SETTING_XML.format(path=p, name=n, value=v) for p, n, v in _PROFILE_SETTINGS)
+    items += _font_substitutions()
+    (profile / "user").mkdir(parents=True)
+    (profile / "user" / "registrymodifications.xcu").write_text(
+        _PROFILE_XML.format(items=items), encoding="utf-8"
+    )
+
+
+def _run_libreoffice(
+    program: str, folder: Path, source: Path, timeout: float, options: str
+) -> None:
+    """Run LibreOffice in its own process group, so that a timeout also kills its children."""
+    arguments = [
+        program,
+        "--headless",
+        "--norestore",
+        "--nolockcheck",
+        f"-env:UserInstallation={(folder / 'profile').as_uri()}",
+        "--convert-to",
+        f"pdf:writer_pdf_Export:{options}" if options else "pdf",
+        "--outdir",
+        str(folder / "ut"),
+        str(source),
+    ]
+    try:
+        process = subprocess.Popen(  # noqa: S603 -- a fixed command; the file's name is our own
+            arguments,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            start_new_session=True,
+        )
+    except OSError as error:  # being upgraded, or out of memory
+        raise ConverterUnavailableError("documents.pdf_program_down") from error
+    with process:
+        try:
+            process.wait(timeout)
+        except subprocess.TimeoutExpired:
+            raise _ConversionTimeoutError from None
+        finally:
+            with suppress(ProcessLookupError):  # also kills leftover children
+                os.killpg(process.pid, signal.SIGKILL)
+
+
+PROGRAM, FONTS = "LibreOffice", "Teckensnitt"
+_COMPONENT_LABELS = {"writer": "Word", "calc": "Excel", "impress": "PowerPoint"}
+_FONT_NAME = re.compile(r'w:(?:ascii|hAnsi)="([^"]+)"')
+# The fonts most annexes use: (Debian package, metric-compatible families). With these, lines and
+# pages break as they do in Word.
+_METRIC_COMPATIBLE = {
+    "Arial": ("fonts-liberation", {"Liberation Sans", "Arimo"}),
+    "Times New Roman": ("fonts-liberation", {"Liberation Serif", "Tinos"}),
+    "Calibri": ("fonts-crosextra-carlito", {"Carlito"}),
+    "Cambria": ("fonts-crosextra-caladea", {"Caladea"}),
+}
+
+
+@conditions.component(PROGRAM)
+def check_libreoffice() -> Iterator[CheckResult]:
+    """Health check: which file types can be converted to PDF."""
+    program = find_executable()
+    missing = list_missing_components(program) if program else list(_COMPONENT_LABELS)
+    packages = " ".join(f"libreoffice-{name}-nogui" for name in missing)
+    advice = f"Installera {packages}. Det som väntar görs sedan av sig själv."
+    if program is None:
+        message = "LibreOffice saknas: inga PDF:er kan göras."
+        yield CheckResult(PROGRAM, HealthState.STOPPED, message, advice)
+    elif missing:
+        applications = " och ".join(_COMPONENT_LABELS[name] for name in missing)
+        state = HealthState.STOPPED if "writer" in missing else HealthState.WARNING
+        message = f"LibreOffice kan inte göra PDF:er av filer från {applications}."
+        yield CheckResult(PROGRAM, state, message, advice)
+    else:
+        message = "LibreOffice kan läsa filer från Word, Excel och PowerPoint."
+        yield CheckResult(PROGRAM, HealthState.RIGHT, message)
+
+
+@conditions.component(FONTS)
+def check_fonts() -> Iterator[CheckResult]:
+    """Health check: Word's and the templates' fonts, or metric-compatible ones, are installed."""
+    if not shutil.which("fc-match"):
+        message = "Det gick inte att se vilka teckensnitt som finns."
+        yield CheckResult(FONTS, HealthState.WARNING, message, "Installera fontconfig.")
+        return
+    wanted = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(_METRIC_COMPATIBLE)
+    matches = {name: _match_font(name) for name in sorted(wanted)}
+    missing = {
+        name: family for name, family in matches.items() if not _is_metric_compatible(name, family)
+    }
+    if not missing:
+        message = "De vanliga teckensnitten i Word och mallarna finns, eller andra lika breda."
+        yield CheckResult(FONTS, HealthState.RIGHT, message)
+        return
+    substitutions = ", ".join(f"{name} blir {family}" for name, family in missing.items())
+    packages = {_METRIC_COMPATIBLE.get(name, (f"teckensnittet {name}",))[0] for name in missing}
+    message = f"Rader och sidor bryts inte i PDF som i Word: {substitutions}."
+    yield CheckResult(
+        FONTS, HealthState.WARNING, message, f"Installera {' '.join(sorted(packages))}."
+    )
+
+
+def _fonts_used_in(templates: Iterable[Path]) -> set[str]:
+    names: set[str] = set()
+    for path in templates:
+        with zipfile.ZipFile(path) as template:
+            for part in template.namelist():
+                if part.startswith("word/") and part.endswith(".xml"):
+                    names.update(_FONT_NAME.findall(template.read(part).decode("utf-8", "replace")))
+    return names
+
+
+def _match_font(name: str) -> str:
+    """Return the font family that fontconfig picks for this name."""
+    command = ["fc-match", "-f", "%{family[0]}", name]
+    process = subprocess.run(command, capture_output=True, text=True, timeout=5, check=False)  # noqa: S603
+    return process.stdout.strip()
+
+
+def _is_metric_compatible(name: str, family: str) -> bool:
+    return family == name or (name in _METRIC_COMPATIBLE and family in _METRIC_COMPATIBLE[name][1])

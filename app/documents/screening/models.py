@@ -1,0 +1,42 @@
+"""Scan results for files, and users' approvals of findings."""
+
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import JSON, CheckConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.kernel.database.append_only import append_only
+from app.kernel.database.db import Base, enum_check
+from app.kernel.text.sensitive import SensitiveKind
+
+
+class FindingApproval(Base):
+    """A user's approval to send out a finding. Records where it was, never its text."""
+
+    __tablename__ = "release"
+    __table_args__ = (
+        enum_check("what", SensitiveKind),
+        CheckConstraint("reason <> ''", name="has_reason"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    key: Mapped[str] = mapped_column(unique=True)  # of the finding
+    what: Mapped[SensitiveKind]
+    found_in: Mapped[str]  # "Ärende 6"
+    reason: Mapped[str]
+    decided_at: Mapped[datetime]
+    decided_by: Mapped[str]
+
+
+class FileScan(Base):
+    """The scan result for a file, keyed by content so that identical files are scanned once."""
+
+    __tablename__ = "file_look"
+
+    sha256: Mapped[str] = mapped_column(primary_key=True)
+    looked_at: Mapped[datetime]
+    finds: Mapped[list[Any]] = mapped_column(JSON)  # [what, place in the file, text]
+
+
+append_only(FindingApproval)

@@ -1,0 +1,76 @@
+"""Queries for archival PDFs, all with a deterministic order."""
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, aliased, joinedload
+
+from app.documents.files.models import FileVersion
+from app.documents.sealing.models import PdfExport
+from app.kernel.core.state_machine import JobState
+from app.kernel.database import db
+
+
+class FinishedPdf(NamedTuple):
+    """A generated PDF (``stored``) and the file that it was generated from."""
+
+    id: int
+    sealed: bool
+    source: FileVersion
+    stored: FileVersion
+
+
+def find_export(session: Session, source_id: int, *, sealed: bool) -> PdfExport | None:
+    """Return a file version's export, finished or not; None if none was requested."""
+    return session.scalar(
+        select(PdfExport)
+        .where(PdfExport.source_id == source_id, PdfExport.sealed.is_(sealed))
+        .options(joinedload(PdfExport.file_version))
+    )
+
+
+def find_export_by_sha256(session: Session, sha256: str) -> PdfExport | None:
+    """Return the oldest unsealed export of any file with this SHA-256, or None."""
+    return session.scalar(
+        select(PdfExport)
+        .join(PdfExport.source)
+        .where(FileVersion.sha256 == sha256, PdfExport.sealed.is_(False))
+        .order_by(PdfExport.id)
+        .options(joinedload(PdfExport.file_version))
+    )
+
+
+def get_export(session: Session, export_id: int) -> PdfExport:
+    """Load an export with its source document and PDF; raises ``NotFound``."""
+    source = joinedload(PdfExport.source).joinedload(FileVersion.document)
+    options = source, joinedload(PdfExport.file_version)
+    return db.or_404(session.get(PdfExport, export_id, options=options))
+
+
+def get_export_for_update(session: Session, export_id: int) -> PdfExport:
+    """Lock an export until the commit; raises ``NotFound``."""
+    return db.or_404(session.get(PdfExport, export_id, with_for_update=True))
+
+
+def list_failed_or_blocked(session: Session) -> Sequence[PdfExport]:
+    """Return the exports that failed or are blocked by a server problem, oldest first."""
+    is_blocked = (PdfExport.state == JobState.QUEUED) & PdfExport.trouble.is_not(None)
+    return session.scalars(
+        select(PdfExport)
+        .where((PdfExport.state == JobState.FAILED) | is_blocked)
+        .order_by(PdfExport.id)
+        .options(joinedload(PdfExport.source).joinedload(FileVersion.document))
+    ).all()
+
+
+def list_finished(session: Session) -> list[FinishedPdf]:
+    """Return all generated PDFs, oldest first."""
+    source, stored = aliased(FileVersion, name="source"), aliased(FileVersion, name="stored")
+    statement = (
+        select(PdfExport.id, PdfExport.sealed, source, stored)
+        .join(source, PdfExport.source_id == source.id)
+        .join(stored, PdfExport.file_version_id == stored.id)
+        .order_by(PdfExport.id)
+    )
+    return db.fetch_all(session, FinishedPdf, statement)

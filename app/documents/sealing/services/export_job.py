@@ -1,0 +1,97 @@
+"""The background job for archival PDFs: convert, seal, verify and store.
+
+The PDF is stored in the same transaction that marks the job as done.
+"""
+
+import logging
+from pathlib import PurePath
+
+from sqlalchemy import ColumnElement
+
+from app.documents.files import services as documents
+from app.documents.files.domain import PDF
+from app.documents.pdf import ConversionError, to_archival_pdf
+from app.documents.sealing import queries
+from app.documents.sealing.models import PdfExport
+from app.documents.sealing.services import check_seal, get_association_name, pades, pdf_stored
+from app.documents.sealing.services.keys import SealKey, get_seal_key
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import settings
+from app.kernel.core.state_machine import JobState, ServiceUnavailableError
+from app.kernel.database import audit_log, db
+from app.kernel.jobs.job_queue import JobQueue, Lease
+
+log = logging.getLogger(__name__)
+
+
+class _ExportQueue(JobQueue[PdfExport]):
+    def blocked_by(self, error: ServiceUnavailableError) -> ColumnElement[bool]:
+        """Select the jobs that the error also blocks: all for conversion, else the sealed ones."""
+        blocks_all = isinstance(error, ConversionError)
+        return super().blocked_by(error) if blocks_all else PdfExport.sealed.is_(True)
+
+
+export_queue = _ExportQueue(PdfExport)
+
+
+def run_next_export() -> bool:
+    """Generate the oldest queued PDF; False if none was due."""
+    return export_queue.run_next(_run_export)
+
+
+def _run_export(lease: Lease) -> None:
+    with db.new_session(read_only=True) as session:
+        export = queries.get_export(session, lease.row_id)
+        association_name = get_association_name(session)
+        sealed, suffix = export.sealed, PurePath(export.source.filename).suffix
+        content, title = documents.read_content(export.source), export.source.document.title
+    key = _load_key(association_name) if sealed else None
+    pdf = to_archival_pdf(content, suffix=suffix or ".docx", title=title)
+    _finish(lease, _seal_and_verify(pdf, key) if key else pdf, key.holder if key else "")
+
+
+def _load_key(name: str) -> SealKey:
+    """Load the seal key. A missing or expired key is a server problem, so the job is retried."""
+    try:
+        return get_seal_key(name)
+    except DomainError as error:
+        raise ServiceUnavailableError(error.code) from error
+
+
+def _seal_and_verify(content: bytes, key: SealKey) -> bytes:
+    """Seal the PDF, then verify it as a recipient would before it is stored."""
+    sealed_pdf = pades.seal(
+        content, key=key, moment=clock.now(), timestamp_url=settings().seal.timestamp_url
+    )
+    check = check_seal(sealed_pdf)
+    if not check.valid:
+        log.error("Ett nytt sigill höll inte: %s", check.fault)
+        raise DomainError("sealing.not_sealed")
+    return sealed_pdf
+
+
+def _finish(lease: Lease, content: bytes, sealed_by: str) -> None:
+    """Store the PDF and notify subscribers, in the transaction that sets the state to DONE."""
+    with export_queue.locked(lease) as (session, export):
+        source = export.source
+        stored = documents.store(
+            session,
+            actor=None,
+            kind=f"{source.document.kind}_pdf",
+            title=source.document.title,
+            filename=f"{PurePath(source.filename).stem}.pdf",
+            media_type=PDF,
+            content=content,
+            data={"source_sha256": source.sha256, "sealed_by": sealed_by},
+        )
+        session.flush()
+        export.state = JobState.DONE
+        export.file_version = stored
+        export.finished_at = clock.now()
+        if sealed_by:
+            message = f"förseglade {stored.filename} med sigill av {sealed_by}"
+            checksums = {"sha256": stored.sha256, "source_sha256": source.sha256}
+            audit_log.Recorder("sealing")(session, None, export, "sealed", message, **checksums)
+        session.flush()
+        pdf_stored(session, export)

@@ -1,0 +1,100 @@
+"""Render a template: look up, sanitise and escape values, and report the missing ones."""
+
+import hashlib
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import lru_cache
+
+from lxml import etree
+
+from app.documents.word import charts, compiler, ooxml
+from app.documents.word.compiler import Numbering, Step
+from app.documents.word.preprocessor import Preprocessor
+from app.documents.word.vocabulary import RenderState, Shape, TemplateStyles, Value, Vocabulary
+
+_XML_DECLARATION = "<?xml version='1.0' encoding='UTF-8' standalone='yes'?>\n"
+
+
+@dataclass(frozen=True, slots=True)
+class Rendered:
+    """A rendered .docx file, with the paths of the fields that had no value."""
+
+    content: bytes
+    sha256: str
+    gaps: tuple[str, ...]  # "paragrafer[3].rubrik": printed as "—" or "[saknas: …]"
+
+
+@dataclass(frozen=True, slots=True)
+class _CompiledTemplate:
+    parts: ooxml.Parts
+    numbering: Numbering
+    look: TemplateStyles
+    programs: Mapping[str, list[Step]]
+
+
+def render(
+    template: bytes,
+    context: Mapping[str, Value],
+    *,
+    properties: ooxml.Properties,
+    vocabulary: Vocabulary,
+) -> Rendered:
+    """Render a template. The same template, context and properties give identical bytes.
+
+    ``vocabulary`` says which fields are lists, and which may be empty without counting as a gap.
+
+    Raises:
+        NotWordError: if the template is not a Word document.
+        TemplateError: if a block in it has no start or no end marker.
+    """
+    shape = vocabulary.shape
+    compiled = _compile_template(template, shape)
+    state = RenderState(
+        context,
+        shape,
+        compiled.numbering.next_num_id,
+        look=compiled.look,
+        has_lists=bool(compiled.parts.names_by_type("numbering+xml")),
+    )
+    changed: dict[str, bytes] = {}
+    for name, steps in compiled.programs.items():
+        rels_name = ooxml.rels_part_name(name)
+        rels_xml = compiled.parts.blobs.get(rels_name)
+        state.links = None if rels_xml is None else {}
+        state.out = []
+        compiler.run_steps(steps, state)
+        changed[name] = "".join(state.out).encode()
+        if rels_xml and state.links:
+            changed[rels_name] = ooxml.add_hyperlinks(rels_xml, state.links)
+    if state.new_lists:
+        numbering = compiled.numbering.build_part(state.new_lists)
+        changed |= dict.fromkeys(compiled.parts.names_by_type("numbering+xml"), numbering)
+    parts = charts.add_chart_parts(compiled.parts, changed, state.charts)
+    content = ooxml.build_docx(parts, properties)
+    return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(state.gaps))
+
+
+@lru_cache(maxsize=64)
+def _compile_template(template: bytes, shape: Shape) -> _CompiledTemplate:
+    parts = compiler.clamp_tab_stops(ooxml.open_parts(template))
+    numbering, stories = preprocess_stories(parts, shape)
+    programs = {
+        name: compiler.compile_steps(_XML_DECLARATION + xml, shape) for name, xml in stories.items()
+    }
+    return _CompiledTemplate(parts, numbering, compiler.read_styles(parts), programs)
+
+
+def preprocess_stories(parts: ooxml.Parts, shape: Shape) -> tuple[Numbering, dict[str, str]]:
+    """Preprocess each story (body, header, footer, notes).
+
+    Return the template's numbering and, by part name, the XML with its processing instructions.
+    """
+    numbering, stories = (
+        Numbering(parts.blob_by_type("styles+xml"), parts.blob_by_type("numbering+xml")),
+        {},
+    )
+    for name in parts.stories:
+        root = ooxml.parse_story(parts.blobs[name])
+        Preprocessor(shape, numbering.for_paragraph).process_part(root)
+        stories[name] = etree.tostring(root, encoding="unicode")
+    return numbering, stories

@@ -1,0 +1,61 @@
+"""A file of the books, known by its content and not by its name."""
+
+import re
+from dataclasses import replace
+
+from app.documents.files.domain import MAX_UPLOAD_SIZE
+from app.finance.books.domain import balance_list, checks, sie
+from app.finance.books.domain.ledger import Ledger
+from app.kernel.core.errors import DomainError
+from app.kernel.text import cleaning, sensitive, table_reader
+from app.kernel.text.parsing import ParseError
+
+_WEB_PAGE = re.compile(rb"<!doctype html|<html", re.IGNORECASE)
+_SIE_5 = re.compile(rb"<Sie(?:Entry)?\b")
+_OTHER = (b"%PDF-", b"\x89PNG", b"\xff\xd8\xff")
+_UNSEEN = re.compile("[\x00-\x1f\x7f]")
+_LONGEST_NAME = 120
+
+
+def read(content: bytes) -> Ledger:
+    """Return what a SIE file or a balance list says.
+
+    Raises:
+        DomainError: it cannot be read, or does not balance; the sentence names the cause.
+    """
+    if len(content) > MAX_UPLOAD_SIZE:
+        raise DomainError("books.too_large")
+    if not content.strip():
+        raise DomainError("books.empty")
+    ledger = checks.checked(sie.read(content) if sie.is_sie(content) else _list(content))
+    return replace(
+        ledger,
+        program=_name(ledger.program),
+        company=_name(ledger.company),
+        chart=_name(ledger.chart),
+        organisation_number=_name(ledger.organisation_number),
+        names={key: _name(name) for key, name in ledger.names.items()},
+        dimensions={key: _name(name) for key, name in ledger.dimensions.items()},
+    )
+
+
+def _list(content: bytes) -> Ledger:
+    start = content[:2048]
+    if _WEB_PAGE.search(start):
+        raise DomainError("books.web_page")
+    if _SIE_5.search(start):
+        raise DomainError("books.sie_5")
+    if start.startswith(_OTHER):
+        raise DomainError("books.other_kind")
+    try:
+        sheets = table_reader.read_sheets(content)
+    except ParseError as error:
+        raise DomainError("books.not_read", cause=error) from error
+    return balance_list.read([(sheet.name, sheet.rows) for sheet in sheets])
+
+
+def _name(text: str) -> str:
+    """Return a name as it is kept: on one line, and without a personnummer (rule GDPR)."""
+    return sensitive.mask_personal_numbers(
+        cleaning.clean_line(_UNSEEN.sub(" ", text[:_LONGEST_NAME]))
+    )

@@ -1,0 +1,203 @@
+"""Whether books balance, and begin where the last ones ended (rule BOOKS). Pure."""
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, replace
+from datetime import date
+from enum import StrEnum
+
+from dateutil.relativedelta import relativedelta
+
+from app.finance.books.domain.ledger import Balances, Ledger, is_balance
+from app.finance.books.domain.lines import ASSETS, DEBTS, SECTION_WORDS
+from app.finance.books.domain.outcome import BookOutcome, KeyFigures, is_year_end
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+
+FIRST_YEAR = 2004  # of the law that the associations are founded on
+_FINANCIAL = 10  # interest and the like are never more than a tenth of the income
+_IN_THOUSANDS = 50_000_00  # no association has a year that small, and few have one of 50 mkr
+MOST_ACCOUNTS, MOST_OBJECTS = 1000, 500
+
+
+class YearBalance(StrEnum):
+    """How a year adds up: programs move the result to equity at different times, or never."""
+
+    OPEN = "open"
+    UNMOVED = "unmoved"
+    CLOSED = "closed"
+    INTO_EQUITY = "closed_into_equity"
+    BROKEN = "broken"
+
+
+STANDING_WORDS = {
+    YearBalance.OPEN: "Går ihop. Årets resultat är inte fört till eget kapital.",
+    YearBalance.UNMOVED: "Går ihop. Ett tidigare års resultat är inte fört till eget kapital.",
+    YearBalance.CLOSED: "Går ihop. Året är avslutat.",
+    YearBalance.INTO_EQUITY: "Går ihop. Årets resultat ingår redan i eget kapital.",
+    YearBalance.BROKEN: "Går inte ihop.",
+}
+
+
+def standing(year: Balances) -> YearBalance:
+    """Return how the year adds up; that everything sums to nothing is only one of the ways."""
+    opening, closing, results = year.sums
+    if closing == results == 0:
+        return YearBalance.CLOSED
+    if closing + results == opening:
+        return YearBalance.UNMOVED if opening else YearBalance.OPEN
+    return YearBalance.BROKEN if closing else YearBalance.INTO_EQUITY
+
+
+def _fault(year: Balances) -> DomainError | None:
+    opening, closing, results = year.sums
+    difference = format_kronor(abs(closing + results - opening))
+    if not year.amounts:
+        return DomainError("books.no_balances")
+    if not any(year.closing.values()) and results != opening:
+        return DomainError("books.half", missing="balanskonton", difference=difference)
+    if standing(year) is not YearBalance.BROKEN:
+        return None
+    if all(map(is_balance, year.amounts)):
+        return DomainError("books.half", missing="resultatkonton", difference=difference)
+    sums = {
+        "opening": format_kronor(opening),
+        "closing": format_kronor(closing),
+        "results": format_kronor(results),
+    }
+    return DomainError("books.unbalanced", field=None, difference=difference, **sums)
+
+
+def is_comparable(year: Balances) -> bool:
+    """Say whether an earlier year of a file is whole and sound enough to stand beside its own."""
+    whole = year.ends_on is None or is_year_end(year.ends_on)
+    return whole and any(year.results.values()) and _fault(year) is None
+
+
+def checked(ledger: Ledger) -> Ledger:
+    """Return the file with remarks on what it lacks; raises DomainError if it cannot be used."""
+    own = ledger.years.get(0, Balances())
+    if ledger.vouchers and not (own.closing or own.results):
+        raise DomainError("books.only_vouchers")
+    if fault := _fault(own):
+        raise fault
+    if len(ledger.to_place()) > MOST_ACCOUNTS:
+        raise DomainError("books.too_many", most="1 000", what="konton med belopp")
+    if max(len(one.parts) for one in ledger.years.values()) > MOST_OBJECTS:
+        raise DomainError("books.too_many", most=MOST_OBJECTS, what="objekt med belopp")
+    return replace(ledger, remarks=[*ledger.remarks, *_remarks(own, ledger.years.get(-1))])
+
+
+def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
+    if all(map(is_balance, own.amounts)):
+        yield "Filen har varken intäkter eller kostnader. Kontrollera att den är hel."
+    if standing(own) is YearBalance.UNMOVED:
+        yield (
+            f"Ett tidigare års resultat, {format_kronor(own.sums[0])}, "
+            "är inte fört till eget kapital i "
+            "bokföringen. Klubba räknar in det i balanserat resultat."
+        )
+    if before and before.amounts and not is_comparable(before):
+        yield "Föregående år är ofullständigt eller går inte ihop i filen, och används inte."
+
+
+def to_keep(ledger: Ledger) -> Ledger:
+    """Return what a book holds of a file: its year, a sound year before, and their names.
+
+    Raises:
+        DomainError: its year is no calendar year.
+    """
+    own = ledger.years[0]
+    first, last = own.starts_on, own.ends_on
+    if first and last and first.year != last.year and not is_year_end(last):
+        raise DomainError("books.broken_year", starts_on=first, ends_on=last)
+    before = ledger.years.get(-1, Balances())
+    kept = replace(ledger, years={0: own, -1: before} if is_comparable(before) else {0: own})
+    used = {*kept.to_place(), *(key for year in kept.years.values() for key in year.parts)}
+    return replace(kept, names={key: name for key, name in ledger.names.items() if key in used})
+
+
+def likely_end(ledger: Ledger) -> date | None:
+    """Return the day that the books seem to reach; somebody is always asked."""
+    own, voucher = ledger.years[0], ledger.last_voucher_on
+    if own.ends_on is None:
+        return ledger.covers_to_on
+    days = [ledger.covers_to_on, ledger.made_on]
+    if voucher and (ledger.made_on or date.min) <= own.ends_on:
+        days.append(voucher + relativedelta(day=31))
+    first = own.starts_on or date(own.ends_on.year, 1, 1)
+    return min([own.ends_on, *(day for day in days if day and day >= first)])
+
+
+def check_end(year: Balances, day: date, today: date) -> None:
+    """Refuse a last day that the file cannot reach."""
+    if year.ends_on:
+        first = max(year.starts_on or date.min, date(year.ends_on.year, 1, 1))
+        if not first <= day <= year.ends_on:
+            raise DomainError(
+                "books.day_outside", field="ends_on", starts_on=first, ends_on=year.ends_on
+            )
+    if day.year < FIRST_YEAR:
+        raise DomainError("books.day_early", field="ends_on", year=FIRST_YEAR)
+    if day > today:
+        raise DomainError("books.day_ahead", field="ends_on")
+
+
+def check_typed(typed: KeyFigures) -> None:
+    """Refuse key figures that cannot all be right; printed reports often have a sign wrong."""
+    if typed.equity is not None and typed.assets is not None and typed.equity > typed.assets:
+        over = format_kronor(typed.equity - typed.assets)
+        raise DomainError("books.equity_over_assets", field="equity", difference=over)
+    largest = max(one or 0 for one in (typed.income, typed.cost, typed.assets))
+    if 0 < largest < _IN_THOUSANDS:
+        field = "income" if typed.income else "cost" if typed.cost else "assets"
+        raise DomainError(
+            "books.typed_thousands", field=field, typed=format_kronor(largest, unit=False)
+        )
+    if typed.income and typed.cost and typed.result:
+        left = typed.income - typed.cost
+        if abs(typed.result - left) > typed.income // _FINANCIAL:
+            told = {
+                "left": format_kronor(left),
+                "difference": format_kronor(abs(typed.result - left)),
+            }
+            raise DomainError("books.result_apart", field="result", **told)
+
+
+@dataclass(frozen=True, slots=True)
+class OpeningGap:
+    """An account that opens a year with something else than it closed the last one with."""
+
+    account: str
+    name: str
+    closed: int
+    opened: int
+
+    @property
+    def words(self) -> str:
+        """Return both amounts and the difference in a sentence."""
+        return (
+            f"{f'{self.account} {self.name}'.strip()} slutade förra "
+            f"året på {format_kronor(self.closed)} "
+            f"men börjar året på {format_kronor(self.opened)}. Det skiljer "
+            f"{format_kronor(abs(self.opened - self.closed))}."
+        )
+
+
+def breaks(
+    closed: dict[str, int], opened: dict[str, int], names: dict[str, str], equity: Collection[str]
+) -> list[OpeningGap]:
+    """Compare account by account, but for ``equity``, where the result moves between the years."""
+    return [
+        OpeningGap(key, names.get(key, ""), closed.get(key, 0), opened.get(key, 0))
+        for key in sorted(closed.keys() | opened.keys())
+        if key not in equity and closed.get(key, 0) != opened.get(key, 0)
+    ]
+
+
+def breaks_by_section(closed: BookOutcome, opened: BookOutcome) -> list[OpeningGap]:
+    """Compare the rows of the balansräkning, where the accounts are not the same."""
+    return [
+        OpeningGap("", SECTION_WORDS[one], closed.total(one), opened.total(one))
+        for one in (*ASSETS, *DEBTS)
+        if closed.total(one) != opened.total(one)
+    ]

@@ -1,0 +1,153 @@
+"""The lines of the årsredovisning: where every krona of the books and of a budget stands. Pure."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from enum import StrEnum
+
+from app.kernel.text.cleaning import fold_for_search
+
+
+class StatementSection(StrEnum):
+    """A row of resultaträkning or balansräkning, in the order of print; lines add up to it."""
+
+    INCOME = "income"
+    COST = "cost"
+    DEPRECIATION = "depreciation"
+    FIN_INCOME = "fin_income"
+    FIN_COST = "fin_cost"
+    EXTRAORDINARY = "extraordinary"
+    CLOSING = "closing"  # the booking that moves the result to equity: in no table
+    FIXED_ASSETS = "fixed_assets"
+    RECEIVABLES = "receivables"
+    CASH = "cash"
+    EQUITY = "equity"
+    PROVISIONS = "provisions"
+    LONG_DEBT = "long_debt"
+    LIABILITIES = "liabilities"
+
+    @property
+    def is_balance(self) -> bool:
+        """Say whether it stands in the balansräkning."""
+        return self in ASSETS or self in DEBTS or self is StatementSection.EQUITY
+
+    @property
+    def sign(self) -> int:
+        """Return what turns a booked amount (credit negative) into the one of a note."""
+        return 1 if self in ASSETS or self in _COSTS else -1
+
+
+ASSETS = (StatementSection.FIXED_ASSETS, StatementSection.RECEIVABLES, StatementSection.CASH)
+DEBTS = (StatementSection.PROVISIONS, StatementSection.LONG_DEBT, StatementSection.LIABILITIES)
+_COSTS = (StatementSection.COST, StatementSection.DEPRECIATION, StatementSection.FIN_COST)
+RESULTS = (
+    StatementSection.INCOME,
+    *_COSTS,
+    StatementSection.FIN_INCOME,
+    StatementSection.EXTRAORDINARY,
+)
+
+SECTION_WORDS = {
+    StatementSection.INCOME: "Verksamhetens intäkter",
+    StatementSection.COST: "Verksamhetens kostnader",
+    StatementSection.DEPRECIATION: "Avskrivningar",
+    StatementSection.FIN_INCOME: "Finansiella intäkter",
+    StatementSection.FIN_COST: "Finansiella kostnader",
+    StatementSection.EXTRAORDINARY: "Extraordinära poster",
+    StatementSection.CLOSING: "Bokslutsföring",
+    StatementSection.FIXED_ASSETS: "Anläggningstillgångar",
+    StatementSection.RECEIVABLES: "Kortfristiga fordringar",
+    StatementSection.CASH: "Kassa och bank",
+    StatementSection.EQUITY: "Eget kapital",
+    StatementSection.PROVISIONS: "Avsättningar",
+    StatementSection.LONG_DEBT: "Långfristiga skulder",
+    StatementSection.LIABILITIES: "Kortfristiga skulder",
+}
+# The sections whose lines are printed, by the number of their note; they take own lines too.
+NOTES = {
+    StatementSection.INCOME: 1,
+    StatementSection.COST: 2,
+    StatementSection.RECEIVABLES: 3,
+    StatementSection.LIABILITIES: 4,
+    StatementSection.EQUITY: 5,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class BookLine:
+    """One line; its key is stored, and never changes."""
+
+    key: str
+    name: str
+    section: StatementSection
+
+
+STATE, INDIVIDUAL, STRUCTURAL = "state", "individual", "structural"
+EQUITY_BROUGHT = "equity_brought"
+
+_FIRST = (
+    BookLine(STATE, "Driftbidrag från staten", StatementSection.INCOME),
+    BookLine(INDIVIDUAL, "Individinriktade insatser", StatementSection.COST),
+    BookLine(STRUCTURAL, "Strukturella insatser", StatementSection.COST),
+    BookLine("staff", "Personalkostnader", StatementSection.COST),
+    BookLine("board", "Styrelsens arvoden och kostnader", StatementSection.COST),
+    BookLine("administration", "Administration", StatementSection.COST),
+    BookLine("rent", "Lokalhyra", StatementSection.COST),
+    BookLine("audit", "Revisionsarvoden", StatementSection.COST),
+    BookLine("accounting", "Redovisningstjänster", StatementSection.COST),
+    BookLine("education", "Utbildningar och konferenser", StatementSection.COST),
+    BookLine("customers", "Kundfordringar", StatementSection.RECEIVABLES),
+    BookLine("vat", "Momsfordran", StatementSection.RECEIVABLES),
+    BookLine(
+        "accrued_income",
+        "Förutbetalda kostnader och upplupna intäkter",
+        StatementSection.RECEIVABLES,
+    ),
+    BookLine(EQUITY_BROUGHT, "Balanserat resultat", StatementSection.EQUITY),
+    BookLine("suppliers", "Leverantörsskulder", StatementSection.LIABILITIES),
+    BookLine("taxes", "Skatter, moms och avgifter", StatementSection.LIABILITIES),
+    BookLine("prepaid", "Förutbetalda bidrag", StatementSection.LIABILITIES),
+    BookLine("accrued_projects", "Upplupna projektkostnader", StatementSection.LIABILITIES),
+    BookLine("accrued_consultants", "Upplupna konsultarvoden", StatementSection.LIABILITIES),
+)
+# After the members' lines and the association's own.
+_LAST = (
+    BookLine("contributions", "Medlemmarnas bidrag, ej uppdelade", StatementSection.INCOME),
+    BookLine("other_income", "Övriga intäkter", StatementSection.INCOME),
+    BookLine("other_cost", "Övriga externa kostnader", StatementSection.COST),
+    BookLine("other_receivables", "Övriga fordringar", StatementSection.RECEIVABLES),
+    BookLine("other_accrued", "Övriga upplupna kostnader", StatementSection.LIABILITIES),
+    BookLine("other_liabilities", "Övriga kortfristiga skulder", StatementSection.LIABILITIES),
+    *(BookLine(one.value, name, one) for one, name in SECTION_WORDS.items() if one not in NOTES),
+)
+
+
+def member_key(member_id: int) -> str:
+    """Return the key of the line for what a region or a kommun contributes."""
+    return f"member-{member_id}"
+
+
+def is_member(key: str) -> bool:
+    """Say whether a key is such a one."""
+    return key.startswith("member-")
+
+
+def member_line(member_id: int, name: str) -> BookLine:
+    """Return that line; the state's two members share ``STATE``."""
+    return BookLine(member_key(member_id), f"Driftbidrag från {name}", StatementSection.INCOME)
+
+
+def own_key(line_id: int) -> str:
+    """Return the key of a line that the association has added."""
+    return f"own-{line_id}"
+
+
+def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
+    """Return the lines that everybody has and those added, by key, in the order of print."""
+    order = list(StatementSection)
+    found = sorted([*_FIRST, *added, *_LAST], key=lambda line: order.index(line.section))
+    return {line.key: line for line in found}
+
+
+def as_read(name: str) -> str:
+    """Return a name without what no reader tells apart: case, and kinds of spaces and hyphens."""
+    return " ".join(fold_for_search(name).casefold().split())

@@ -1,0 +1,217 @@
+"""A year's öre on the lines of the årsredovisning, from balances and their places. Pure.
+
+Every amount has the sign that a note prints: income, costs, assets and debts are all positive.
+Nothing is rounded here; a sum is rounded from its öre by ``whole_kronor``.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from datetime import date
+from functools import cached_property
+from typing import NamedTuple
+
+from app.finance.books.domain.ledger import Balances, dimension_of
+from app.finance.books.domain.lines import (
+    ASSETS,
+    DEBTS,
+    EQUITY_BROUGHT,
+    RESULTS,
+    BookLine,
+    StatementSection,
+)
+from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.text.swedish import format_day
+
+
+def whole_kronor(ore: int) -> int:
+    """Return the kronor that are printed: half a krona goes away from nothing."""
+    return (abs(ore) + 50) // 100 * (-1 if ore < 0 else 1)
+
+
+def rounded(ore: int) -> str:
+    """Write öre as the whole kronor of a sentence."""
+    return format_kronor(whole_kronor(ore) * 100)
+
+
+def is_year_end(day: date) -> bool:
+    """Say whether books that end on the day are a whole year's."""
+    return (day.month, day.day) == (12, 31)
+
+
+def period_words(ends_on: date) -> str:
+    """Return "2024", or "2026 till och med 31 augusti"."""
+    part = "" if is_year_end(ends_on) else f" till och med {format_day(ends_on, 'd MMMM')}"
+    return f"{ends_on.year}{part}"
+
+
+@dataclass(frozen=True, slots=True)
+class Belonging:
+    """Where an account or an object belongs; an object without a line follows its accounts."""
+
+    line: str | None = None
+    initiative_id: int | None = None
+    planned: str = ""  # instead: the name of an initiative that only the budget has
+
+
+_NOWHERE = Belonging()
+
+
+class AccountPost(NamedTuple):
+    """What an account has on one object, or on none."""
+
+    account: str
+    name: str
+    line: BookLine
+    ore: int
+    initiative_id: int | None = None
+    object_name: str = ""
+
+    @property
+    def account_words(self) -> str:
+        """Return "4010 Insatser"."""
+        return f"{self.account} {self.name}".strip()
+
+    @property
+    def called(self) -> str:
+        """Return the same with its object."""
+        return ", ".join(filter(None, (self.account_words, self.object_name)))
+
+
+@dataclass(frozen=True)
+class BookOutcome:
+    """A year of the books, or its first part."""
+
+    year: int
+    ends_on: date
+    book_id: int
+    compared: bool  # read from the comparison figures in next year's file
+    posts: tuple[AccountPost, ...]
+    opening: "BookOutcome | None" = None  # the balansräkning at the start of the year, if known
+
+    @property
+    def whole_year(self) -> bool:
+        """Say whether it runs to the end of the year."""
+        return is_year_end(self.ends_on)
+
+    @cached_property
+    def lines(self) -> dict[str, int]:
+        """Return öre by the key of the line; those of equity are without the year's result."""
+        booked = ((one.line.key, one.ore) for one in self.posts)
+        return dict(sum_by_key([*booked, (EQUITY_BROUGHT, self.unmoved)]))
+
+    @property
+    def unmoved(self) -> int:
+        """Return what balanserat resultat has beyond its accounts.
+
+        Programs move a result to equity at once, next year or never; assets less debts is certain.
+        """
+        return self.equity - self.result - self._booked[StatementSection.EQUITY]
+
+    def total(self, section: StatementSection) -> int:
+        """Return the sum of a section; that of equity holds the year's result."""
+        return self.equity if section is StatementSection.EQUITY else self._booked[section]
+
+    @cached_property
+    def _booked(self) -> Counter[StatementSection]:
+        return sum_by_key((one.line.section, one.ore) for one in self.posts)
+
+    @property
+    def result(self) -> int:
+        """Return årets resultat: less than nothing for a loss."""
+        return -sum(section.sign * self._booked[section] for section in RESULTS)
+
+    @property
+    def assets(self) -> int:
+        """Return summa tillgångar."""
+        return sum(self._booked[one] for one in ASSETS)
+
+    @property
+    def equity(self) -> int:
+        """Return eget kapital, with the year's result."""
+        return self.assets - sum(self._booked[one] for one in DEBTS)
+
+    @property
+    def costs(self) -> list[AccountPost]:
+        """Return the posts of verksamhetens kostnader."""
+        return [one for one in self.posts if one.line.section is StatementSection.COST]
+
+    @cached_property
+    def initiatives(self) -> dict[int, int]:
+        """Return the costs that are booked on each initiative, by its id (rule PAID)."""
+        return sum_by_key((one.initiative_id, one.ore) for one in self.costs if one.initiative_id)
+
+    @property
+    def other_objects(self) -> dict[str, int]:
+        """Return the costs of objects that are no initiative in Klubba, by their names."""
+        apart = [one for one in self.costs if one.object_name and not one.initiative_id]
+        return sum_by_key((one.object_name, one.ore) for one in apart)
+
+
+@dataclass(frozen=True, slots=True)
+class Placing:
+    """How one book is read. One dimension only: each of them parts the same kronor."""
+
+    places: Mapping[str, Belonging]
+    lines: Mapping[str, BookLine]
+    names: Mapping[str, str]
+    dimension: str
+
+    def posts(self, balances: Balances) -> tuple[AccountPost, ...]:
+        """Return every öre of a year once, on one line; what has no place is left out."""
+        objects = {
+            key: amounts
+            for key, amounts in balances.parts.items()
+            if dimension_of(key) == self.dimension
+        }
+        parted = {account for amounts in objects.values() for account in amounts}
+        found: list[AccountPost] = []
+        for account, ore in sorted(balances.amounts.items()):
+            found += self._parted(account, ore, objects if account in parted else {})
+        return tuple(post for post in found if post.ore)
+
+    def _parted(
+        self, account: str, ore: int, objects: Mapping[str, Mapping[str, int]]
+    ) -> Iterator[AccountPost]:
+        place, name = self.places.get(account, _NOWHERE), self.names.get(account, "")
+        line = self.lines.get(place.line or "")
+        if line is None:
+            return
+        sign = line.section.sign
+        for key, amounts in objects.items():
+            if not (part := amounts.get(account)):
+                continue
+            own = self.places.get(key, _NOWHERE)
+            wanted = self.lines.get(own.line or "", line)
+            ore -= part
+            yield AccountPost(
+                account,
+                name,
+                # A project's line takes its costs and leaves its income, and the other way round.
+                wanted if wanted.section is line.section else line,
+                sign * part,
+                own.initiative_id or place.initiative_id,
+                own.planned or self.names.get(key) or key.partition(":")[2],
+            )
+        yield AccountPost(account, name, line, sign * ore, place.initiative_id, place.planned)
+
+
+@dataclass(frozen=True, slots=True)
+class KeyFigures:
+    """A year in the five-year overview; what nobody has said is None."""
+
+    year: int
+    income: int | None = None
+    cost: int | None = None
+    result: int | None = None
+    equity: int | None = None
+    assets: int | None = None
+    staff: int | None = None
+    booked: bool = False  # the amounts come from the books, not from somebody's typing
+
+    @property
+    def solidity(self) -> int | None:
+        """Return equity in whole per cent of the assets."""
+        if self.equity is None or not self.assets:
+            return None
+        return whole_kronor(self.equity * 10_000 // self.assets)

@@ -1,0 +1,263 @@
+"""The forms of the books: a file, its period, its places, an own line and a typed year."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from flask_wtf.file import FileField, FileRequired
+from wtforms import BooleanField, Field, RadioField, SelectField
+from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  # stubs are older
+from wtforms.validators import Optional, ValidationError
+
+from app.finance.books.domain import CHART_WORDS, AccountChart, charts, checks
+from app.finance.books.domain.ledger import dimension_of
+from app.finance.books.domain.lines import NOTES, SECTION_WORDS, StatementSection
+from app.finance.books.domain.outcome import Belonging
+from app.finance.books.models import Book
+from app.finance.books.queries import PlaceNames
+from app.finance.books.services import NEW_LINE, TYPED_WORDS, Period
+from app.kernel.http.forms import (
+    DateField,
+    EditForm,
+    Form,
+    InlineConflictForm,
+    MoneyField,
+    TextField,
+    VersionForm,
+    WholeNumberField,
+    coerce_id,
+)
+
+_PLANNED = "budget:"
+_ANY = [Optional()]
+
+
+def _not_negative(_form: Form, field: Field) -> None:
+    if field.data and field.data < 0:
+        raise ValidationError("Skriv det utan minus.")
+
+
+_NOT_NEGATIVE = [Optional(), _not_negative]
+
+
+class FileForm(Form):
+    """A SIE file or a balance list."""
+
+    file = FileField(
+        "Fil från den som bokför",
+        [FileRequired("Välj en fil.")],
+        description="SIE-fil (helst typ 4) eller saldolista i Excel eller CSV, högst 25 MB.",
+    )
+    keep = BooleanField(
+        "Spara själva filen åt revisorerna",
+        default=True,
+        description="Verifikationerna kan nämna personer. Bara kansliet och revisorerna ser filen.",
+    )
+
+
+class PeriodForm(VersionForm):
+    """Whose books, which year and how far; what the file leaves no doubt of is not asked."""
+
+    year_index = RadioField("Året i filen som ska användas", coerce=int)
+    ends_on = DateField(
+        "Bokfört till och med",
+        "Skriv den sista dag som är bokförd.",
+        description="Den 31 december för ett helt år. En tidigare dag ger en del av året.",
+    )
+    chart = RadioField(
+        "Kontoplan",
+        choices={one.value: word for one, word in CHART_WORDS.items()},
+        description="Styr bara vilka rader Klubba föreslår.",
+    )
+    dimension = RadioField("Indelningen som visar insatserna")
+
+    def __init__(self, book: Book) -> None:
+        ledger = book.ledger
+        own_end = None if book.year_index else book.ends_on
+        super().__init__(
+            version=book.version_id,
+            year_index=book.year_index,
+            ends_on=own_end or checks.likely_end(ledger),
+            chart=book.chart.value,
+            dimension=book.dimension,
+        )
+        self.book = book
+        ends = {index: one.ends_on for index, one in ledger.years.items() if one.ends_on}
+        if ends.keys() == {0, -1}:
+            self.year_index.choices = {
+                "0": str(ends[0].year),
+                "-1": f"Bara hela {ends[-1].year}, ur filens jämförelsetal",
+            }
+        else:
+            del self.year_index
+        if len(used := ledger.used_dimensions()) > 1:
+            self.dimension.choices = used
+        else:
+            del self.dimension
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was answered."""
+        index = self.year_index.data if "year_index" in self else 0
+        ends_on: Any = self.book.ledger.years[index].ends_on if index else self.ends_on.data
+        dimension = self.dimension.data if "dimension" in self else self.book.dimension
+        return {
+            "version": self.expected_version,
+            "period": Period(ends_on, AccountChart(self.chart.data), dimension, index),
+        }
+
+
+@dataclass(frozen=True, slots=True)
+class PlaceRow:
+    """An account or an object with its amount and its fields."""
+
+    key: str
+    called: str
+    ore: int
+    new: bool
+    line: Any
+    initiative: Any
+
+    @property
+    def is_object(self) -> bool:
+        """Say whether it is an object."""
+        return bool(dimension_of(self.key))
+
+
+class PlacingForm(InlineConflictForm):
+    """A line, and for costs an initiative, for every account and object; see ``placing_form``."""
+
+    everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
+    rows: list[PlaceRow]
+    planned: Mapping[str, str]
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was chosen."""
+        places = {row.key: self._place(row) for row in self.rows if row.line.raw_data}
+        return {
+            "version": self.expected_version,
+            "places": places,
+            "everywhere": self.everywhere.data,
+        }
+
+    def _place(self, row: PlaceRow) -> Belonging:
+        line, chosen = row.line.data or None, (row.initiative and row.initiative.data) or ""
+        if not chosen.startswith(_PLANNED):
+            return Belonging(line, coerce_id(chosen) or None)
+        name = chosen.removeprefix(_PLANNED)
+        return Belonging(self.planned.get(name, line), None, name)  # or the two would never meet
+
+
+def placing_form(
+    book: Book,
+    suggested: dict[str, Belonging],
+    names: PlaceNames,
+    near: dict[int, str],
+    planned: Mapping[str, str],
+) -> PlacingForm:
+    """Return the form of one book, with ``suggested`` where nobody has answered."""
+    places, ledger = suggested | book.places, book.ledger
+    fields: dict[str, Any] = {}
+    for key in book.to_place:
+        place, called = places[key], ledger.called(key)
+        choices = _line_choices(book, key, names)
+        fields[_field("rad", key)] = SelectField(
+            f"Rad för {called}", [Optional()], choices=choices, default=place.line or ""
+        )
+        section = names.lines[place.line].section if place.line else None
+        is_cost = StatementSection.COST in (section, charts.section_of(ledger, book.chart, key))
+        offered = {
+            str(one): name
+            for one, name in names.initiatives.items()
+            if (is_cost and one in near) or one == place.initiative_id
+        }
+        for name in filter(None, (*(planned if is_cost else ()), place.planned)):
+            offered[_PLANNED + name] = f"{name} (i budgeten)"
+        if offered:
+            fields[_field("insats", key)] = SelectField(
+                f"Insats för {called}",
+                [Optional()],
+                choices={"": "Ingen"} | offered,
+                default=str(place.initiative_id or (place.planned and _PLANNED + place.planned)),
+            )
+    form = PlacingForm.with_fields(fields, version=book.version_id)
+    form.planned = planned
+    for field in form:
+        field.flags.optional = False
+    year = ledger.years[book.year_index]
+    amounts = year.amounts | {key: sum(parts.values()) for key, parts in year.parts.items()}
+    form.rows = [
+        PlaceRow(
+            key,
+            ledger.called(key),
+            amounts.get(key, 0),
+            key in suggested,
+            form[_field("rad", key)],
+            getattr(form, _field("insats", key), None),
+        )
+        for key in book.to_place
+    ]
+    return form
+
+
+def _field(kind: str, key: str) -> str:
+    """Return "rad-4010"; signs that an id cannot hold are written by their numbers."""
+    signs = (one if one.isascii() and one.isalnum() else f"_{ord(one)}_" for one in key)
+    return f"{kind}-{''.join(signs)}"
+
+
+def _line_choices(book: Book, key: str, names: PlaceNames) -> list[SelectChoice]:
+    choices = [
+        SelectChoice(line.key, line.name, optgroup=SECTION_WORDS[line.section])
+        for line in charts.fitting(book.ledger, key, names.lines)
+    ]
+    if dimension_of(key):
+        choices.insert(0, SelectChoice("", "Samma rad som kontot"))
+    elif key not in book.places:
+        choices.insert(0, SelectChoice("", "Välj en rad"))
+    name = book.ledger.names.get(key, "")
+    if book.own_line_section(key) and name not in {one.label for one in choices}:
+        choices.append(SelectChoice(NEW_LINE, f"Ny rad: {name}", optgroup="Egen rad"))
+    return choices
+
+
+class NameForm(InlineConflictForm):
+    """The name of an own line."""
+
+    name = TextField("Radens namn", "Skriv vad raden ska heta.", limit=120)
+
+
+class LineForm(NameForm):
+    """A new own line."""
+
+    section = RadioField(
+        "Står i",
+        choices={one.value: f"Not {n}, {SECTION_WORDS[one].lower()}" for one, n in NOTES.items()},
+        default=StatementSection.COST,
+        coerce=StatementSection,
+    )
+
+
+class TypedYearForm(EditForm):
+    """Key figures of one year."""
+
+    income = MoneyField(TYPED_WORDS["income"], _NOT_NEGATIVE)
+    cost = MoneyField(TYPED_WORDS["cost"], _ANY, description="Med eller utan minustecken.")
+    result = MoneyField(TYPED_WORDS["result"], _ANY, description="Ett underskott skrivs med minus.")
+    equity = MoneyField(
+        TYPED_WORDS["equity"], _ANY, description="Vid årets slut, med årets resultat."
+    )
+    assets = MoneyField(TYPED_WORDS["assets"], _NOT_NEGATIVE, description="Ger soliditeten.")
+    staff = WholeNumberField(
+        TYPED_WORDS["staff"],
+        _NOT_NEGATIVE,
+        description="Personer vid årets slut, inte årsarbetare.",
+    )
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed; reports print costs with either sign."""
+        found = {name: self[name].data for name in TYPED_WORDS if name in self}
+        found |= {"cost": abs(cost)} if (cost := found.get("cost")) else {}
+        return {"version": self.expected_version, "figures": found}

@@ -1,0 +1,158 @@
+"""Rows about the books: each file as it was read, where its accounts belong, and typed years."""
+
+from datetime import date
+from functools import cached_property
+from typing import Any
+
+from sqlalchemy import (
+    BigInteger,
+    CheckConstraint,
+    ForeignKey,
+    Index,
+    LargeBinary,
+    UniqueConstraint,
+    text,
+)
+from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
+
+from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
+from app.finance.books.domain.ledger import Ledger, dimension_of
+from app.finance.books.domain.lines import NOTES, StatementSection, as_read
+from app.finance.books.domain.outcome import Belonging, period_words
+from app.kernel.database.db import Base, enum_check
+
+_IN_USE = text("state = 'in_use'")
+
+
+class Book(Base):
+    """The balances of one file."""
+
+    __tablename__ = "book"
+    __table_args__ = (
+        enum_check("state", BookState),
+        enum_check("chart", AccountChart),
+        CheckConstraint("state = 'read' OR ends_on IS NOT NULL", name="confirmed"),
+        Index(
+            "uq_book_in_use", "ends_on", unique=True, sqlite_where=_IN_USE, postgresql_where=_IN_USE
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    state: Mapped[BookState] = mapped_column(default=BookState.READ)
+    filename: Mapped[str]
+    sha256: Mapped[str]
+    content: Mapped[dict[str, Any]]  # a ``Ledger``
+    # The file itself, packed, if the office wanted it kept. Here, so that it goes with the book.
+    packed: Mapped[bytes | None] = mapped_column(LargeBinary, deferred=True)
+    has_file: Mapped[bool] = column_property(packed.is_not(None))
+    read_on: Mapped[date]
+    read_by: Mapped[str]
+    ends_on: Mapped[date | None]  # None until somebody has said whose books these are, and when
+    year_index: Mapped[int] = mapped_column(default=0)  # which of the file's years: 0 or -1
+    chart: Mapped[AccountChart]
+    dimension: Mapped[str]  # whose objects are placed; empty for none
+    version_id: Mapped[int] = mapped_column()
+
+    placements: Mapped[list["Placement"]] = relationship(cascade="all, delete-orphan")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @cached_property
+    def ledger(self) -> Ledger:
+        """Return what the file said."""
+        return Ledger.restored(self.content)
+
+    @property
+    def places(self) -> dict[str, Belonging]:
+        """Return where its accounts and objects belong, by their keys."""
+        return {
+            one.key: Belonging(one.line, one.initiative_id, one.planned) for one in self.placements
+        }
+
+    @property
+    def to_place(self) -> list[str]:
+        """Return the keys of its accounts with a balance, and of their objects."""
+        return self.ledger.to_place(self.year_index, self.dimension)
+
+    @property
+    def new(self) -> list[str]:
+        """Return those of them that nobody has answered for."""
+        places = self.places
+        return [key for key in self.to_place if key not in places]
+
+    @property
+    def unplaced(self) -> list[str]:
+        """Return the accounts that have a balance and no line (rule PLACE)."""
+        return [key for key in self.new if not dimension_of(key)]
+
+    def shares(self, other: "Book", key: str) -> bool:
+        """Say whether it has placed what a key means in another, since numbers are reused.
+
+        An account that one of them has no name for is taken to be the same.
+        """
+        names = {as_read(one.ledger.names.get(key, "")) for one in (self, other)}
+        same = len(names) == 1 or ("" in names and not dimension_of(key))
+        return same and self.chart is other.chart and key in self.places
+
+    def own_line_section(self, key: str) -> StatementSection | None:
+        """Return where a line with the name of an account or object would stand, if anywhere."""
+        section = charts.section_of(self.ledger, self.chart, key)
+        return section if section in NOTES and self.ledger.names.get(key) else None
+
+    @property
+    def called(self) -> str:
+        """Return "bokföringen för 2024"."""
+        return f"bokföringen för {period_words(self.ends_on)}" if self.ends_on else self.filename
+
+    @property
+    def tag(self) -> tuple[str, str]:
+        """Return its state as a shape and a word."""
+        return STATE_TAGS[self.state]
+
+    @property
+    def place(self) -> str:
+        """Return the path of its page."""
+        return f"/bokforing/filer/{self.id}"
+
+
+class Placement(Base):
+    """The place of an account or an object in one book; the next book begins with a copy."""
+
+    __tablename__ = "book_placement"
+    __table_args__ = (UniqueConstraint("book_id", "key"),)  # rule PLACE: one line, never two
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    book_id: Mapped[int] = mapped_column(ForeignKey("book.id"))
+    key: Mapped[str]
+    line: Mapped[str | None]
+    initiative_id: Mapped[int | None] = mapped_column(ForeignKey("initiative.id"), index=True)
+    planned: Mapped[str] = mapped_column(default="")
+
+
+class OwnLine(Base):
+    """A line that the association has added to a note. Budgets name it too, so it stays."""
+
+    __tablename__ = "book_line"
+    __table_args__ = (enum_check("section", StatementSection), UniqueConstraint("section", "name"))
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    name: Mapped[str]
+    section: Mapped[StatementSection]
+
+
+class TypedYear(Base):
+    """Key figures from an earlier årsredovisning, and the employees, whom no books count."""
+
+    __tablename__ = "typed_year"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(unique=True)
+    income: Mapped[int | None] = mapped_column(BigInteger)
+    cost: Mapped[int | None] = mapped_column(BigInteger)
+    result: Mapped[int | None] = mapped_column(BigInteger)
+    equity: Mapped[int | None] = mapped_column(BigInteger)
+    assets: Mapped[int | None] = mapped_column(BigInteger)
+    staff: Mapped[int | None]
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it

@@ -1,0 +1,390 @@
+"""What the books say: the lines, a year's öre on them, and the key figures of many years."""
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date
+from functools import cache
+from itertools import product
+from typing import Self
+
+from sqlalchemy import Select, func, literal, null, select, union_all
+from sqlalchemy.orm import Session
+
+from app.association.organisation.domain import PartyType
+from app.association.organisation.models import MemberOrganisation
+from app.association.organisation.queries import get_association
+from app.finance.books.domain import WAITING, BookState, charts, checks
+from app.finance.books.domain.ledger import Balances
+from app.finance.books.domain.lines import (
+    INDIVIDUAL,
+    STRUCTURAL,
+    BookLine,
+    StatementSection,
+    all_lines,
+    member_line,
+    own_key,
+)
+from app.finance.books.domain.outcome import Belonging, BookOutcome, KeyFigures, Placing
+from app.finance.books.models import Book, OwnLine, Placement, TypedYear
+from app.funding.applications.domain import InitiativeDirection
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.models import Payment, PaymentPart
+from app.kernel.database import db
+
+
+def lines(session: Session) -> dict[str, BookLine]:
+    """Return every line by its key, in the order of print: the members' and the own ones too."""
+
+    def added() -> Iterator[BookLine]:
+        for one in db.fetch_rows(session, _added_lines()):
+            own = one.section and BookLine(own_key(one.id), one.name, one.section)
+            yield own or member_line(one.id, one.name)
+
+    return db.memoize(session, "book lines", lambda: all_lines(added()))
+
+
+@db.prepared
+def _added_lines() -> db.Statement:
+    """Return the members, who have no section of their own choice, and then the own lines."""
+    member = MemberOrganisation
+    own = select(
+        OwnLine.id,
+        OwnLine.name,
+        OwnLine.section,
+        literal(1).label("kind"),
+        OwnLine.id.label("place"),
+    )
+    members = select(member.id, member.name, null(), literal(0), member.position).where(
+        member.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY])
+    )
+    return union_all(own, members).order_by("kind", "place")
+
+
+@dataclass(frozen=True, slots=True)
+class _Placed:
+    """A book with its places, which are quicker to read for many books at once than as entities."""
+
+    book: Book
+    places: Mapping[str, Belonging]
+    outcomes: dict[bool, BookOutcome | None] = field(default_factory=dict)  # as read, by ``before``
+
+
+@db.prepared
+def _used(*, first: date, last: date) -> Select[Book]:
+    within = Book.ends_on.between(first, last)
+    return select(Book).where(Book.state == BookState.IN_USE, within).order_by(Book.ends_on)
+
+
+@db.prepared
+def _placements(*, book_ids: Sequence[int]) -> db.Statement:
+    said = Placement.book_id, Placement.key, Placement.line, Placement.initiative_id
+    return select(*said, Placement.planned).where(Placement.book_id.in_(book_ids))
+
+
+def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
+    """Return the books in use of some years, in order; a page reads each year's once."""
+    read: dict[int, list[_Placed]] = db.memoize(session, "books in use", dict)
+    if unread := [year for year in range(first, last + 1) if year not in read]:
+        asked = _used(first=date(unread[0], 1, 1), last=date(unread[-1], 12, 31))
+        found = db.execute(session, asked).scalars().all()
+        places: dict[int, dict[str, Belonging]] = {one.id: {} for one in found}
+        place = cache(Belonging)  # most accounts stand on the same few lines
+        for one in db.fetch_rows(session, _placements(book_ids=[*places])):
+            places[one.book_id][one.key] = place(one.line, one.initiative_id, one.planned)
+        for year in unread:
+            own = (book for book in found if book.ends_on.year == year)
+            read[year] = [_Placed(book, places[book.id]) for book in own]
+    return [one for year in range(first, last + 1) for one in read[year]]
+
+
+def of_book(book: Book, known: dict[str, BookLine], *, before: bool = False) -> BookOutcome | None:
+    """Return what a book says of its year, or of the year ``before``; None if it says nothing."""
+    return _outcome(_Placed(book, book.places), known, before=before)
+
+
+def _outcome(
+    placed: _Placed, known: dict[str, BookLine], *, before: bool = False
+) -> BookOutcome | None:
+    if before not in placed.outcomes:
+        placed.outcomes[before] = _read(placed, known, before=before)
+    return placed.outcomes[before]
+
+
+def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookOutcome | None:
+    book = placed.book
+    balances = book.ledger.years.get(book.year_index - before)
+    if balances is None or book.ends_on is None:
+        return None
+    placing = Placing(placed.places, known, book.ledger.names, book.dimension)
+    year = book.ends_on.year - before
+    ends_on = date(year, 12, 31) if before else book.ends_on
+    opening = None
+    if balances.opening:
+        posts = placing.posts(Balances(closing=balances.opening))
+        opening = BookOutcome(year - 1, date(year - 1, 12, 31), book.id, compared=True, posts=posts)
+    return BookOutcome(year, ends_on, book.id, before, placing.posts(balances), opening)
+
+
+def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
+    """Return all that is known of some years, by last day and in that order: parts and wholes.
+
+    A year without a whole book of its own is read from the comparison figures of the next.
+    """
+    books = _in_use(session, min(years), max(years) + 1) if years else ()
+    known = lines(session) if books else {}
+    found: dict[date, BookOutcome] = {}
+    for before, used in product((False, True), reversed(books)):
+        own = db.or_404(used.book.ends_on)
+        day = date(own.year - 1, 12, 31) if before else own
+        if day.year in years and day not in found and (one := _outcome(used, known, before=before)):
+            found[day] = one
+    return dict(sorted(found.items()))
+
+
+def outcomes(session: Session, years: Iterable[int]) -> dict[int, BookOutcome]:
+    """Return the books of some years, each as far as they go; a year without any is left out."""
+    return {one.year: one for one in periods(session, set(years)).values()}
+
+
+def outcome(session: Session, year: int) -> BookOutcome | None:
+    """Return the books of one year as far as they go: Bokfört."""
+    return outcomes(session, [year]).get(year)
+
+
+def key_figures(session: Session, years: Iterable[int]) -> dict[int, KeyFigures]:
+    """Return the overview of every year asked for: whole books count before what is typed."""
+    found = {year: KeyFigures(year) for year in years}
+    for row in session.scalars(select(TypedYear).where(TypedYear.year.in_(found))):
+        found[row.year] = db.from_row(KeyFigures, row)
+    for year, booked in outcomes(session, found).items():
+        if booked.whole_year:
+            found[year] = replace(
+                found[year],
+                income=booked.total(StatementSection.INCOME),
+                cost=booked.total(StatementSection.COST),
+                result=booked.result,
+                equity=booked.equity,
+                assets=booked.assets,
+                booked=True,
+            )
+    return found
+
+
+def typed_year(session: Session, year: int) -> TypedYear | None:
+    """Return what has been typed of a year."""
+    asked = select(TypedYear).filter_by(year=year).execution_options(populate_existing=True)
+    return session.scalar(asked)
+
+
+def first_years(session: Session) -> tuple[int | None, int | None]:
+    """Return the earliest year that has books in use, and the earliest that is typed."""
+    booked = session.scalar(select(func.min(Book.ends_on)).filter_by(state=BookState.IN_USE))
+    typed = session.scalar(select(func.min(TypedYear.year)))
+    return booked.year if booked else None, typed
+
+
+def book(session: Session, book_id: int) -> Book:
+    """Return one book; raises NotFound."""
+    return db.or_404(session.get(Book, book_id))
+
+
+def version(session: Session, book_id: int) -> int | None:
+    """Return the version that a book has right now; None when it is gone."""
+    return session.scalar(select(Book.version_id).filter_by(id=book_id))
+
+
+def books(session: Session) -> list[Book]:
+    """Return every file, the latest read first."""
+    return list(session.scalars(select(Book).order_by(Book.id.desc())))
+
+
+def in_use_to(session: Session, day: date | None) -> Book | None:
+    """Return the book in use that ends on a day."""
+    return session.scalar(select(Book).filter_by(state=BookState.IN_USE, ends_on=day))
+
+
+def same_in_use(session: Session, found: Book) -> Book | None:
+    """Return a book in use that was read from the very same file."""
+    return session.scalars(
+        select(Book).filter_by(state=BookState.IN_USE, sha256=found.sha256)
+    ).first()
+
+
+def waiting(session: Session, year: int) -> Book | None:
+    """Return the latest file of a year that has been read and is not used yet."""
+    asked = _waiting(first=date(year, 1, 1), last=date(year, 12, 31))
+    return db.execute(session, asked).scalars().first()
+
+
+@db.prepared
+def _waiting(*, first: date, last: date) -> Select[Book]:
+    asked = select(Book).where(Book.state.in_(WAITING), Book.ends_on.between(first, last))
+    return asked.order_by(Book.id.desc()).limit(1)
+
+
+def stranger(session: Session, found: Book) -> bool:
+    """Say whether a file has another organisation number than the association."""
+    numbers = found.ledger.organisation_number, get_association(session).organisation_number
+    theirs, own = (re.sub(r"\D", "", one)[-10:] for one in numbers)
+    return bool(found.ledger.organisation_number) and theirs != own
+
+
+def earlier_places(session: Session, found: Book) -> dict[str, Belonging]:
+    """Return the places that other books give a book's keys: the nearest one in use counts."""
+    day = found.ends_on or date.max
+    others = [one for one in books(session) if one is not found]
+    others.sort(
+        key=lambda one: (one.state is not BookState.IN_USE, abs((one.ends_on or date.min) - day))
+    )
+    places: dict[str, Belonging] = {}
+    wanted = set(found.new)
+    for one in others:
+        for key, place in one.places.items():
+            if key in wanted and key not in places and one.shares(found, key):
+                places[key] = place
+    return places
+
+
+def line_of(direction: InitiativeDirection | None) -> str:
+    """Return the key of the line that an initiative's costs stand on."""
+    return STRUCTURAL if direction is InitiativeDirection.STRUCTURAL else INDIVIDUAL
+
+
+def suggestions(
+    session: Session, found: Book, planned: Mapping[str, str] | None = None
+) -> dict[str, Belonging]:
+    """Return where what is new probably belongs; ``planned`` is the budget's lines by name."""
+    planned = planned or {}
+    known, ledger, near = lines(session), found.ledger, _near(session, found)
+    running = {one.id: one.name for one in near}
+    kinds = {one.id: line_of(one.direction) for one in near}
+    places = {}
+    for key in found.new:
+        is_cost = charts.section_of(ledger, found.chart, key) is StatementSection.COST
+        name = ledger.names.get(key, "") if is_cost else ""
+        initiative_id = charts.suggested_initiative(name, running)
+        line = charts.suggested_line(ledger, found.chart, key, known)
+        if initiative_id and not charts.names_direction(ledger, key):
+            line = kinds[initiative_id]
+        places[key] = Belonging(line, initiative_id)
+        row = charts.suggested_initiative(name, {one: one for one in planned})
+        if row and not initiative_id:
+            places[key] = Belonging(planned[row], None, row)
+    return places
+
+
+@dataclass(frozen=True, slots=True)
+class _InitiativeRow:
+    id: int
+    name: str
+    direction: InitiativeDirection
+    starts_on: date
+    ends_on: date
+
+
+def _initiatives(session: Session) -> list[_InitiativeRow]:
+    asked = select(
+        Initiative.id,
+        Initiative.name,
+        Initiative.direction,
+        Initiative.starts_on,
+        Initiative.ends_on,
+    )
+    return db.fetch_all(
+        session, _InitiativeRow, asked.order_by(Initiative.name, Initiative.starts_on)
+    )
+
+
+def initiatives_near(session: Session, found: Book) -> dict[int, str]:
+    """Return the initiatives that can have costs in a book's year or the one before, by id."""
+    return {one.id: one.name for one in _near(session, found)}
+
+
+def _near(session: Session, found: Book) -> list[_InitiativeRow]:
+    year = (found.ends_on or date.max).year
+    # The last bill comes the year after the end.
+    return [
+        one for one in _initiatives(session) if one.starts_on.year <= year <= one.ends_on.year + 2
+    ]
+
+
+def paid(session: Session, until: date) -> dict[int, int]:
+    """Return what Klubba has paid to each initiative in a year, up to a day (rule PAID)."""
+    asked = (
+        select(Payment.initiative_id, func.sum(PaymentPart.ore))
+        .join(PaymentPart)
+        .where(Payment.struck_on.is_(None), Payment.paid_on.between(date(until.year, 1, 1), until))
+        .group_by(Payment.initiative_id)
+    )
+    return {key: int(ore) for key, ore in session.execute(asked)}
+
+
+@dataclass(frozen=True, slots=True)
+class PlaceNames:
+    """What lines and initiatives are called; those of the same name are told apart by the start."""
+
+    lines: dict[str, BookLine]
+    initiatives: dict[int, str]
+
+    @classmethod
+    def of(cls, session: Session) -> Self:
+        """Return the names as they are now."""
+        rows = _initiatives(session)
+        times = Counter(one.name for one in rows)
+        names = {
+            one.id: f"{one.name} ({one.starts_on})" if times[one.name] > 1 else one.name
+            for one in rows
+        }
+        return cls(lines(session), names)
+
+    def __call__(self, place: Belonging) -> str:
+        """Return a place in words."""
+        line = self.lines[place.line].name if place.line else "Samma rad som kontot"
+        initiative = self.initiatives.get(place.initiative_id or 0, place.planned)
+        return ", ".join(filter(None, (line, initiative)))
+
+
+def own_lines(session: Session) -> Sequence[OwnLine]:
+    """Return the lines that the association has added."""
+    return session.scalars(select(OwnLine).order_by(OwnLine.id)).all()
+
+
+def own_line(session: Session, line_id: int) -> OwnLine:
+    """Return one of them; raises NotFound."""
+    return db.or_404(session.get(OwnLine, line_id))
+
+
+def breaks(session: Session, year: int) -> list[checks.OpeningGap]:
+    """Return where the year's latest book begins otherwise than the last year's ended."""
+    found = _in_use(session, year, year)
+    return _breaks(session, found[-1]) if found else []
+
+
+def breaks_of(session: Session, found: Book) -> list[checks.OpeningGap]:
+    """Return the same of one book (rule BOOKS); nothing when either side is unknown."""
+    return _breaks(session, _Placed(found, found.places))
+
+
+def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:
+    found = placed.book
+    opened = found.ledger.years[found.year_index].opening
+    if not (found.ends_on and opened):
+        return []
+    end = date(found.ends_on.year - 1, 12, 31)
+    earlier = [one for one in _in_use(session, end.year, end.year) if one.book.ends_on == end]
+    if not earlier:
+        return []
+    last, known = earlier[0].book, lines(session)
+    closed = last.ledger.years[last.year_index].closing
+    if closed.keys() & opened.keys() and last.chart is found.chart:
+        equity = [
+            key
+            for key, place in {**earlier[0].places, **placed.places}.items()
+            if place.line and known[place.line].section is StatementSection.EQUITY
+        ]
+        return checks.breaks(closed, opened, last.ledger.names | found.ledger.names, equity)
+    # Somebody else keeps the books now, on other accounts: only the sums can be compared.
+    was, now = db.or_404(_outcome(earlier[0], known)), db.or_404(_outcome(placed, known))
+    return checks.breaks_by_section(was, db.or_404(now.opening))

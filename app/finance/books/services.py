@@ -1,0 +1,319 @@
+"""Reading books in, placing their accounts, taking them into use; own lines and typed years."""
+
+import hashlib
+import re
+import zlib
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from datetime import date
+
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
+
+from app.documents.files.domain import clean_filename
+from app.finance.books import documents, domain, queries
+from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
+from app.finance.books.domain.ledger import Ledger, dimension_of
+from app.finance.books.domain.lines import NOTES, StatementSection, as_read, own_key
+from app.finance.books.domain.sie import LOST
+from app.finance.books.models import Book, OwnLine, Placement, TypedYear
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.kernel.core.money import format_kronor
+from app.kernel.database import audit_log, counters, editing
+from app.kernel.text.swedish import join_words, pluralize
+
+NEW_LINE = "new"  # in the place of a line's key: an own line, called as the account or object
+TYPED_WORDS = {
+    "income": "Verksamhetens intäkter",
+    "cost": "Verksamhetens kostnader",
+    "result": "Årets resultat",
+    "equity": "Eget kapital",
+    "assets": "Summa tillgångar",
+    "staff": "Antal anställda",
+}
+
+# Asked with the key of an own line: what else has amounts on it ("budgeten för 2027"), or nothing.
+line_users: Hook[[Session, str], str] = Hook("line_users")
+# Asked with a year: the line of each initiative that its budget has by name only.
+planned_initiatives: Hook[[Session, int], Mapping[str, str]] = Hook("planned_initiatives")
+# Asked with a book's last day: the title of a locked document that is made of it, or nothing.
+book_users: Hook[[Session, date], str] = Hook("book_users")
+_note = audit_log.Recorder("book")
+
+
+@dataclass(frozen=True, slots=True)
+class Brought:
+    """A file that has been read; that is done before any transaction, so that nobody waits."""
+
+    filename: str
+    sha256: str
+    ledger: Ledger
+    packed: bytes | None
+
+
+def read(filename: str, content: bytes, *, keep: bool = True) -> Brought:
+    """Return what a book would hold of a file; raises DomainError with the cause."""
+    ledger = checks.to_keep(documents.read(content))
+    packed = zlib.compress(content) if keep else None
+    return Brought(clean_filename(filename), hashlib.sha256(content).hexdigest(), ledger, packed)
+
+
+def planned(session: Session, book: Book) -> dict[str, str]:
+    """Return the line of each initiative that only the budget of a book's year has."""
+    answers = planned_initiatives(session, book.ends_on.year) if book.ends_on else ()
+    return {name: line for answer in answers for name, line in answer.items()}
+
+
+def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
+    """Let one at a time change the books, and only from a page that shows them as they are."""
+    counters.lock(session, "books")
+    if book is not None and queries.version(session, book.id) != version:
+        raise DomainError("books.changed")
+
+
+def _advance(session: Session, actor: Actor, book: Book, event: BookEvent, did: str) -> None:
+    audit_log.Transitioner(domain.BOOK)(session, actor, book, event, did, len(book.unplaced))
+
+
+def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
+    """Keep what a file says; one that is sent again while it waits is the same book."""
+    _lock(session)
+    known = queries.books(session)
+    same = [one for one in known if one.sha256 == brought.sha256 and one.state in domain.WAITING]
+    if same:
+        return same[0]
+    ledger = replace(brought.ledger, names=_mended(brought.ledger.names, known))
+    book = Book(
+        filename=brought.filename,
+        sha256=brought.sha256,
+        content=ledger.stored(),
+        packed=brought.packed,
+        read_on=clock.today(),
+        read_by=actor.name,
+        chart=charts.chart_of(ledger),
+        dimension=next(iter(ledger.used_dimensions()), ""),
+    )
+    if known and known[0].dimension in ledger.used_dimensions():
+        book.dimension = known[0].dimension
+    session.add(book)
+    _note(session, actor, book, "read", f"läste in {book.filename}", sha256=book.sha256)
+    return book
+
+
+def _mended(names: dict[str, str], known: list[Book]) -> dict[str, str]:
+    """Return the names with those whose letters are destroyed as an earlier file had them."""
+
+    def whole(key: str, name: str) -> str:
+        pattern = re.escape(name).replace(LOST, f"[^{LOST}]")
+        earlier = (one.ledger.names.get(key, "") for one in known)
+        return next((one for one in earlier if re.fullmatch(pattern, one)), name)
+
+    return {key: whole(key, name) if LOST in name else name for key, name in names.items()}
+
+
+@dataclass(frozen=True, slots=True)
+class Period:
+    """What somebody has said of a file: which of its years, how far, and how it is read."""
+
+    ends_on: date
+    chart: AccountChart
+    dimension: str
+    year_index: int = 0
+
+
+def confirm(session: Session, *, actor: Actor, book: Book, version: int, period: Period) -> None:
+    """Note what the books are of, and give them the places that earlier books have."""
+    _lock(session, book, version)
+    if book.state not in domain.WAITING or period.year_index not in book.ledger.years:
+        raise DomainError("transition.not_allowed")
+    checks.check_end(book.ledger.years[period.year_index], period.ends_on, clock.today())
+    book.ends_on, book.year_index = period.ends_on, period.year_index
+    book.chart, book.dimension = period.chart, period.dimension
+    flag_modified(book, "state")
+    earlier = queries.earlier_places(session, book)
+    for key in book.new:
+        if key in earlier:
+            _put(book, key, earlier[key])
+    _note(session, actor, book, "confirm", f"angav att filen är {book.called}")
+    if book.state is BookState.PLACED and book.new:
+        _advance(session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att placera")
+    _placed_if_done(session, actor, book)
+
+
+def _put(book: Book, key: str, place: outcome.Belonging) -> None:
+    row = next((one for one in book.placements if one.key == key), None)
+    if row is None:
+        book.placements.append(row := Placement(key=key))
+    row.line, row.initiative_id, row.planned = place.line, place.initiative_id, place.planned
+
+
+def _placed_if_done(session: Session, actor: Actor, book: Book) -> None:
+    if book.state is BookState.READ and not book.new:
+        _advance(session, actor, book, BookEvent.PLACE, f"har placerat allt i {book.called}")
+
+
+def place(
+    session: Session,
+    *,
+    actor: Actor,
+    book: Book,
+    version: int,
+    places: Mapping[str, outcome.Belonging],
+    everywhere: bool = False,
+) -> list[Book]:
+    """Put accounts and objects on lines and initiatives (rule PLACE); one without a line waits.
+
+    ``everywhere`` makes the same changes in the other books of the same chart; those that it
+    changed are returned.
+    """
+    _lock(session, book, version)
+    if book.ends_on is None:
+        raise DomainError("books.unconfirmed")
+    before, changed = book.places, {}
+    for key in book.to_place:
+        wanted = places.get(key)
+        if wanted is None or wanted == before.get(key):
+            continue
+        if wanted.line or dimension_of(key):
+            changed[key] = replace(wanted, line=_line(session, actor, book, key, wanted.line))
+        elif key in before:
+            raise DomainError("books.needs_line", key=key)
+    others = [one for one in queries.books(session) if one is not book] if everywhere else []
+    _move(session, actor, book, changed)
+    _placed_if_done(session, actor, book)
+    return [
+        one
+        for one in others
+        if _move(session, actor, one, {k: to for k, to in changed.items() if one.shares(book, k)})
+    ]
+
+
+def _line(session: Session, actor: Actor, book: Book, key: str, wanted: str | None) -> str | None:
+    """Return the key of the line that was asked for, which is made if it is a new one."""
+    lines = queries.lines(session)
+    if wanted == NEW_LINE and (section := book.own_line_section(key)):
+        name = book.ledger.names[key]
+        there = _namesakes(session, name, section)
+        return there[0] if there else add_line(session, actor=actor, name=name, section=section)
+    if wanted and wanted not in {one.key for one in charts.fitting(book.ledger, key, lines)}:
+        raise DomainError("books.wrong_line", key=book.ledger.called(key))
+    return wanted
+
+
+def _move(
+    session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Belonging]
+) -> bool:
+    before = book.places
+    places = {key: to for key, to in places.items() if to != before.get(key)}
+    if not places:
+        return False
+    names = queries.PlaceNames.of(session)
+    replaced = [(book.ledger.called(key), names(before[key])) for key in places if key in before]
+    for key, to in places.items():
+        _put(book, key, to)
+    flag_modified(book, "state")  # a page that shows the former places is out of date
+    what = pluralize(len(places), book.ledger.called(next(iter(places))), "konton och objekt")
+    now = {key: names(to) for key, to in places.items()}
+    _note(session, actor, book, "placed", f"placerade {what}", replaced=replaced, now=now)
+    return True
+
+
+def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+    """Let the tables read this book, instead of any other that ends on the same day."""
+    _lock(session, book, version)
+    domain.BOOK.next_state(book.state, BookEvent.USE, len(book.unplaced))
+    if former := queries.in_use_to(session, book.ends_on):
+        _advance(session, actor, former, BookEvent.REPLACE, f"ersatte filen med {book.filename}")
+    _advance(session, actor, book, BookEvent.USE, f"började använda {book.called}")
+
+
+def withdraw(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+    """Stop using a book; one that a locked document is made of can only be replaced."""
+    _lock(session, book, version)
+    for title in filter(None, book_users(session, book.ends_on or date.min)):
+        raise DomainError("books.under_document", title=title)
+    _advance(session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.called}")
+
+
+def remove(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+    """Remove a file that is not used and has not been replaced."""
+    _lock(session, book, version)
+    if book.state not in domain.WAITING:
+        raise DomainError("transition.not_allowed")
+    _note(session, actor, book, "remove", f"tog bort filen {book.filename}", gone=True)
+    session.delete(book)
+
+
+def forget_file(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+    """Remove the file itself with its vouchers; the balances stay."""
+    _lock(session, book, version)
+    book.packed = None
+    _note(session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar")
+
+
+def _namesakes(session: Session, name: str, section: StatementSection) -> list[str]:
+    """Return the keys of a section's lines whose names read the same."""
+    lines = [one for one in queries.lines(session).values() if one.section is section]
+    return [one.key for one in lines if as_read(one.name) == as_read(name)]
+
+
+def _refuse_twice(session: Session, name: str, section: StatementSection, own: str = "") -> None:
+    _lock(session)
+    if set(_namesakes(session, name, section)) - {own}:
+        raise DomainError("books.line_twice", field="name")
+
+
+def add_line(session: Session, *, actor: Actor, name: str, section: StatementSection) -> str:
+    """Add a line of the association's own to a note, and return its key."""
+    _refuse_twice(session, name, section)
+    session.add(row := OwnLine(name=name, section=section))
+    _note(session, actor, row, "line_added", f"lade till raden {name} i not {NOTES[section]}")
+    return own_key(row.id)
+
+
+def rename_line(session: Session, *, actor: Actor, row: OwnLine, name: str) -> None:
+    """Give an own line another name, in every year."""
+    _refuse_twice(session, name, row.section, own_key(row.id))
+    if name != row.name:
+        _note(session, actor, row, "line_renamed", f"döpte om raden {row.name} till {name}")
+        row.name = name
+
+
+def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:
+    """Remove an own line on which nothing stands."""
+    _lock(session)
+    key = own_key(row.id)
+    books = [one for one in queries.books(session) if key in {p.line for p in one.placements}]
+    if users := [*(one.called for one in books), *filter(None, line_users(session, key))]:
+        raise DomainError("books.line_used", where=join_words(dict.fromkeys(users)))
+    _note(session, actor, row, "line_removed", f"tog bort raden {row.name}", gone=True)
+    session.delete(row)
+
+
+def type_year(
+    session: Session, *, actor: Actor, year: int, version: int, figures: Mapping[str, int | None]
+) -> None:
+    """Keep key figures of ``TYPED_WORDS`` as somebody has typed them from an årsredovisning."""
+    _lock(session)
+    checks.check_typed(outcome.KeyFigures(year, **figures, booked=False))
+    row = queries.typed_year(session, year)
+    if row is None:
+        session.add(row := TypedYear(year=year))
+    texts = [
+        (name, TYPED_WORDS[name], _typed(name, mine), _typed(name, getattr(row, name)))
+        for name, mine in figures.items()
+    ]
+    if earlier := editing.save(session, row, figures, version=version, texts=texts):
+        replaced = [(label, old) for label, old in earlier["replaced"] if old]
+        _note(session, actor, row, "typed", f"skrev in nyckeltal för {year}", replaced=replaced)
+
+
+def _typed(name: str, value: int | None) -> str:
+    return (
+        editing.format_value(value)
+        if value is None or name == "staff"
+        else format_kronor(value, unit=False)
+    )

@@ -1,0 +1,257 @@
+"""A budget as it is copied from a spreadsheet: names first, then a column for each year. Pure."""
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import dropwhile
+
+from app.finance.books.domain import charts, outcome
+from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, StatementSection
+from app.finance.budget.domain import plan
+from app.finance.budget.domain.plan import (
+    FRAME_LINES,
+    LUMP,
+    MOST_ROWS,
+    YEARS,
+    BudgetItem,
+    BudgetPlan,
+    folded,
+)
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+from app.kernel.text import parsing
+
+_YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-–’']?(\d\d)")
+_PAST = re.compile("(?i)utfall|prognos|bokslut")  # a heading over what is no budget
+_UNITS = {"tkr": r"\b(?:tkr|ksek|tsek|tusental?)\b", "mkr": r"\b(?:mn?kr|msek|miljoner)\b"}
+_SMALL = 50_000_00  # a table whose largest amount is less is hardly in kronor
+_SUM = re.compile(
+    r"(?:(?:del)?summa|s:a|totalt?|totala|(?:årets |budgeterat )?resultat|\w+gående|eget kapital)\b"
+    r"|.*\btotalt$"
+)
+_RESULT = re.compile(r"(?:årets |budgeterat |beräknat )?resultat:?")
+_HEADING = re.compile("intäkt|inkomst|kostnad|utgift|insatser|finansiell")
+_INCOME = re.compile("intäkt|inkomst")
+_COST = re.compile("kostnad|utgift")
+_GROUP = re.compile(f"{_HEADING.pattern}|^adm|^kansli|^medlem|^kommuner|^verksamhet|^projekt$")
+_HALF_OR_FOURTH = re.compile("stat|försäkringskass|region|landsting")  # by law the sum of others
+_NOTHING = re.compile(r"[-–−]?\s*(?:kr)?")
+_MINUS_AFTER = re.compile(r"^(\d[\d\s.,]*(?<=\d)) ?[-–−]$")  # as accounting programs print it
+_LETTER = re.compile(r"[^\W\d]")
+_ALSO_CALLED = {
+    STATE: ("staten", "försäkringskassan"),
+    LUMP: ("medlemsbidrag", "medlemsavgift", "medlemsavgifter", "medlemmarnas bidrag"),
+    INDIVIDUAL: ("nya insatser", "ej fördelat", "ej fördelade medel", "ofördelade medel"),
+}
+
+
+def _years(cells: Sequence[str]) -> dict[int, int]:
+    """Return the column of each year if the row is a heading; of two, a budget's goes first."""
+    found = {at: _YEAR.fullmatch(cell) for at, cell in enumerate(cells) if at and cell}
+    if any(not said and re.search(r"\d", cells[at]) for at, said in found.items()):
+        return {}
+    planned = sorted(found, key=lambda at: bool(re.search("(?i)budget|plan", cells[at])))
+    return {2000 + int(said[1] or said[2]): at for at in planned if (said := found[at])}
+
+
+def _ore(label: str, text: str, unit: str) -> int:
+    """Read a cell as whole kronor."""
+    if _NOTHING.fullmatch(text):
+        return 0
+    text = _MINUS_AFTER.sub(r"-\1", text)
+    try:
+        ore = parsing.parse_ore(f"{text} {unit}" if unit and not _LETTER.search(text) else text)
+    except parsing.ParseError as error:
+        raise DomainError("budget.paste_amount", field="pasted", row=label, why=error) from None
+    return outcome.whole_kronor(ore) * 100
+
+
+@dataclass(slots=True)
+class PastedRow:
+    """A row with its signs; ``odd`` when its sign is another than its neighbours'."""
+
+    label: str
+    under: str  # the nearest heading
+    amounts: dict[int, int]  # öre by which of the three years
+    odd: bool = False
+
+    @property
+    def negative(self) -> bool:
+        """Say whether it is written with a minus."""
+        return sum(self.amounts.values()) < 0
+
+
+@dataclass(frozen=True, slots=True)
+class Pasted:
+    """A table's rows, the result that it states for the first year, and what to look at."""
+
+    rows: Sequence[PastedRow]
+    result: int | None
+    remarks: list[str]
+
+
+def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
+    """Return a table's rows; sums are passed over.
+
+    Raises:
+        DomainError: on ``pasted``, with the row and the cause.
+    """
+    blocks: list[list[PastedRow]] = [[]]  # between headings and sums
+    columns: dict[int, int] = {}
+    unit, under, result = _unit(rows), "", None
+    for cells in rows:
+        named = next((at for at, cell in enumerate(cells) if _LETTER.search(cell)), len(cells))
+        label, filled = folded("".join(cells[named : named + 1])), _has_amount(cells[named + 1 :])
+        if not any(blocks) and (years := _years(cells)):
+            if year not in years:
+                raise DomainError("budget.paste_years", field="pasted", year=year)
+            columns, filled = {at: years[year + at] for at in YEARS if year + at in years}, False
+        if filled and not _SUM.match(label):
+            blocks[-1].append(PastedRow(cells[named], under, _amounts(cells, named, columns, unit)))
+        elif filled:
+            blocks.append([])
+            under = "kostnader" if _INCOME.search(label) else under or "övrigt"
+            with suppress(DomainError):
+                result = (
+                    _amounts(cells, named, columns, unit)[0] if _RESULT.fullmatch(label) else result
+                )
+        elif _HEADING.search(label):
+            blocks.append([])
+            under = label
+    if not columns and any(_PAST.search(" ".join(row[1:])) for row in rows if not _has_amount(row)):
+        raise DomainError("budget.paste_years", field="pasted", year=year)
+    return _checked(blocks, result, unit)
+
+
+def _has_amount(cells: Iterable[str]) -> bool:
+    return any(re.search(r"\d", cell) for cell in cells)
+
+
+def _unit(rows: Sequence[Sequence[str]]) -> str:
+    """Return the unit that a heading or a note names, above the table or below it."""
+    said = " ".join(" ".join(row) for row in rows if _years(row) or not _has_amount(row[1:]))
+    return next((unit for unit, words in _UNITS.items() if re.search(words, said.casefold())), "")
+
+
+def _amounts(
+    cells: Sequence[str], named: int, columns: Mapping[int, int], unit: str
+) -> dict[int, int]:
+    label, after = cells[named], range(named + 1, len(cells))
+    if not columns and _has_amount(cells[named + 1 + len(YEARS) :]):
+        raise DomainError("budget.paste_columns", field="pasted", row=label)
+    return {
+        at: _ore(label, "".join(cells[column : column + 1]), unit)
+        for at, column in (columns or dict(enumerate(after[: len(YEARS)]))).items()
+    }
+
+
+def _checked(blocks: list[list[PastedRow]], result: int | None, unit: str) -> Pasted:
+    if not any(blocks):
+        raise DomainError("budget.paste_nothing", field="pasted")
+    if sum(map(len, blocks)) > MOST_ROWS:
+        raise DomainError("budget.many", field="pasted", most=MOST_ROWS)
+    remarks = [one for block in blocks for one in _drop_subtotals(block)]
+    remarks += [one for block in blocks for one in _mark_odd(block)]
+    rows = [one for block in blocks for one in block]
+    if not unit and max(abs(ore) for one in rows for ore in (0, *one.amounts.values())) < _SMALL:
+        remarks.append(
+            "Beloppen är små. Är de i tusental? Klistra då in igen, med tkr på en egen rad."
+        )
+    return Pasted(rows, result, remarks)
+
+
+def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
+    """Take away a group's own row, which has the sum of the rows below it; yield what was seen."""
+    for row in reversed([*block]):
+        at, name = next(n for n, one in enumerate(block) if one is row), folded(row.label)
+        parts, is_group = _parts(row, block[at + 1 :]), _GROUP.search(name)
+        if (parts[1:] and is_group) or (parts and name in {"intäkter", "kostnader", "insatser"}):
+            del block[at]
+            for one in parts:
+                one.under = (
+                    name if _HEADING.search(name) and "insats" not in one.under else one.under
+                )
+            yield f"”{row.label}” är summan av raderna under, och är inte medtagen."
+        elif parts[1:] and not _HALF_OR_FOURTH.search(name):
+            yield f"”{row.label}” är lika med raderna under. Töm raden om den är deras summa."
+
+
+def _parts(row: PastedRow, below: Sequence[PastedRow]) -> Sequence[PastedRow]:
+    """Return the first rows below one, if they add up to it in every year."""
+    for parts in (below[:count] for count in range(1, len(below) + 1) if any(row.amounts.values())):
+        if all(
+            sum(one.amounts.get(at, 0) for one in parts) == ore for at, ore in row.amounts.items()
+        ):
+            return parts
+    return ()
+
+
+def _mark_odd(block: Sequence[PastedRow]) -> Iterator[str]:
+    """Mark the rows whose sign differs from most of their neighbours'; yield a remark on each."""
+    rows = [one for one in block if any(one.amounts.values())]
+    if rows and not rows[0].under:  # without headings the incomes come first, in their own sign
+        incomes = rows[0].negative
+        rows = list(dropwhile(lambda one: one.negative == incomes, rows))
+    signs = [one.negative for one in rows]
+    for one in rows:
+        one.odd = (signs.count(one.negative), one.negative == signs[0]) < (len(signs) / 2, True)
+        if one.odd:
+            yield (
+                f"”{one.label}” har ett annat tecken än raderna omkring. En budget har inga "
+                "minusposter: lägg raden bland intäkterna om den minskar kostnaderna, och tvärtom."
+            )
+
+
+def likely(
+    row: PastedRow, items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
+) -> BudgetItem | None:
+    """Return the initiative or the line that a row of an unknown name probably belongs to."""
+    name = folded(row.label)
+    if row.odd:
+        other = "other_cost" if _INCOME.search(row.under) else "other_income"
+        interest = "fin_cost" if "kostnad" in name else "fin_income"
+        return BudgetItem(interest if "ränt" in name else other)
+    near = [
+        one
+        for one in items
+        if one.name and one.line in FRAME_LINES and plan.are_alike(name, one.name)
+    ]
+    if len(near) == 1 and not _INCOME.search(row.under):
+        return near[0]
+    if "insats" in row.under:
+        return BudgetItem(STRUCTURAL if "struktur" in f"{row.under} {name}" else INDIVIDUAL)
+    if "ränt" in name:
+        return BudgetItem("fin_cost" if "kostnad" in name else "fin_income")
+    sides = {StatementSection.INCOME: _INCOME, StatementSection.COST: _COST}
+    under = [one for one, words in sides.items() if words.search(row.under)]
+    wanted = under if len(under) == 1 else (StatementSection.COST, StatementSection.INCOME)
+    named = (charts.line_by_name(name, section, lines) for section in wanted)
+    # An unknown cost may be an initiative as well as the association's own: somebody must say.
+    rest = (
+        "other_income"
+        if under == [StatementSection.INCOME]
+        else "other_cost" * name.startswith("övri")
+    )
+    line = next(filter(None, named), rest)
+    return BudgetItem(line) if line else None
+
+
+def apart(stated: str, budget: BudgetPlan) -> str:
+    """Say so when a budget has not the result that its pasted table stated, in either sign."""
+    if not re.fullmatch(r"-?\d{1,15}", stated) or abs(int(stated)) == abs(budget.result()):
+        return ""
+    return (
+        f"Tabellen från Excel hade resultatet {format_kronor(int(stated))} för {budget.year}, men "
+        f"budgeten ger {format_kronor(budget.result())}. Se efter att varje rad hör till rätt sida."
+    )
+
+
+def names(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> dict[str, BudgetItem]:
+    """Return the rows of a budget by what a spreadsheet may call them, folded."""
+    found = {name: BudgetItem(line) for line, called in _ALSO_CALLED.items() for name in called}
+    for item in items:
+        whole = item.name or lines[item.line].name
+        for name in (whole.removeprefix("Driftbidrag från "), whole, item.label(lines)):
+            found[folded(name)] = item
+    return found

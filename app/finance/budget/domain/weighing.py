@@ -1,0 +1,95 @@
+"""What the board should know of a version: what it changes, lacks and leaves. Pure, in öre."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import accumulate
+
+from app.finance.books.domain.lines import StatementSection
+from app.finance.books.domain.outcome import rounded, whole_kronor
+from app.finance.books.domain.showing import printed
+from app.finance.budget.domain.outlook import Outlook, OutlookColumn
+from app.finance.budget.domain.plan import NOTHING, Amounts, BudgetPlan, in_order
+from app.funding.figures.domain.exhibits import Row, RowWeight, Table
+from app.kernel.core.money import format_kronor
+from app.kernel.text.swedish import join_words
+
+
+def shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
+    """Yield the years in which a version and the grants do not meet, each with a sentence."""
+    for at, year in enumerate(plan.years):
+        if (taken := sum(one[at] for one in granted.values())) > plan.frame(year):
+            frame = f"men budgetens ram är {format_kronor(plan.frame(year))}"
+            yield year, f"{format_kronor(taken)} är redan beviljat för {year}, {frame}."
+    if plan.adopted:
+        return
+    awaited = (one for one in plan.amounts if one.is_planned and one.name not in plan.reserved)
+    if names := join_words(one.name for one in awaited if not any(map(one.is_same, granted))):
+        how = "Det som ingen ska söka för kryssas i under Ändra beloppen."
+        yield plan.year, f"Pengarna till {names} räknas som fria att söka. {how}"
+    for item, (ore, *_) in granted.items():
+        has = sum(years[0] for one, years in plan.amounts.items() if one.is_same(item))
+        if has < ore:
+            own = f"{format_kronor(has)} i budgeten" if has else "ingen egen rad i budgeten"
+            yield (
+                plan.year,
+                f"{item.name} har beviljats {format_kronor(ore)} för året, men har {own}.",
+            )
+
+
+def overspent(found: Outlook) -> Iterator[str]:
+    """Yield the costs of which more is booked than a budget has for them."""
+    for one in found.entries:
+        has, booked = (
+            one.sum(OutlookColumn.BUDGET) or 0,
+            whole_kronor(one.sum(OutlookColumn.BOOKED) or 0) * 100,
+        )
+        if one.line.section is StatementSection.COST and 0 < has < booked:
+            spent = f"{format_kronor(booked)} är redan bokfört"
+            yield f"{one.label} har {format_kronor(has)} i budgeten, men {spent}."
+
+
+def changes(before: BudgetPlan, now: BudgetPlan) -> Table:
+    """Return the rows that a version changes in its own year, and what becomes of the result."""
+    rows = [
+        Row(item.key, item.label(now.lines), tuple(map(printed, (old, new, new - old))))
+        for item in in_order({*before.amounts, *now.amounts}, now.lines)
+        if (old := before.amounts.get(item, NOTHING)[0])
+        != (new := now.amounts.get(item, NOTHING)[0])
+    ]
+    results = before.result(), now.result(), now.result() - before.result()
+    rows.append(Row("resultat", "Resultat", tuple(map(printed, results)), RowWeight.SUM))
+    columns = ("Post", f"Version {before.number}", f"Version {now.number}", "Ändring")
+    return Table("revision", f"Det här ändras för {now.year}, kronor", columns, tuple(rows))
+
+
+@dataclass(frozen=True, slots=True)
+class Equity:
+    """Eget kapital when a version's year begins, and after each of its three years."""
+
+    plan: BudgetPlan
+    opening: int
+    expected: bool  # by last year's forecast, since its books are not whole
+
+    @property
+    def _closing(self) -> dict[int, int]:
+        results = map(self.plan.result, self.plan.years)
+        _, *after = accumulate(results, initial=whole_kronor(self.opening) * 100)
+        return dict(zip(self.plan.years, after, strict=True))
+
+    @property
+    def words(self) -> str:
+        """Return it in two sentences."""
+        verb = "beräknas enligt prognosen vara" if self.expected else "är"
+        after = join_words(
+            f"{format_kronor(ore)} efter {year}" for year, ore in self._closing.items()
+        )
+        return (
+            f"Det egna kapitalet {verb} {rounded(self.opening)} när "
+            f"{self.plan.year} börjar. Med budgeten och planen blir det {after}."
+        )
+
+    @property
+    def warning(self) -> str:
+        """Say in which year it is used up, if it is."""
+        used_up = [year for year, ore in self._closing.items() if ore < 0]
+        return f"Med den här budgeten tar det egna kapitalet slut {used_up[0]}." if used_up else ""

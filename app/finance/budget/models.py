@@ -1,0 +1,267 @@
+"""Rows about a year's contributions, the versions of its budget, and its samråd."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.organisation.models import MemberOrganisation
+from app.association.register.domain import DecisionCited
+from app.association.register.models import Case
+from app.documents.files.models import FileVersion
+from app.finance.budget.domain.consulting import Answer, Stance
+from app.finance.budget.domain.plan import STATE_TAGS, BudgetItem, BudgetState
+from app.finance.budget.domain.sharing import ENTRY_WORDS, Basis, EntryKind
+from app.kernel.database.append_only import append_only, freeze_once_set
+from app.kernel.database.db import Base, enum_check
+
+_OPEN = text("state <> 'adopted'")
+
+
+class BudgetYear(Base):
+    """A year's budget and its case; what is done with its versions is logged on it."""
+
+    __tablename__ = "budget_year"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(unique=True)
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
+    version_id: Mapped[int] = mapped_column(default=0)  # grows with each act on a version
+
+    case: Mapped[Case | None] = relationship()
+
+
+class Budget(Base):
+    """One version of a year's budget."""
+
+    __tablename__ = "budget"
+    __table_args__ = (
+        enum_check("state", BudgetState),
+        UniqueConstraint("year", "number"),
+        CheckConstraint(
+            "state <> 'adopted' OR (decided_on IS NOT NULL AND reference <> '')",
+            name="has_decision",
+        ),
+        CheckConstraint("adopted_by_id IS NULL OR state = 'adopted'", name="adopted_by"),
+        Index("uq_budget_open", "year", unique=True, sqlite_where=_OPEN, postgresql_where=_OPEN),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(ForeignKey("budget_year.year"))
+    number: Mapped[int]
+    state: Mapped[BudgetState] = mapped_column(default=BudgetState.DRAFT)
+    comment: Mapped[str] = mapped_column(default="")
+    reserved: Mapped[list[Any]] = mapped_column(default=list)  # as ``Plan`` has it
+    clause: Mapped[str] = mapped_column(default="")  # that it was put before the board with
+    held: Mapped[bool] = mapped_column(default=False)  # by a frozen verksamhetsplan
+    reference: Mapped[str] = mapped_column(default="")  # "§ 45"
+    decided_on: Mapped[date | None]
+    # The attested § that adopted it; none when the office has entered the reference.
+    adopted_by_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
+    # An attested § in other words than the proposal's; the office says what it means.
+    heard: Mapped[dict[str, Any]] = mapped_column(default=dict)
+
+    lines: Mapped[list[BudgetLine]] = relationship(
+        order_by="BudgetLine.id", cascade="all, delete-orphan", lazy="selectin"
+    )
+
+    @property
+    def tag(self) -> tuple[str, str]:
+        """Return its state as a shape and a word."""
+        return STATE_TAGS[self.state]
+
+    @property
+    def cited(self) -> DecisionCited:
+        """Return its § as others name it."""
+        return DecisionCited(self.adopted_by_id or 0, self.reference)
+
+
+class BudgetLine(Base):
+    """What a version has on one line of the books, or on a named part of it."""
+
+    __tablename__ = "budget_line"
+    __table_args__ = (CheckConstraint("ore >= 0 AND next_ore >= 0 AND last_ore >= 0", name="sign"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"), index=True)
+    line: Mapped[str]
+    name: Mapped[str]
+    # What was moved in by mistake can be taken back; the row then keeps its name.
+    initiative_id: Mapped[int | None] = mapped_column(
+        ForeignKey("initiative.id", ondelete="SET NULL"), index=True
+    )
+    same_as: Mapped[str] = mapped_column(default="")  # may change when the version is adopted
+    ore: Mapped[int] = mapped_column(BigInteger)
+    next_ore: Mapped[int] = mapped_column(BigInteger)
+    last_ore: Mapped[int] = mapped_column(BigInteger)
+
+    @property
+    def item(self) -> BudgetItem:
+        """Return the row."""
+        return BudgetItem(self.line, self.name, self.initiative_id, self.same_as)
+
+
+class OwnForecast(Base):
+    """What the office expects of a row for a whole year; the latest holds."""
+
+    __tablename__ = "own_forecast"
+    __table_args__ = (CheckConstraint("ore >= 0", name="sign"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(index=True)
+    line: Mapped[str]
+    name: Mapped[str]
+    initiative_id: Mapped[int | None] = mapped_column(
+        ForeignKey("initiative.id", ondelete="SET NULL"), index=True
+    )
+    ore: Mapped[int] = mapped_column(BigInteger)
+    why: Mapped[str]
+    made_on: Mapped[date]
+
+    @property
+    def item(self) -> BudgetItem:
+        """Return the row."""
+        return BudgetItem(self.line, self.name, self.initiative_id)
+
+
+class ContributionYear(Base):
+    """What the members give in one year together, and how it is shared."""
+
+    __tablename__ = "contribution_year"
+    __table_args__ = (enum_check("basis", Basis),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(unique=True)
+    ore: Mapped[int] = mapped_column(BigInteger)
+    basis: Mapped[Basis]
+    giro: Mapped[str] = mapped_column(default="")  # the association's own
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"))
+    version_id: Mapped[int] = mapped_column(default=0)  # grows with each act
+
+    case: Mapped[Case | None] = relationship()
+    contributions: Mapped[list[Contribution]] = relationship(
+        order_by="Contribution.id", cascade="all, delete-orphan", lazy="selectin"
+    )
+
+
+class Contribution(Base):
+    """What one member pays in one year."""
+
+    __tablename__ = "contribution"
+    __table_args__ = (
+        UniqueConstraint("year_id", "member_id"),
+        CheckConstraint("by_key_ore >= 0 AND coalesce(own_ore, 0) >= 0", name="sign"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year_id: Mapped[int] = mapped_column(ForeignKey("contribution_year.id"))
+    member_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
+    key: Mapped[int] = mapped_column(BigInteger)  # millionths or inhabitants; 0 when it is alone
+    by_key_ore: Mapped[int] = mapped_column(BigInteger)
+    own_ore: Mapped[int | None] = mapped_column(BigInteger)  # when the member decided otherwise
+    reference: Mapped[str] = mapped_column(default="")  # to the member's own decision
+    email: Mapped[str] = mapped_column(default="")
+
+    member: Mapped[MemberOrganisation] = relationship(lazy="joined")
+    entries: Mapped[list[ContributionEntry]] = relationship(
+        order_by="ContributionEntry.id", lazy="selectin"
+    )
+
+    @property
+    def ore(self) -> int:
+        """Return what is decided."""
+        return self.by_key_ore if self.own_ore is None else self.own_ore
+
+    def standing(self, kind: EntryKind) -> list[ContributionEntry]:
+        """Return its requests or its payments, but for those that are struck."""
+        return [one for one in self.entries if one.kind is kind and not one.struck_on]
+
+
+class ContributionEntry(Base):
+    """A part of a contribution that was requested, or came. What is wrong is struck."""
+
+    __tablename__ = "contribution_entry"
+    __table_args__ = (enum_check("kind", EntryKind), CheckConstraint("ore > 0", name="positive"))
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    contribution_id: Mapped[int] = mapped_column(ForeignKey("contribution.id"), index=True)
+    kind: Mapped[EntryKind]
+    ore: Mapped[int] = mapped_column(BigInteger)
+    dated: Mapped[date]
+    due_on: Mapped[date | None]
+    sent_to: Mapped[str] = mapped_column(default="")
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    struck_on: Mapped[date | None]
+
+    file_version: Mapped[FileVersion | None] = relationship()
+
+    @property
+    def name(self) -> str:
+        """Return what it is called in a list."""
+        return ENTRY_WORDS[self.kind]
+
+
+class Consultation(Base):
+    """A year's medlemssamråd, about the proposal as it was when it was sent."""
+
+    __tablename__ = "consultation"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(ForeignKey("budget_year.year"), unique=True)
+    budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"))
+    amounts: Mapped[list[Any]]  # [line, name, initiative, öre of three years]
+    proposal_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    message: Mapped[str]
+    sent_on: Mapped[date]
+    due_on: Mapped[date]
+    closed_on: Mapped[date | None]
+    annex_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+
+    proposal: Mapped[FileVersion] = relationship(foreign_keys=[proposal_id])
+    annex: Mapped[FileVersion | None] = relationship(foreign_keys=[annex_id])
+    views: Mapped[list[MemberView]] = relationship(
+        order_by="MemberView.id",
+        cascade="all, delete-orphan",
+        lazy="selectin",
+        back_populates="consultation",
+    )
+
+
+class MemberView(Base):
+    """One member's answer, or the place for it; only the hash of its link's secret is kept."""
+
+    __tablename__ = "member_view"
+    __table_args__ = (
+        enum_check("stance", Stance),
+        UniqueConstraint("consultation_id", "member_id"),
+        CheckConstraint("(stance IS NULL) = (answered_on IS NULL)", name="answered_some_day"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    consultation_id: Mapped[int] = mapped_column(ForeignKey("consultation.id"))
+    member_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
+    email: Mapped[str] = mapped_column(default="")
+    token_hash: Mapped[str | None] = mapped_column(unique=True)
+    stance: Mapped[Stance | None]
+    text: Mapped[str] = mapped_column(default="")
+    answered_by: Mapped[str] = mapped_column(default="")
+    answered_on: Mapped[date | None]
+    typed_by: Mapped[str] = mapped_column(default="")  # of the office; none when it came by link
+    version_id: Mapped[int] = mapped_column(default=0)
+
+    consultation: Mapped[Consultation] = relationship(back_populates="views")
+    member: Mapped[MemberOrganisation] = relationship(lazy="joined")
+
+    @property
+    def answer(self) -> Answer | None:
+        """Return what the member has said."""
+        if self.stance is None or self.answered_on is None:
+            return None
+        return Answer(self.stance, self.text, self.answered_by, self.answered_on)
+
+
+append_only(ContributionEntry, mutable=("struck_on",))
+freeze_once_set(Budget, "adopted_by_id", "state", "reference", "decided_on")

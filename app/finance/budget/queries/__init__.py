@@ -1,0 +1,312 @@
+"""Questions about budgets, contributions and samråd; the table of the year is in ``outlook``."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any, TypeVar
+
+from sqlalchemy import Integer, case, cast, extract, func, null, select, union, union_all
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.accounts.domain import hash_token
+from app.association.organisation import queries as association
+from app.association.organisation.models import MemberOrganisation
+from app.association.register.domain import MeetingAhead
+from app.association.register.services import meetings_ahead
+from app.finance.books import queries as books
+from app.finance.books.domain.lines import BookLine
+from app.finance.books.models import Book
+from app.finance.budget import models
+from app.finance.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing, weighing
+from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
+from app.finance.budget.domain.sharing import EntryKind, Member, MemberShare
+from app.finance.budget.models import (
+    Budget,
+    BudgetYear,
+    Consultation,
+    Contribution,
+    ContributionYear,
+)
+from app.funding.figures.domain.exhibits import Chapter, Table
+from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.funding.rulings.queries import IN_EFFECT
+from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
+from app.kernel.core.money import sum_by_key
+from app.kernel.database import db
+
+R = TypeVar("R")
+
+
+def known_year(year: int) -> int:
+    """Return a year that can have a budget; raises NotFound."""
+    if not FIRST_YEAR <= year <= clock.today().year + YEARS_AHEAD:
+        raise NotFound("Det året kan inte ha någon budget.")
+    return year
+
+
+def years(session: Session, *also: int) -> list[int]:
+    """Return the years that have something to show, and those around this one; latest first."""
+    this = clock.today().year
+    found = {*db.fetch_rows(session, _years()).scalars(), this - 1, this, this + 1, *also}
+    return sorted((one for one in found if FIRST_YEAR <= one <= this + YEARS_AHEAD), reverse=True)
+
+
+@db.prepared
+def _years() -> db.Statement:
+    granted = select(GrantLine.year).join(ApplicationDecision).where(IN_EFFECT)
+    booked = select(cast(extract("year", Book.ends_on), Integer)).where(Book.ends_on.is_not(None))
+    return union(select(Budget.year), select(ContributionYear.year), granted, booked)
+
+
+@db.prepared
+def _of_year(kind: Any, *, year: int) -> db.Statement:
+    """Return the rows of a year with all that hangs on them, in one statement."""
+    entries = joinedload(ContributionYear.contributions).joinedload(Contribution.entries)
+    parts = {Budget: [joinedload(Budget.lines)], ContributionYear: [entries]}
+    return select(kind).filter_by(year=year).options(*parts.get(kind, ()))
+
+
+def _rows(session: Session, kind: type[R], year: int) -> Sequence[R]:
+    def ask() -> Sequence[R]:
+        return db.execute(session, _of_year(kind, year=year)).scalars().unique().all()
+
+    return db.memoize(session, f"{kind.__name__} {year}", ask)
+
+
+def budget_year(session: Session, year: int) -> BudgetYear | None:
+    """Return the row of a year, once a budget has been begun."""
+    return next(iter(_rows(session, BudgetYear, year)), None)
+
+
+def year_of_case(session: Session, case_id: int) -> BudgetYear | None:
+    """Return the year whose budget a case is about."""
+    return session.scalar(select(BudgetYear).filter_by(case_id=case_id))
+
+
+def versions(session: Session, year: int) -> Sequence[Budget]:
+    """Return a year's versions, the latest first; only the latest can be open."""
+    return sorted(_rows(session, Budget, year), key=lambda one: -one.number)
+
+
+def version(session: Session, year: int, number: int) -> Budget:
+    """Return one version; raises NotFound."""
+    return db.or_404(next((one for one in versions(session, year) if one.number == number), None))
+
+
+def open_version(session: Session, year: int) -> Budget | None:
+    """Return the version that is not yet adopted."""
+    return next((one for one in versions(session, year) if not one.decided_on), None)
+
+
+def adopted(session: Session, year: int, *, by: date = date.max) -> Budget | None:
+    """Return the version that holds, or that held on a day."""
+    every = versions(session, year)
+    return next((one for one in every if one.decided_on and one.decided_on <= by), None)
+
+
+def latest_until(session: Session, year: int) -> Budget | None:
+    """Return the version that holds for a year, or else for the nearest year before it."""
+    asked = select(Budget).where(Budget.year <= year).filter_by(state=BudgetState.ADOPTED)
+    return session.scalar(asked.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
+
+
+def as_plan(row: Budget, lines: Mapping[str, BookLine]) -> BudgetPlan:
+    """Return a version as the rules read it."""
+    amounts = {one.item: (one.ore, one.next_ore, one.last_ore) for one in row.lines}
+    decided = row.state, row.reference, row.decided_on
+    return BudgetPlan(row.id, row.year, row.number, *decided, amounts, lines, row.reserved)
+
+
+def plan_of(session: Session, row: Budget) -> BudgetPlan:
+    """Return a version with the lines of the books."""
+    return as_plan(row, books.lines(session))
+
+
+def plan(session: Session, year: int, *, newest: bool = False) -> BudgetPlan | None:
+    """Return the budget that holds, else the draft; ``newest`` puts a draft before it."""
+    every = versions(session, year)
+    held = [one for one in every if newest or one.state is BudgetState.ADOPTED]
+    return plan_of(session, (held or every)[0]) if every else None
+
+
+def revision(session: Session, found: BudgetPlan) -> Table | None:
+    """Return what a version changes in the one before it."""
+    if found.number == 1:
+        return None
+    return weighing.changes(plan_of(session, version(session, found.year, found.number - 1)), found)
+
+
+def adopted_words(session: Session, year: int) -> str:
+    """Return which adopted budget gives a year its frame, or nothing (rule FRAME)."""
+    row = adopted(session, year)
+    return f"{row.reference}, {row.decided_on}" if row else ""
+
+
+def line_used(session: Session, key: str) -> str:
+    """Return which budget has a line of the books, so that it is not removed; or nothing."""
+    planned = select(Budget.year).join(models.BudgetLine).where(models.BudgetLine.line == key)
+    year = min(
+        session.scalars(union(planned, select(models.OwnForecast.year).filter_by(line=key))),
+        default=0,
+    )
+    return f"budgeten för {year}" if year else ""
+
+
+def planned(session: Session, year: int) -> dict[str, str]:
+    """Return the line of each initiative that a year's latest budget has only by its name."""
+    found = plan(session, year, newest=True)
+    return {one.name: one.line for one in (found.amounts if found else ()) if one.is_planned}
+
+
+def board_meetings(session: Session) -> list[MeetingAhead]:
+    """Return the board's meetings whose agenda can still be written, the nearest first."""
+    board = association.board(session).name
+    ahead = meetings_ahead(session, clock.today())
+    return [one for answer in ahead for one in answer if one.body_name == board]
+
+
+@dataclass(frozen=True, slots=True)
+class Waiting:
+    """A § whose meaning the office has not stated, or else a member that is late with money."""
+
+    year: int
+    name: str
+    member_id: int | None
+
+
+def waiting(session: Session, today: date) -> list[Waiting]:
+    """Return both kinds in one statement, since the overview asks every capability."""
+    return db.fetch_all(session, Waiting, _waiting(today=today))
+
+
+@db.prepared
+def _waiting(*, today: date) -> db.Statement:
+    entry, heard = models.ContributionEntry, Budget.heard["reference"].as_string()
+    owed = case(
+        (entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0
+    )
+    late = (
+        select(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
+        .join_from(entry, Contribution)
+        .join(ContributionYear)
+        .join(MemberOrganisation)
+        .where(entry.struck_on.is_(None))
+        .group_by(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
+        .having(func.sum(owed) > 0)
+    )
+    unstated = select(Budget.year, heard, null()).where(heard.is_not(None))
+    return union_all(late, unstated).order_by("year", "name")
+
+
+def members(session: Session, year: int) -> list[Member]:
+    """Return those who were members when a year began."""
+    found = association.members(session, date(year, 1, 1))
+    return [Member(one.id, one.name, one.party_type) for one in found]
+
+
+def contribution_year(session: Session, year: int) -> ContributionYear | None:
+    """Return a year's contributions, once they have been shared out."""
+    return next(iter(_rows(session, ContributionYear, year)), None)
+
+
+def nearest_contributions(session: Session, year: int) -> ContributionYear | None:
+    """Return a year's contributions, or else those of the nearest year: a key seldom changes."""
+    order = (func.abs(ContributionYear.year - year), ContributionYear.year)
+    return session.scalar(select(ContributionYear).order_by(*order).limit(1))
+
+
+def contribution(found: ContributionYear, member_id: int) -> Contribution:
+    """Return one member's; raises NotFound."""
+    return db.or_404(next((c for c in found.contributions if c.member_id == member_id), None))
+
+
+def standing(found: ContributionYear, row: Contribution) -> MemberShare:
+    """Return how far one member's contribution has come."""
+    member = Member(row.member_id, row.member.name, row.member.party_type)
+    asked = row.standing(EntryKind.REQUESTED)
+    return MemberShare(
+        member_id=member.id,
+        name=member.name,
+        share=sharing.share_words(member, row.key, found.basis),
+        by_key=row.by_key_ore,
+        decided=row.ore,
+        received=sum(one.ore for one in row.standing(EntryKind.RECEIVED)),
+        line=member.line,
+        requests=tuple((one.due_on or one.dated, one.ore) for one in asked),
+    )
+
+
+def standings(found: ContributionYear | None) -> list[MemberShare]:
+    """Return the same of every member who pays."""
+    if found is None:
+        return []
+    paying = [one for one in found.contributions if one.by_key_ore or one.ore]
+    return [standing(found, one) for one in paying]
+
+
+def contributions(session: Session, year: int) -> list[MemberShare]:
+    """Return a year's contributions: decided, requested and received, by member."""
+    return standings(contribution_year(session, year))
+
+
+def decided_by_line(session: Session, year: int) -> dict[str, int]:
+    """Return what the members have decided to give, by the key of the line."""
+    return sum_by_key((one.line, one.decided) for one in contributions(session, year))
+
+
+def contributions_table(session: Session, year: int) -> Table | None:
+    """Return what each member is to pay, for a document."""
+    found = contributions(session, year)
+    return sharing.table(year, found, money=False) if found else None
+
+
+def addresses(session: Session, *, money: bool = False) -> dict[int, str]:
+    """Return where each member was last written to, by its id; first about the same matter."""
+    found: dict[int, str] = {}
+    for kind in (models.MemberView, Contribution) if money else (Contribution, models.MemberView):
+        asked = select(kind.member_id, kind.email).where(kind.email != "").order_by(kind.id)
+        found |= {row.member_id: row.email for row in session.execute(asked)}
+    return found
+
+
+def consultation(session: Session, year: int) -> Consultation | None:
+    """Return the samråd about a year's budget."""
+    return next(iter(_rows(session, Consultation, year)), None)
+
+
+def consulted_plan(session: Session, found: Consultation) -> BudgetPlan:
+    """Return the proposal as the members got it."""
+    amounts = {
+        BudgetItem(line, name, key): tuple(years) for line, name, key, *years in found.amounts
+    }
+    row, lines = session.get_one(Budget, found.budget_id), books.lines(session)
+    return BudgetPlan(row.id, row.year, row.number, BudgetState.DRAFT, "", None, amounts, lines)
+
+
+def view(found: Consultation, member_id: int) -> models.MemberView:
+    """Return one member's place in a samråd; raises NotFound."""
+    return db.or_404(next((one for one in found.views if one.member_id == member_id), None))
+
+
+def view_by_link(session: Session, token: str) -> models.MemberView:
+    """Return the place that a link opens; raises NotFound."""
+    found = session.scalar(select(models.MemberView).filter_by(token_hash=hash_token(token)))
+    if found is None:
+        raise NotFound("Länken gäller inte. Använd den i det senaste mejlet, eller fråga kansliet.")
+    return found
+
+
+def views_chapters(session: Session, year: int) -> list[Chapter]:
+    """Return the members' views on a year's budget as an annex; nothing without a samråd."""
+    found = consultation(session, year)
+    if found is None:
+        return []
+    said = [(one.member.name, one.answer) for one in found.views]
+    return consulting.chapters(year, found.sent_on, said, since_consulted(session, found))
+
+
+def since_consulted(session: Session, found: Consultation) -> str:
+    """Say how the version has changed since the members got it, if it has."""
+    now = plan_of(session, session.get_one(Budget, found.budget_id))
+    return consulting.changes(consulted_plan(session, found), now)

@@ -1,0 +1,152 @@
+"""Ekonomi: the table of a year and the posts behind its cells; what the year's pages share."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+from flask import Blueprint, flash, render_template, request, url_for
+
+from app.finance.budget import queries, services
+from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
+from app.finance.budget.domain.outlook import COLUMN_WORDS, OutlookColumn
+from app.finance.budget.forms import ForecastForm, Sent, TieForm
+from app.finance.budget.queries import outlook
+from app.funding.figures.services import as_workbook
+from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import VersionForm
+from app.kernel.http.web import ViewResponse, download_xlsx, flash_and_redirect, year_tabs
+
+
+def of_year(endpoint: str, year: int) -> dict[str, Any]:
+    """Return what every page of a year has: the other years, and whether the reader may act."""
+    years = queries.years(db.session(), queries.known_year(year))
+    tabs = year_tabs(years, year, endpoint)
+    return {"year": year, "years": tabs, "handles": require_actor().may(HANDLE_BUDGET)}
+
+
+def press(
+    done: str, service: Callable[..., object], *, versioned: bool = True, **given: Any
+) -> None:
+    """Do what a button asks for, and have the next page say how it went."""
+    form = VersionForm()
+    version = {"version": form.expected_version} if versioned else {}
+    if form.run_service(service, actor=require_actor(), **version, **given):
+        flash(done, "success")
+    form.flash_errors()
+
+
+pages = Blueprint("outlook", __name__, url_prefix="/ekonomi")
+_ROW = "/<int:year>/rader/<key>"
+
+
+@pages.get("")
+@requires(SEE_BUDGET)
+def index() -> ViewResponse:
+    """Show this year."""
+    return year(clock.today().year)
+
+
+@pages.get("/<int:year>")
+@requires(SEE_BUDGET)
+def year(year: int) -> ViewResponse:
+    """Show a year's money in one table."""
+    session, around = db.session(), of_year("outlook.year", year)
+    money = outlook.KnownMoney.of(session, year - 1, year)
+    found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
+    shown = {one.item.initiative_id for one in found.entries}
+    return render_template(
+        "finance/budget/outlook.html",
+        found=found,
+        money=found.table(lambda row, column: f"{rows}{row}#{column}"),
+        hindsight=money.hindsight(year),
+        unknown=[one for one in money.known.paid_unknown if one.initiative_id in shown],
+        **around,
+    )
+
+
+@pages.get(_ROW)
+@requires(SEE_BUDGET)
+def row(year: int, key: str) -> ViewResponse:
+    """Show what each cell of a row is made of."""
+    return _Row(year, key).page()
+
+
+@pages.post(_ROW)
+@requires(HANDLE_BUDGET)
+def tie(year: int, key: str) -> ViewResponse:
+    """Join a row of the budget with the initiative that it is, or part them again."""
+    shown = _Row(year, key)
+    form, name = shown.tie_form(request.form), db.or_404(shown.row.planned).name
+    if form.run_on_submit(services.tie, year=year, name=name):
+        how = f"ihop med {form.same_as.data}" if form.same_as.data else "för sig"
+        return flash_and_redirect(f"{name} räknas {how}.", ".year", year=year)
+    return shown.page(tie=form)
+
+
+@pages.post(f"{_ROW}/prognos")
+@requires(HANDLE_BUDGET)
+def expect(year: int, key: str) -> ViewResponse:
+    """Give a row the office's own forecast, or take it away."""
+    shown = _Row(year, key)
+    entry, form = db.or_404(shown.row.entry), shown.forecast_form(request.form)
+    if form.run_on_submit(services.expect, year=year, entry=entry):
+        return flash_and_redirect(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
+    return shown.page(forecast=form)
+
+
+class _Row:
+    """One row of a year, and the two things that the office can say of it."""
+
+    def __init__(self, year: int, key: str) -> None:
+        self.whole = outlook.outlook(db.session(), queries.known_year(year))
+        found = next((one for one in self.whole.rows if one.key == key and one.parts), None)
+        if found is None:
+            raise NotFound("Raden har inga belopp det året.")
+        self.row = found
+
+    def tie_form(self, sent: Sent = None) -> TieForm:
+        tied = self.row.planned.same_as if self.row.planned else ""
+        form, names = (
+            TieForm(sent, data={"same_as": tied}),
+            filter(None, (tied, *self.whole.unbudgeted)),
+        )
+        form.same_as.choices = {"": "Ingen annan"} | {one: one for one in names}
+        return form
+
+    def forecast_form(self, sent: Sent = None) -> ForecastForm:
+        judged = self.row.entry.of(OutlookColumn.JUDGED) if self.row.entry else ()
+        ore, why = (judged[-1].ore, judged[-1].text) if judged else (None, "")
+        return ForecastForm(sent, data={"ore": ore, "why": why})
+
+    def page(
+        self, tie: TieForm | None = None, forecast: ForecastForm | None = None
+    ) -> ViewResponse:
+        entry, handles = self.row.entry, require_actor().may(HANDLE_BUDGET)
+        ties, expects = tie or self.tie_form(), forecast or self.forecast_form()
+        expects.why.flags.optional = False  # but for when the forecast is taken away
+        return (tie or expects).render(
+            "finance/budget/row.html",
+            year=self.whole.year,
+            row=self.row,
+            columns=COLUMN_WORDS,
+            ties=handles
+            and self.row.planned
+            and (self.row.planned.same_as or self.whole.unbudgeted)
+            and ties,
+            expects=handles and entry and not self.whole.closed and expects,
+        )
+
+
+@pages.get("/<int:year>/budgetuppfoljning.xlsx")
+@requires(SEE_BUDGET)
+def workbook(year: int) -> ViewResponse:
+    """Give the table, and on a second sheet all that it is made of."""
+    money = outlook.KnownMoney.of(db.session(), year - 1, queries.known_year(year))
+    found = money.outlook(year)
+    title, table = f"Budgetuppföljning {year}", found.table()
+    remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()
+    tables = replace(table, caption=title, remark=remark), found.grounds
+    return download_xlsx(as_workbook(title, tables), title)

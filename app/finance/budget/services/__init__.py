@@ -1,0 +1,232 @@
+"""What the office writes of a year's budget: its drafts, and what its rows will come to.
+
+Every act waits for whoever else is at the year, and names the version that its page showed.
+"""
+
+from collections.abc import Collection
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.finance.books import queries as books
+from app.finance.books.domain.lines import INDIVIDUAL
+from app.finance.books.domain.outcome import whole_kronor
+from app.finance.budget import queries
+from app.finance.budget.domain import plan as rules
+from app.finance.budget.domain.outlook import OutlookColumn, OutlookRow
+from app.finance.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetItem, BudgetState
+from app.finance.budget.models import Budget, BudgetLine, BudgetYear, OwnForecast
+from app.finance.budget.queries import outlook
+from app.funding.payments.domain import refuse_personal_numbers
+from app.funding.rulings.queries import frame as frame_queries
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+from app.kernel.database import audit_log, counters, editing
+from app.kernel.text.swedish import join_words
+
+_note = audit_log.Recorder("budget")
+
+
+def wait_for(session: Session, year: int) -> None:
+    """Wait for whoever else is at a year's budget or contributions, and forget what was read."""
+    counters.lock(session, f"budget:{queries.known_year(year)}")
+    session.expire_all()
+
+
+def locked(session: Session, year: int, version: int | None = None) -> BudgetYear:
+    """Return a year's row; raises DomainError unless it is as the person saw it."""
+    wait_for(session, year)
+    found = queries.budget_year(session, year) or BudgetYear(year=year, version_id=0)
+    if version not in {None, found.version_id}:
+        raise DomainError("budget.changed")
+    session.add(found)
+    session.flush()
+    return found
+
+
+def log(
+    session: Session, actor: Actor | None, year: BudgetYear, action: str, did: str, **details: str
+) -> None:
+    """Note an act on one of a year's versions; pages from before it no longer hold."""
+    year.version_id += 1
+    _note(session, actor, year, action, did, **details)
+
+
+def case_of(session: Session, actor: Actor | None, year: BudgetYear) -> int:
+    """Return the id of the year's case, which is opened when it is first needed."""
+    year.case = year.case or register.open_case(session, actor=actor, heading=f"Budget {year.year}")
+    session.flush()
+    return year.case.id
+
+
+def _put(row: Budget, amounts: Amounts) -> None:
+    row.lines = [
+        BudgetLine(**item._asdict(), ore=ore, next_ore=next_ore, last_ore=last_ore)
+        for item, (ore, next_ore, last_ore) in amounts.items()
+        if ore or next_ore or last_ore
+    ]
+
+
+def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
+    """Begin a year's next version: as the one that holds, or else from what is known of the year.
+
+    Raises:
+        DomainError: ``budget.open``.
+    """
+    found = locked(session, year)
+    if queries.open_version(session, year):
+        raise DomainError("budget.open", year=year)
+    before = queries.latest_until(session, year)
+    if before and before.year == year:
+        number, amounts = before.number + 1, queries.plan_of(session, before).amounts
+    else:
+        start = rules.rolled(queries.plan_of(session, before), year) if before else {}
+        start = rules.with_granted(start or _first(session, year), outlook.granted(session, year))
+        number, amounts = 1, rules.with_contributions(start, queries.decided_by_line(session, year))
+    made = Budget(year=year, number=number, state=BudgetState.DRAFT)
+    made.reserved = before.reserved if before else []
+    _put(made, amounts)
+    session.add(made)
+    log(session, actor, found, "begun", f"påbörjade version {number} av budgeten för {year}")
+    return made
+
+
+def _first(session: Session, year: int) -> Amounts:
+    """Return what a first budget begins with: last year's books, and the frames that were typed."""
+    booked = books.outcome(session, year - 1)
+    lines = booked.lines if booked and booked.whole_year else {}
+    found = {
+        BudgetItem(key): tuple(max(whole_kronor(lines.get(key, 0)), 0) * 100 for _ in YEARS)
+        for key in rules.budgeted(books.lines(session))
+    }
+    frames = {one.year: whole_kronor(one.ore) * 100 for one in frame_queries.frames(session)}
+    if year in frames:
+        found |= {BudgetItem(key): NOTHING for key in rules.FRAME_LINES}
+        found[BudgetItem(INDIVIDUAL)] = tuple(frames.get(year + at, frames[year]) for at in YEARS)
+    return found
+
+
+def follow_contributions(session: Session, actor: Actor | None, year: int) -> None:
+    """Let a draft have the members' contributions as they are now shared out."""
+    row = queries.open_version(session, year)
+    if row is None or row.state is not BudgetState.DRAFT:
+        return
+    paid = queries.decided_by_line(session, year)
+    _put(row, rules.with_contributions(queries.plan_of(session, row).amounts, paid))
+    did = f"förde in medlemmarnas bidrag i version {row.number}"
+    log(session, actor, locked(session, year), "written", did)
+
+
+def _draft(row: Budget) -> None:
+    if row.state is not BudgetState.DRAFT:
+        raise DomainError("budget.locked")
+
+
+def write(
+    session: Session,
+    *,
+    actor: Actor | None,
+    row: Budget,
+    version: int,
+    amounts: Amounts,
+    comment: str = "",
+    reserved: Collection[str] = (),
+) -> None:
+    """Put amounts in the place of a draft's; ``reserved`` names what is outside the frame.
+
+    Raises:
+        DomainError: ``budget.locked``, or on an amount.
+        EditConflict: when somebody else has written other amounts since ``version``.
+    """
+    year = locked(session, row.year)
+    _draft(row)
+    before = queries.plan_of(session, row)
+    refuse_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
+    rules.check(amounts, rules.budgeted(before.lines))
+    changes = [
+        (
+            item.field(at),
+            f"{item.label(before.lines)} {row.year + at}",
+            format_kronor(new),
+            format_kronor(old),
+        )
+        for item in rules.in_order({*amounts, *before.amounts}, before.lines)
+        for at in YEARS
+        if (new := amounts.get(item, NOTHING)[at]) != (old := before.amounts.get(item, NOTHING)[at])
+    ]
+    if comment != row.comment:
+        changes.append(("comment", "Kommentar", comment, row.comment))
+    outside = sorted({one.name for one in amounts if one.is_planned and one.name in reserved})
+    if outside != row.reserved:
+        changes.append(("reserved", "Söks inte", join_words(outside), join_words(row.reserved)))
+    if not editing.save(session, year, {}, version=version, texts=changes):
+        return
+    _put(row, amounts)
+    row.comment, row.reserved = comment, outside
+    were = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
+    did = f"ändrade version {row.number} av budgeten för {row.year}"
+    _note(session, actor, year, "written", did, replaced=[("Före ändringen", were)])
+
+
+def discard(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
+    """Throw a draft away; raises DomainError when the members have got it."""
+    year = locked(session, row.year, version)
+    _draft(row)
+    consulted = queries.consultation(session, row.year)
+    if consulted and consulted.budget_id == row.id:
+        raise DomainError("budget.consulted")
+    session.delete(row)
+    log(session, actor, year, "discarded", f"tog bort utkastet till version {row.number}")
+
+
+def expect(
+    session: Session,
+    *,
+    actor: Actor | None,
+    year: int,
+    entry: OutlookRow,
+    ore: int | None,
+    why: str,
+) -> None:
+    """Give a row the office's own forecast for the whole year; None lets Klubba reckon again.
+
+    Raises:
+        DomainError: on ``ore`` or ``why``.
+    """
+    found, item = locked(session, year), entry.item
+    had = [
+        one
+        for one in outlook.own_forecasts(session, year)
+        if one.item == item or one.item.is_same(item)
+    ]
+    if ore is None:
+        for one in had:
+            session.delete(one)
+        if had:
+            log(session, actor, found, "expected", f"tog bort sin prognos för {entry.label}")
+        return
+    if ore < (least := max(entry.sum(OutlookColumn.BOOKED) or 0, 0)):
+        raise DomainError("forecast.low", field="ore", least=format_kronor(least))
+    if not why:
+        raise DomainError("forecast.why", field="why")
+    refuse_personal_numbers(why=why)
+    if not had or (had[-1].ore, had[-1].why) != (ore, why):
+        row = {"line": item.line, "name": item.name, "initiative_id": item.initiative_id}
+        session.add(OwnForecast(year=year, **row, ore=ore, why=why, made_on=clock.today()))
+        did = f"bedömde att {entry.label} blir {format_kronor(ore)} under {year}: {why}"
+        log(session, actor, found, "expected", did)
+
+
+def tie(session: Session, *, actor: Actor | None, year: int, name: str, same_as: str) -> None:
+    """Say what a planned initiative is called elsewhere; no amount changes, so it needs no §."""
+    found = locked(session, year)
+    every = (line for one in queries.versions(session, year) for line in one.lines)
+    rows = [one for one in every if one.item.is_planned and one.name == name]
+    if all(one.same_as == same_as for one in rows):
+        return
+    for one in rows:
+        one.same_as = same_as
+    what = f"samma insats som {same_as}" if same_as else "en insats för sig"
+    log(session, actor, found, "tied", f"angav att budgetens rad {name} är {what}")

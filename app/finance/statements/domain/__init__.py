@@ -1,0 +1,179 @@
+"""What is computed for a document of the year: tables, fields and failed checks. Pure."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import StrEnum
+
+from app.finance.books.domain.showing import printed
+from app.funding.figures.domain.exhibits import (
+    Cell,
+    Chapter,
+    Chart,
+    Row,
+    RowWeight,
+    Table,
+    tables_in,
+)
+from app.funding.figures.domain.prose import ProseField
+from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+
+SEE_STATEMENTS = permission("statements.see", is_office, is_board, is_auditor)
+
+Exhibit = str | Table | Chart
+
+
+class PaperKind(StrEnum):
+    """The documents of a year; a plan is of the year that it plans."""
+
+    ANNUAL = "annual"
+    INTERIM = "interim"
+    PLAN = "plan"
+
+
+HEADINGS = {
+    "overview": "Översikt över verksamhetens utveckling",
+    "operating": "Driftredovisning",
+    "investments": "Investeringsredovisning",
+    "income_statement": "Resultaträkning",
+    "balance_sheet": "Balansräkning",
+    "cash_flow": "Kassaflödesanalys",
+    "notes": "Noter",
+    "costs": "Kostnad per insats",
+    "initiatives": "Insatsernas deltagare och mål",
+    "budget": "Budget och plan",
+    "contributions": "Medlemmarnas bidrag",
+    "planned": "Medel till insatser",
+}
+_OF_THE_BOOKS = ("operating", "income_statement", "balance_sheet", "notes", "costs", "initiatives")
+EXHIBITS = {
+    PaperKind.ANNUAL: tuple(
+        key for key in HEADINGS if key in {"overview", "investments", "cash_flow", *_OF_THE_BOOKS}
+    ),
+    PaperKind.INTERIM: _OF_THE_BOOKS,
+    PaperKind.PLAN: ("budget", "contributions", "planned"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class FailedCheck:
+    """A failed check. ``key`` stays as long as the same cells differ by the same amount."""
+
+    key: str
+    rule: str
+    text: str
+    href: str = ""  # where it is mended
+    stops: bool = False  # until it is mended or explained; otherwise a warning
+
+
+@dataclass(frozen=True, slots=True)
+class MissingInput:
+    """Something that the tables are made of and that is not there."""
+
+    text: str
+    href: str
+    stops: bool = True  # otherwise the tables can be printed without it
+
+
+@dataclass(frozen=True, slots=True)
+class Frozen:
+    """The tables of a document that no longer follows the books."""
+
+    title: str
+    path: str
+    tables: tuple[Table, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Statements:
+    """All that is computed for one document; ``exhibits`` has those of ``EXHIBITS`` that can be."""
+
+    kind: PaperKind
+    year: int
+    exhibits: Mapping[str, tuple[Exhibit, ...]] = field(default_factory=dict)
+    fields: Mapping[str, ProseField] = field(default_factory=dict)
+    faults: tuple[FailedCheck, ...] = ()
+    lacks: tuple[MissingInput, ...] = ()
+
+    @property
+    def remarks(self) -> tuple[FailedCheck | MissingInput, ...]:
+        """Return all that is wrong or lacking."""
+        return (*self.faults, *self.lacks)
+
+    @property
+    def disagrees(self) -> bool:
+        """Say whether a check stops the tables."""
+        return any(one.stops for one in self.faults)
+
+    @property
+    def chapters(self) -> dict[str, Chapter]:
+        """Return the exhibits under their headings."""
+        return {key: Chapter(HEADINGS[key], parts) for key, parts in self.exhibits.items()}
+
+    @property
+    def tables(self) -> tuple[Table, ...]:
+        """Return every table, also those of charts: what next year's rule LAST is given."""
+        return tuple(tables_in(self.chapters.values()))
+
+
+IN_KRONOR = "Belopp i kronor"
+UNKNOWN = printed(None)
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """Öre by the key of the row, and where the accounts behind them are; unknown is left out."""
+
+    heading: str
+    ore: Mapping[str, int] = field(default_factory=dict)
+    links: Mapping[str, str] = field(default_factory=dict)
+
+    def cell(self, key: str) -> Cell:
+        """Return what the column has on a row."""
+        ore = self.ore.get(key)
+        return printed(ore, self.links.get(key, "") if ore else "")
+
+    def less(self, other: "Column", heading: str) -> "Column":
+        """Return the difference, on the rows that both know."""
+        both = self.ore.keys() & other.ore.keys()
+        return Column(heading, {key: self.ore[key] - other.ore[key] for key in both})
+
+
+@dataclass(frozen=True, slots=True)
+class Item:
+    """A row before it has cells; a ``rare`` one is printed only where there is an amount."""
+
+    key: str
+    label: str
+    weight: RowWeight = RowWeight.PLAIN
+    note: str = ""
+    rare: bool = False
+
+
+def heading(key: str, label: str) -> Item:
+    """Return a row of words only."""
+    return Item(key, label, RowWeight.HEADING)
+
+
+def total(key: str, label: str, note: str = "") -> Item:
+    """Return a row that sums others."""
+    return Item(key, label, RowWeight.SUM, note)
+
+
+def table(
+    key: str, caption: str, items: Iterable[Item], columns: Sequence[Column], remark: str = ""
+) -> Table:
+    """Return the table; no cell is added up from rounded ones."""
+    rows = tuple(
+        Row(
+            item.key,
+            item.label,
+            ()
+            if item.weight is RowWeight.HEADING
+            else tuple(one.cell(item.key) for one in columns),
+            item.weight,
+            item.note,
+        )
+        for item in items
+        if not item.rare or any(one.ore.get(item.key) for one in columns)
+    )
+    return Table(key, caption, (IN_KRONOR, *(one.heading for one in columns)), rows, remark)

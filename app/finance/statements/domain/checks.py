@@ -1,0 +1,408 @@
+"""Stämmer det? The checks read the cells of the tables, so any figure in them is tried. Pure."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import product
+from typing import NamedTuple
+
+from app.finance.books.domain.checks import OpeningGap
+from app.finance.books.domain.outcome import BookOutcome, rounded, whole_kronor
+from app.finance.budget.domain.plan import LUMP, is_contribution
+from app.finance.budget.domain.sharing import MemberShare
+from app.finance.statements.domain import FailedCheck, Frozen, operations
+from app.funding.figures.domain import keeping
+from app.funding.figures.domain.exhibits import RowWeight, Table
+from app.funding.figures.domain.showing import number, percent
+from app.kernel.core.money import NBSP
+from app.kernel.text.swedish import join_words
+
+_HALF_A_KRONA = 50
+OVERTAKEN = "LAST:frozen"
+ROUNDED = "Beloppen är avrundade från ören, så en summa kan skilja någon krona från sina delar."
+LAST_YEAR = -1  # the place of its column, but in the overview
+
+# Each total with its parts. The tables that are not named end in the sum of their rows.
+_SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
+    "overview": [("result", "income", "cost", "financial")],
+    "operating": [
+        ("net_cost", "initiatives", "administration", "other_income"),
+        ("result", "net_cost", "fees", "financial"),
+    ],
+    "investments": [("closing", "opening", "invested", "depreciation")],
+    "income_statement": [
+        ("operating_result", "income", "cost", "depreciation"),
+        ("after_fin", "operating_result", "fin_income", "fin_cost"),
+        ("result", "after_fin", "extraordinary"),
+    ],
+    "balance_sheet": [
+        ("current_assets", "receivables", "cash"),
+        ("assets", "fixed_assets", "current_assets"),
+        ("equity", "equity_brought", "result"),
+        ("equity_and_liabilities", "equity", "provisions", "long_debt", "liabilities"),
+        ("assets", "equity_and_liabilities"),
+    ],
+    "cash_flow": [
+        ("before_working_capital", "result", "non_cash"),
+        ("operating", "before_working_capital", "receivables_change", "liabilities_change"),
+        ("change", "operating", "investing", "financing", "direct"),
+        ("closing", "opening", "change"),
+    ],
+}
+_OUTCOME = ("income_statement.result", "balance_sheet.equity")
+_CHIEF = (
+    *(f"income_statement.{row}" for row in ("income", "cost", "result")),
+    *(f"balance_sheet.{row}" for row in ("assets", "equity")),
+)
+# One thing in two tables; a minus where one of them prints it with the other sign.
+_SAME = (
+    ("income_statement.income", "overview.income"),
+    ("income_statement.income", "note_1.total"),
+    ("income_statement.cost", "overview.cost"),
+    ("income_statement.cost", "-note_2.total"),
+    ("income_statement.result", "overview.result"),
+    ("income_statement.result", "operating.result"),
+    ("income_statement.result", "balance_sheet.result"),
+    ("income_statement.result", "cash_flow.result"),
+    ("income_statement.result", "note_5.result"),
+    ("balance_sheet.receivables", "note_3.total"),
+    ("balance_sheet.liabilities", "note_4.total"),
+    ("balance_sheet.equity", "note_5.total"),
+    ("balance_sheet.equity", "overview.equity"),
+    ("balance_sheet.equity", "operating.equity"),
+    ("balance_sheet.cash", "operating.cash"),
+    ("balance_sheet.cash", "cash_flow.closing"),
+    ("operating.initiatives", "-costs.total"),
+)
+
+
+class Spot(NamedTuple):
+    """One cell as a term of a sum; ``value`` is None where the table does not know it."""
+
+    table: Table
+    row: str
+    label: str
+    place: int
+    value: int | None
+    href: str
+    sign: int = 1
+
+    @property
+    def key(self) -> str:
+        """Return what names it from one day to the next."""
+        return f"{self.table.key}.{self.row}.{self.place}"
+
+    @property
+    def where(self) -> str:
+        """Write "Balansräkning, 2024-12-31"."""
+        return f"{self.table.caption}, {self.table.columns[self.place + 1]}"
+
+
+class Cells:
+    """The cells of some tables, by "table.row" and the place of the column."""
+
+    def __init__(self, tables: Iterable[Table]) -> None:
+        self.tables = {one.key: one for one in tables}
+        self._rows = {
+            f"{key}.{row.key}": (one, row) for key, one in self.tables.items() for row in one.rows
+        }
+
+    def at(self, name: str, place: int = 0) -> Spot | None:
+        """Return a cell; None when its row or its column is not printed."""
+        sign = -1 if name[0] == "-" else 1
+        if (found := self._rows.get(name.removeprefix("-"))) is None:
+            return None
+        table, row = found
+        if place == LAST_YEAR:
+            place = 1 if table.key == "overview" else len(row.cells) - 1
+        if not 0 <= place < len(row.cells):
+            return None
+        cell = row.cells[place]
+        return Spot(table, row.key, row.label, place, cell.value, cell.href, sign)
+
+    def value(self, name: str, place: int = 0) -> int | None:
+        """Return the number in a cell, if there is one."""
+        spot = self.at(name, place)
+        return spot.value if spot else None
+
+    def column(self, table: str, word: str) -> int | None:
+        """Return the place of the first column whose heading begins with a word."""
+        headings = self.tables[table].columns[1:] if table in self.tables else ()
+        return next((at for at, one in enumerate(headings) if one.startswith(word)), None)
+
+
+def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[FailedCheck]:
+    """Yield the fault when a cell is not the sum of others; a row that is not printed is nought."""
+    parts = [one for one in terms if one]
+    values = [one.sign * one.value for one in parts if one.value is not None]
+    if whole is None or whole.value is None or not parts or len(values) < len(parts):
+        return
+    difference = whole.value - sum(values)
+    if abs(difference) <= _HALF_A_KRONA * (len(parts) + 1):
+        return
+    if len(parts) == 1:
+        turned = ", med omvänt tecken," if parts[0].sign < 0 else ""
+        other = f"”{parts[0].label}” ({parts[0].where}){turned} är"
+    else:
+        other = f"{_terms(whole, parts)} blir"
+    text = (
+        f"”{whole.label}” ({whole.where}) är {rounded(whole.value)}, men {other} "
+        f"{rounded(sum(values))}. Skillnaden är {rounded(abs(difference))}."
+    )
+    key = f"ADD:{whole.key}={parts[0].key}:{difference}"
+    yield FailedCheck(key, "ADD", text, whole.href or parts[0].href, stops=True)
+
+
+def _terms(whole: Spot, parts: Sequence[Spot]) -> str:
+    """Write the terms of a sum; where they stand is said once when they all stand together."""
+    places = {one.where for one in parts}
+    words = [
+        f"{'plus' if one.sign > 0 else 'minus'} ”{one.label}”"
+        + ("" if one.where == whole.where or len(places) == 1 else f" ({one.where})")
+        for one in parts
+    ]
+    together = f" ({parts[0].where})" if len(places) == 1 and whole.where not in places else ""
+    return " ".join(words).removeprefix("plus ") + together
+
+
+def _totals(table: Table) -> Sequence[tuple[str, ...]]:
+    plain = (row.key for row in table.rows if row.weight is RowWeight.PLAIN)
+    return _SUMS.get(table.key) or [("total", *plain)]
+
+
+def _sums(cells: Cells, table: Table) -> Iterator[FailedCheck]:
+    for place, rows in product(range(len(table.columns) - 1), _totals(table)):
+        yield from _compared(*(cells.at(f"{table.key}.{row}", place) for row in rows))
+
+
+def with_rounding(table: Table) -> Table:
+    """Return the table, which says so when a sum in kronor is not that of the kronor above it."""
+    ore = {row.key: [cell.value for cell in row.cells] for row in table.rows}
+    for whole, *parts in (rows for rows in _totals(table) if rows[0] in ore):
+        for column in zip(ore[whole], *(ore[key] for key in parts if key in ore), strict=True):
+            said, *terms = (whole_kronor(one or 0) for one in column)
+            if None not in column and 0 < abs(said - sum(terms)) <= len(terms):
+                return replace(table, remark=f"{table.remark} {ROUNDED}".strip())
+    return table
+
+
+def _deviations(cells: Cells, table: Table) -> Iterator[FailedCheck]:
+    place, budget = cells.column(table.key, operations.DEVIATION), cells.column(table.key, "Budget")
+    if place is None or budget is None:
+        return
+    outcome = cells.column(table.key, "Prognos") or 0
+    more, less = (budget, outcome) if table.key == "costs" else (outcome, budget)
+    for name in (f"{table.key}.{row.key}" for row in table.rows):
+        yield from _compared(
+            cells.at(name, place), cells.at(name, more), cells.at(f"-{name}", less)
+        )
+
+
+def _fees(cells: Cells, table: str, place: int) -> list[Spot | None]:
+    """Return the members' rows of a table; in a budget their keys go on after the line's."""
+    rows = cells.tables[table].rows if table in cells.tables else ()
+    own = (row.key for row in rows if any(map(is_contribution, (row.key, row.key.split("-")[0]))))
+    return [cells.at(f"{table}.{key}", place) for key in own]
+
+
+def _between(cells: Cells) -> Iterator[FailedCheck]:
+    at = cells.at
+    for place in (0, LAST_YEAR):
+        for one, other in _SAME:
+            yield from _compared(at(one, place), at(other, place))
+        yield from _compared(at("operating.fees", place), *_fees(cells, "note_1", place))
+    yield from _compared(at("contributions.total", 1), *_fees(cells, "budget", 0))
+    if budget := cells.column("operating", "Budget"):
+        yield from _compared(at("operating.initiatives", budget), at("-costs.total", budget))
+    yield from _compared(at("cash_flow.opening"), at("balance_sheet.cash", LAST_YEAR))
+    yield from _compared(at("note_5.opening"), at("balance_sheet.equity", LAST_YEAR))
+    for row, earlier, later in (("receivables", 0, LAST_YEAR), ("liabilities", LAST_YEAR, 0)):
+        name = f"balance_sheet.{row}"
+        yield from _compared(
+            at(f"cash_flow.{row}_change"), at(name, later), at(f"-{name}", earlier)
+        )
+
+
+def _solidity(cells: Cells) -> Iterator[FailedCheck]:
+    for place in (0, LAST_YEAR):
+        said, assets = cells.at("overview.solidity", place), cells.at("balance_sheet.assets", place)
+        equity = cells.value("balance_sheet.equity", place)
+        if not (said and assets and assets.value) or said.value is None or equity is None:
+            continue
+        counted = percent(equity, assets.value)
+        if (difference := abs(said.value - counted)) > 1:
+            text = (
+                f"”{said.label}” ({said.where}) är {number(said.value)}{NBSP}%, men eget "
+                f"kapital är {number(counted)}{NBSP}% av ”{assets.label}” ({assets.where}). "
+                f"Skillnaden är {difference} procentenheter."
+            )
+            yield FailedCheck(f"ADD:{said.key}:{difference}", "ADD", text, stops=True)
+
+
+def _typed_years(cells: Cells, href: str) -> Iterator[FailedCheck]:
+    """Yield where equity in the overview does not follow from the year before, beyond the notes."""
+    width = len(cells.tables["overview"].columns) - 1 if "overview" in cells.tables else 0
+    for place in range(width - 1):
+        equity, earlier = (cells.at("overview.equity", at) for at in (place, place + 1))
+        if earlier and not earlier.href:  # no accounts are behind it
+            for fault in _compared(equity, earlier, cells.at("overview.result", place)):
+                yield replace(fault, href=href, stops=False)
+
+
+def added(tables: Iterable[Table]) -> list[FailedCheck]:
+    """Return where totals are not their parts, or one thing has two values (rule ADD).
+
+    Half a krona for each term is rounding, and is passed in silence.
+    """
+    cells = Cells(tables)
+    within = [
+        fault
+        for table in cells.tables.values()
+        for fault in (*_sums(cells, table), *_deviations(cells, table))
+    ]
+    typed = _typed_years(cells, "/bokforing/nyckeltal")
+    return [*within, *_between(cells), *_solidity(cells), *typed]
+
+
+def _own_rows(cells: Cells) -> Iterator[str]:
+    """Yield the rows that follow from no others, so that one change is told once."""
+    follow = {"result", "equity_brought"}
+    for key, table in cells.tables.items():
+        if key in {"income_statement", "balance_sheet", "note_1", "note_2", "note_3", "note_4"}:
+            for row in table.rows:
+                if row.weight is RowWeight.PLAIN and not row.note and row.key not in follow:
+                    yield f"{key}.{row.key}"
+
+
+def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iterator[FailedCheck]:
+    """Yield where last year's column is not what was signed for that year (rule LAST)."""
+    now, then = Cells(tables), Cells(signed)
+    if not then.tables or now.value("income_statement.result", LAST_YEAR) is None:
+        return
+    for name in dict.fromkeys([*_OUTCOME, *_own_rows(now), *_own_rows(then)]):
+        here, there = now.at(name, LAST_YEAR), then.at(name)
+        ore, was = now.value(name, LAST_YEAR) or 0, then.value(name) or 0
+        spot = here or there
+        if spot and (here is None or here.value is not None) and abs(ore - was) > 2 * _HALF_A_KRONA:
+            text = (
+                f"”{spot.label}” ({spot.where}) är nu {rounded(ore)}, men i den underskrivna "
+                f"årsredovisningen för {year - 1} står {rounded(was)}. "
+                f"Skillnaden är {rounded(abs(ore - was))}."
+            )
+            yield FailedCheck(f"LAST:{name}:{ore - was}", "LAST", text, spot.href)
+
+
+def moved(frozen: Iterable[Table], today: Iterable[Table]) -> Iterator[str]:
+    """Yield the chief amounts that are no longer those of a frozen document."""
+    then, now = Cells(frozen), Cells(today)
+    for name in _CHIEF:
+        was, ore = then.at(name), now.value(name)
+        if was and was.value is not None and ore is not None and rounded(ore) != rounded(was.value):
+            yield f"{was.label}: {rounded(was.value)} i dokumentet, {rounded(ore)} i dag."
+
+
+def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
+    """Yield a warning when books or budget have been changed after a document was frozen."""
+    both = {one.key for one in frozen.tables} & {one.key for one in tables}
+    then, now = ([one for one in every if one.key in both] for every in (frozen.tables, tables))
+    if captions := keeping.changed(then, now):
+        text = (
+            f"Dagens siffror är inte desamma som i {frozen.title.lower()}. Det gäller "
+            f"{'; '.join(captions)}. {' '.join(moved(then, now))}"
+        )
+        yield FailedCheck(OVERTAKEN, "LAST", text.strip(), frozen.path)
+
+
+def without_books(frozen: Frozen) -> FailedCheck:
+    """Return the warning for a frozen årsredovisning whose year is no longer booked to its end."""
+    text = f"{frozen.title} bygger på bokföring för hela året, men någon sådan används inte längre."
+    return FailedCheck(OVERTAKEN, "LAST", text, frozen.path)
+
+
+def unbooked(
+    booked: BookOutcome, paid: Mapping[int, int], names: Mapping[int, str]
+) -> Iterator[FailedCheck]:
+    """Yield where what is paid in Klubba is not what is booked on the initiative (rule PAID).
+
+    ``paid`` leaves out the initiatives whose payments are not known.
+    """
+    ore = booked.initiatives
+    if not ore and any(paid.values()):
+        text = (
+            f"Förbundet har betalat ut {rounded(sum(paid.values()))} för {booked.year}, men i "
+            "bokföringen står ingenting på någon insats. Det kan därför inte stämmas av."
+        )
+        yield FailedCheck(
+            f"PAID:all:{sum(paid.values())}", "PAID", text, f"/bokforing/{booked.year}"
+        )
+        return
+    for key, name in names.items():
+        difference = ore.get(key, 0) - paid.get(key, 0)
+        if key in paid and abs(difference) > 2 * _HALF_A_KRONA:
+            text = (
+                f"{name}: {rounded(ore.get(key, 0))} är bokfört, men {rounded(paid[key])} är "
+                f"utbetalt för {booked.year}. Skillnaden är {rounded(abs(difference))}."
+            )
+            yield FailedCheck(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")
+
+
+def unreceived(booked: BookOutcome, decided: Iterable[MemberShare]) -> Iterator[FailedCheck]:
+    """Yield where a member's contribution is booked otherwise than it is decided (rule PAID)."""
+    ore, href = booked.lines, f"/bidrag/{booked.year}"
+    every = [(one.line, one.name, one.decided, ore.get(one.line, 0)) for one in decided]
+    if every and ore.get(LUMP):  # the books do not say who paid
+        paid = sum(value for line, value in ore.items() if is_contribution(line))
+        every = [(LUMP, "medlemmarna", sum(one for _, _, one, _ in every), paid)]
+    for line, name, wanted, paid in every:
+        if wanted and abs(paid - wanted) > 2 * _HALF_A_KRONA:
+            text = (
+                f"Bidrag från {name}: {rounded(paid)} är bokfört, men {rounded(wanted)} är "
+                f"beslutat för {booked.year}. Skillnaden är {rounded(abs(paid - wanted))}."
+            )
+            yield FailedCheck(f"PAID:{line}:{paid - wanted}", "PAID", text, href)
+
+
+def unsplit(tables: Iterable[Table], year: int) -> Iterator[FailedCheck]:
+    """Yield a warning when costs stand on no initiative, while one that is budgeted has none."""
+    cells = Cells(tables)
+    rest, budget = cells.value("costs.unnamed"), cells.column("costs", "Budget")
+    if not (rest and budget):
+        return
+    rows = (row for row in cells.tables["costs"].rows if row.key != "unnamed")
+    if bare := [row.label for row in rows if row.cells[budget].value and not row.cells[0].value]:
+        text = (
+            f"{rounded(rest)} av kostnaderna för insatser står inte på någon insats, och på "
+            f"{join_words(bare)} är ingenting bokfört. Kostnad per insats kan därför ge fel bild."
+        )
+        yield FailedCheck(f"PAID:unnamed:{rest}", "PAID", text, f"/bokforing/{year}")
+
+
+def broken(year: int, breaks: Iterable[OpeningGap]) -> Iterator[FailedCheck]:
+    """Yield the accounts that begin the year otherwise than they ended the last (rule BOOKS)."""
+    for one in breaks:
+        key = f"BOOKS:{one.account or one.name}:{one.opened - one.closed}"
+        yield FailedCheck(key, "BOOKS", one.words, f"/bokforing/{year}")
+
+
+def unplaced(accounts: Sequence[str], href: str) -> FailedCheck:
+    """Return that a newer file waits, with the accounts that have no line (rule PLACE)."""
+    text = "En nyare bokföringsfil är inläst men används inte, så tabellerna visar den förra."
+    if accounts:
+        named = [*accounts[:5], f"{len(accounts) - 5} till"] if accounts[6:] else accounts
+        text += f" Det här har saldo men ingen rad: {join_words(named)}."
+    return FailedCheck(f"PLACE:{href}", "PLACE", text, href, stops=bool(accounts))
+
+
+def large_equity(tables: Iterable[Table], limit: int) -> Iterator[FailedCheck]:
+    """Yield a warning when equity is over ``limit`` per cent of the contributions (rule EQ)."""
+    cells = Cells(tables)
+    equity, fees = cells.at("balance_sheet.equity"), cells.at("operating.fees")
+    if not (equity and fees and equity.value and fees.value and fees.value > 0):
+        return
+    if (over := equity.value - fees.value * limit // 100) > _HALF_A_KRONA:
+        text = (
+            f"”{equity.label}” ({equity.where}) är {rounded(equity.value)}, eller "
+            f"{percent(equity.value, fees.value)}{NBSP}% av ”{fees.label}” ({fees.where}), "
+            f"{rounded(fees.value)}. Det är {rounded(over)} över förbundets gräns på "
+            f"{limit}{NBSP}%."
+        )
+        yield FailedCheck(f"EQ:{over}", "EQ", text, equity.href)

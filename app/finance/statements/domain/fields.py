@@ -1,0 +1,133 @@
+"""The fields that prose may hold. They are read from the tables, so the two agree. Pure."""
+
+from collections.abc import Iterable, Iterator, Mapping
+
+from app.finance.books.domain.outcome import rounded
+from app.finance.statements.domain.checks import LAST_YEAR, Cells
+from app.finance.statements.domain.initiatives import Participation
+from app.finance.statements.domain.operations import DEVIATION
+from app.funding.figures.domain.exhibits import Table
+from app.funding.figures.domain.goals import summary
+from app.funding.figures.domain.prose import ProseField
+from app.funding.figures.domain.showing import number, percent, share
+from app.kernel.core.money import NBSP
+
+# Name, cell and explanation; each has a twin for last year. A cost is told without its minus.
+_BOOKED = (
+    ("intakter", "income_statement.income", "Verksamhetens intäkter"),
+    ("kostnader", "-income_statement.cost", "Verksamhetens kostnader"),
+    ("resultat", "income_statement.result", "Resultatet"),
+    ("medlemsbidrag", "operating.fees", "Medlemmarnas bidrag"),
+    ("nettokostnad", "-operating.net_cost", "Kostnaderna minus andra intäkter än bidragen"),
+    ("kostnader.insatser", "-operating.initiatives", "Kostnaderna för insatser"),
+    ("kostnader.administration", "-operating.administration", "Administration och övrigt"),
+    ("eget_kapital", "balance_sheet.equity", "Eget kapital"),
+    ("likvida_medel", "balance_sheet.cash", "Kassa och bank"),
+)
+_EXPECTED = (
+    ("intakter", "income", 1, "intäkter"),
+    ("kostnader", "cost", -1, "kostnader"),
+    ("resultat", "result", 1, "resultat"),
+    ("medlemsbidrag", "fees", 1, "bidrag från medlemmarna"),
+    ("insatser", "initiatives", -1, "kostnader för insatser"),
+    ("administration", "administration", -1, "administration och övrigt"),
+)
+_COUNTED = (
+    ("deltagare", "participants", "Antal deltagare"),
+    ("deltagare.kvinnor", "women", "Antal kvinnor bland deltagarna"),
+    ("deltagare.man", "men", "Antal män bland deltagarna"),
+    ("deltagare.avslutade", "ended", "Antal deltagare som har avslutats"),
+    ("deltagare.pagaende", "ongoing", "Antal deltagare som är kvar"),
+    ("deltagare.arbete_studier", "to_work", "Antal som gick till arbete eller studier"),
+    ("deltagare.bara_antal", "volume", "Deltagare som bara räknas som antal"),
+)
+_SHARES = (
+    ("andel.kvinnor", "women", "participants", "deltagare", "Andelen kvinnor"),
+    ("andel.man", "men", "participants", "deltagare", "Andelen män"),
+    ("andel.arbete_studier", "to_work", "ended", "avslutade", "Andelen till arbete eller studier"),
+)
+
+
+def _ore(cells: Cells, name: str, place: int | None) -> int | None:
+    spot = None if place is None else cells.at(name, place)
+    return None if spot is None or spot.value is None else spot.sign * spot.value
+
+
+def _money(ore: int | None) -> str | None:
+    return None if ore is None else rounded(ore)
+
+
+def _share(part: int | None, whole: int | None, of: str = "") -> str | None:
+    if part is None or not whole:
+        return None
+    return f"{number(percent(part, whole))}{NBSP}% {of}".strip()
+
+
+def of_books(tables: Iterable[Table]) -> Iterator[ProseField]:
+    """Yield the amounts of the year and of the year before."""
+    cells = Cells(tables)
+    for name, cell, words in _BOOKED:
+        yield ProseField(name, words, _money(_ore(cells, cell, 0)))
+        yield ProseField(
+            f"{name}.i_fjol", f"{words} året innan", _money(_ore(cells, cell, LAST_YEAR))
+        )
+    equity, assets, initiatives, cost = (
+        _ore(cells, name, 0)
+        for name in (
+            "balance_sheet.equity",
+            "balance_sheet.assets",
+            "-operating.initiatives",
+            "-income_statement.cost",
+        )
+    )
+    yield ProseField("soliditet", "Eget kapital i procent av tillgångarna", _share(equity, assets))
+    part = _share(initiatives, cost, "av verksamhetens kostnader")
+    yield ProseField("andel.insatser", "Insatsernas andel av kostnaderna", part)
+    rows = cells.tables["costs"].rows if "costs" in cells.tables else ()
+    paid = sum(row.key not in {"unnamed", "total"} and bool(row.cells[0].value) for row in rows)
+    words = "Antal insatser med utfall i tabellen Kostnad per insats"
+    yield ProseField("insatser.med_kostnad", words, number(paid) if paid else None)
+
+
+def expected(word: str, ore: Mapping[str, int]) -> Iterator[ProseField]:
+    """Yield the fields of a budget or a forecast, from its rows in the driftredovisning."""
+    for name, row, sign, words in _EXPECTED:
+        value = _money(sign * ore[row]) if ore else None
+        yield ProseField(f"{word.lower()}.{name}", f"{word}: {words}", value)
+
+
+def of_reports(found: Participation | None) -> Iterator[ProseField]:
+    """Yield the participants; a hidden group has no value, so no text can hold it (rule SMALL)."""
+    whole = found.results.whole if found and found.results.lines else {}
+    for name, key, words in _COUNTED:
+        value = whole.get(key)
+        yield ProseField(name, words, None if value is None else number(value))
+    for name, key, among, of, words in _SHARES:
+        part, every = whole.get(key), whole.get(among)
+        yield ProseField(
+            name, words, share(part, every, of) if part is not None and every else None
+        )
+    initiatives = found.initiatives if found else ()
+    count = number(len(initiatives) + len(found.outside)) if found else None
+    yield ProseField("insatser", "Antal insatser med överenskommelse i Klubba under året", count)
+    goals = summary([goal for one in initiatives for goal in one.goals])
+    yield ProseField("insatser.mal", "Hur många av insatsernas mål som är uppnådda", goals or None)
+
+
+def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
+    """Yield what only an årsredovisning knows."""
+    cells = Cells(tables)
+    staff = cells.value("overview.staff")
+    source = "Antal anställda skrivs in under Ekonomi, Bokföring, Nyckeltal."
+    yield ProseField(
+        "anstallda", "Antal anställda", None if staff is None else number(staff), source
+    )
+    deviation = _ore(cells, "operating.result", cells.column("operating", DEVIATION))
+    yield ProseField("avvikelse", "Resultatet minus det budgeterade", _money(deviation))
+
+
+def of_year(year: int) -> Iterator[ProseField]:
+    """Yield the years, so that a text can be used again."""
+    yield ProseField("ar", "Året som dokumentet gäller", str(year))
+    yield ProseField("ar.i_fjol", "Året innan", str(year - 1))
+    yield ProseField("ar.nasta", "Året efter", str(year + 1))

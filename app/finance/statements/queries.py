@@ -1,0 +1,336 @@
+"""Gathers what the tables of a year are made of, in as many statements whatever the years."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, selectinload
+
+from app.association.organisation import queries as association
+from app.finance.books import queries as books
+from app.finance.books.domain.outcome import BookOutcome
+from app.finance.budget import queries as budget
+from app.finance.budget.domain.outlook import OutlookColumn
+from app.finance.budget.domain.plan import BudgetPlan
+from app.finance.budget.queries.outlook import equity, outlook
+from app.finance.statements import domain
+from app.finance.statements.domain import accounts, checks, fields, operations
+from app.finance.statements.domain.accounts import Books
+from app.finance.statements.domain.initiatives import (
+    Earlier,
+    Participation,
+    Reported,
+    annex,
+    unsettled,
+)
+from app.finance.statements.domain.operations import OVERVIEW_YEARS, Expected
+from app.funding.figures.domain.exhibits import Chart, Table
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.models import Payment, PaymentPart
+from app.funding.reports import queries as reports
+from app.funding.reports.queries import situation
+from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db
+from app.kernel.text.swedish import format_day
+
+# The tables of a year's signed årsredovisning (rule LAST).
+signed_tables: Hook[[Session, int], Sequence[Table]] = Hook("signed_tables")
+# Those of a frozen document that should agree with today's.
+frozen_tables: Hook[[Session, domain.PaperKind, int], domain.Frozen | None] = Hook("frozen_tables")
+
+
+def statements(
+    session: Session,
+    kind: domain.PaperKind,
+    year: int,
+    *,
+    signed: Sequence[Table] = (),
+    until: date | None = None,
+) -> domain.Statements:
+    """Return tables, fields and failed checks.
+
+    ``signed`` are the tables signed for last year; ``until`` picks a delårsrapport's books.
+    """
+    if kind is domain.PaperKind.PLAN:
+        return _plan(session, year)
+    made = of_money(session, kind, year, signed=signed, until=until)
+    found = _participation(session, year)
+    parts, money = annex(found), _books(session, year, until, whole=kind is domain.PaperKind.ANNUAL)
+    return replace(
+        made,
+        exhibits={**made.exhibits, "initiatives": parts} if parts else made.exhibits,
+        fields={**made.fields, **_by_name(*fields.of_reports(found))},
+        lacks=(*made.lacks, *(unsettled(found, money.now.ends_on) if money else ())),
+    )
+
+
+def closing(session: Session, year: int, *, overview: bool = True) -> domain.Statements:
+    """Return the tables of money as far as a year is booked: all of it, or else its first part.
+
+    A page that shows no tables does without the ``overview``, which reads five years' books.
+    """
+    found = booked(session, year)
+    kind = domain.PaperKind.INTERIM if found and not found.whole_year else domain.PaperKind.ANNUAL
+    signed = [table for tables in signed_tables(session, year - 1) for table in tables]
+    made = of_money(session, kind, year, signed=signed, overview=overview)
+    frozen = filter(None, frozen_tables(session, kind, year))
+    since = [fault for one in frozen for fault in checks.overtaken(one, made.tables)]
+    if not (found and found.whole_year):
+        frozen = filter(None, frozen_tables(session, domain.PaperKind.ANNUAL, year))
+        since = [*map(checks.without_books, frozen), *since]
+    return replace(made, faults=(*since, *made.faults))
+
+
+def of_money(
+    session: Session,
+    kind: domain.PaperKind,
+    year: int,
+    *,
+    signed: Sequence[Table],
+    overview: bool = True,
+    until: date | None = None,
+) -> domain.Statements:
+    """Return what the books and the budget give an årsredovisning or a delårsrapport."""
+    whole = kind is domain.PaperKind.ANNUAL
+    found, plan = _books(session, year, until, whole=whole), budget.plan(session, year)
+    planned = _expected(plan, year) if plan and plan.adopted else None
+    # Without a budget the forecast would only be what is booked so far.
+    forecast = _forecast(session, year, found) if planned and not whole else None
+    names = _names(session)
+    exhibits = _exhibits(found, planned, forecast, names) if found else {}
+    if found and whole and overview:
+        years = books.key_figures(session, range(year, year - OVERVIEW_YEARS, -1))
+        exhibits["overview"] = (operations.overview([*years.values()]),)
+    made = domain.Statements(
+        kind, year, {key: exhibits[key] for key in domain.EXHIBITS[kind] if key in exhibits}
+    )
+    lines = books.lines(session)
+    own = [*fields.of_books(made.tables)]
+    own += fields.expected("Budget", planned.operations(lines) if planned else {})
+    if whole:
+        own += fields.of_whole_year(made.tables)
+    else:
+        period = f"1 januari–{format_day(found.now.ends_on)}" if found else None
+        own.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
+        own += fields.expected("Prognos", forecast.operations(lines) if forecast else {})
+    faults = _faults(session, found.now, made.tables, signed, names) if found else ()
+    return replace(
+        made,
+        exhibits={key: tuple(map(_printed, parts)) for key, parts in made.exhibits.items()},
+        fields=_by_name(*fields.of_year(year), *own),
+        faults=tuple(sorted(faults, key=lambda one: not one.stops)),
+        lacks=tuple(_lacks(session, year, found, planned, whole=whole)),
+    )
+
+
+def _printed(part: domain.Exhibit) -> domain.Exhibit:
+    if isinstance(part, Chart):
+        return replace(part, table=checks.with_rounding(part.table))
+    return (
+        part if isinstance(part, str) else accounts.without_second_sum(checks.with_rounding(part))
+    )
+
+
+def _by_name(*every: domain.ProseField) -> dict[str, domain.ProseField]:
+    return {one.name: one for one in every}
+
+
+def _names(session: Session) -> dict[int, str]:
+    return dict(db.fetch_rows(session, _named()).all())
+
+
+@db.prepared
+def _named() -> db.Statement:
+    return select(Initiative.id, Initiative.name).order_by(Initiative.name, Initiative.id)
+
+
+def _periods(session: Session, year: int) -> dict[date, BookOutcome]:
+    return db.memoize(session, f"periods {year}", lambda: books.periods(session, [year - 1, year]))
+
+
+def _own(session: Session, year: int) -> list[BookOutcome]:
+    return [one for one in _periods(session, year).values() if one.year == year]
+
+
+def booked(session: Session, year: int) -> BookOutcome | None:
+    """Return the books that a year's tables are made of, as far as they go."""
+    return next(reversed(_own(session, year)), None)
+
+
+def part_years(session: Session, year: int) -> list[date]:
+    """Return the last days of the books that a delårsrapport can be made of, in order."""
+    return [one.ends_on for one in _own(session, year) if not one.whole_year]
+
+
+def _books(session: Session, year: int, until: date | None, *, whole: bool) -> Books | None:
+    every = _periods(session, year)
+    own = [one for one in _own(session, year) if one.whole_year is whole]
+    own = [one for one in own if one.ends_on == until] or own
+    if not own:
+        return None
+    month = None if whole else (year - 1, own[-1].ends_on.month)
+    parts = (one for one in every.values() if not one.whole_year)
+    same = next((one for one in parts if (one.year, one.ends_on.month) == month), None)
+    return Books(own[-1], every.get(date(year - 1, 12, 31)), books.lines(session), same)
+
+
+def ending_on(session: Session, year: int, day: str) -> Books | None:
+    """Return the books of a year that end on a day, written as in an address; else the latest."""
+    every = _periods(session, year)
+    own = {str(one.ends_on): one for one in _own(session, year)}
+    found = own.get(day) or booked(session, year)
+    return Books(found, every.get(date(year - 1, 12, 31)), books.lines(session)) if found else None
+
+
+def _expected(plan: BudgetPlan, year: int) -> Expected:
+    ore = {item: years[year - plan.year] for item, years in plan.amounts.items()}
+    word = "Budget" if year == plan.year else "Plan"
+    return Expected(f"{word} {year}", ore, f"/budget/{plan.year}/{plan.number}")
+
+
+def _forecast(session: Session, year: int, found: Books | None) -> Expected:
+    foreseen = outlook(session, year, outcome=found.now if found else None)
+    ore = {one.item: one.sum(OutlookColumn.FORECAST) or 0 for one in foreseen.entries}
+    return Expected(f"Prognos {year}", ore, f"/ekonomi/{year}")
+
+
+def _exhibits(
+    found: Books,
+    planned: Expected | None,
+    forecast: Expected | None,
+    names: Mapping[int, str],
+) -> dict[str, tuple[domain.Exhibit, ...]]:
+    return {
+        "operating": (operations.operating(found, planned, forecast),),
+        "investments": (accounts.investments(found),),
+        "income_statement": (accounts.income_statement(found),),
+        "balance_sheet": (accounts.balance_sheet(found),),
+        "cash_flow": (accounts.cash_flow(found),),
+        "notes": accounts.notes(found),
+        "costs": (operations.costs(found, planned, forecast, names),),
+    }
+
+
+def _faults(
+    session: Session,
+    outcome: BookOutcome,
+    tables: Sequence[Table],
+    signed: Sequence[Table],
+    names: Mapping[int, str],
+) -> Iterator[domain.FailedCheck]:
+    year = outcome.year
+    yield from checks.added(tables)
+    if waiting := books.waiting(session, year):
+        yield checks.unplaced([*map(waiting.ledger.called, waiting.unplaced)], waiting.place)
+    if not outcome.compared:
+        yield from checks.broken(year, books.breaks(session, year))
+    yield from checks.changed(tables, signed, year)
+    if not outcome.compared:  # the comparison figures of a file seldom have projects
+        yield from checks.unbooked(outcome, _paid(session, outcome), names)
+        yield from checks.unsplit(tables, year)
+    if outcome.whole_year:
+        yield from checks.unreceived(outcome, budget.contributions(session, year))
+        yield from checks.large_equity(tables, association.charter(session).equity_percent)
+
+
+def _paid(session: Session, outcome: BookOutcome) -> dict[int, int]:
+    """Return öre paid of the year's grants, by each initiative whose payments are known.
+
+    What is paid after the turn of the year belongs to the year's books all the same.
+    """
+    last = date.max if outcome.whole_year else outcome.ends_on
+    found = db.fetch_rows(session, _paid_until(year=outcome.year, last=last))
+    return {key: int(ore or 0) for key, ore in found.all()}
+
+
+@db.prepared
+def _paid_until(*, year: int, last: date) -> db.Statement:
+    paid = (
+        select(func.sum(PaymentPart.ore))
+        .join(Payment)
+        .where(Payment.initiative_id == Initiative.id, PaymentPart.year == year)
+        .where(Payment.paid_on <= last, Payment.struck_on.is_(None))
+    )
+    return select(Initiative.id, paid.scalar_subquery()).where(
+        Initiative.payments_missing.is_not(True)
+    )
+
+
+def _lacks(
+    session: Session, year: int, found: Books | None, planned: Expected | None, *, whole: bool
+) -> Iterator[domain.MissingInput]:
+    if found is None and (waiting := books.waiting(session, year)):
+        yield domain.MissingInput(
+            f"En fil för {year} är inläst, men den används inte ännu.", waiting.place
+        )
+    elif found is None:
+        part = "hela" if whole else "en del av"
+        yield domain.MissingInput(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
+    if planned is None:
+        why = "att jämföra med" if whole else "att jämföra med och göra en prognos av"
+        text = f"Det finns ingen fastställd budget för {year} {why}."
+        yield domain.MissingInput(text, f"/budget/{year}", stops=False)
+    if found and found.before is None:
+        what = "resultaträkningens jämförelsetal" if found.now.opening else "jämförelsetalen"
+        text = f"Bokföringen för {year - 1} saknas, så {what} är tomma."
+        yield domain.MissingInput(text, "/bokforing", stops=False)
+
+
+def _participation(session: Session, year: int) -> Participation:
+    """Return what the reports say; a document is passed on, so small groups hide (rule SMALL)."""
+    near = (
+        select(Initiative)
+        .where(Initiative.starts_on <= date(year, 12, 31))
+        .where(Initiative.ends_on >= date(year - 1, 1, 1))
+        .options(selectinload(Initiative.extensions))
+    )
+    found = sorted(session.scalars(near), key=lambda one: (one.name.casefold(), one.id))
+    least = association.charter(session).smallest_group
+    said = situation(
+        session, reports.schedules(session, found), year=year, today=clock.today(), least=least
+    )
+    initiatives = [
+        Reported(
+            one.initiative.id,
+            one.initiative.name,
+            one.reporting,
+            one.goals,
+            bool(one.latest),
+            one.settled_to,
+        )
+        for one in said.standings
+    ]
+    names, last = {one.id: one.name for one in found}, said.before
+    before = Earlier(names, last) if last and last.lines else None
+    return Participation(year, initiatives, said.results, said.summary, said.outside, before)
+
+
+def _plan(session: Session, year: int) -> domain.Statements:
+    """Return the newest version of a budget, which is the one that a plan would adopt."""
+    plan = budget.plan(session, year, newest=True)
+    exhibits: dict[str, tuple[domain.Exhibit, ...]] = {}
+    lacks, ore = [], {}
+    if plan:
+        years = [_expected(plan, one) for one in plan.years]
+        exhibits = {
+            # The front page says whether it is adopted; the table stays as it was frozen.
+            "budget": (plan.table if plan.adopted else replace(plan.table, remark=""),),
+            "planned": (operations.planned(years, _names(session)),),
+        }
+        ore = years[0].operations(plan.lines)
+        if left := equity(session, plan):
+            exhibits["budget"] += (left.words,)
+            if left.warning:
+                lacks.append(domain.MissingInput(left.warning, f"/budget/{year}", stops=False))
+    else:
+        lacks.append(domain.MissingInput(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
+    if contributions := budget.contributions_table(session, year):
+        exhibits["contributions"] = (contributions,)
+    else:
+        text = f"Medlemmarnas bidrag för {year} är inte fördelade."
+        lacks.append(domain.MissingInput(text, f"/bidrag/{year}", stops=False))
+    named = _by_name(*fields.of_year(year), *fields.expected("Budget", ore))
+    made = domain.Statements(domain.PaperKind.PLAN, year, exhibits, named, lacks=tuple(lacks))
+    return replace(made, faults=tuple(checks.added(made.tables)))

@@ -1,0 +1,52 @@
+"""Bokslut: the tables of a year, and whether they agree."""
+
+from flask import Blueprint, render_template, request
+
+from app.finance.budget.queries import known_year
+from app.finance.statements import queries
+from app.finance.statements.domain import SEE_STATEMENTS, PaperKind, Statements, operations
+from app.funding.figures.domain.exhibits import tables_in
+from app.funding.figures.services import as_workbook
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import requires
+from app.kernel.http.web import ViewResponse, download_xlsx
+
+pages = Blueprint("statements", __name__, url_prefix="/aret/<int:year>")
+
+
+def _title(found: Statements) -> str:
+    return f"{'Bokslut' if found.kind is PaperKind.ANNUAL else 'Delårsbokslut'} {found.year}"
+
+
+@pages.get("/bokslut")
+@requires(SEE_STATEMENTS)
+def year(year: int) -> ViewResponse:
+    """Show the tables as the books are today, and "Stämmer det?"."""
+    found = queries.closing(db.session(), known_year(year))
+    return render_template(
+        "finance/statements/year.html", found=found, title=_title(found), chapters=found.chapters
+    )
+
+
+@pages.get("/bokslut/<key>")
+@requires(SEE_STATEMENTS)
+def accounts(year: int, key: str) -> ViewResponse:
+    """Show the accounts behind an amount that no page of the books has; ``till`` picks a book."""
+    books = queries.ending_on(db.session(), known_year(year), request.args.get("till", ""))
+    found = operations.accounts(db.or_404(books), db.or_404(operations.AMOUNTS.get(key)))
+    return render_template("finance/statements/behind.html", year=year, accounts=found)
+
+
+@pages.get("/bokslut.xlsx")
+@requires(SEE_STATEMENTS)
+def workbook(year: int) -> ViewResponse:
+    """Give the tables, or those under one heading, with a sheet for each."""
+    found = queries.closing(db.session(), known_year(year))
+    wanted = request.args.get("del")
+    chapters = [one for key, one in found.chapters.items() if wanted in {None, key}]
+    tables = list(tables_in(chapters))
+    if not tables:
+        raise NotFound("Det finns inga tabeller att hämta.")
+    title = f"{chapters[0].heading} {year}" if wanted else _title(found)
+    return download_xlsx(as_workbook(title, tables), title)

@@ -1,0 +1,1 @@
+"""Co-financing, from the call for applications to agreements, reports and payments."""

@@ -1,0 +1,405 @@
+"""The agreement with an initiative's owner: what has to add up before it is offered. Pure."""
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+from enum import StrEnum
+from typing import Protocol, TypeVar
+
+from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
+from app.funding.applications.domain.changes import Grant, by_year, difference
+from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.rulings.domain import inside
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.text.swedish import capfirst
+
+
+class AgreementState(StrEnum):
+    """An agreement is written, offered to the owner, signed, or given up."""
+
+    DRAFT = "draft"
+    OFFERED = "offered"
+    SIGNED = "signed"
+    GIVEN_UP = "given_up"
+
+
+class AgreementEvent(StrEnum):
+    """What can happen to an agreement."""
+
+    OFFER = "offer"
+    RECALL = "recall"
+    SIGN = "sign"
+    GIVE_UP = "give_up"
+
+
+AGREEMENT_MACHINE: StateMachine[AgreementState, AgreementEvent, None] = StateMachine(
+    "agreement",
+    AgreementState.DRAFT,
+    [
+        Transition(AgreementState.DRAFT, AgreementEvent.OFFER, AgreementState.OFFERED),
+        Transition(AgreementState.OFFERED, AgreementEvent.RECALL, AgreementState.DRAFT),
+        Transition(AgreementState.OFFERED, AgreementEvent.SIGN, AgreementState.SIGNED),
+        Transition(AgreementState.DRAFT, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
+        Transition(AgreementState.OFFERED, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
+    ],
+)
+
+
+class SignedBy(StrEnum):
+    """How an agreement was signed; only what is really so is said."""
+
+    ON_PAPER = "on_paper"
+    ELSEWHERE = "elsewhere"
+
+
+SIGNED_WORDS = {
+    SignedBy.ON_PAPER: "Undertecknad på papper",
+    SignedBy.ELSEWHERE: "Undertecknad i en e-underskriftstjänst",
+}
+
+
+USUAL_TERMS = """Medlen används till det som ansökan och beslutet säger. Medel som inte har \
+använts betalas tillbaka.
+
+- Deltagare redovisas som antal, kvinnor och män var för sig. Inga personuppgifter lämnas till \
+förbundet.
+- Ändringar av syfte, budget eller tid beslutas av styrelsen innan de görs.
+- Utbetalning väntar så länge en rapport som har förfallit saknas."""
+
+CANCELLING_TERMS = (
+    "Insatsen genomförs inte. Förbundet betalar inte ut några medel, och huvudmannen lämnar inga "
+    "rapporter."
+)
+
+SENTENCES = {
+    "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat pengar.",
+    "agreement.exists": "Det finns redan en överenskommelse om den här ansökan.",
+    "agreement.not_draft": (
+        "Överenskommelsen är redan erbjuden. Ta tillbaka den om den ska ändras."
+    ),
+    "agreement.budget_year": (
+        "Budgeten för {year} är {sum} men {granted} är beviljat. Ändra raderna så att de stämmer."
+    ),
+    "agreement.budget_year_unknown": "Inget är beviljat för {year}. Ta bort beloppet.",
+    "agreement.budget_negative": "Ett belopp i budgeten är mindre än noll.",
+    "agreement.line": "{text} {year} ska vara {decided}, så som styrelsen har beslutat.",
+    "agreement.no_reports": "Skriv minst en dag för rapport.",
+    "agreement.no_final_report": "Markera vilken rapport som är slutrapporten.",
+    "agreement.report_twice": "Samma dag står två gånger bland rapporterna.",
+    "agreement.report_early": "En rapport kan inte lämnas innan insatsen börjar den {day}.",
+    "agreement.payments": (
+        "Utbetalningarna är {sum} men {granted} är beviljat. Ändra planen så att den stämmer."
+    ),
+    "agreement.payment_positive": "Varje utbetalning ska vara större än noll.",
+    "agreement.no_owner_signatory": "Skriv vem som undertecknar för huvudmannen.",
+    "agreement.no_our_signatory": "Skriv vem som undertecknar för förbundet.",
+    "agreement.signed_in_future": "Dagen har inte varit ännu. Ange när den sista skrev under.",
+    "agreement.signed_too_early": "Dagen ligger före beslutet den {day}. Ange en senare dag.",
+    "agreement.no_scan": "Lägg till den undertecknade överenskommelsen som pdf eller bild.",
+    "agreement.scan_kind": "Filen ska vara en pdf eller en bild, till exempel en skanning.",
+    "agreement.no_initiative": (
+        "Insatsen som förlängs eller ändras finns inte under Insatser. Den tillkommer när "
+        "överenskommelsen om den första ansökan är undertecknad."
+    ),
+    "agreement.letter_sent": "Beslutsmeddelandet är redan skickat.",
+    "agreement.nothing_decided": "Styrelsen har inte beslutat i ärendet ännu.",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedReport:
+    """A day when the owner reports."""
+
+    due_on: date
+    final: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedPayment:
+    """A planned payment in öre."""
+
+    due_on: date
+    ore: int
+
+
+@dataclass(frozen=True, slots=True)
+class Terms:
+    """Everything that an agreement says beside who it is with."""
+
+    budget: ApplicationBudget
+    reports: tuple[PlannedReport, ...] = ()
+    payments: tuple[PlannedPayment, ...] = ()
+    terms: str = ""
+    owner_signatory: str = ""
+    our_signatory: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class SignedAgreement:
+    """A signed agreement, as whoever keeps the initiatives needs it (rule AGR)."""
+
+    agreement_id: int
+    application_id: int
+    signed_on: date
+
+
+class ReportDay(Protocol):
+    """A day when the owner reports, as an agreement states it."""
+
+    @property
+    def due_on(self) -> date:
+        """Return the last day for it."""
+
+    @property
+    def final(self) -> bool:
+        """Say whether it is the final report."""
+
+
+class Signed(Protocol):
+    """What decides how a signed agreement counts beside the others about the same initiative."""
+
+    @property
+    def restates(self) -> bool:
+        """Say whether it takes the place of all earlier ones in budget, reports and payments."""
+
+    @property
+    def signed_on(self) -> date | None:
+        """Return the day it was signed."""
+
+
+A = TypeVar("A", bound=Signed)
+R = TypeVar("R", bound=ReportDay)
+
+
+def counting(signed: Sequence[A]) -> Sequence[A]:
+    """Return the agreements that count, from all in the order they were signed."""
+    return signed[max((at for at, one in enumerate(signed) if one.restates), default=0) :]
+
+
+def report_days(signed: Sequence[tuple[Signed, Sequence[R]]]) -> list[R]:
+    """Return the reports that are to be made, each day once, from agreements in their order.
+
+    A later final report takes the place of an earlier one that was still to come.
+    """
+    found: dict[date, R] = {}
+    for agreement, reports in signed:
+        if any(one.final for one in reports):
+            made_by = agreement.signed_on or date.min
+            found = {
+                day: one for day, one in found.items() if not one.final or one.due_on <= made_by
+            }
+        found |= {one.due_on: one for one in reports}
+    return [one for _, one in sorted(found.items())]
+
+
+@dataclass(frozen=True, slots=True)
+class GrantedLine:
+    """What holds for one cost in one calendar year, in öre."""
+
+    text: str
+    year: int
+    ore: int
+
+
+def granted_lines(budgets: Iterable[ApplicationBudget]) -> tuple[GrantedLine, ...]:
+    """Return what several budgets come to, cost by cost and year by year; nothing is left out."""
+    sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
+    for cost in (cost for budget in budgets for cost in budget.costs):
+        sums[cost.words].update({int(year): ore for year, ore in cost.amounts.items()})
+    return tuple(
+        GrantedLine(text, year, ore)
+        for text, years in sums.items()
+        for year, ore in sorted(years.items())
+        if ore
+    )
+
+
+def shortcomings(
+    terms: Terms, *, granted: Mapping[int, int], starts_on: date, goes_on: bool = False
+) -> list[DomainError]:
+    """Return everything that keeps an agreement from being offered, each on its form field.
+
+    ``granted`` is öre by calendar year. One that ``goes_on`` from another may do with its reports.
+    """
+    reports = _report_faults(terms.reports, starts_on) if terms.reports or not goes_on else []
+    return [
+        *_budget_faults(terms.budget, granted),
+        *reports,
+        *_payment_faults(terms.payments, sum(granted.values())),
+        *_signatory_faults(terms),
+    ]
+
+
+def _budget_faults(budget: ApplicationBudget, granted: Mapping[int, int]) -> list[DomainError]:
+    if any(ore < 0 for cost in budget.costs for ore in cost.amounts.values()):
+        return [DomainError("agreement.budget_negative", field="costs")]
+    sums = {int(period): ore for period, ore in budget.by_period().items()}
+    found = []
+    for year in sorted({*sums, *granted}):
+        made, given = sums.get(year, 0), granted.get(year, 0)
+        if made and not given:
+            found.append(DomainError("agreement.budget_year_unknown", field="costs", year=year))
+        elif made != given:
+            both = {"sum": format_kronor(made), "granted": format_kronor(given)}
+            found.append(DomainError("agreement.budget_year", field="costs", year=year, **both))
+    return found
+
+
+def _report_faults(reports: Sequence[PlannedReport], starts_on: date) -> list[DomainError]:
+    if not reports:
+        return [DomainError("agreement.no_reports", field="reports")]
+    found = []
+    if not any(report.final for report in reports):
+        found.append(DomainError("agreement.no_final_report", field="reports"))
+    if len({report.due_on for report in reports}) < len(reports):
+        found.append(DomainError("agreement.report_twice", field="reports"))
+    if any(report.due_on < starts_on for report in reports):
+        day = starts_on.isoformat()
+        found.append(DomainError("agreement.report_early", field="reports", day=day))
+    return found
+
+
+def _payment_faults(payments: Sequence[PlannedPayment], granted: int) -> list[DomainError]:
+    if any(payment.ore <= 0 for payment in payments):
+        return [DomainError("agreement.payment_positive", field="payments")]
+    planned = sum(payment.ore for payment in payments)
+    if planned == granted:
+        return []
+    details = {"sum": format_kronor(planned), "granted": format_kronor(granted)}
+    return [DomainError("agreement.payments", field="payments", **details)]
+
+
+def _signatory_faults(terms: Terms) -> list[DomainError]:
+    found = []
+    if not terms.owner_signatory:
+        found.append(DomainError("agreement.no_owner_signatory", field="owner_signatory"))
+    if not terms.our_signatory:
+        found.append(DomainError("agreement.no_our_signatory", field="our_signatory"))
+    return found
+
+
+_MONTHS = {
+    Rhythm.HALF_YEAR: (1, 8),
+    Rhythm.QUARTER: (1, 4, 7, 10),
+    Rhythm.YEAR: (1,),
+    Rhythm.FINAL: (),
+}
+
+
+def usual_reports(
+    starts_on: date, ends_on: date, rhythm: Rhythm = Rhythm.HALF_YEAR
+) -> tuple[PlannedReport, ...]:
+    """Return a report each half-year of the initiative, or as often as the call says.
+
+    The final one comes two months after it.
+    """
+    days = [date(year, month, 15) for year in range(starts_on.year, ends_on.year + 2)
+            for month in _MONTHS[rhythm]]  # fmt: skip
+    between = [day for day in days if starts_on + timedelta(days=60) <= day <= ends_on]
+    return (*map(PlannedReport, between), PlannedReport(ends_on + timedelta(days=60), final=True))
+
+
+def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[PlannedPayment, ...]:
+    """Return one payment a year, early in it but not before the initiative starts."""
+    return tuple(
+        PlannedPayment(max(starts_on, date(year, 2, 15)), ore)
+        for year, ore in sorted(granted.items())
+    )
+
+
+def changed_budget(budget: ApplicationBudget, after: Grant) -> ApplicationBudget:
+    """Return all that holds after a change as a budget; costs keep the kinds that they had."""
+    kinds = {cost.words: cost.category for cost in budget.costs}
+    costs = (
+        Cost(
+            kinds.get(text, "other"),
+            text,
+            ASSOCIATION,
+            {str(year): ore for (name, year), ore in after.lines if name == text},
+        )
+        for text in after.texts
+    )
+    years = by_year(after.amounts)
+    return ApplicationBudget(tuple(map(str, years)), tuple(costs), applied=years)
+
+
+_TIME_TO_REPORT = timedelta(days=30)
+
+
+def changed_reports(
+    reports: Sequence[PlannedReport], before: Grant, after: Grant, *, today: date, rhythm: Rhythm
+) -> tuple[PlannedReport, ...]:
+    """Return the days of report after a change: one final report, after the new end.
+
+    Days that have passed stay, since reports may have been made for them.
+    """
+    if (before.starts_on, before.ends_on) == (after.starts_on, after.ends_on):
+        return tuple(reports)
+    *usual, final = usual_reports(after.starts_on, after.ends_on, rhythm)
+    kept = {
+        one.due_on
+        for one in reports
+        if one.due_on > after.starts_on
+        and (one.due_on <= today or (not one.final and one.due_on <= after.ends_on))
+    }
+    added = {one.due_on for one in usual if one.due_on > max(before.ends_on, today)}
+    last = max(final.due_on, today + _TIME_TO_REPORT)
+    return (*map(PlannedReport, sorted(kept | added)), PlannedReport(last, final=True))
+
+
+def changed_payments(
+    payments: Sequence[PlannedPayment], before: Grant, after: Grant, *, today: date
+) -> tuple[PlannedPayment, ...]:
+    """Return the plan of payments after a change; it adds up to what then holds.
+
+    What a year gives up is taken from its own last payments first; what it gets is a new payment.
+    """
+    plan = sum_by_key((one.due_on, one.ore) for one in payments)
+    moved = by_year(difference(before, after))
+    for year, ore in moved.items():
+        left = max(0, -ore)
+        for _, day in sorted(((day.year == year, day) for day in plan), reverse=True):
+            taken = min(left, plan[day])
+            plan[day] -= taken
+            left -= taken
+    more = {year: ore for year, ore in moved.items() if ore > 0}
+    for one in usual_payments(more, max(today, after.starts_on)):
+        plan[min(one.due_on, max(today, after.ends_on))] += one.ore
+    first = after.starts_on if after.starts_on > before.starts_on else date.min
+    last = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
+    inside_time = sum_by_key((min(max(day, first), last), ore) for day, ore in plan.items())
+    return tuple(PlannedPayment(day, ore) for day, ore in sorted(inside_time.items()) if ore)
+
+
+# "bevilja … under förutsättning att X", "som villkor ange att X", "villkora beloppet med att X"
+_CONDITION = re.compile(
+    r"\b(?:villkor|förutsatt|förutsättning)\w*\b.*?\batt (?P<what>.+)", re.IGNORECASE
+)
+# What a § about a grant holds besides: the grant itself, its shares, and what others are to do.
+_NO_CONDITION = re.compile(
+    r"(?:bevilja|godkänna|förlänga|fördela|avslå|anslå|avsätta|förklara paragrafen|utse"
+    r"|flytta starten|avsluta insatsen .* i förtid,|ändra beloppen|återföra .* till ramen"
+    r"|det sammanlagda beviljade|i övrigt avslå"
+    r"|(?:uppdra|ge) (?:åt |till )?(?:förbundschef|kansli|ordförande|presidi|tjänste))",
+    re.IGNORECASE,
+)
+
+
+def conditions_of(attested: Iterable[str], stated: Iterable[str] = ()) -> list[str]:
+    """Return the conditions in the att-satser of a §, then those stated that it does not have.
+
+    An att-sats that is neither the grant nor a task for somebody at the association is taken for a
+    condition: whoever writes the agreement sees it there, and would not miss one that is not.
+    """
+    found: dict[str, str] = {}
+    for clause in [*attested, *(f"som villkor ange att {inside(one)}" for one in stated)]:
+        text = " ".join(clause.split()).rstrip(".")
+        said = _CONDITION.search(text)
+        if text and (said or not _NO_CONDITION.match(text)):
+            what = said["what"] if said else text
+            found.setdefault(what.casefold(), capfirst(what))
+    return list(found.values())

@@ -1,0 +1,49 @@
+"""A grant from before the move to Klubba, and what follows from the little that is known. Pure."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import date
+
+from app.funding.agreements import domain
+from app.funding.applications.domain import InitiativeDirection, budget
+from app.funding.rulings import domain as ruling_domain
+
+
+@dataclass(frozen=True, slots=True)
+class EarlierGrant:
+    """What an office's own list says of an initiative; ``ore`` is by calendar year."""
+
+    name: str
+    owner: str
+    ore: Mapping[int, int]
+    starts_on: date
+    ends_on: date
+    direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL
+    decided_on: date | None = None
+    paragraph: int | None = None
+    delegated: bool = False
+
+    @property
+    def label(self) -> str:
+        """Return what stands where others have their §."""
+        if self.paragraph is not None:
+            return f"§ {self.paragraph}"
+        return "Delegationsbeslut" if self.delegated else "Tidigare beslut"
+
+    @property
+    def paid_from(self) -> date:
+        """Return the first day that anything can have been paid for it."""
+        return min(self.decided_on or date(self.starts_on.year - 1, 1, 1), self.starts_on)
+
+    @property
+    def terms(self) -> domain.Terms:
+        """Return the whole amount as one line, with the usual reports and payments."""
+        years = dict(sorted(self.ore.items()))
+        amounts = {str(year): ore for year, ore in years.items()}
+        cost = budget.Cost("other", ruling_domain.WHOLE_AMOUNT, budget.ASSOCIATION, amounts)
+        return domain.Terms(
+            budget=budget.ApplicationBudget(tuple(amounts), (cost,), applied=years),
+            reports=domain.usual_reports(self.starts_on, self.ends_on),
+            payments=domain.usual_payments(years, self.starts_on),
+            terms=domain.USUAL_TERMS,  # what the agreement about a change begins from
+        )

@@ -1,0 +1,171 @@
+"""Forms of the agreement: its terms, letting it out, signing."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, astuple
+from typing import Any
+
+from flask_wtf.file import FileField
+from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
+from wtforms import Form as Plain
+from wtforms.validators import InputRequired, Optional
+
+from app.funding.agreements.domain import (
+    SIGNED_WORDS,
+    PlannedPayment,
+    PlannedReport,
+    SignedBy,
+    Terms,
+)
+from app.funding.applications.domain.budget import (
+    ASSOCIATION,
+    ApplicationBudget,
+    Cost,
+    category_words,
+)
+from app.funding.applications.forms import NumbersForm
+from app.kernel.http import forms
+
+
+class ReportRow(Plain):
+    """A day when the owner reports."""
+
+    due_on = forms.DateField("Senast")
+    final = BooleanField("Slutrapport")
+
+
+class PaymentRow(Plain):
+    """A planned payment."""
+
+    due_on = forms.DateField("Tidigast")
+    ore = forms.MoneyField("Belopp")
+
+
+class AgreementForm(NumbersForm, forms.EditForm):
+    """The agreement as a draft; the budget's rows are made by :func:`agreement_form`."""
+
+    where = "överenskommelsen"
+
+    costs: FieldList[Any]
+    reports = FieldList(FormField(ReportRow), "Rapporter")
+    payments = FieldList(FormField(PaymentRow), "Utbetalningar")
+    terms = forms.LongTextField(
+        "Villkor",
+        description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik.",
+    )
+    owner_signatory = forms.TextField("Undertecknar för huvudmannen", description="Namn och titel.")
+    our_signatory = forms.TextField("Undertecknar för förbundet", description="Namn och titel.")
+
+    years: Sequence[int] = ()
+    granted: Mapping[int, int] = {}
+
+    def add_row(self, act: str) -> bool:
+        """Add an empty row ("add:costs"); False for other acts."""
+        what, _, name = act.partition(":")
+        if what != "add" or name not in {"costs", "reports", "payments"}:
+            return False
+        self[name].append_entry()
+        return True
+
+    def to_terms(self) -> Terms:
+        """Return what was typed as a value; empty rows are left out."""
+        reports = (PlannedReport(**row) for row in self.reports.data if row["due_on"])
+        payments = (PlannedPayment(**row) for row in self.payments.data if all(row.values()))
+        return Terms(
+            budget=self._budget(),
+            reports=tuple(sorted(reports, key=lambda one: one.due_on)),
+            payments=tuple(sorted(payments, key=astuple)),
+            terms=self.terms.data or "",
+            owner_signatory=self.owner_signatory.data or "",
+            our_signatory=self.our_signatory.data or "",
+        )
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the service wants it."""
+        return {"terms": self.to_terms(), "version": self.version.data or 0}
+
+    def _budget(self) -> ApplicationBudget:
+        rows = [_cost(row, self.years) for row in self.costs.data]
+        return ApplicationBudget(
+            periods=tuple(str(year) for year in self.years),
+            costs=tuple(row for row in rows if row.text or row.amounts),
+            applied=dict(self.granted),
+        )
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Ask for both parts of a payment: a half one would be lost."""
+        fine = bool(super().validate(extra_validators))
+        for row in self.payments:
+            typed = (row.form.due_on.data, row.form.ore.data)
+            missing = row.form.due_on if typed[0] is None else row.form.ore
+            if any(typed) and not all(typed) and not missing.errors:
+                missing.errors = ["Fyll i både dag och belopp, eller töm raden."]
+                fine = False
+        return fine
+
+
+def _cost(row: Mapping[str, Any], years: Sequence[int]) -> Cost:
+    amounts = {str(year): row[f"ore_{year}"] for year in years if row[f"ore_{year}"]}
+    return Cost(row["category"], row["text"] or "", ASSOCIATION, amounts)
+
+
+def agreement_form(
+    terms: Terms, granted: Mapping[int, int], version: int, categories: Mapping[str, str]
+) -> AgreementForm:
+    """Return the form with an amount for each granted year in every row of the budget."""
+    years = sorted(granted)
+    present = {cost.category: category_words(cost.category) for cost in terms.budget.costs}
+    row_fields: dict[str, Any] = {
+        "category": SelectField("Kostnadsslag", [Optional()], choices={**categories, **present}),
+        "text": forms.TextField("Kostnad"),
+        **{f"ore_{year}": forms.MoneyField(str(year)) for year in years},
+    }
+    row = type("CostRow", (Plain,), row_fields)
+    costs: FieldList[Any] = FieldList(FormField(row), "Budget")
+    parts = {"costs": costs, "years": tuple(years), "granted": granted}
+    form = AgreementForm.with_fields(parts, data={**_data(terms), "version": version})
+    if not form.is_submitted():
+        for name in ("costs", "reports", "payments"):
+            form[name].append_entry()  # an empty row after the filled ones; an emptied one goes
+    _ask_for(form)
+    return form
+
+
+def _ask_for(form: AgreementForm) -> None:
+    """Leave out "(valfritt)": all of it is asked for before the agreement is offered."""
+    rows = [*form.reports, *form.payments]
+    for field in (form.owner_signatory, form.our_signatory, *(row.form.due_on for row in rows)):
+        field.flags.optional = False
+
+
+def _data(terms: Terms) -> dict[str, Any]:
+    costs = [
+        asdict(cost) | {f"ore_{year}": ore for year, ore in cost.amounts.items()}
+        for cost in terms.budget.costs
+    ]
+    return asdict(terms) | {"costs": costs}
+
+
+class LetOutForm(forms.Form):
+    """What somebody decides about a letter that may have to stay inside."""
+
+    release_reason = forms.ApprovalReasonField()
+
+
+class SigningForm(forms.Form):
+    """When and how both parties signed, with the signed pages."""
+
+    signed_on = forms.DateField("Undertecknad den", "Ange dagen då den sista skrev under.")
+    signed_by = RadioField(
+        "Så skrev parterna under",
+        [InputRequired("Välj hur överenskommelsen undertecknades.")],
+        choices={str(how): word for how, word in SIGNED_WORDS.items()},
+        coerce=SignedBy,
+        default=SignedBy.ON_PAPER,
+    )
+    file = FileField(
+        "Den undertecknade överenskommelsen",
+        description="Som pdf eller bild, till exempel en skanning.",
+    )

@@ -1,0 +1,98 @@
+"""Rows of agreements, with their report days and payment plans."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.documents.files.models import FileVersion
+from app.funding.agreements.domain import AgreementState, SignedBy
+from app.funding.applications.models import Application, one_at_a_time
+from app.kernel.database.append_only import freeze_once_set
+from app.kernel.database.db import Base, enum_check
+
+
+class Agreement(Base):
+    """The agreement with the initiative's owner: budget, report dates, payment plan (rule AGR)."""
+
+    __tablename__ = "agreement"
+    __table_args__ = (
+        enum_check("state", AgreementState),
+        enum_check("signed_by", SignedBy),
+        UniqueConstraint("application_id", "number"),
+        UniqueConstraint("id", "signed_on"),  # what an initiative points at (rule AGR)
+        CheckConstraint("(state = 'signed') = (signed_on IS NOT NULL)", name="signed_when"),
+        CheckConstraint("moved_in OR (signed_on IS NULL) = (signed_by IS NULL)", name="signed_how"),
+        one_at_a_time("uq_agreement_living", "state <> 'given_up'"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    number: Mapped[int]
+    state: Mapped[AgreementState] = mapped_column(default=AgreementState.DRAFT)
+    budget: Mapped[dict[str, Any]]  # the revised budget, as the form's section holds it
+    # Its budget, report days and payments are the whole of them, instead of all earlier ones.
+    restates: Mapped[bool] = mapped_column(default=False)
+    terms: Mapped[str] = mapped_column(default="")
+    owner_signatory: Mapped[str] = mapped_column(default="")
+    our_signatory: Mapped[str] = mapped_column(default="")
+    signed_on: Mapped[date | None]
+    signed_by: Mapped[SignedBy | None]
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered
+    signed_file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    # Nobody signed it here: it holds what was granted before the move, from the day ``signed_on``.
+    moved_in: Mapped[bool] = mapped_column(default=False)
+    version_id: Mapped[int] = mapped_column()
+
+    application: Mapped[Application] = relationship()
+    file_version: Mapped[FileVersion | None] = relationship(foreign_keys=[file_version_id])
+    signed_file: Mapped[FileVersion | None] = relationship(foreign_keys=[signed_file_version_id])
+    reports: Mapped[list[AgreementReport]] = relationship(
+        order_by="AgreementReport.due_on", cascade="all, delete-orphan"
+    )
+    payments: Mapped[list[AgreementPayment]] = relationship(
+        order_by="AgreementPayment.due_on", cascade="all, delete-orphan"
+    )
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class AgreementReport(Base):
+    """A day when the owner reports; dates, not only how often."""
+
+    __tablename__ = "agreement_report"
+    __table_args__ = (UniqueConstraint("agreement_id", "due_on"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    agreement_id: Mapped[int] = mapped_column(ForeignKey("agreement.id"))
+    due_on: Mapped[date]
+    final: Mapped[bool] = mapped_column(default=False)
+
+
+class AgreementPayment(Base):
+    """A planned payment."""
+
+    __tablename__ = "agreement_payment"
+    __table_args__ = (CheckConstraint("ore > 0", name="positive"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    agreement_id: Mapped[int] = mapped_column(ForeignKey("agreement.id"), index=True)
+    due_on: Mapped[date]
+    ore: Mapped[int] = mapped_column(BigInteger)
+
+
+# Rule AGR: what has been signed is neither changed nor taken back.
+freeze_once_set(
+    Agreement,
+    "signed_on",
+    "signed_by",
+    "state",
+    "application_id",
+    "terms",
+    "file_version_id",
+    "signed_file_version_id",
+    unless="moved_in",
+)

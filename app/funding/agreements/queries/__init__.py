@@ -1,0 +1,54 @@
+"""The agreements of an application."""
+
+from datetime import date
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.models import Agreement, AgreementReport
+from app.funding.applications.models import Application
+from app.funding.applications.queries import chain
+
+
+def last_signatory(session: Session) -> str:
+    """Return who signed the latest agreement for the association; empty before the first."""
+    signed = select(Agreement.our_signatory).where(
+        Agreement.signed_on.is_not(None), Agreement.our_signatory != ""
+    )
+    latest = signed.order_by(Agreement.signed_on.desc(), Agreement.id.desc()).limit(1)
+    return session.scalar(latest) or ""
+
+
+def agreement(session: Session, application_id: int) -> Agreement | None:
+    """Return the agreement that holds or is being written, or None."""
+    return session.scalar(
+        select(Agreement)
+        .where(
+            Agreement.application_id == application_id,
+            Agreement.state != AgreementState.GIVEN_UP,
+        )
+        .options(
+            selectinload(Agreement.reports),
+            selectinload(Agreement.payments),
+            joinedload(Agreement.file_version),
+            joinedload(Agreement.signed_file),
+        )
+    )
+
+
+def last_agreement_number(session: Session, application_id: int) -> int:
+    """Return the number of the latest agreement, given up or not; 0 before the first."""
+    last = select(func.max(Agreement.number)).filter_by(application_id=application_id)
+    return session.scalar(last) or 0
+
+
+def last_report_before(session: Session, application: Application) -> date | None:
+    """Return the last day of report in the agreements that an application goes on from."""
+    earlier = []
+    for one in chain(session, application)[1:]:
+        earlier.append(one.id)
+        if one.topic:  # its agreement took the place of those before it
+            break
+    days = select(func.max(AgreementReport.due_on)).join_from(AgreementReport, Agreement)
+    return session.scalar(days.where(Agreement.application_id.in_(earlier)))

@@ -1,0 +1,272 @@
+"""The decision letter, and the agreement from draft to signed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+from flask import render_template, request
+from sqlalchemy.orm import Session
+
+from app.documents import kinds
+from app.documents.screening import queries as screening_queries
+from app.documents.screening import services as screening
+from app.funding.agreements import queries, services
+from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.forms import AgreementForm, LetOutForm, SigningForm, agreement_form
+from app.funding.agreements.models import Agreement
+from app.funding.agreements.queries import in_force
+from app.funding.agreements.services import welcome_owner
+from app.funding.applications import documents, domain, notifications, routes
+from app.funding.applications.domain import Access, tailoring
+from app.funding.applications.models import Application
+from app.funding.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.services import letters
+from app.kernel.core import settings
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound, format_error
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor
+from app.kernel.http.forms import VersionForm
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.text.sensitive import SensitiveFinding, scan_data
+
+if TYPE_CHECKING:
+    from app.funding.rulings.models import ApplicationDecision
+
+
+_AGREEMENT = f"{routes.ONE}/overenskommelse"
+_RELEASE = "release"
+
+
+@routes.view(f"{routes.ONE}/beslutsmeddelande", HANDLE_APPLICATION, GET_POST)
+def letter(found: Application, _: Access) -> ViewResponse:
+    """Read the letter about the decision, and send it."""
+    session = db.session()
+    if request.form.get("do") == _RELEASE:
+        _let_out(found, _letter(found)[1])
+        return routes.see_page("applications.letter", found.id)
+    if request.method == "POST":
+        with db.transaction() as writing:
+            letters.send_letter(writing, actor=require_actor(), application_id=found.id)
+        told = routes.if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
+        return routes.see_page("applications.letter", found.id, told)
+    row, context = _letter(found)
+    return render_template(
+        "funding/agreements/letter.html",
+        application=found,
+        d=context,
+        row=row,
+        sent=ruling_queries.letter(session, row.id),
+        recipients=[one for one in notifications.recipients(session, found) if one.email],
+        granting=found.outcome in domain.GRANTED,
+        agreement=queries.agreement(session, found.id),
+        inside=_inside(found, context),
+        let_out_form=LetOutForm(formdata=None),
+    )
+
+
+def _finds(application: Application, context: documents.Context) -> list[SensitiveFinding]:
+    place = notifications.letter_place(application)
+    return list(scan_data(context, place=place, where="Brevet"))
+
+
+def _inside(application: Application, context: documents.Context) -> list[SensitiveFinding]:
+    return screening_queries.list_unapproved_findings(db.session(), _finds(application, context))
+
+
+def _let_out(application: Application, context: documents.Context) -> None:
+    """Keep why what was found in a letter may go by plain mail."""
+    form = LetOutForm()
+    if form.validate_on_submit():
+        finds, reason = _finds(application, context), form.release_reason.data or ""
+        form.run_service(
+            screening.approve_or_list_findings, actor=require_actor(), findings=finds, reason=reason
+        )
+    form.flash_errors()
+
+
+def _letter(application: Application) -> tuple[ApplicationDecision, documents.Context]:
+    try:
+        return letters.letter(db.session(), application)
+    except DomainError as error:
+        raise NotFound from error
+
+
+@routes.view(f"{routes.ONE}/beslutsmeddelande/word", READ_APPLICATION)
+def letter_document(found: Application, access: Access) -> ViewResponse:
+    """Download the letter in Word: as sent, or for the office as it would be now."""
+    row, context = _letter(found)
+    sent = ruling_queries.letter(db.session(), row.id)
+    if sent is not None:
+        return routes.stored(sent.file_version)
+    return _as_now(access, kinds.BESLUTSMEDDELANDE, context)
+
+
+def _as_now(access: Access, kind: kinds.DocumentKind, context: documents.Context) -> ViewResponse:
+    """Answer the office with a document that is not sent yet."""
+    if not require_actor().may(HANDLE_APPLICATION, access):
+        raise NotFound
+    return routes.filled(kind, context)
+
+
+def _agreement(application: Application) -> Agreement:
+    return db.or_404(queries.agreement(db.session(), application.id))
+
+
+@routes.view(_AGREEMENT, HANDLE_APPLICATION, GET_POST)
+def agreement(found: Application, _: Access) -> ViewResponse:
+    """Begin, write and read the agreement."""
+    session = db.session()
+    row = queries.agreement(session, found.id)
+    if row is None:
+        return _begin(found)
+    if row.state is not AgreementState.DRAFT:
+        if "version" in request.form:
+            raise DomainError("agreement.not_draft")
+        return _reading(found, row)
+    form = agreement_form(
+        services.terms_of(row),
+        services.granted(session, found),
+        row.version_id,
+        tailoring.cost_categories(found.form),
+    )
+    if form.is_submitted() and "version" not in request.form:  # the button that began it, again
+        return routes.see_page("applications.agreement", found.id)
+    act = request.form.get("do", "")
+    if form.is_submitted() and form.add_row(act):
+        return _writing(found, row, form)
+    if form.saves(services.save_agreement, found):
+        return routes.see_page("applications.agreement", found.id, "Överenskommelsen är sparad.")
+    return _writing(found, row, form)
+
+
+def _begin(application: Application) -> ViewResponse:
+    if request.method == "POST":
+        with db.transaction() as session:
+            services.begin_agreement(session, actor=require_actor(), application_id=application.id)
+        return routes.see_page("applications.agreement", application.id)
+    may = application.outcome in domain.GRANTED and not application.declined_on
+    return render_template(
+        "funding/agreements/agreement_begin.html", application=application, may=may
+    )
+
+
+def _writing(application: Application, row: Agreement, form: AgreementForm) -> ViewResponse:
+    session = db.session()
+    faults = [] if form.is_submitted() else services.faults(session, application, row)
+    return form.render(
+        "funding/agreements/agreement.html",
+        application=application,
+        granted=services.granted(session, application),
+        comparison=ruling_queries.comparison(session, application),
+        sums=form.to_terms().budget.by_period(),
+        planned=sum(one.ore for one in form.to_terms().payments),
+        faults=[format_error(fault) for fault in faults],
+        inside=_inside(application, services.agreement_context(session, application, row)),
+        let_out_form=LetOutForm(formdata=None),
+    )
+
+
+def _reading(application: Application, row: Agreement) -> ViewResponse:
+    leads = services.leads_to(
+        db.session(), application.extends_id or application.id, require_actor()
+    )
+    return render_template(
+        "funding/agreements/agreement_read.html",
+        application=application,
+        agreement=row,
+        d=services.agreement_context(db.session(), application, row),
+        replaced_by=in_force.replaced_by(db.session(), application),
+        states=AgreementState,
+        initiative=next(filter(None, leads), None),
+    )
+
+
+_STEPS: dict[str, tuple[Callable[..., Agreement], str]] = {
+    "offer": (services.offer_agreement, "Överenskommelsen är skickad för underskrift."),
+    "recall": (
+        services.recall_agreement,
+        "Överenskommelsen kan ändras igen. Sökanden får ett brev om det.",
+    ),
+}
+
+
+@routes.view(f"{_AGREEMENT}/steg", HANDLE_APPLICATION, routes.POST)
+def agreement_step(found: Application, _: Access) -> ViewResponse:
+    """Offer the agreement, or take it back."""
+    act = request.form.get("do", "")
+    if act == _RELEASE:
+        context = services.agreement_context(db.session(), found, _agreement(found))
+        _let_out(found, context)
+        return routes.see_page("applications.agreement", found.id)
+    if act not in _STEPS:
+        raise NotFound
+    if act == "offer" and VersionForm(version=_agreement(found).version_id).is_stale():
+        return routes.see_page("applications.agreement", found.id)
+    step, told = _STEPS[act]
+    with db.transaction() as session:
+        step(session, actor=require_actor(), application_id=found.id)
+    return routes.see_page("applications.agreement", found.id, routes.if_sent(found, told))
+
+
+@routes.view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, GET_POST)
+def give_up_agreement(found: Application, _: Access) -> ViewResponse:
+    """Ask, then give the agreement up."""
+    row = _agreement(found)
+    if row.state is AgreementState.SIGNED:
+        return routes.see_page("applications.agreement", found.id)
+    if request.method == "GET":
+        page = "funding/agreements/agreement_give_up.html"
+        offered = row.state is AgreementState.OFFERED
+        return render_template(page, application=found, offered=offered)
+    with db.transaction() as session:
+        services.give_up_agreement(session, actor=require_actor(), application_id=found.id)
+    told = "Överenskommelsen har fallit. En ny kan skrivas när parterna är överens."
+    return routes.see_page("applications.agreement", found.id, told)
+
+
+@routes.view(f"{_AGREEMENT}/underskrift", HANDLE_APPLICATION, GET_POST)
+def sign_agreement(found: Application, _: Access) -> ViewResponse:
+    """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
+    if _agreement(found).state is not AgreementState.OFFERED:
+        return routes.see_page("applications.agreement", found.id)
+    form = SigningForm()
+    if form.run_on_submit(_sign, application_id=found.id):
+        told = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
+        if found.extends_id:
+            told = "Överenskommelsen är undertecknad, och ändringen gäller."
+        return routes.see_page("applications.agreement", found.id, told)
+    return form.render("funding/agreements/agreement_sign.html", application=found)
+
+
+def _sign(
+    session: Session, /, *, actor: Actor, application_id: int, file: Any, **signed: Any
+) -> None:
+    signed |= {
+        "filename": getattr(file, "filename", "") or "",
+        "content": file.read() if file else b"",
+    }
+    services.sign_agreement(session, actor=actor, application_id=application_id, **signed)
+    initiative = next(filter(None, services.leads_to(session, application_id, actor)))
+    page = settings.absolute_url(initiative.href)
+    welcome_owner(
+        session, actor=actor, application_id=application_id, link_of=routes.login_link, page=page
+    )
+
+
+@routes.view(f"{_AGREEMENT}/word", READ_APPLICATION)
+def agreement_document(found: Application, access: Access) -> ViewResponse:
+    """Download the agreement in Word: as offered, or for the office the draft."""
+    row = _agreement(found)
+    if row.state is not AgreementState.DRAFT and row.file_version is not None:
+        return routes.stored(row.file_version)
+    context = services.agreement_context(db.session(), found, row)
+    return _as_now(access, kinds.OVERENSKOMMELSE, context)
+
+
+@routes.view(f"{_AGREEMENT}/undertecknad", READ_APPLICATION)
+def signed_document(found: Application, _: Access) -> ViewResponse:
+    """Download the signed pages."""
+    return routes.stored(_agreement(found).signed_file)

@@ -1,0 +1,488 @@
+"""The agreement with the owner: written, offered, signed; then the initiative exists (AGR)."""
+
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import date
+from typing import Any
+
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
+
+from app.association.organisation import queries as association
+from app.association.register.domain import RecordDirection
+from app.documents import kinds
+from app.documents.files import services as documents
+from app.documents.files.domain import JPEG, PDF, PNG
+from app.funding.agreements import documents as agreement_documents
+from app.funding.agreements import domain, queries
+from app.funding.agreements.domain import (
+    AGREEMENT_MACHINE,
+    AgreementEvent,
+    AgreementState,
+    SignedBy,
+    Terms,
+    granted_lines,
+)
+from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
+from app.funding.agreements.queries import in_force
+from app.funding.applications import documents as application_documents
+from app.funding.applications import domain as application_domain
+from app.funding.applications import notifications, services
+from app.funding.applications import queries as application_queries
+from app.funding.applications.documents import Context
+from app.funding.applications.domain import WriterPart, budget
+from app.funding.applications.domain.changes import Change, Line, Topic, below_paid
+from app.funding.applications.domain.changes import by_year as sums_by_year
+from app.funding.applications.models import Application
+from app.funding.applications.notifications import letter_place
+from app.funding.applications.services import Colleague
+from app.funding.rulings import queries as ruling_queries
+from app.kernel.core import clock, money
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.database import audit_log, db, editing
+
+
+def granted(session: Session, application: Application) -> dict[int, int]:
+    """Return what the board has granted, in öre by calendar year; after a change, in all."""
+    found = Counter(ruling_queries.granted_by_year(session, [application.id]))
+    if change := application.form.change:
+        found.update(sums_by_year(change.before.amounts))
+    return {year: ore for year, ore in sorted(found.items()) if ore}
+
+
+def usual_terms(session: Session, application: Application) -> Terms:
+    """Return what an agreement begins with, from the decision and the application."""
+    by_year, form = granted(session, application), application.form
+    starts_on = application.starts_on or clock.today()
+    ends_on = application.ends_on or starts_on
+    promised_until = queries.last_report_before(session, application) or date.min
+    people = (
+        application_queries.answers(session, application.id).get("contacts", {}).get("people") or ()
+    )
+    signatory: dict[str, Any] = next((one for one in people if one.get("role") == "signatory"), {})
+    named = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
+    if form.change:
+        changed = _changed_terms(session, application, form.change)
+        return replace(changed, owner_signatory=named or changed.owner_signatory)
+    return Terms(
+        budget=_granted_budget(session, application, by_year),
+        reports=tuple(
+            one
+            for one in domain.usual_reports(starts_on, ends_on, form.reports)
+            if one.due_on > promised_until
+        ),
+        payments=domain.usual_payments(by_year, starts_on),
+        terms="\n\n".join(
+            filter(None, (_conditions(session, application), form.terms or domain.USUAL_TERMS))
+        ),
+        owner_signatory=named,
+        our_signatory=queries.last_signatory(session),
+    )
+
+
+def _changed_terms(session: Session, application: Application, change: Change) -> Terms:
+    """Return all that holds after a change: earlier conditions stay, and the days follow."""
+    now = in_force.in_force(session, application)
+    if now is None:  # it was read in from a file, without its initiative
+        raise DomainError("agreement.no_initiative")
+    before, after = change.before, ruling_queries.after_change(session, application, change)
+    old, today, cancels = now.terms, clock.today(), change.topic is Topic.CANCEL
+    rhythm = application.form.reports
+    reports = domain.changed_reports(old.reports, before, after, today=today, rhythm=rhythm)
+    texts = (_conditions(session, application), domain.CANCELLING_TERMS if cancels else old.terms)
+    return Terms(
+        budget=domain.changed_budget(old.budget, after.plus(now.moved_since(change))),
+        reports=() if cancels else reports,
+        payments=domain.changed_payments(old.payments, before, after, today=today),
+        terms="\n\n".join(filter(None, texts)),
+        owner_signatory=old.owner_signatory,
+        our_signatory=old.our_signatory,
+    )
+
+
+def _conditions(session: Session, application: Application) -> str:
+    """Return the board's own conditions as a list, as they were stated and as the § has them."""
+    decided = ruling_queries.effect(session, application.id)
+    if decided is None:
+        return ""
+    row, paragraph = decided
+    found = domain.conditions_of(paragraph.clauses, ruling_queries.ruling_of(row).conditions)
+    return "\n".join(["Styrelsens villkor:", *(f"- {one}" for one in found)]) if found else ""
+
+
+def _granted_budget(
+    session: Session, application: Application, by_year: dict[int, int]
+) -> budget.ApplicationBudget:
+    """Return the granted lines as costs that the association pays."""
+    row = ruling_queries.latest_in_effect(session, application.id)
+    lines: dict[int, tuple[str, dict[str, int]]] = {}
+    for line in row.lines if row else ():
+        _, amounts = lines.setdefault(line.position, (line.text, {}))
+        amounts[str(line.year)] = line.ore
+    applied = budget.budget_of(application_queries.answers(session, application.id).get("budget"))
+    categories = {cost.words: cost.category for cost in applied.costs}
+    return budget.ApplicationBudget(
+        periods=tuple(str(year) for year in sorted(by_year)),
+        costs=tuple(
+            budget.Cost(categories.get(text, "other"), text, budget.ASSOCIATION, amounts)
+            for _, (text, amounts) in sorted(lines.items())
+        ),
+        applied=by_year,
+    )
+
+
+def terms_of(row: Agreement) -> Terms:
+    """Return an agreement as a value."""
+    return Terms(
+        budget=budget.budget_of(row.budget),
+        reports=tuple(domain.PlannedReport(one.due_on, one.final) for one in row.reports),
+        payments=tuple(domain.PlannedPayment(one.due_on, one.ore) for one in row.payments),
+        terms=row.terms,
+        owner_signatory=row.owner_signatory,
+        our_signatory=row.our_signatory,
+    )
+
+
+leads_to: Hook[[Session, int, Actor], PanelLink | None] = Hook("applications.leads_to")
+"""Answers with the initiative that an application's money (its id) goes to, for who may read it."""
+
+left_behind: Hook[[Session, int, Actor], list[PanelLink]] = Hook("applications.left_behind")
+"""Answers with what a former owner still reads of the initiative of an application (its id)."""
+
+shown_at: Hook[[Session], dict[int, PanelLink]] = Hook("applications.shown_at")
+"""Answers with the public pages of initiatives, by the ids of their applications."""
+
+agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook(
+    "applications.agreement_signed"
+)
+"""Called in the same transaction when an agreement has been signed; initiatives begin here."""
+
+SCANS = frozenset({PDF, JPEG, PNG})
+
+
+def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
+    """Begin an agreement with the usual report days, payments and terms, which add up already.
+
+    Raises:
+        DomainError: ``agreement.not_granted``, ``agreement.exists``.
+    """
+    application = application_queries.application(session, application_id)
+    if application.outcome not in application_domain.GRANTED:
+        raise DomainError("agreement.not_granted")
+    if application.declined_on:
+        raise DomainError("change.declined")
+    if queries.agreement(session, application.id) is not None:
+        raise DomainError("agreement.exists")
+    number = queries.last_agreement_number(session, application.id) + 1
+    made = Agreement(application=application, number=number, restates=application.topic is not None)
+    write_terms(made, usual_terms(session, application))
+    session.add(made)
+    services.note(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
+    return made
+
+
+def write_terms(row: Agreement, terms: Terms) -> None:
+    """Put terms into an agreement's row."""
+    row.budget = budget.answers_of(terms.budget)
+    row.terms = terms.terms
+    row.owner_signatory, row.our_signatory = terms.owner_signatory, terms.our_signatory
+    row.reports = [AgreementReport(due_on=one.due_on, final=one.final) for one in terms.reports]
+    row.payments = [AgreementPayment(due_on=one.due_on, ore=one.ore) for one in terms.payments]
+
+
+def save_agreement(
+    session: Session, *, actor: Actor, application_id: int, version: int, terms: Terms
+) -> Agreement:
+    """Save a draft; what does not add up yet may be saved and is asked for when it is offered.
+
+    Raises:
+        NotFound: when there is none.
+        DomainError: ``agreement.not_draft``, ``agreement.report_twice``, and on ``terms`` (F4).
+        EditConflict: when somebody else saved another text since ``version``.
+    """
+    row = db.or_404(queries.agreement(session, application_id))
+    if row.state is not AgreementState.DRAFT:
+        raise DomainError("agreement.not_draft")
+    services.refuse_personal_numbers(
+        session, letter_place(row.application), services.IN_DECISION, terms=terms.terms
+    )
+    days = [report.due_on for report in terms.reports]
+    if len(set(days)) < len(days):
+        raise DomainError("agreement.report_twice", field="reports")
+    if terms_of(row) == terms:
+        return row
+    fields = [("terms", "Villkor", terms.terms, row.terms)]
+    editing.ensure_current(session, row, version=version, fields=fields)
+    row.reports, row.payments = [], []
+    session.flush()  # the old rows leave before the new ones take their places
+    write_terms(row, terms)
+    flag_modified(row, "terms")  # other reports or payments alone are a new version too
+    services.note(session, actor, row.application, "agreement_saved", "skrev i överenskommelsen")
+    return row
+
+
+def faults(session: Session, application: Application, row: Agreement) -> list[DomainError]:
+    """Return everything that keeps the agreement from being offered, each on its form field."""
+    of_change = [*overdrawn(session, row), *_against_paragraph(session, row)]
+    return of_change + domain.shortcomings(
+        terms_of(row),
+        granted=granted(session, application),
+        starts_on=application.starts_on or clock.today(),
+        goes_on=application.extends_id is not None and application.topic in {None, Topic.CANCEL},
+    )
+
+
+def overdrawn(session: Session, row: Agreement) -> list[DomainError]:
+    """Return the lines that a change would leave with less than has been paid (rule CHANGE)."""
+    change = row.application.form.change
+    now = in_force.in_force(session, row.application) if change else None
+    if not (change and now):
+        return []
+    after = ruling_queries.after_change(session, row.application, change)
+    below = below_paid(change.before.amounts, after.amounts, now.least(change, after))
+    return [DomainError("change.paid", **details) for details in below]
+
+
+def _lines(row: Agreement) -> dict[Line, int]:
+    return {(one.text, one.year): one.ore for one in granted_lines([budget.budget_of(row.budget)])}
+
+
+def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
+    """Return the lines that are not as the § about a change and the office's moves have them."""
+    change = row.application.form.change
+    if change is None:
+        return []
+    after = ruling_queries.after_change(session, row.application, change).plus(
+        _moved_since(session, row.application)
+    )
+    decided, written = after.amounts, _lines(row)
+    return [
+        DomainError("agreement.line", text=text, year=year, decided=money.format_kronor(ore))
+        for (text, year), ore in decided.items()
+        if written.get((text, year)) != ore
+    ]
+
+
+def _moved_since(session: Session, application: Application) -> dict[Line, int]:
+    """Return what the office has moved after a change was begun; the § does not tell of it."""
+    change = application.form.change
+    now = in_force.in_force(session, application) if change else None
+    return now.moved_since(change) if change and now else {}
+
+
+def agreement_context(session: Session, application: Application, row: Agreement) -> Context:
+    """Return the agreement's data: as it was offered, or as it stands in the draft."""
+    if row.state is not AgreementState.DRAFT and row.file_version and row.file_version.data:
+        return row.file_version.data
+    return agreement_documents.agreement_context(
+        session,
+        application,
+        terms_of(row),
+        granted(session, application),
+        _moved_since(session, application),
+    )
+
+
+def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
+    """Freeze the agreement, register it as outgoing and mail it to the owner's side.
+
+    Raises:
+        NotFound: when there is none.
+        DomainError: the first thing that does not add up; what the agreement's machine says no to.
+    """
+    row = db.or_404(queries.agreement(session, application_id))
+    application = row.application
+    AGREEMENT_MACHINE.next_state(row.state, AgreementEvent.OFFER, None)
+    for fault in faults(session, application, row):
+        raise fault
+    context = agreement_context(session, application, row)
+    file = row.file_version = documents.render_and_store(
+        session,
+        kinds.OVERENSKOMMELSE,
+        context,
+        actor=actor,
+        filename=application_documents.board_filename(context),
+        title=f"Överenskommelse, {application.name}",
+        after=row.file_version,
+    )
+    address = association.get_association(session).email
+    notifications.mail(
+        session,
+        application,
+        f"Överenskommelse om insatsen {application.name}",
+        "Överenskommelsen om er insats är klar. Läs den, låt den som får teckna er organisation "
+        f"skriva under och skicka tillbaka den till {address or 'oss'}. "
+        f"{'Ändringen gäller' if application.extends_id else 'Insatsen kan börja'} när båda parter "
+        "har skrivit under.",
+        file=file,
+        attached="Överenskommelsen är bifogad som Word-dokument.",
+    )
+    content = "Överenskommelse för underskrift"
+    services.put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
+    sentence = "skickade överenskommelsen för underskrift"
+    _step(session, actor, row, AgreementEvent.OFFER, "offered", sentence)
+    return row
+
+
+def recall_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
+    """Take an offered agreement back to be changed, and tell the owner's side not to sign it.
+
+    What was sent stays in the register.
+
+    Raises:
+        NotFound: when there is none.
+        DomainError: when it is not offered.
+    """
+    row = db.or_404(queries.agreement(session, application_id))
+    sentence = "tog tillbaka överenskommelsen för att ändra den"
+    _step(session, actor, row, AgreementEvent.RECALL, "recalled", sentence)
+    _mail(session, row.application, "Vi skickar en ny överenskommelse när den är ändrad.")
+    return row
+
+
+def give_up_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
+    """Give up an agreement that will not be signed; another one can be begun.
+
+    Once it has been offered, the owner's side is told not to sign it.
+
+    Raises:
+        NotFound: when there is none.
+        DomainError: when it has been signed.
+    """
+    row = db.or_404(queries.agreement(session, application_id))
+    offered = row.state is AgreementState.OFFERED
+    _step(session, actor, row, AgreementEvent.GIVE_UP, "given_up", "lät överenskommelsen falla")
+    if offered:
+        _mail(session, row.application, "Kontakta oss om ni har frågor.")
+    return row
+
+
+def _mail(session: Session, application: Application, then: str) -> None:
+    """Mail the owner's side that what was offered shall not be signed."""
+    notifications.mail(
+        session,
+        application,
+        f"Överenskommelsen om insatsen {application.name} är tillbakatagen",
+        "Vi har tagit tillbaka överenskommelsen om er insats. Den som vi skickade ska inte "
+        f"skrivas under. {then}",
+    )
+
+
+def sign_agreement(
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    signed_on: date,
+    signed_by: SignedBy,
+    filename: str,
+    content: bytes,
+) -> Agreement:
+    """Register that both parties have signed, with the signed pages; the initiative exists (AGR).
+
+    Raises:
+        NotFound: when there is none.
+        DomainError: on ``signed_on`` or ``file``; when it is not offered; what those who
+            subscribe to :data:`agreement_signed` say no to.
+    """
+    row = db.or_404(queries.agreement(session, application_id))
+    application = row.application
+    AGREEMENT_MACHINE.next_state(row.state, AgreementEvent.SIGN, None)
+    _check_signing(application, signed_on)
+    media_type = _scan_type(filename, content)
+    title = f"Undertecknad överenskommelse, {application.name}"
+    file = services.keep_scan(session, actor, title, filename, media_type, content)
+    with session.no_autoflush:  # state and day reach the database together
+        row.signed_on, row.signed_by, row.signed_file = signed_on, signed_by, file
+        sentence = f"registrerade att överenskommelsen undertecknades {signed_on.isoformat()}"
+        _step(session, actor, row, AgreementEvent.SIGN, "signed", sentence)
+    label = "Undertecknad överenskommelse"
+    services.put_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
+    agreement_signed(session, actor, domain.SignedAgreement(row.id, application.id, signed_on))
+    if (
+        application.state is application_domain.ApplicationState.DECIDED
+    ):  # from now on it is an initiative
+        sentence = "avslutade ansökan: överenskommelsen är undertecknad"
+        services.advance(
+            session, actor, application, application_domain.ApplicationEvent.CLOSE, sentence
+        )
+    if application.topic is Topic.OWNER:
+        _release_old_owner(session, application)
+    return row
+
+
+def _release_old_owner(session: Session, application: Application) -> None:
+    """Tell those who asked for a change of owner that it is done; they are its side no longer."""
+    notifications.mail(
+        session,
+        application,
+        f"Insatsen {application.name} har bytt huvudman",
+        f"{application.organisation} är nu huvudman för insatsen, och rapporterar och rekvirerar "
+        "från och med i dag.",
+    )
+    for one in application_queries.collaborators(session, application.id):
+        one.part = application_domain.WriterPart.FORMER
+    session.flush()
+
+
+def _scan_type(filename: str, content: bytes) -> str:
+    if not content:
+        raise DomainError("agreement.no_scan", field="file")
+    media_type = documents.check_upload(filename, content)
+    if media_type not in SCANS:
+        raise DomainError("agreement.scan_kind", field="file")
+    return media_type
+
+
+def _check_signing(application: Application, signed_on: date) -> None:
+    if signed_on > clock.today():
+        raise DomainError("agreement.signed_in_future", field="signed_on")
+    decided_on = application.decided_on
+    if decided_on is not None and signed_on < decided_on:
+        day = decided_on.isoformat()
+        raise DomainError("agreement.signed_too_early", field="signed_on", day=day)
+
+
+def _step(
+    session: Session, actor: Actor, row: Agreement, event: AgreementEvent, done: str, sentence: str
+) -> None:
+    """Take a step of the agreement's machine, and tell it in the application's log too."""
+    audit_log.Transitioner(AGREEMENT_MACHINE)(session, actor, row, event, sentence)
+    services.note(session, actor, row.application, f"agreement_{done}", sentence)
+
+
+def welcome_owner(
+    session: Session, *, actor: Actor, application_id: int, link_of: Callable[[str], str], page: str
+) -> None:
+    """Mail the owner that the agreement holds, with the initiative's ``page``.
+
+    The contacts that a change of owner names get their logins.
+
+    Raises:
+        DomainError: ``application.login_closed``.
+    """
+    application = application_queries.application(session, application_id)
+    takes_over = application.topic is Topic.OWNER
+    named = notifications.contacts(session, application) if takes_over else []
+    for one in {one.email.lower(): one for one in named}.values():
+        given, _, family = one.name.rpartition(" ")
+        colleague = Colleague(given, family, one.email)
+        person = services.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
+        services.add(session, actor, application, person, WriterPart.SUBMIT)
+    first = "Ni har tagit över som huvudman. " if takes_over else ""
+    heading, then = (
+        (f"Insatsen {application.name} är inställd", "Ni behöver inte göra något mer.")
+        if application.topic is Topic.CANCEL
+        else (
+            f"Överenskommelsen om {application.name} gäller",
+            (
+                f"Insatsens sida visar vad som gäller, och där lämnas rapporter och "
+                f"rekvisitioner:\n{page}"
+            ),
+        )
+    )
+    text = f"{first}Båda parter har undertecknat överenskommelsen. {then}"
+    notifications.mail(session, application, heading, text)

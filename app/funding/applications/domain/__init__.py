@@ -1,0 +1,364 @@
+"""An application's kinds, states and words, its machine, and who has access. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from enum import StrEnum
+
+from app.kernel.core.state_machine import StateMachine, Transition
+
+
+class ApplicationState(StrEnum):
+    """Where an application is in its life; the stepper shows the same order."""
+
+    DRAFT = "draft"
+    SUBMITTED = "submitted"
+    REGISTERED = "registered"
+    IN_PREPARATION = "in_preparation"
+    READY_FOR_BOARD = "ready_for_board"
+    ON_AGENDA = "on_agenda"
+    DECIDED = "decided"
+    CLOSED = "closed"
+    WITHDRAWN = "withdrawn"
+    DISMISSED = "dismissed"
+
+
+class ApplicationEvent(StrEnum):
+    """What can happen to an application."""
+
+    SUBMIT = "submit"
+    REGISTER = "register"
+    PREPARE = "prepare"
+    MAKE_READY = "make_ready"
+    TAKE_BACK = "take_back"
+    PUT_ON_AGENDA = "put_on_agenda"
+    TAKE_OFF_AGENDA = "take_off_agenda"
+    DECIDE = "decide"
+    REFER_BACK = "refer_back"
+    TABLE = "table"
+    CLOSE = "close"
+    WITHDRAW = "withdraw"
+    DISMISS = "dismiss"
+
+
+class CompletionState(StrEnum):
+    """A request for completion waits for an answer, has one, or was withdrawn."""
+
+    OPEN = "open"
+    ANSWERED = "answered"
+    WITHDRAWN = "withdrawn"
+
+
+class CompletionEvent(StrEnum):
+    """What can happen to a request for completion."""
+
+    ANSWER = "answer"
+    WITHDRAW = "withdraw"
+
+
+class OpinionState(StrEnum):
+    """A member organisation's opinion: being written, sent and locked, or not given for recusal."""
+
+    OPEN = "open"
+    SENT = "sent"
+    RECUSED = "recused"
+
+
+class ApplicationOutcome(StrEnum):
+    """What the board's decision made of an application; nothing else decides (rule DEC)."""
+
+    GRANTED = "granted"
+    GRANTED_IN_PART = "granted_in_part"
+    REJECTED = "rejected"
+
+
+@dataclass(frozen=True, slots=True)
+class ApplicationFacts:
+    """What the guards of an application look at.
+
+    ``missing`` counts what the check page still asks for; ``after_last_day`` is true when the
+    call has closed and the office has not opened it again; ``paragraph_attested`` when the § with
+    the decision carries every signature (rule DEC).
+    """
+
+    missing: int = 0
+    after_last_day: bool = False
+    completion_open: bool = False
+    opinions_open: bool = False
+    proposal_made: bool = False
+    paragraph_attested: bool = False
+
+
+def _complete(facts: ApplicationFacts) -> str | None:
+    return "application.incomplete" if facts.missing else None
+
+
+def _in_time(facts: ApplicationFacts) -> str | None:
+    return "application.after_last_day" if facts.after_last_day else None
+
+
+def _nothing_asked(facts: ApplicationFacts) -> str | None:
+    return "application.completion_open" if facts.completion_open else None
+
+
+def _opinions_in(facts: ApplicationFacts) -> str | None:
+    return "application.opinions_open" if facts.opinions_open else None
+
+
+def _proposed(facts: ApplicationFacts) -> str | None:
+    return None if facts.proposal_made else "application.no_proposal"
+
+
+def _attested(facts: ApplicationFacts) -> str | None:
+    """Keep the outcome from being set by anything but an attested § (rule DEC)."""
+    return None if facts.paragraph_attested else "application.not_attested"
+
+
+_S, _E = ApplicationState, ApplicationEvent
+
+APPLICATION_MACHINE: StateMachine[ApplicationState, ApplicationEvent, ApplicationFacts] = (
+    StateMachine(
+        "application",
+        ApplicationState.DRAFT,
+        [
+            Transition(_S.DRAFT, _E.SUBMIT, _S.SUBMITTED, (_complete, _in_time)),
+            Transition(_S.DRAFT, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.SUBMITTED, _E.REGISTER, _S.REGISTERED, (_nothing_asked,)),
+            Transition(_S.SUBMITTED, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.SUBMITTED, _E.DISMISS, _S.DISMISSED),
+            Transition(_S.REGISTERED, _E.PREPARE, _S.IN_PREPARATION, (_nothing_asked,)),
+            Transition(_S.REGISTERED, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked,)),
+            Transition(_S.REGISTERED, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.REGISTERED, _E.DISMISS, _S.DISMISSED),
+            Transition(
+                _S.IN_PREPARATION, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked, _opinions_in)
+            ),
+            Transition(_S.IN_PREPARATION, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.IN_PREPARATION, _E.DISMISS, _S.DISMISSED),
+            Transition(_S.READY_FOR_BOARD, _E.TAKE_BACK, _S.IN_PREPARATION),
+            Transition(
+                _S.READY_FOR_BOARD, _E.PUT_ON_AGENDA, _S.ON_AGENDA, (_nothing_asked, _proposed)
+            ),
+            Transition(_S.READY_FOR_BOARD, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.READY_FOR_BOARD, _E.DISMISS, _S.DISMISSED),
+            Transition(_S.ON_AGENDA, _E.TAKE_OFF_AGENDA, _S.READY_FOR_BOARD),
+            Transition(_S.ON_AGENDA, _E.DECIDE, _S.DECIDED, (_attested,)),
+            Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_attested,)),
+            Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_attested,)),
+            Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
+            Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
+        ],
+    )
+)
+
+COMPLETION_MACHINE: StateMachine[CompletionState, CompletionEvent, None] = StateMachine(
+    "completion",
+    CompletionState.OPEN,
+    [
+        Transition(CompletionState.OPEN, CompletionEvent.ANSWER, CompletionState.ANSWERED),
+        Transition(CompletionState.OPEN, CompletionEvent.WITHDRAW, CompletionState.WITHDRAWN),
+    ],
+)
+
+# Two words per state: the office's and the applicant's. What the applicant sees says nothing of
+# the decision before the § is attested (rule DEC).
+OFFICE_WORDS = {
+    _S.DRAFT: "Utkast",
+    _S.SUBMITTED: "Inkommen",
+    _S.REGISTERED: "Registrerad",
+    _S.IN_PREPARATION: "Under beredning",
+    _S.READY_FOR_BOARD: "Klar för styrelsen",
+    _S.ON_AGENDA: "På dagordningen",
+    _S.DECIDED: "Beslutad",
+    _S.CLOSED: "Avslutad",
+    _S.WITHDRAWN: "Återtagen",
+    _S.DISMISSED: "Avskriven",
+}
+APPLICANT_WORDS = {
+    _S.DRAFT: "Utkast",
+    _S.SUBMITTED: "Inskickad",
+    _S.REGISTERED: "Under beredning",
+    _S.IN_PREPARATION: "Under beredning",
+    _S.READY_FOR_BOARD: "Under beredning",
+    _S.ON_AGENDA: "Väntar på beslut",
+    _S.DECIDED: "Beslutad",
+    _S.CLOSED: "Avslutad",
+    _S.WITHDRAWN: "Återtagen",
+    _S.DISMISSED: "Avskriven",
+}
+OUTCOME_WORDS = {
+    ApplicationOutcome.GRANTED: "Beviljad",
+    ApplicationOutcome.GRANTED_IN_PART: "Beviljad till en del",
+    ApplicationOutcome.REJECTED: "Avslagen",
+}
+
+AFTER_SUBMISSION = frozenset(ApplicationState) - {ApplicationState.DRAFT}
+PENDING = frozenset({_S.SUBMITTED, _S.REGISTERED, _S.IN_PREPARATION, _S.READY_FOR_BOARD})
+
+
+UNDECIDED = PENDING | {_S.ON_AGENDA}
+
+
+ENDED = frozenset({_S.CLOSED, _S.WITHDRAWN, _S.DISMISSED})
+SETTLED = ENDED | {_S.DECIDED}
+GRANTED = frozenset({ApplicationOutcome.GRANTED, ApplicationOutcome.GRANTED_IN_PART})
+
+
+DECLINED_WORD = "Avstådd"
+
+
+def applicants_word(
+    state: ApplicationState,
+    *,
+    completion_open: bool = False,
+    last_decision: DecisionKind | None = None,
+) -> str:
+    """Return the word that the applicant sees; ``last_decision`` is an attested one (rule DEC)."""
+    if completion_open and state in PENDING:
+        return "Behöver kompletteras"
+    if last_decision and state in PENDING:
+        return "Bordlagd" if last_decision == DecisionKind.TABLE else "Återremitterad"
+    return APPLICANT_WORDS[state]
+
+
+class ApplicationKind(StrEnum):
+    """What is applied for; an extension or a change inherits from an earlier application."""
+
+    NEW = "new"
+    EXTENSION = "extension"
+    CHANGE = "change"
+    PRE_STUDY = "pre_study"
+    ESF = "esf"
+
+
+KIND_WORDS = {
+    ApplicationKind.NEW: "Ny insats",
+    ApplicationKind.EXTENSION: "Förlängning av en pågående insats",
+    ApplicationKind.CHANGE: "Ändring av en beviljad insats",
+    ApplicationKind.PRE_STUDY: "Förstudie",
+    ApplicationKind.ESF: "Medfinansiering av ett ESF-projekt",
+}
+INHERITING = frozenset({ApplicationKind.EXTENSION, ApplicationKind.CHANGE})
+
+
+class InitiativeDirection(StrEnum):
+    """An initiative is individual or structural, never both (rule TYPE)."""
+
+    INDIVIDUAL = "individual"
+    STRUCTURAL = "structural"
+
+
+DIRECTION_WORDS = {
+    InitiativeDirection.INDIVIDUAL: "Individinriktad",
+    InitiativeDirection.STRUCTURAL: "Strukturövergripande",
+}
+
+
+class WriterPart(StrEnum):
+    """What a collaborator may do with an application."""
+
+    SUBMIT = "submit"
+    WRITE = "write"
+    COMMENT = "comment"
+    FORMER = "former"  # applied for a change of owner that is signed; only reads it
+
+
+PART_WORDS = {
+    WriterPart.SUBMIT: "Skriver, bjuder in och skickar in",
+    WriterPart.WRITE: "Skriver",
+    WriterPart.COMMENT: "Läser och kommenterar",
+}
+FORMER_WORDS = {WriterPart.FORMER: "Har lämnat över insatsen"}
+
+
+class Stance(StrEnum):
+    """What an opinion or a group's position says (rule PREP)."""
+
+    GRANT = "grant"
+    GRANT_IN_PART = "grant_in_part"
+    REJECT = "reject"
+    REFER_BACK = "refer_back"
+
+
+STANCE_WORDS = {
+    Stance.GRANT: "Tillstyrker",
+    Stance.GRANT_IN_PART: "Tillstyrker till en del",
+    Stance.REJECT: "Avstyrker",
+    Stance.REFER_BACK: "Återremitterar",
+}
+
+
+class DecisionKind(StrEnum):
+    """What a board can do with an application."""
+
+    GRANT = "grant"
+    GRANT_IN_PART = "grant_in_part"
+    REJECT = "reject"
+    REFER_BACK = "refer_back"
+    TABLE = "table"
+
+
+# From the day that it stands on an agenda, the board reads it.
+BOARD_SEES = frozenset(
+    {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """The facts that decide who may do what with an application.
+
+    ``parts`` is by person; ``body_ids`` are the preparatory groups that have had it; ``asked``
+    are the pages of the form that an open request for completion is about.
+    """
+
+    application_id: int
+    state: ApplicationState
+    on_paper: bool = False
+    completion_open: bool = False
+    parts: Mapping[int, WriterPart] = field(default_factory=dict)
+    former: frozenset[int] = frozenset()
+    body_ids: frozenset[int] = frozenset()
+    asked: frozenset[str] = frozenset()
+
+    @property
+    def handed_in(self) -> bool:
+        """Say whether it has been submitted: a draft is its writers' own."""
+        return self.state in AFTER_SUBMISSION
+
+    @property
+    def can_be_written(self) -> bool:
+        """Say whether the applicant's answers can change now."""
+        draft = self.state is ApplicationState.DRAFT
+        return draft or (self.completion_open and self.state in PENDING)
+
+    def opens(self, key: str) -> bool:
+        """Say whether this page of the form can be written now: all of a draft, then what is asked.
+
+        The attachments are the page "files".
+        """
+        if self.state is ApplicationState.DRAFT:
+            return True
+        return self.can_be_written and key in self.asked
+
+
+WRITING = (
+    "application.draft_created",
+    "application.section_saved",
+    "application.form_brought_in",
+    "application.file_added",
+    "application.file_removed",
+    "application.add_collaborator",
+    "application.change_part",
+    "application.remove_collaborator",
+    "application.restored",
+)
+WRITERS_ACTS = (*WRITING, "application.commented", "application.comment_settled")
+"""What those who write do among themselves: no page of others tells of it."""
+
+
+def cited(label: str, decided_on: date | None) -> str:
+    """Return "§ 5, 2025-02-14"; an earlier decision may have come without its day."""
+    return f"{label}, {decided_on}" if decided_on else label

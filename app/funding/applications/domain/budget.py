@@ -1,0 +1,304 @@
+"""The budget: costs by category and period, who pays, what is applied for. Pure.
+
+Amounts are whole öre. A cost row may name who pays for it; otherwise it is paid together.
+"""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import asdict, dataclass, field
+from typing import Any
+
+from app.funding.applications.domain import INHERITING
+from app.funding.applications.domain.form import (
+    BUDGET,
+    COST_CATEGORIES,
+    Answers,
+    Column,
+    Shown,
+    ShownTable,
+)
+from app.funding.applications.domain.refusals import Lack, error, warning
+from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.text.cleaning import fold_for_search
+
+TOGETHER = ""
+"""The financier of a cost that everybody pays for together."""
+
+ASSOCIATION = "association"
+"""The financier that is the association itself: what is applied for."""
+
+FINANCING_FORMS = {
+    "cash": "Kontanta medel",
+    "in_kind": "Bidrag i annat än pengar",
+    "participants": "Ersättning till deltagare",
+    "own": "Egen insats",
+    "esf": "ESF-stöd",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Cost:
+    """One row of costs: öre by period."""
+
+    category: str
+    text: str = ""
+    financier: str = TOGETHER
+    amounts: Mapping[str, int] = field(default_factory=dict)
+
+    @property
+    def words(self) -> str:
+        """Return what the cost is: its own text, or else its kind."""
+        return self.text or category_words(self.category)
+
+    @property
+    def total(self) -> int:
+        """Return the sum of the row in öre."""
+        return sum(self.amounts.values())
+
+
+@dataclass(frozen=True, slots=True)
+class Financing:
+    """What somebody else than the association pays, in öre."""
+
+    financier: str
+    form: str
+    ore: int
+
+
+@dataclass(frozen=True, slots=True)
+class ApplicationBudget:
+    """A whole budget. ``periods`` are years ("2017") or phases ("Genomförande")."""
+
+    periods: tuple[str, ...] = ()
+    costs: tuple[Cost, ...] = ()
+    financing: tuple[Financing, ...] = ()
+    applied: Mapping[int, int] = field(default_factory=dict)  # öre by calendar year
+
+    @property
+    def total_cost(self) -> int:
+        """Return all costs in öre."""
+        return sum(cost.total for cost in self.costs)
+
+    @property
+    def total_applied(self) -> int:
+        """Return what is applied for from the association, in öre."""
+        return sum(self.applied.values())
+
+    @property
+    def total_financing(self) -> int:
+        """Return what others pay and what is applied for, in öre."""
+        return sum(one.ore for one in self.financing) + self.total_applied
+
+    @property
+    def is_all_ours(self) -> bool:
+        """Say whether all costs are applied for, though no row says who pays."""
+        return self.total_cost == self.total_applied and not any(c.financier for c in self.costs)
+
+    def by_period(self) -> dict[str, int]:
+        """Return the costs of each period in öre."""
+        return {
+            period: sum(cost.amounts.get(period, 0) for cost in self.costs)
+            for period in self.periods
+        }
+
+    def by_category(self) -> dict[str, int]:
+        """Return the costs of each category that has any, in öre, in the form's order."""
+        sums = sum_by_key((cost.category, cost.total) for cost in self.costs)
+        return {name: sums[name] for name in [*COST_CATEGORIES, *sums] if sums[name]}
+
+
+def budget_of(answers: Mapping[str, Any] | None) -> ApplicationBudget:
+    """Read the budget section's answers."""
+    found = answers or {}
+    return ApplicationBudget(
+        periods=tuple(found.get("periods") or ()),
+        costs=tuple(
+            Cost(
+                category=row["category"],
+                text=row.get("text") or "",
+                financier=row.get("financier") or TOGETHER,
+                amounts=row.get("amounts") or {},
+            )
+            for row in found.get("costs") or ()
+        ),
+        financing=tuple(
+            Financing(row["financier"], row["form"], row["ore"])
+            for row in found.get("financing") or ()
+        ),
+        applied={int(year): ore for year, ore in (found.get("applied") or {}).items()},
+    )
+
+
+def answers_of(budget: ApplicationBudget) -> dict[str, Any]:
+    """Return the budget as the section's answers; reading them again gives the same budget."""
+    return {
+        "periods": list(budget.periods),
+        "costs": [asdict(cost) for cost in budget.costs],
+        "financing": [asdict(one) for one in budget.financing],
+        "applied": {str(year): ore for year, ore in sorted(budget.applied.items())},
+    }
+
+
+DISAGREES = "budget.disagrees"
+
+
+def lacks(answers: Answers | None, initiative: Answers) -> Iterator[Lack]:
+    """Return what the budget lacks; ``initiative`` gives the period that years must fall in.
+
+    What goes on from a granted initiative may ask for time or another content alone.
+    """
+    budget = budget_of(answers)
+    goes_on = initiative.get("kind") in INHERITING
+    if goes_on:
+        yield _new_money(budget)
+    if not budget.total_cost and (budget.total_applied or not goes_on):
+        text = "Fyll i vad insatsen kostar."
+        yield error(BUDGET, "costs", "budget.no_costs", text)
+    if not budget.total_applied and not goes_on:
+        text = "Fyll i vad ni söker av förbundet, år för år."
+        yield error(BUDGET, "applied", "budget.nothing_applied", text)
+    if difference := disagreement(budget):
+        yield error(BUDGET, "financing", DISAGREES, difference)
+    yield from _years(budget, initiative)
+
+
+def _new_money(budget: ApplicationBudget) -> Lack:
+    if budget.total_applied:
+        text = (
+            f"Ni söker {format_kronor(budget.total_applied)} till, "
+            "utöver det som redan är beviljat."
+        )
+    else:
+        text = "Ni söker inga nya pengar. Fyll i budgeten om ni behöver mer än det beviljade."
+    return warning(BUDGET, "applied", "budget.new_money", text)
+
+
+def disagreement(budget: ApplicationBudget) -> str:
+    """Return by how much costs and financing differ, in words; nothing when they agree."""
+    difference = budget.total_cost - budget.total_financing
+    if not difference:
+        return ""
+    costs, financing = format_kronor(budget.total_cost), format_kronor(budget.total_financing)
+    way = "mindre" if difference > 0 else "mer"
+    return (
+        f"Kostnaderna är {costs} och finansieringen {financing}. Finansieringen är "
+        f"{format_kronor(abs(difference))} {way} än kostnaderna."
+    )
+
+
+def _years(budget: ApplicationBudget, initiative: Answers) -> Iterator[Lack]:
+    first, last = initiative.get("starts_on"), initiative.get("ends_on")
+    if not first or not last:
+        return
+    for index, (year, ore) in enumerate(sorted(budget.applied.items())):
+        if ore and not int(first[:4]) <= year <= int(last[:4]):
+            text = f"Ni söker medel för {year}, men insatsen pågår {first} till {last}."
+            yield error(BUDGET, f"applied-{index}-year", "budget.year_outside", text)
+
+
+FINANCIER_WORDS = {TOGETHER: "Gemensamt", ASSOCIATION: "Förbundet"}
+
+
+def shown(answers: Answers, *, costs_asked: bool = True) -> list[Shown]:
+    """Return the tables of the budget, and whether costs and financing agree."""
+    budget = budget_of(answers)
+    if not costs_asked:
+        return [Shown("Söks av förbundet", table=_applied(budget))]
+    if not (budget.costs or budget.financing or budget.applied):
+        return [Shown("Kostnader"), Shown("Finansiering"), Shown("Söks av förbundet")]
+    return [
+        Shown("Kostnader", table=_costs(budget)),
+        Shown("Finansiering", table=_financing(budget)),
+        Shown("Söks av förbundet", table=_applied(budget)),
+        Shown("Avstämning", disagreement(budget) or "Kostnader och finansiering stämmer överens."),
+    ]
+
+
+def financier_words(financier: str) -> str:
+    """Return who pays for a cost, in words."""
+    return FINANCIER_WORDS.get(financier, financier)
+
+
+def payer_words(financier: str) -> str:
+    """Return who pays for a cost as it is typed: nothing when everybody does."""
+    return "" if financier == TOGETHER else financier_words(financier)
+
+
+_OURS = re.compile(r"förbundet|(?:samordningsförbund(?:et)?|finsam(?:förbundet)?|sof)(?: .*)?")
+_TOGETHER = {"gemensamt", "alla", "tillsammans", "alla tillsammans"}
+
+
+def payer_of(typed: str) -> str:
+    """Return who is meant by what somebody typed: the association, everybody, or a name."""
+    plain = fold_for_search(typed).casefold().rstrip(".")
+    if _OURS.fullmatch(plain):
+        return ASSOCIATION
+    return TOGETHER if plain in _TOGETHER else typed
+
+
+def category_words(category: str) -> str:
+    """Return what kind of cost it is, in words; an association's own kinds are kept as words."""
+    return COST_CATEGORIES.get(category, category)
+
+
+def form_words(form: str) -> str:
+    """Return how a financier contributes, in words."""
+    return FINANCING_FORMS.get(form, form)
+
+
+def _costs(budget: ApplicationBudget) -> ShownTable | None:
+    if not budget.costs:
+        return None
+    sums = budget.by_period()
+    return ShownTable(
+        (
+            Column("Slag"),
+            Column("Kostnad"),
+            Column("Betalas av"),
+            *(Column(period, num=True) for period in budget.periods),
+            Column("Summa", num=True),
+        ),
+        tuple(_cost(budget, cost) for cost in budget.costs),
+        (
+            "Summa",
+            "",
+            "",
+            *(format_kronor(sums[p]) for p in budget.periods),
+            format_kronor(budget.total_cost),
+        ),
+    )
+
+
+def _cost(budget: ApplicationBudget, cost: Cost) -> tuple[str, ...]:
+    category = category_words(cost.category)
+    return (
+        category,
+        "" if cost.text == category else cost.text,
+        financier_words(cost.financier),
+        *(format_kronor(cost.amounts.get(period, 0)) for period in budget.periods),
+        format_kronor(cost.total),
+    )
+
+
+def _financing(budget: ApplicationBudget) -> ShownTable:
+    return ShownTable(
+        (Column("Finansiär"), Column("Form"), Column("Belopp", num=True)),
+        (
+            *(
+                (one.financier, form_words(one.form), format_kronor(one.ore))
+                for one in budget.financing
+            ),
+            ("Förbundet", "Söks i denna ansökan", format_kronor(budget.total_applied)),
+        ),
+        ("Summa", "", format_kronor(budget.total_financing)),
+    )
+
+
+def _applied(budget: ApplicationBudget) -> ShownTable | None:
+    if not budget.applied:
+        return None
+    return ShownTable(
+        (Column("År"), Column("Belopp", num=True)),
+        tuple((str(year), format_kronor(ore)) for year, ore in sorted(budget.applied.items())),
+        ("Summa", format_kronor(budget.total_applied)),
+    )

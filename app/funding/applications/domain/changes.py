@@ -1,0 +1,539 @@
+"""A change to what was granted: what holds, what is asked instead, and the difference. Pure.
+
+The owner writes what shall hold afterwards. Only the difference is applied for and decided, so that
+all decisions about an initiative add up to what holds (rule CHANGE).
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import date, timedelta
+from enum import StrEnum
+from itertools import product
+from typing import Any, Self
+
+from app.funding.applications.domain import ApplicationKind
+from app.funding.applications.domain.form import (
+    Answers,
+    Column,
+    Content,
+    Field,
+    Section,
+    ShownTable,
+    Sort,
+)
+from app.funding.applications.domain.refusals import Lack, error, warning
+from app.kernel.core.money import format_kronor, sum_by_key
+
+CHANGE, AMOUNTS = "change", "amounts"
+TITLES = {CHANGE: "Ändringen", AMOUNTS: "Pengarna"}
+NEW_OWNERS_PAGES = {"organisation": "Ny huvudman", "contacts": "Kontakter hos ny huvudman"}
+
+STILL_CHANGED = timedelta(days=183)
+"""So long after its end an initiative can be changed, when the application comes late."""
+
+_NEW_LINES = 2
+_NEW_YEARS = 4
+
+Line = tuple[str, int]
+"""A cost in words, and a calendar year."""
+
+
+class Topic(StrEnum):
+    """What a change is about."""
+
+    TIME = "time"
+    MONEY = "money"
+    YEARS = "years"
+    LINES = "lines"
+    OWNER = "owner"
+    END = "end"
+    CANCEL = "cancel"
+
+
+TOPIC_WORDS = {
+    Topic.TIME: "Förlängning utan nya medel",
+    Topic.MONEY: "Ytterligare medel",
+    Topic.YEARS: "Flytt till andra år",
+    Topic.LINES: "Omfördelning mellan kostnader",
+    Topic.OWNER: "Byte av huvudman",
+    Topic.END: "Avslut i förtid",
+    Topic.CANCEL: "Att ställa in insatsen",
+}
+TOPIC_HELP = {
+    Topic.TIME: "Insatsen får mer tid för samma belopp.",
+    Topic.MONEY: "Beloppet höjs. Insatsen kan samtidigt förlängas.",
+    Topic.YEARS: "Samma belopp används andra år, till exempel när starten skjuts upp.",
+    Topic.LINES: "Pengar flyttas från en kostnad till en annan inom samma år.",
+    Topic.OWNER: "En annan organisation tar över insatsen och det som återstår av pengarna.",
+    Topic.END: "Insatsen slutar tidigare. Det som inte behövs går tillbaka till förbundet.",
+    Topic.CANCEL: "Insatsen börjar aldrig. Hela beloppet går tillbaka till förbundet.",
+}
+_LONGER = frozenset({Topic.TIME, Topic.MONEY, Topic.YEARS})
+_SAME_SUM = frozenset({Topic.TIME, Topic.YEARS, Topic.LINES})
+
+SENTENCES = {
+    "change.too_late": (
+        "Insatsen slutade {day}, för mer än ett halvår sedan, och kan inte längre förlängas eller "
+        "ändras. Gör en ny ansökan."
+    ),
+    "change.over": "Insatsen är avslutad eller genomförs inte, och kan därför inte ändras.",
+    "change.under_way": (
+        "En annan ändring av insatsen behandlas i ärende {number}. Vänta tills den är klar, eller "
+        "återta den."
+    ),
+    "change.outdated": (
+        "Insatsen har ändrats sedan utkastet påbörjades. Återta utkastet och börja om från "
+        "insatsens sida, så att ansökan utgår från det som gäller nu."
+    ),
+    "change.begun": "Insatsen har börjat och kan inte ställas in. Ansök om avslut i förtid.",
+    "change.paid": (
+        "För {text} {year} är {paid} redan utbetalt, flyttat eller återfört. Låt minst så mycket "
+        "stå kvar, eller be kansliet begära tillbaka pengarna eller stryka sin post på raden."
+    ),
+    "change.whole": (
+        "Den här ändringen beviljas eller avslås i sin helhet. Begär en komplettering om beloppen "
+        "ska vara andra."
+    ),
+    "change.cannot_decline": (
+        "Det går att avstå från det som är beviljat fram till att överenskommelsen är "
+        "undertecknad. Därefter söks en ändring från insatsens sida."
+    ),
+    "change.given_back": (
+        "Beslutet har återfört pengar till förbundets ram. Kontakta kansliet om ni inte längre "
+        "vill ha ändringen."
+    ),
+    "change.declined": "Sökanden har avstått från det som beviljades.",
+}
+
+
+def about_words(topic: str | None) -> str:
+    """Return the word after "ansökan om"."""
+    if topic is None:
+        return "medfinansiering"
+    return "förlängning" if topic == Topic.TIME else "ändring"
+
+
+def title_of(name: str, topic: str | None) -> str:
+    """Return an initiative's name, and after it what a change is about."""
+    return f"{name}: {TOPIC_WORDS[Topic(topic)].lower()}" if topic else name
+
+
+def applied_words(ore: int) -> str:
+    """Return what is applied for in money; a change may ask for none, or give some back."""
+    return format_kronor(ore) if ore > 0 else "inga nya pengar"
+
+
+@dataclass(frozen=True, slots=True)
+class Grant:
+    """Who has been granted what, and for which time; amounts are öre."""
+
+    owner: str
+    owner_number: str
+    starts_on: date
+    ends_on: date
+    lines: tuple[tuple[Line, int], ...]
+
+    @property
+    def amounts(self) -> dict[Line, int]:
+        """Return öre by cost and year."""
+        return dict(self.lines)
+
+    @property
+    def total(self) -> int:
+        """Return the whole amount."""
+        return sum(self.amounts.values())
+
+    @property
+    def texts(self) -> list[str]:
+        """Return the costs in their order."""
+        return list(dict.fromkeys(text for text, _ in self.amounts))
+
+    @property
+    def years(self) -> range:
+        """Return the calendar years of its time."""
+        return range(self.starts_on.year, self.ends_on.year + 1)
+
+    @property
+    def owner_words(self) -> str:
+        """Return the owner with its organisationsnummer."""
+        return f"{self.owner} ({self.owner_number})" if self.owner_number else self.owner
+
+    def plus(self, difference: Mapping[Line, int]) -> Self:
+        """Return it with amounts added; those below zero are taken away."""
+        sums = sum_by_key([*self.lines, *difference.items()])
+        return replace(self, lines=tuple((line, ore) for line, ore in sums.items() if ore))
+
+
+def by_year(amounts: Mapping[Line, int]) -> dict[int, int]:
+    """Return öre by calendar year; years that come to nothing are left out."""
+    sums = sum_by_key((year, ore) for (_, year), ore in amounts.items())
+    return {year: ore for year, ore in sorted(sums.items()) if ore}
+
+
+def difference(before: Grant, after: Grant) -> dict[Line, int]:
+    """Return what each line gets, or below zero gives up, cost by cost (rule CHANGE)."""
+    old, new, texts = before.amounts, after.amounts, [*before.texts, *after.texts]
+    lines = sorted(old | new, key=lambda line: (texts.index(line[0]), line[1]))
+    return {line: ore for line in lines if (ore := new.get(line, 0) - old.get(line, 0))}
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """What an application for a change is about, and what held when it was begun."""
+
+    topic: Topic
+    before: Grant
+    begun: bool = False  # then the first day stays
+    moved: tuple[tuple[Line, int], ...] = ()  # by the office, and counted into ``before``
+
+    @property
+    def kind(self) -> ApplicationKind:
+        """Return the kind that lists count it as."""
+        return ApplicationKind.EXTENSION if self.topic is Topic.TIME else ApplicationKind.CHANGE
+
+    @property
+    def has_amounts(self) -> bool:
+        """Say whether the owner writes amounts."""
+        return self.topic not in {Topic.OWNER, Topic.CANCEL}
+
+    @property
+    def years(self) -> range:
+        """Return the years that amounts can be written for."""
+        known = [*self.before.years, *by_year(self.before.amounts)]
+        return range(min(known), max(known) + 1 + (_NEW_YEARS if self.topic in _LONGER else 0))
+
+    @property
+    def rows(self) -> list[tuple[int, str]]:
+        """Return the number and the cost of each row of amounts; new costs have no name yet."""
+        new = [""] * _NEW_LINES if self.topic in {Topic.MONEY, Topic.LINES} else []
+        return list(enumerate([*self.before.texts, *new], start=1))
+
+
+def stored(change: Change) -> dict[str, Any]:
+    """Return the change as it is kept with the application's form."""
+    before = change.before
+    return {
+        "topic": str(change.topic),
+        "begun": change.begun,
+        "owner": before.owner,
+        "owner_number": before.owner_number,
+        "starts_on": before.starts_on.isoformat(),
+        "ends_on": before.ends_on.isoformat(),
+        "lines": _stored_lines(before.lines),
+        "moved": _stored_lines(change.moved),
+    }
+
+
+def _stored_lines(lines: Iterable[tuple[Line, int]]) -> list[dict[str, Any]]:
+    return [{"text": text, "year": year, "ore": ore} for (text, year), ore in lines]
+
+
+def _read_lines(kept: Iterable[Mapping[str, Any]]) -> tuple[tuple[Line, int], ...]:
+    return tuple(((one["text"], int(one["year"])), int(one["ore"])) for one in kept)
+
+
+def read(kept: Mapping[str, Any]) -> Change:
+    """Return the change that was kept."""
+    before = Grant(
+        kept["owner"],
+        kept["owner_number"],
+        date.fromisoformat(kept["starts_on"]),
+        date.fromisoformat(kept["ends_on"]),
+        _read_lines(kept["lines"]),
+    )
+    return Change(Topic(kept["topic"]), before, kept["begun"], _read_lines(kept.get("moved", ())))
+
+
+def amount_name(year: int, row: int) -> str:
+    """Return the name of the answer that holds one amount."""
+    return f"ore_{year}_{row}"
+
+
+def pages(change: Change, whole: tuple[Section, ...]) -> tuple[Section, ...]:
+    """Return the few pages that a change asks; a new owner answers two of the ``whole`` form."""
+    lead = f"{TOPIC_WORDS[change.topic]}. {TOPIC_HELP[change.topic]}"
+    found = [Section(CHANGE, TITLES[CHANGE], lead, tuple(_questions(change)))]
+    if change.has_amounts:
+        lead = "Här står det som är beviljat. Skriv hela beloppet så som det ska bli, i kronor."
+        found.append(Section(AMOUNTS, TITLES[AMOUNTS], lead, tuple(_amount_fields(change))))
+    if change.topic is Topic.OWNER:
+        lead = "Uppgifterna gäller den organisation som tar över insatsen."
+        own = (one for one in whole if one.key in NEW_OWNERS_PAGES)
+        found += [replace(one, title=NEW_OWNERS_PAGES[one.key], lead=lead) for one in own]
+    return tuple(found)
+
+
+def _questions(change: Change) -> Iterator[Field]:
+    before, topic = change.before, change.topic
+    if topic in _LONGER and not change.begun:
+        now = f"Nu gäller {before.starts_on}."
+        yield Field("starts_on", "Nytt startdatum", Sort.DAY, now, required=False)
+    if topic in _LONGER or topic is Topic.END:
+        now, needed = f"Nu gäller {before.ends_on}.", topic in {Topic.TIME, Topic.END}
+        yield Field("ends_on", "Nytt slutdatum", Sort.DAY, now, required=needed)
+    told = "Vad har hänt, och vad betyder det för målen? Skriv inget om enskilda personer."
+    yield Field("reason", "Skäl för ändringen", help=told, limit=4_000)
+
+
+def _amount_fields(change: Change) -> Iterator[Field]:
+    for row, text in change.rows:
+        label = text or f"Ny kostnad {row - len(change.before.texts)}"
+        if not text:
+            yield Field(f"text_{row}", label, Sort.LINE, required=False, limit=300)
+        for year in change.years:
+            yield Field(amount_name(year, row), f"{label}, {year}", Sort.MONEY, required=False)
+
+
+def named_costs(page: Section, answers: Answers) -> Iterator[Field]:
+    """Yield the questions of a page, the amounts of a new cost by the name that it was given."""
+    for field in page.fields:
+        row = field.name.rpartition("_")[2]
+        name = page.key == AMOUNTS and field.sort is Sort.MONEY and answers.get(f"text_{row}")
+        yield replace(field, label=f"{name}, {field.label.lower()}") if name else field
+
+
+def first_amounts(change: Change) -> dict[str, int]:
+    """Return the answers that change no amount."""
+    rows = {text: row for row, text in change.rows}
+    return {amount_name(year, rows[text]): ore for (text, year), ore in change.before.lines}
+
+
+def _written(change: Change, answers: Answers) -> Iterator[tuple[int, Line, int]]:
+    """Yield row, line and öre of each amount; a new cost with a known name is that cost."""
+    known = {text.casefold(): text for text in change.before.texts}
+    for row, text in change.rows:
+        typed = answers.get(f"text_{row}") or ""
+        name = text or known.setdefault(typed.casefold(), typed)
+        for year in change.years:
+            yield row, (name, year), answers.get(amount_name(year, row)) or 0
+
+
+def asked_for(change: Change, content: Content) -> Grant:
+    """Return what would hold if the answers were granted; what is not answered stays."""
+    after, told = change.before, content.get(CHANGE) or {}
+    if change.topic is Topic.OWNER:
+        owner = content.get("organisation") or {}
+        name, number = owner.get("name") or after.owner, owner.get("organisation_number") or ""
+        return replace(after, owner=name, owner_number=number) if owner else after
+    after = replace(
+        after,
+        starts_on=date.fromisoformat(told.get("starts_on") or after.starts_on.isoformat()),
+        ends_on=date.fromisoformat(told.get("ends_on") or after.ends_on.isoformat()),
+        lines=(),
+    )
+    written = _written(change, content.get(AMOUNTS) or {})
+    return after.plus(sum_by_key((line, ore) for _, line, ore in written if ore))
+
+
+def applied_by_year(change: Change, content: Content) -> dict[int, int]:
+    """Return what the answers ask more or, below zero, less of each year's frame."""
+    return by_year(difference(change.before, asked_for(change, content)))
+
+
+def lacks(change: Change, content: Content, paid: Mapping[Line, int]) -> Iterator[Lack]:
+    """Return where the answers are not the change they are called, or cannot be carried out."""
+    after = asked_for(change, content)
+    if content.get(CHANGE, {}).keys() & {"starts_on", "ends_on"} and (
+        text := _wrong_days(change, after)
+    ):
+        yield error(CHANGE, "ends_on", "change.days", text)
+    if content.get("organisation") and change.topic is Topic.OWNER and after == change.before:
+        text = f"{after.owner} är redan huvudman. Fyll i den organisation som tar över."
+        yield error("organisation", "name", "change.same_owner", text)
+    if change.has_amounts:
+        yield from _amount_lacks(change, after, content.get(AMOUNTS) or {}, paid)
+    page, field = (AMOUNTS, AMOUNTS) if change.has_amounts else (CHANGE, "reason")
+    for details in below_paid(change.before.amounts, after.amounts, paid):
+        yield error(page, field, "change.paid", SENTENCES["change.paid"].format(**details))
+
+
+def remarks(change: Change, content: Content, used: Mapping[Line, int]) -> Iterator[Lack]:
+    """Return what may be sent but should be thought of; ``used`` is what reports say."""
+    after = asked_for(change, content)
+    for (cost, year), ore in difference(change.before, after).items():
+        if ore < 0 and after.amounts.get((cost, year), 0) < (spent := used.get((cost, year), 0)):
+            text = (
+                f"{cost} {year} sänks under de {format_kronor(spent)} "
+                "som är rapporterade som använda."
+            )
+            yield warning(AMOUNTS if change.has_amounts else CHANGE, "", "change.used", text)
+    if change.topic is Topic.OWNER:
+        text = (
+            "När bytet är undertecknat kommer den nuvarande huvudmannen inte åt insatsen och kan "
+            "inte rekvirera. Rapporter och rekvisitioner bör vara klara dessförinnan."
+        )
+        yield warning(CHANGE, "", "change.handing_over", text)
+
+
+def whole_form_lacks(before: Grant, content: Content, *, starts_as: date | None) -> Iterator[Lack]:
+    """Return what the whole form cannot change, since it only adds to what holds.
+
+    ``starts_as`` is the first day in the answers that it inherited.
+    """
+    head = content.get("initiative") or {}
+    number = (content.get("organisation") or {}).get("organisation_number")
+    ends_on, starts_on = head.get("ends_on"), head.get("starts_on")
+    moved = head.get("kind") == ApplicationKind.CHANGE and starts_on not in {None, str(starts_as)}
+    other = number and before.owner_number not in {"", number}
+    for wrong, page, field, what in (
+        (other, "organisation", "organisation_number", "Byte av huvudman"),
+        (moved, "initiative", "starts_on", "Ett annat startdatum"),
+        (ends_on and ends_on < str(before.ends_on), "initiative", "ends_on", "Avslut i förtid"),
+    ):
+        if wrong:
+            text = f"{what} söks för sig, från insatsens sida. Låt det som gäller nu stå kvar här."
+            yield error(page, field, "change.own_form", text)
+
+
+def following(paid: Mapping[Line, int], before: Grant, after: Grant) -> dict[Line, int]:
+    """Return what is paid when advances have followed their money to other costs of the year."""
+    found, new = dict(paid), after.amounts
+    moves = difference(before, after)
+    room = {line: ore for line, ore in moves.items() if ore > 0}
+    for source, target in product([line for line in moves if line not in room], room):
+        ore = min(found.get(source, 0) - new.get(source, 0), room[target])
+        if ore > 0 and source[1] == target[1]:
+            room[target] -= ore
+            found |= {source: found[source] - ore, target: found.get(target, 0) + ore}
+    return found
+
+
+def below_paid(
+    before: Mapping[Line, int], after: Mapping[Line, int], paid: Mapping[Line, int]
+) -> Iterator[dict[str, Any]]:
+    """Yield what ``change.paid`` says of each line that is lowered below what has been paid."""
+    for (text, year), ore in before.items():
+        least = min(ore, paid.get((text, year), 0))
+        if after.get((text, year), 0) < least:
+            yield {"text": text, "year": year, "paid": format_kronor(least)}
+
+
+def _wrong_days(change: Change, after: Grant) -> str:
+    now = change.before.ends_on
+    if after.ends_on < after.starts_on:
+        return f"Slutdatumet {after.ends_on} ligger före startdatumet {after.starts_on}."
+    if change.topic is Topic.END:
+        return f"Ange ett slutdatum före {now}, som gäller nu." if after.ends_on >= now else ""
+    if after.ends_on < now or (after.ends_on == now and change.topic is Topic.TIME):
+        return f"Ange ett slutdatum efter {now}, som gäller nu."
+    first, last = change.years[0], change.years[-1]
+    if after.starts_on.year < first or after.ends_on.year > last:
+        return f"Insatsens tid ska ligga inom åren {first}–{last}. Gör annars en ny ansökan."
+    return ""
+
+
+def _amount_lacks(
+    change: Change, after: Grant, answers: Answers, paid: Mapping[Line, int]
+) -> Iterator[Lack]:
+    written = [one for one in _written(change, answers) if one[2]]
+    for row in dict.fromkeys(row for row, (text, _), _ in written if not text):
+        yield error(AMOUNTS, f"text_{row}", "change.unnamed", "Skriv vad den nya kostnaden är.")
+    loose = {line: max(0, ore - paid.get(line, 0)) for line, ore in after.lines}
+    for year, ore in by_year(loose).items():
+        if year not in after.years:
+            text = (
+                f"{format_kronor(ore)} ligger på {year}, "
+                f"men insatsen ska pågå {after.starts_on} till "
+                f"{after.ends_on}. Ändra beloppen för {year}."
+            )
+            yield error(AMOUNTS, AMOUNTS, "change.year_outside", text)
+    if text := _wrong_sum(change, after) or _wrong_move(change, after):
+        yield error(AMOUNTS, AMOUNTS, "change.sum", text)
+    empty = set(change.years) & set(after.years) - {*change.before.years, *by_year(after.amounts)}
+    for year in sorted(empty):
+        text = f"Inga pengar ligger på {year}. Flytta dit det som ni vill använda det året."
+        yield warning(AMOUNTS, AMOUNTS, "change.empty_year", text)
+
+
+def _wrong_sum(change: Change, after: Grant) -> str:
+    more = after.total - change.before.total
+    sums = (
+        f"Summan är {format_kronor(after.total)} och "
+        f"{format_kronor(change.before.total)} är beviljat."
+    )
+    if change.topic is Topic.MONEY:
+        return f"{sums} Höj de belopp som inte räcker." if more <= 0 else ""
+    if more > 0:
+        return f"{sums} Sänk med {format_kronor(more)}, eller ansök i stället om ytterligare medel."
+    return (
+        f"{sums} Fördela {format_kronor(-more)} till." if more and change.topic in _SAME_SUM else ""
+    )
+
+
+def _wrong_move(change: Change, after: Grant) -> str:
+    moved = difference(change.before, after)
+    if change.topic is Topic.LINES and by_year(moved):
+        return "Varje års summa ska vara som förut. Ansök annars om flytt till andra år."
+    if change.topic is Topic.LINES and not moved:
+        return "Inget belopp är ändrat. Sänk en kostnad och höj en annan."
+    if change.topic is Topic.YEARS and not by_year(moved):
+        return "Inget är flyttat mellan åren. Sänk beloppet ett år och höj det ett annat."
+    return ""
+
+
+_COLUMNS = (Column("Uppgift"), Column("Före ändringen"), Column("Efter ändringen"))
+
+
+def side_by_side(change: Change, after: Grant) -> ShownTable:
+    """Return what changes beside what held; owner, time and sum also when they stay."""
+    before = change.before
+    old, new = before.amounts, after.amounts
+    time = "Genomförs inte" if change.topic is Topic.CANCEL else _time(after)
+    rows = [
+        ("Huvudman", before.owner_words, after.owner_words),
+        ("Tid", _time(before), time),
+        *(
+            (
+                f"{line[0] or 'Ny kostnad'}, {line[1]}",
+                *(format_kronor(x.get(line, 0)) for x in (old, new)),
+            )
+            for line in difference(before, after)
+        ),
+    ]
+    if len({*before.texts, *after.texts}) > 1:
+        sums = by_year(old), by_year(new)
+        rows += [
+            (f"Summa {year}", *(format_kronor(one.get(year, 0)) for one in sums))
+            for year in by_year(difference(before, after))
+        ]
+    more = after.total - before.total
+    note = f"{format_kronor(abs(more))} {'mer' if more > 0 else 'mindre'}" if more else "oförändrat"
+    return ShownTable(
+        _COLUMNS,
+        (
+            *((label, was, "Oförändrad" if now == was else now) for label, was, now in rows),
+            (
+                "Beviljat sammanlagt",
+                format_kronor(before.total),
+                f"{format_kronor(after.total)} ({note})",
+            ),
+        ),
+    )
+
+
+def _time(grant: Grant) -> str:
+    return f"{grant.starts_on} – {grant.ends_on}"
+
+
+def declined(granted: Mapping[int, int]) -> ShownTable:
+    """Return what a decision gave each year, beside what it gives once it has been declined."""
+    sums = {f"för {year}": ore for year, ore in granted.items()}
+    rows = (
+        (
+            f"{'Återfört' if ore < 0 else 'Beviljat'} {what}",
+            format_kronor(abs(ore)),
+            format_kronor(0),
+        )
+        for what, ore in (sums | {"i det här beslutet": sum(sums.values())}).items()
+        if ore
+    )
+    return ShownTable(_COLUMNS, (("Beslutet", "Ska genomföras", "Genomförs inte"), *rows))
+
+
+_NO_MARKS = str.maketrans("|[]*_\t\n", "/()×-  ")
+
+
+def as_text(table: ShownTable) -> str:
+    """Return a table as running text has it; no sign in a name marks anything up."""
+    rows = [[column.label for column in table.columns], *table.rows]
+    return "\n".join(f"| {' | '.join(one.translate(_NO_MARKS) for one in row)} |" for row in rows)

@@ -1,0 +1,107 @@
+"""The opinions of a round counted, and the group's position in words. Pure."""
+
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import dataclass
+from enum import StrEnum
+
+from app.funding.applications.domain import OpinionState, Stance
+from app.kernel.core.money import format_kronor
+
+
+class Unity(StrEnum):
+    """How far the member organisations are of one mind (rule PREP)."""
+
+    AGREED = "agreed"
+    DIVIDED = "divided"
+    INCOMPLETE = "incomplete"
+
+
+UNITY_WORDS = {
+    Unity.AGREED: "eniga",
+    Unity.DIVIDED: "delade meningar",
+    Unity.INCOMPLETE: "ofullständigt",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Voice:
+    """One member organisation's opinion as it counts; ``ore`` only with a grant in part."""
+
+    state: OpinionState
+    stance: Stance | None = None
+    ore: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Tally:
+    """Opinions counted; the recused stand apart and are not waited for (rule PREP)."""
+
+    asked: int
+    answered: int
+    recused: int
+    unity: Unity
+
+    @property
+    def progress(self) -> str:
+        """Return how many have answered and nothing of what they said: "5 av 7 har svarat"."""
+        recused = f", {self.recused} med jäv" if self.recused else ""
+        return f"{self.answered} av {self.asked} har svarat{recused}"
+
+    @property
+    def summary(self) -> str:
+        """Return the whole in words: "5 av 7 har svarat, delade meningar", the recused apart."""
+        recused = f", {self.recused} med jäv" if self.recused else ""
+        return f"{self.answered} av {self.asked} har svarat, {UNITY_WORDS[self.unity]}{recused}"
+
+
+def tally(voices: Iterable[Voice]) -> Tally:
+    """Count the opinions: agreed, divided or incomplete (rule PREP).
+
+    Two that differ make it divided whatever the others will say; it is agreed only when everybody
+    who is not recused has said the same, with the same amount (öre) when it is in part.
+    """
+    found = list(voices)
+    sent = _sent(found)
+    recused = sum(voice.state is OpinionState.RECUSED for voice in found)
+    asked = len(found) - recused
+    said = {(voice.stance, voice.ore) for voice in sent}
+    unity = Unity.AGREED
+    if len(said) > 1:
+        unity = Unity.DIVIDED
+    elif not sent or len(sent) < asked:
+        unity = Unity.INCOMPLETE
+    return Tally(asked, len(sent), recused, unity)
+
+
+def _sent(voices: Iterable[Voice]) -> list[Voice]:
+    return [voice for voice in voices if voice.state is OpinionState.SENT]
+
+
+def proposed_position(voices: Iterable[Voice]) -> tuple[Stance | None, int | None]:
+    """Return the stance that most of those who answered share, with the lowest amount in öre.
+
+    None when nobody has answered or when two stances have equally many (rule PREP). What it says
+    is only a proposal: the group's own position is written by hand.
+    """
+    sent = _sent(voices)
+    ranked = Counter(voice.stance for voice in sent).most_common(2)
+    if not ranked or (len(ranked) > 1 and ranked[0][1] == ranked[1][1]):
+        return None, None
+    stance = ranked[0][0]
+    amounts = [v.ore for v in sent if v.stance is Stance.GRANT_IN_PART and v.ore is not None]
+    return stance, min(amounts) if stance is Stance.GRANT_IN_PART else None
+
+
+def position_sentence(group: str, stance: Stance | None, ore: int | None = None) -> str:
+    """Return where a group stands in a sentence, or that it has not said; ``ore`` in öre."""
+    if stance is None:
+        return f"{group} har inte tagit ställning."
+    return {
+        Stance.GRANT: f"{group} tillstyrker ansökan.",
+        Stance.GRANT_IN_PART: (
+            f"{group} tillstyrker ansökan till en del, med högst {format_kronor(ore or 0)}."
+        ),
+        Stance.REJECT: f"{group} avstyrker ansökan.",
+        Stance.REFER_BACK: f"{group} föreslår att ansökan återremitteras.",
+    }[stance]

@@ -1,0 +1,530 @@
+"""An application and its call, with the completions and rounds that decide who has access."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import Any
+
+from sqlalchemy import (
+    BigInteger,
+    CheckConstraint,
+    ForeignKey,
+    ForeignKeyConstraint,
+    Index,
+    UniqueConstraint,
+    text,
+)
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.accounts.models import Person
+from app.association.organisation.models import Body, MemberOrganisation
+from app.association.register.domain import DecisionCited
+from app.association.register.models import Case
+from app.documents.files.models import FileVersion
+from app.funding.applications import domain
+from app.funding.applications.domain import calls, changes, opinions, tailoring
+from app.funding.applications.domain.calls import CallDays, CallState
+from app.funding.applications.domain.form import LATEST_FORM
+from app.funding.applications.domain.opinions import Tally, Voice
+from app.kernel.database.append_only import append_only, freeze_once_set
+from app.kernel.database.db import Base, enum_check
+
+
+def one_at_a_time(name: str, where: str) -> Index:
+    """Return an index that lets an application have one row of which a condition is true."""
+    one = text(where)
+    return Index(name, "application_id", unique=True, sqlite_where=one, postgresql_where=one)
+
+
+class Call(Base):
+    """An open call, or an invitation to those whom the office asks, with its last day."""
+
+    __tablename__ = "application_call"
+    __table_args__ = (
+        CheckConstraint("title <> ''", name="has_title"),
+        CheckConstraint("closes_on IS NULL OR closes_on >= opens_on", name="closes_after_opening"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    title: Mapped[str]
+    text: Mapped[str] = mapped_column(default="")  # what can be applied for
+    criteria: Mapped[str] = mapped_column(default="")  # what is weighed
+    opens_on: Mapped[date]
+    closes_on: Mapped[date | None]  # the last day; None: applications are taken all the time
+    open_to_all: Mapped[bool]  # on the public page, or only by invitation
+    published_at: Mapped[datetime | None]
+    own_form: Mapped[dict[str, Any] | None]  # what it asks otherwise than the whole form
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def form(self) -> tailoring.TailoredForm:
+        """Return what is asked of those who begin now."""
+        return tailoring.read(LATEST_FORM, self.own_form)
+
+    def state_on(self, day: date) -> CallState:
+        """Return where the call is on a day."""
+        days = CallDays(self.opens_on, self.closes_on, self.published_at is not None)
+        return calls.call_state(days, day)
+
+
+class Application(Base):
+    """One application for co-financing, from the first draft to its end."""
+
+    __tablename__ = "application"
+    __table_args__ = (
+        enum_check("state", domain.ApplicationState),
+        enum_check("kind", domain.ApplicationKind),
+        enum_check("direction", domain.InitiativeDirection),
+        enum_check("outcome", domain.ApplicationOutcome),
+        CheckConstraint(
+            "state IN ('draft', 'withdrawn') OR case_id IS NOT NULL", name="case_once_submitted"
+        ),
+        # Rule DEC: an outcome, its § and its day come together, and only then is it decided.
+        CheckConstraint(
+            "(outcome IS NOT NULL) = (state IN ('decided', 'closed'))", name="decided_has_outcome"
+        ),
+        CheckConstraint(
+            "moved_in OR (outcome IS NULL) = (decision_record_id IS NULL)", name="outcome_has_par"
+        ),
+        CheckConstraint(
+            "moved_in OR (outcome IS NULL) = (decided_on IS NULL)", name="outcome_has_day"
+        ),
+        CheckConstraint("(outcome IS NULL) = (granted_ore IS NULL)", name="outcome_has_amount"),
+        # Rule DEC: only a § that the minutes have sent back to this very case decides.
+        ForeignKeyConstraint(
+            ["case_id", "decision_record_id"],
+            ["recorded_decision.case_id", "recorded_decision.record_id"],
+            name="fk_application_attested_paragraph",
+        ),
+        # Rule PART.
+        CheckConstraint(
+            "outcome <> 'granted_in_part' OR (granted_ore > 0 AND granted_ore < applied_ore)",
+            name="in_part_is_less",
+        ),
+        CheckConstraint("outcome <> 'granted' OR granted_ore = applied_ore", name="granted_is_all"),
+        CheckConstraint("outcome <> 'rejected' OR granted_ore = 0", name="rejected_is_nothing"),
+        CheckConstraint("declined_on IS NULL OR state = 'closed'", name="declined_is_closed"),
+        CheckConstraint("ends_on IS NULL OR ends_on >= starts_on", name="ends_after_start"),
+        Index(None, "state", "id"),
+        Index(None, "submitted_at"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
+    call_id: Mapped[int | None] = mapped_column(ForeignKey("application_call.id"), index=True)
+    # The application that an extension or a change goes on from.
+    extends_id: Mapped[int | None] = mapped_column(ForeignKey("application.id"), index=True)
+    form_version: Mapped[int]
+    own_form: Mapped[dict[str, Any] | None]  # the call's, as it was when this was begun
+    state: Mapped[domain.ApplicationState] = mapped_column(default=domain.ApplicationState.DRAFT)
+    # What lists and searches ask for; written from the answers by the same service that saves them.
+    name: Mapped[str] = mapped_column(default="")
+    organisation: Mapped[str] = mapped_column(default="")
+    organisation_number: Mapped[str] = mapped_column(default="")
+    kind: Mapped[domain.ApplicationKind] = mapped_column(default=domain.ApplicationKind.NEW)
+    direction: Mapped[domain.InitiativeDirection | None]
+    starts_on: Mapped[date | None]
+    ends_on: Mapped[date | None]
+    applied_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # a change may give back
+    on_paper: Mapped[bool] = mapped_column(default=False)  # the office writes for the applicant
+    created_at: Mapped[datetime]
+    submitted_at: Mapped[datetime | None]
+    reopened_until: Mapped[date | None]  # the office lets it in after the last day, for a reason
+    parties_override: Mapped[str] = mapped_column(default="")  # why one party type is enough (F5)
+    reserved: Mapped[bool] = mapped_column(default=False)  # counts as reserved in the frame (FRAME)
+    outcome: Mapped[domain.ApplicationOutcome | None]
+    granted_ore: Mapped[int | None] = mapped_column(BigInteger)
+    paragraph_label: Mapped[str] = mapped_column(default="")
+    decided_on: Mapped[date | None]
+    decision_record_id: Mapped[int | None]
+    # The day that the applicant said no to what was granted; the frame has its room back (FRAME).
+    declined_on: Mapped[date | None]
+    # No application: it carries a grant from before the move, and has no pages of its own.
+    moved_in: Mapped[bool] = mapped_column(default=False)
+    version_id: Mapped[int] = mapped_column()
+
+    case: Mapped[Case | None] = relationship()
+    call: Mapped[Call | None] = relationship()
+    extends: Mapped[Application | None] = relationship(remote_side="Application.id")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def form(self) -> tailoring.TailoredForm:
+        """Return the questions that it answers."""
+        return tailoring.read(self.form_version, self.own_form)
+
+    @property
+    def topic(self) -> changes.Topic | None:
+        """Return what it would change, when it is a change with a short form."""
+        change = self.form.change
+        return change.topic if change else None
+
+    @property
+    def applicant(self) -> str:
+        """Return who applies: for a change of owner, the one who leaves."""
+        change = self.form.change
+        return change.before.owner if change else self.organisation
+
+    @property
+    def kind_words(self) -> str:
+        """Return what is applied for, as closely as it is known."""
+        return changes.TOPIC_WORDS[self.topic] if self.topic else domain.KIND_WORDS[self.kind]
+
+    @property
+    def direction_words(self) -> str:
+        """Return its direction in a word, or nothing."""
+        return domain.DIRECTION_WORDS[self.direction] if self.direction else ""
+
+    @property
+    def case_number(self) -> str:
+        """Return the number of its case; nothing for a draft."""
+        return self.case.number if self.case else ""
+
+    @property
+    def last_day(self) -> date | None:
+        """Return the last day to send it: the call's, unless the office has given another."""
+        return self.reopened_until or (self.call.closes_on if self.call else None)
+
+    @property
+    def title(self) -> str:
+        """Return its name, so that a change is told from the application that it changes."""
+        return changes.title_of(self.name, self.topic) or "Ansökan utan namn"
+
+    @property
+    def about(self) -> str:
+        """Return what headings call it: "Ansökan om förlängning"."""
+        return f"Ansökan om {changes.about_words(self.topic)}"
+
+    @property
+    def decision_words(self) -> str:
+        """Return the decision with its day, which may be unknown of one that was moved in."""
+        return domain.cited(self.paragraph_label, self.decided_on)
+
+    @property
+    def decision_cited(self) -> DecisionCited:
+        """Return the decision as the way to it is asked for."""
+        earlier_on = self.decided_on if self.moved_in else None
+        return DecisionCited(self.decision_record_id or 0, self.paragraph_label, earlier_on)
+
+    @property
+    def awaits_agreement(self) -> bool:
+        """Say whether it is granted, and neither signed for nor declined."""
+        return self.state is domain.ApplicationState.DECIDED and self.outcome in domain.GRANTED
+
+
+class ApplicationSection(Base):
+    """The answers of one page of the form: what is saved, locked and compared as one."""
+
+    __tablename__ = "application_section"
+    __table_args__ = (UniqueConstraint("application_id", "key"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    key: Mapped[str]
+    content: Mapped[dict[str, Any]]
+    saved_at: Mapped[datetime]
+    saved_by: Mapped[str]
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class AppliedYear(Base):
+    """What is applied for in one calendar year, from the budget's answers; for sums and charts.
+
+    Less than nothing when a change takes from what has been granted for the year.
+    """
+
+    __tablename__ = "applied_year"
+
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), primary_key=True)
+    year: Mapped[int] = mapped_column(primary_key=True, index=True)
+    ore: Mapped[int] = mapped_column(BigInteger)
+
+
+class ApplicationPlace(Base):
+    """A kommun where the initiative takes place, from the answers; for filters and charts."""
+
+    __tablename__ = "application_place"
+
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), primary_key=True)
+    municipality: Mapped[str] = mapped_column(primary_key=True)
+
+
+class Collaborator(Base):
+    """Somebody on the applicant's side and what she or he may do with this application."""
+
+    __tablename__ = "application_collaborator"
+    __table_args__ = (
+        enum_check("part", domain.WriterPart),
+        UniqueConstraint("application_id", "person_id"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    part: Mapped[domain.WriterPart]
+    added_at: Mapped[datetime]
+    added_by: Mapped[str]
+
+    person: Mapped[Person] = relationship()
+
+
+class ApplicationFile(Base):
+    """An attachment to the application; taking it off keeps the row and the bytes."""
+
+    __tablename__ = "application_file"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+    title: Mapped[str]
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    added_at: Mapped[datetime]
+    added_by: Mapped[str]
+    removed_at: Mapped[datetime | None]
+
+    file_version: Mapped[FileVersion] = relationship()
+
+
+class Submission(Base):
+    """The application as it was sent: a frozen snapshot with its hash, one per sending."""
+
+    __tablename__ = "application_submission"
+    __table_args__ = (
+        UniqueConstraint("application_id", "number"),
+        CheckConstraint("length(sha256) = 64", name="sha256_whole"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    number: Mapped[int]
+    form_version: Mapped[int]
+    own_form: Mapped[dict[str, Any] | None]  # an idea answers other questions than what it became
+    content: Mapped[dict[str, Any]]  # {"sections": …, "files": [{"title", "sha256", "filename"}]}
+    sha256: Mapped[str]  # of the content in canonical JSON
+    submitted_at: Mapped[datetime]
+    submitted_by: Mapped[str]
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))  # the Word document
+
+    file_version: Mapped[FileVersion] = relationship()
+
+    @property
+    def form(self) -> tailoring.TailoredForm:
+        """Return the questions that were answered."""
+        return tailoring.read(self.form_version, self.own_form)
+
+
+append_only(Submission)
+
+
+class CompletionRequest(Base):
+    """What the office asks the applicant to complete, and by when; one at a time."""
+
+    __tablename__ = "completion_request"
+    __table_args__ = (
+        enum_check("state", domain.CompletionState),
+        UniqueConstraint("application_id", "number"),
+        CheckConstraint("(state = 'answered') = (answered_at IS NOT NULL)", name="answered_when"),
+        CheckConstraint("(answered_at IS NULL) = (answer_number IS NULL)", name="answered_by"),
+        CheckConstraint("answer_number > before_number", name="answer_is_later"),
+        CheckConstraint("read_at IS NULL OR state = 'answered'", name="read_once_answered"),
+        one_at_a_time("uq_completion_request_open", "state = 'open'"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    number: Mapped[int]
+    state: Mapped[domain.CompletionState] = mapped_column(default=domain.CompletionState.OPEN)
+    due_on: Mapped[date]
+    message: Mapped[str] = mapped_column(default="")
+    sent_at: Mapped[datetime]
+    sent_by: Mapped[str]
+    reminded_at: Mapped[datetime | None]
+    answered_at: Mapped[datetime | None]
+    read_at: Mapped[datetime | None]  # when the office had looked at what was changed
+    before_number: Mapped[int]  # the submission that was asked about
+    answer_number: Mapped[int | None]  # the submission that answers
+    answer_text: Mapped[str] = mapped_column(default="")  # what the applicant said beside it
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+
+    application: Mapped[Application] = relationship()
+    file_version: Mapped[FileVersion | None] = relationship()
+    points: Mapped[list[CompletionPoint]] = relationship(order_by="CompletionPoint.position")
+
+
+class CompletionPoint(Base):
+    """One thing to complete: which page of the form, what is missing and why."""
+
+    __tablename__ = "completion_point"
+    __table_args__ = (
+        UniqueConstraint("request_id", "position"),
+        CheckConstraint("text <> ''", name="has_text"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    request_id: Mapped[int] = mapped_column(ForeignKey("completion_request.id"))
+    position: Mapped[int]
+    key: Mapped[str]  # the section
+    text: Mapped[str]
+
+
+class GroupMeeting(Base):
+    """A preparatory group's meeting on a day, with its notes and report."""
+
+    __tablename__ = "group_meeting"
+    __table_args__ = (UniqueConstraint("body_id", "held_on"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
+    held_on: Mapped[date]
+    place: Mapped[str] = mapped_column(default="")
+    present: Mapped[str] = mapped_column(default="")  # one name a line
+    absent: Mapped[str] = mapped_column(default="")  # one name a line
+    other_points: Mapped[str] = mapped_column(default="")
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    version_id: Mapped[int] = mapped_column()
+
+    body: Mapped[Body] = relationship()
+    file_version: Mapped[FileVersion | None] = relationship()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class Preparation(Base):
+    """One round in a preparatory group: opinions by organisation, then the group's position."""
+
+    __tablename__ = "preparation"
+    __table_args__ = (
+        enum_check("position", domain.Stance),
+        UniqueConstraint("application_id", "number"),
+        CheckConstraint("(position IS NULL) = (position_at IS NULL)", name="position_when"),
+        CheckConstraint(
+            "(position_ore IS NOT NULL) = (position IS NOT NULL AND position = 'grant_in_part')",
+            name="amount_in_part",
+        ),
+        CheckConstraint("position_ore IS NULL OR position_ore > 0", name="amount_positive"),
+        one_at_a_time("uq_preparation_open", "closed_at IS NULL"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    number: Mapped[int]  # the round; a case that is referred back gets a new one
+    body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
+    meeting_id: Mapped[int | None] = mapped_column(ForeignKey("group_meeting.id"), index=True)
+    due_on: Mapped[date | None]  # the last day for opinions
+    assigned_at: Mapped[datetime]
+    notes: Mapped[str] = mapped_column(default="")  # what was said in the group's meeting
+    position: Mapped[domain.Stance | None]
+    position_ore: Mapped[int | None] = mapped_column(BigInteger)
+    position_text: Mapped[str] = mapped_column(default="")
+    position_at: Mapped[datetime | None]
+    closed_at: Mapped[datetime | None]
+    version_id: Mapped[int] = mapped_column()
+
+    application: Mapped[Application] = relationship()
+    body: Mapped[Body] = relationship()
+    meeting: Mapped[GroupMeeting | None] = relationship()
+    opinions: Mapped[list[Opinion]] = relationship(order_by="Opinion.position, Opinion.id")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def group(self) -> str:
+        """Return the name of the group."""
+        return self.body.name
+
+    @property
+    def meets_on(self) -> date | None:
+        """Return the day of the group's meeting, when it is known."""
+        return self.meeting.held_on if self.meeting else None
+
+    @property
+    def _voices(self) -> list[Voice]:
+        return [Voice(one.state, one.stance, one.ore) for one in self.opinions]
+
+    @property
+    def tally(self) -> Tally:
+        """Return the opinions counted."""
+        return opinions.tally(self._voices)
+
+    @property
+    def proposed(self) -> tuple[domain.Stance | None, int | None]:
+        """Return the position that the opinions point to."""
+        return opinions.proposed_position(self._voices)
+
+    @property
+    def sentence(self) -> str:
+        """Return where the group stands in a sentence."""
+        return opinions.position_sentence(self.group, self.position, self.position_ore)
+
+    @property
+    def by_when(self) -> date | None:
+        """Return the last day for opinions, or else the day of the group's meeting."""
+        return self.due_on or self.meets_on
+
+    @property
+    def open(self) -> bool:
+        """Say whether the round goes on."""
+        return self.closed_at is None
+
+
+class Opinion(Base):
+    """What one member organisation says, by the voice of any of its people (rule PREP)."""
+
+    __tablename__ = "opinion"
+    __table_args__ = (
+        enum_check("state", domain.OpinionState),
+        enum_check("stance", domain.Stance),
+        UniqueConstraint("preparation_id", "member_organisation_id"),
+        CheckConstraint("(state = 'open') = (sent_at IS NULL)", name="sent_when"),
+        CheckConstraint("state <> 'sent' OR stance IS NOT NULL", name="sent_has_stance"),
+        CheckConstraint("state <> 'recused' OR stance IS NULL", name="recused_has_none"),
+        CheckConstraint("state <> 'recused' OR ground <> ''", name="recused_has_ground"),
+        CheckConstraint("ore IS NULL OR ore > 0", name="amount_positive"),
+        CheckConstraint(
+            "state <> 'sent' OR ((stance = 'grant_in_part') = (ore IS NOT NULL))",
+            name="amount_in_part",
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"))
+    member_organisation_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
+    position: Mapped[int]  # the order of the members
+    state: Mapped[domain.OpinionState] = mapped_column(default=domain.OpinionState.OPEN)
+    stance: Mapped[domain.Stance | None]
+    ore: Mapped[int | None] = mapped_column(BigInteger)
+    text: Mapped[str] = mapped_column(default="")
+    ground: Mapped[str] = mapped_column(default="")  # of the recusal (rule K12)
+    given_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    given_by: Mapped[str] = mapped_column(default="")
+    sent_at: Mapped[datetime | None]
+    version_id: Mapped[int] = mapped_column()
+
+    member_organisation: Mapped[MemberOrganisation] = relationship()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def organisation(self) -> str:
+        """Return the name of the member."""
+        return self.member_organisation.name
+
+
+# Rule PREP: what has been sent is locked; the database itself says no.
+freeze_once_set(
+    Opinion,
+    "sent_at",
+    "preparation_id",
+    "member_organisation_id",
+    "state",
+    "stance",
+    "ore",
+    "text",
+    "ground",
+    "given_by_id",
+    "given_by",
+)

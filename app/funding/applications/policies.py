@@ -1,0 +1,140 @@
+"""Who may do what with applications: each permission is an OR of ANDs."""
+
+from app.funding.applications import domain
+from app.funding.applications.domain import Access, WriterPart
+from app.kernel.core.actor import (
+    Actor,
+    Predicate,
+    Role,
+    allow_anyone,
+    has_role,
+    is_applicant,
+    is_auditor,
+    is_board,
+    is_office,
+    is_preparatory_member,
+    permission,
+)
+
+
+def sees_others(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for those who read others' applications; an applicant's list is her own."""
+    return any(
+        holds(actor, obj) for holds in (is_office, is_board, is_preparatory_member, is_auditor)
+    )
+
+
+# A chair of a group prepares as its members do; which group it is ``in_its_group`` looks at.
+group_seat = has_role(Role.MEMBER, Role.CHAIR, Role.VICE_CHAIR, Role.SUBSTITUTE)
+
+
+def handed_over(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for somebody who applied for a change of owner that has been signed."""
+    return actor is not None and isinstance(obj, Access) and actor.person_id in obj.former
+
+
+def _has_part(*parts: WriterPart) -> Predicate:
+    """Hold for a collaborator with one of these parts in this application."""
+
+    def allows(actor: Actor | None, obj: object | None) -> bool:
+        if actor is None or not isinstance(obj, Access):
+            return actor is not None
+        return obj.parts.get(actor.person_id) in parts
+
+    return allows
+
+
+takes_part = _has_part(WriterPart.COMMENT, WriterPart.WRITE, WriterPart.SUBMIT)
+writes = _has_part(WriterPart.WRITE, WriterPart.SUBMIT)
+leads = _has_part(WriterPart.SUBMIT)  # may invite others and submit
+
+
+def on_paper(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for an application that the office writes for the applicant."""
+    return not isinstance(obj, Access) or obj.on_paper
+
+
+def handed_in(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for an application that has been submitted."""
+    return not isinstance(obj, Access) or obj.handed_in
+
+
+def before_the_board(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for an application that has reached the board."""
+    return not isinstance(obj, Access) or obj.state in domain.BOARD_SEES
+
+
+def in_its_group(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a member of a preparatory group that has the application."""
+    if actor is None or not isinstance(obj, Access):
+        return actor is not None
+    return any(body_id in obj.body_ids for _, body_id in actor.seats)
+
+
+def sits_in(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for somebody with a seat in a body, given by its id."""
+    if actor is None or not isinstance(obj, int):
+        return actor is not None
+    return any(body_id == obj for _, body_id in actor.seats)
+
+
+# The list of applications: each sees those that READ_APPLICATION lets through.
+SEE_APPLICATIONS = permission(
+    "applications.see", is_office, is_board, is_preparatory_member, is_auditor, is_applicant
+)
+# One application: a draft is its writers' own.
+READ_APPLICATION = permission(
+    "applications.read",
+    (is_office, handed_in),
+    (is_office, on_paper),
+    takes_part,
+    handed_over,
+    (group_seat, in_its_group, handed_in),
+    (is_board, before_the_board),
+    (is_auditor, handed_in),
+)
+# Begin an application; the office does it for one that came on paper.
+APPLY = permission("applications.apply", is_applicant, is_office)
+# Change the answers, the attachments.
+WRITE_APPLICATION = permission("applications.write", writes, (is_office, on_paper))
+# Remarks between those who write.
+COMMENT_APPLICATION = permission("applications.comment", takes_part, (is_office, on_paper))
+# Invite colleagues, submit, answer a request for completion, withdraw.
+SUBMIT_APPLICATION = permission("applications.submit", leads, (is_office, on_paper))
+# Say no to what was granted; the office does it for an applicant who has said so in another way.
+DECLINE_GRANT = permission("applications.decline", leads, (is_office, handed_in))
+# Register, ask for completion, assign, propose, put on the agenda, letters and agreements.
+HANDLE_APPLICATION = permission("applications.handle", (is_office, handed_in))
+# Let through what a rule stops; of a draft the office sees no more than its name (rule F5).
+OVERRULE_APPLICATION = permission("applications.overrule", is_office)
+# Let somebody else answer for an application when its contact has left; of a draft no more is seen.
+REPLACE_CONTACT = permission("applications.replace_contact", is_office)
+# Questions to the office and its answers; of a draft the office sees no more than its name.
+READ_QUESTIONS = permission("applications.read_questions", takes_part, is_office)
+ASK_OFFICE = permission("applications.ask_office", takes_part)
+ANSWER_QUESTION = permission("applications.answer_question", is_office)
+# What the office and the preparing people see of the handling, beside the application itself.
+READ_PREPARATION = permission(
+    "applications.read_preparation",
+    (is_office, handed_in),
+    (group_seat, in_its_group, handed_in),
+    (is_board, before_the_board),
+    (is_auditor, handed_in),
+)
+# The board reads the opinions when the application has come to it.
+READ_AS_BOARD = permission("applications.read_as_board", (is_board, before_the_board))
+# Give one's own organisation's opinion.
+GIVE_OPINION = permission("applications.give_opinion", (group_seat, in_its_group, handed_in))
+# The meetings of the preparatory groups: notes and reports. The office writes them.
+READ_GROUPS = permission("applications.read_groups", is_office, is_auditor, (group_seat, sits_in))
+KEEP_GROUPS = permission("applications.keep_groups", is_office)
+# Calls, frames, exports, saved views of the whole.
+MANAGE_CALLS = permission("applications.manage_calls", is_office)
+MANAGE_FRAME = permission("applications.manage_frame", is_office)
+SEE_MONEY = permission("applications.see_money", is_office, is_board, is_auditor)
+# The list as a file.
+EXPORT_APPLICATIONS = permission("applications.export", is_office, is_board, is_auditor)
+# Who has the door to money in the menu; the board meets sums where it decides.
+FOLLOW_MONEY = permission("applications.follow_money", is_office, is_auditor)
+# The public's pages.
+READ_PUBLIC = permission("applications.read_public", allow_anyone)

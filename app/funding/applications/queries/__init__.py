@@ -1,0 +1,244 @@
+"""Questions about applications, in a deterministic order; here, what one of them consists of."""
+
+from collections.abc import Collection, Sequence
+from typing import Any
+
+from sqlalchemy import ColumnElement, and_, false, or_, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.funding.applications import domain, models
+from app.funding.applications.domain import (
+    Access,
+    ApplicationKind,
+    CompletionState,
+    WriterPart,
+    changes,
+    form,
+)
+from app.funding.applications.domain.differences import FieldChange, asked_otherwise
+from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
+from app.kernel.core.actor import Actor, is_applicant, is_auditor, is_board, is_office
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+
+TOPIC = Application.own_form[("change", "topic")].as_string()
+"""What a change with a short form is about, in a statement; NULL for any other application."""
+
+
+def application(session: Session, application_id: int) -> Application:
+    """Return the application with its case; raises NotFound."""
+    with_case = [joinedload(Application.case)]
+    return db.or_404(session.get(Application, application_id, options=with_case))
+
+
+def application_of_case(session: Session, case_id: int) -> Application | None:
+    """Return the application that the case is about, or None."""
+    asked = select(Application).filter_by(case_id=case_id, moved_in=False)
+    return db.memoize(session, f"application of case {case_id}", lambda: session.scalar(asked))
+
+
+def access(session: Session, application: Application) -> Access:
+    """Return the facts that the policies look at."""
+    asked, own = open_request(session, application.id), {"application_id": application.id}
+    parts = session.execute(
+        select(Collaborator.person_id, Collaborator.part).filter_by(**own)
+    ).all()
+    return Access(
+        application_id=application.id,
+        state=application.state,
+        on_paper=application.on_paper,
+        completion_open=asked is not None,
+        parts={person_id: part for person_id, part in parts if part is not WriterPart.FORMER},
+        former=frozenset(person_id for person_id, part in parts if part is WriterPart.FORMER),
+        body_ids=frozenset(session.scalars(select(models.Preparation.body_id).filter_by(**own))),
+        asked=frozenset(point.key for point in asked.points) if asked else frozenset(),
+    )
+
+
+def section_rows(session: Session, application_id: int) -> dict[str, models.ApplicationSection]:
+    """Return every part that has been saved, by its key."""
+    rows = session.scalars(
+        select(models.ApplicationSection).filter_by(application_id=application_id)
+    )
+    return {row.key: row for row in rows}
+
+
+def answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
+    """Return everything that has been answered, by section key."""
+    return {key: row.content for key, row in section_rows(session, application_id).items()}
+
+
+def section_row(
+    session: Session, application_id: int, key: str
+) -> models.ApplicationSection | None:
+    """Return the stored answers of one page of the form, or None before the first save."""
+    return session.scalar(
+        select(models.ApplicationSection).filter_by(application_id=application_id, key=key)
+    )
+
+
+def collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
+    """Return those on the applicant's side, in the order that they came."""
+    return session.scalars(
+        select(Collaborator)
+        .where(
+            Collaborator.application_id == application_id, Collaborator.part != WriterPart.FORMER
+        )
+        .options(joinedload(Collaborator.person))
+        .order_by(Collaborator.id)
+    ).all()
+
+
+def writers(session: Session, application_id: int) -> frozenset[int]:
+    """Return the persons on the applicant's side, by id."""
+    return frozenset(one.person_id for one in collaborators(session, application_id))
+
+
+def was_removed(session: Session, application: Application, person_id: int) -> bool:
+    """Say whether a colleague has taken somebody away from those who write the application."""
+    removals = session.scalars(
+        select(AuditEntry.details).where(
+            AuditEntry.subject_type == Application.__tablename__,
+            AuditEntry.subject_id == application.id,
+            AuditEntry.action == "application.remove_collaborator",
+        )
+    )
+    return any(details.get("person_id") == person_id for details in removals)
+
+
+def submissions(session: Session, application_id: int) -> Sequence[Submission]:
+    """Return what has been sent, the latest first."""
+    return session.scalars(
+        select(Submission)
+        .where(Submission.application_id == application_id)
+        .options(joinedload(Submission.file_version))
+        .order_by(Submission.number.desc())
+    ).all()
+
+
+def counting_answers(session: Session, application_id: int) -> dict[str, Any]:
+    """Return the answers that count, by section key: what was sent last, or those of a draft.
+
+    What is being completed is the applicant's own until it has been sent.
+    """
+    sent = select(Submission.content).filter_by(application_id=application_id)
+    last = session.scalar(sent.order_by(Submission.number.desc()).limit(1))
+    return last["sections"] if last else answers(session, application_id)
+
+
+def completion_requests(
+    session: Session, application_id: int, **only: object
+) -> list[models.CompletionRequest]:
+    """Return what has been asked for with its points, the latest first."""
+    asked = select(models.CompletionRequest).filter_by(application_id=application_id, **only)
+    asked = asked.options(joinedload(models.CompletionRequest.points))
+    return list(session.scalars(asked.order_by(models.CompletionRequest.number.desc())).unique())
+
+
+def open_request(session: Session, application_id: int) -> models.CompletionRequest | None:
+    """Return the request that waits for an answer, or None."""
+    found = completion_requests(session, application_id, state=CompletionState.OPEN)
+    return next(iter(found), None)
+
+
+def application_for_update(session: Session, application_id: int) -> Application:
+    """Return the application, locked until the transaction ends; raises NotFound."""
+    asked = select(Application).filter_by(id=application_id).with_for_update()
+    return db.or_404(session.scalar(asked.execution_options(populate_existing=True)))
+
+
+def every_file(session: Session, application_id: int) -> Sequence[ApplicationFile]:
+    """Return the attachments, those that have been taken off too, in the order that they came."""
+    return session.scalars(
+        select(ApplicationFile)
+        .where(ApplicationFile.application_id == application_id)
+        .options(joinedload(ApplicationFile.file_version))
+        .order_by(ApplicationFile.id)
+    ).all()
+
+
+def attached_files(session: Session, application_id: int) -> list[ApplicationFile]:
+    """Return the attachments that have not been taken off, in the order that they came."""
+    return [one for one in every_file(session, application_id) if one.removed_at is None]
+
+
+def files_sent(session: Session, sent: Submission) -> list[ApplicationFile]:
+    """Return the attachments that a submission had, the same bytes once."""
+    by_bytes = {one.file_version.sha256: one for one in every_file(session, sent.application_id)}
+    wanted = {one["sha256"] for one in sent.content["files"]}
+    return [one for sha256, one in by_bytes.items() if sha256 in wanted]
+
+
+def counting_files(session: Session, access: Access) -> list[ApplicationFile]:
+    """Return the attachments that go with :func:`counting_answers`."""
+    sent = submissions(session, access.application_id) if access.completion_open else ()
+    return files_sent(session, sent[0]) if sent else attached_files(session, access.application_id)
+
+
+def visible(actor: Actor) -> ColumnElement[bool]:
+    """Hold for the applications that READ_APPLICATION lets somebody read."""
+    registered = and_(
+        Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None)
+    )
+    ways: list[ColumnElement[bool]] = [false()]
+    if is_office(actor, None):
+        ways += [registered, Application.on_paper.is_(True)]
+    if is_auditor(actor, None):
+        ways.append(registered)
+    if is_board(actor, None):
+        ways.append(Application.state.in_(domain.BOARD_SEES))
+    if bodies := [body_id for _, body_id in actor.seats if body_id is not None]:
+        assigned = select(models.Preparation.application_id).where(
+            models.Preparation.body_id.in_(bodies)
+        )
+        ways.append(
+            and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned))
+        )
+    if is_applicant(actor, None):
+        own = models.Collaborator.person_id == actor.person_id
+        ways.append(Application.id.in_(select(models.Collaborator.application_id).where(own)))
+    return and_(~Application.moved_in, or_(*ways))
+
+
+def readable(session: Session, actor: Actor, application_ids: Collection[int]) -> set[int]:
+    """Return which of some applications somebody may open."""
+    asked = select(Application.id).where(Application.id.in_(application_ids), visible(actor))
+    return set(session.scalars(asked))
+
+
+def case_id_of(application: Application) -> int:
+    """Return the id of the application's case; raises NotFound before it has one."""
+    return db.or_404(application.case_id)
+
+
+def chain(session: Session, application: Application) -> list[Application]:
+    """Return the application and those that it goes on from, itself first."""
+    found = [application]
+    while found[-1].extends_id is not None:
+        found.append(session.get_one(Application, found[-1].extends_id))
+    return found
+
+
+def inherited(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
+    """Return the answers that go on from a granted application, with the time that it was given."""
+    found = answers(session, earlier.id)
+    if earlier.topic:
+        days = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
+        found["initiative"] = found["initiative"] | days
+    return {
+        key: one
+        for key, one in found.items()
+        if key not in {form.BUDGET, changes.CHANGE, changes.AMOUNTS}
+    }
+
+
+def asked_changes(session: Session, application: Application) -> tuple[FieldChange, ...]:
+    """Return what an extension or a change would change in what it goes on from."""
+    if application.extends is None or application.topic:
+        return ()
+    before = inherited(session, application.extends)
+    now = answers(session, application.id)
+    if application.kind is ApplicationKind.EXTENSION:  # its time begins where the earlier one ends
+        starts_on = now.get("initiative", {}).get("starts_on")
+        before["initiative"] = {**before.get("initiative", {}), "starts_on": starts_on}
+    return asked_otherwise(application.form, before, now)

@@ -1,0 +1,59 @@
+"""The calls that applications are made in."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from app.funding.applications import domain
+from app.funding.applications.domain.calls import CallState
+from app.funding.applications.models import Application, Call
+from app.kernel.database import db
+
+
+@dataclass(frozen=True, slots=True)
+class CallRow:
+    """A call with how many applications it has had."""
+
+    call: Call
+    state: CallState
+    drafts: int
+    sent: int
+
+
+def calls(session: Session, today: date) -> list[CallRow]:
+    """Return every call, the latest opened first, with the number of applications."""
+    draft = Application.state == domain.ApplicationState.DRAFT
+    rows = session.execute(
+        select(
+            Call,
+            func.count(Application.id).filter(draft),
+            func.count(Application.id).filter(~draft),
+        )
+        .outerjoin(Application, Application.call_id == Call.id)
+        .group_by(Call.id)
+        .order_by(Call.opens_on.desc(), Call.id.desc())
+    )
+    return [CallRow(one, one.state_on(today), drafts, sent) for one, drafts, sent in rows]
+
+
+def call(session: Session, call_id: int) -> Call:
+    """Return one call, whatever its state; raises NotFound."""
+    return db.or_404(session.get(Call, call_id))
+
+
+def open_calls(session: Session, today: date) -> Sequence[Call]:
+    """Return the published calls that take applications on a day, invitations among them."""
+    rows = session.scalars(
+        select(Call).where(Call.published_at.is_not(None)).order_by(Call.opens_on, Call.id)
+    )
+    return [one for one in rows if one.state_on(today) is CallState.OPEN]
+
+
+def lately_closed_calls(session: Session, today: date) -> Sequence[Call]:
+    """Return the published calls that closed within two months, the latest first."""
+    lately = Call.closes_on.between(today - timedelta(days=61), today - timedelta(days=1))
+    closed = select(Call).where(Call.published_at.is_not(None), lately)
+    return session.scalars(closed.order_by(Call.closes_on.desc(), Call.id)).all()

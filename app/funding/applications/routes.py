@@ -1,0 +1,142 @@
+"""What every page of one application begins with: whether one may open it, and the ways on."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import wraps
+from typing import TYPE_CHECKING, Any
+
+from flask import Blueprint, Response, flash, url_for
+from sqlalchemy.orm import Session
+
+from app.documents.files.domain import DOCX
+from app.documents.files.services import RenderedFile, render_document
+from app.documents.kinds import DocumentKind
+from app.funding.applications import documents, models, notifications, queries
+from app.funding.applications.documents import board_filename
+from app.funding.applications.domain import Access, ApplicationState, WriterPart, tailoring
+from app.kernel.core import settings
+from app.kernel.core.actor import Permission
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import View, ViewResponse, download, download_stored, redirect_to
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+
+pages = Blueprint("applications", __name__, url_prefix="/ansokningar")
+ONE = "/<int:application_id>"
+POST = ("POST",)
+
+
+def opened(application_id: int, needed: Permission) -> tuple[models.Application, Access]:
+    """Return the application and its access facts for one who may; raises NotFound otherwise.
+
+    Somebody else's application does not exist for those who may not read it: 404, never 403.
+    Nor does one that only carries a grant from before the move.
+    """
+    session = db.session()
+    found = queries.application(session, application_id)
+    facts = queries.access(session, found)
+    if found.moved_in or not require_actor().may(needed, facts):
+        raise NotFound(_removed(session, found, facts))
+    return found, facts
+
+
+def view(
+    rule: str, needed: Permission, methods: Sequence[str] = ("GET",)
+) -> Callable[[View], View]:
+    """Add a page about one application, as :func:`opened` lets a person have it.
+
+    The view is called with the application and its access facts, then with the rest of the address.
+    """
+
+    def add(show: View) -> View:
+        @wraps(show)
+        def opening(application_id: int, **rest: Any) -> ViewResponse:
+            return show(*opened(application_id, needed), **rest)
+
+        return pages.route(rule, methods=methods)(requires(needed)(opening))
+
+    return add
+
+
+def _removed(session: Session, application: models.Application, facts: Access) -> str:
+    """Say whom to ask, to somebody who wrote the application until a colleague said otherwise."""
+    person_id = require_actor().person_id
+    if person_id in facts.parts or not queries.was_removed(session, application, person_id):
+        return ""
+    name = f"ansökan {application.name}" if application.name else "ansökan"
+    leading = " eller ".join(
+        f"{one.person.name} ({one.person.email})" if one.person.email else one.person.name
+        for one in queries.collaborators(session, application.id)
+        if one.part is WriterPart.SUBMIT
+    )
+    ask = f"Hör av dig till {leading or 'förbundets kansli'}, som kan bjuda in dig igen."
+    return f"Du arbetar inte längre med {name}. {ask}"
+
+
+def part_address(application_id: int, key: str, field: str = "") -> str:
+    """Return the address of a part of an application, at one of its fields when it is named."""
+    if key == tailoring.FILES:
+        return url_for("applications.files", application_id=application_id)
+    anchor = field or None
+    return url_for("applications.section", application_id=application_id, key=key, _anchor=anchor)
+
+
+def see_page(endpoint: str, application_id: int, told: str = "", **values: Any) -> Response:
+    """Send the browser on to a page of an application, where ``told`` stands above it."""
+    if told:
+        flash(told, "success")
+    return redirect_to(endpoint, application_id=application_id, **values)
+
+
+def if_sent(application: models.Application, told: str) -> str:
+    """Return ``told``, which says that a letter has gone; when it reached nobody, warn instead."""
+    if any(one.email for one in notifications.recipients(db.session(), application)):
+        return told
+    flash(
+        "Det är registrerat i ärendet, men inget brev har gått: ingen hos den sökande har en "
+        "e-postadress. Hämta dokumentet och skicka det själv.",
+        "warning",
+    )
+    return ""
+
+
+def back_from(endpoint: str, application: models.Application, told: str) -> Response:
+    """Send the office on to the application, or back to the page when it may not read the draft."""
+    if application.on_paper or application.state is not ApplicationState.DRAFT:
+        endpoint = "applications.workspace"
+    return see_page(endpoint, application.id, told)
+
+
+def stored(file: FileVersion | None) -> Response:
+    """Answer with a stored file; raises NotFound when there is none."""
+    return download_stored(db.or_404(file))
+
+
+def word(made: RenderedFile) -> Response:
+    """Answer with a Word document that is not kept."""
+    return download(made.rendered.content, filename=made.filename, media_type=DOCX)
+
+
+def filled(kind: DocumentKind, context: documents.Context) -> Response:
+    """Answer with a document of the board's as it would be now."""
+    return word(RenderedFile(board_filename(context), render_document(db.session(), kind, context)))
+
+
+def page_address(endpoint: str, **values: object) -> str:
+    """Return the whole address of a page."""
+    return settings.absolute_url(url_for(endpoint, **values))  # type: ignore[arg-type]
+
+
+def application_page(application_id: int) -> str:
+    """Return the whole address of an application's own page."""
+    return page_address("applications.workspace", application_id=application_id)
+
+
+def login_link(token: str) -> str:
+    """Return the whole address where a new login chooses its password."""
+    return page_address("accounts.use_invitation", token=token)

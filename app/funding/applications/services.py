@@ -1,0 +1,281 @@
+"""What can be done with applications; here, what every act leaves behind in log and case."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts import services as people
+from app.association.organisation import queries as association
+from app.association.organisation.services import SeatValues, add_seat
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection
+from app.association.reminders.services import arriving
+from app.documents.files import services as documents
+from app.documents.screening import queries as screening_queries
+from app.documents.screening import services as screening
+from app.funding.applications import domain, queries
+from app.funding.applications.domain import (
+    PART_WORDS,
+    ApplicationEvent,
+    ApplicationFacts,
+    WriterPart,
+)
+from app.funding.applications.models import Application, ApplicationFile, Collaborator
+from app.funding.applications.notifications import page_of
+from app.funding.applications.queries import case_id_of
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+from app.kernel.text import sensitive
+
+if TYPE_CHECKING:
+    from app.association.accounts.models import Person
+    from app.documents.files.models import FileVersion
+
+
+note = audit_log.Recorder("application")
+_step = audit_log.Transitioner(domain.APPLICATION_MACHINE)
+advance_request = audit_log.Transitioner(domain.COMPLETION_MACHINE)
+
+
+def advance(
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    event: ApplicationEvent,
+    sentence: str,
+    *,
+    reason: str = "",
+    **known: bool,
+) -> None:
+    """Take one step of the application's machine.
+
+    ``known`` are facts that its guards look at; whether a completion is waited for is looked up.
+
+    Raises:
+        DomainError: what the machine says no to.
+    """
+    if "completion_open" not in known:
+        known["completion_open"] = queries.open_request(session, application.id) is not None
+    _step(session, actor, application, event, sentence, ApplicationFacts(**known), note_text=reason)
+
+
+def join(
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    person_id: int,
+    part: WriterPart,
+) -> Collaborator:
+    """Make somebody one of those who write an application."""
+    made = Collaborator(application_id=application.id, person_id=person_id, part=part)
+    made.added_at, made.added_by = clock.now(), actor.name if actor else audit_log.SYSTEM_NAME
+    session.add(made)
+    return made
+
+
+def attach(
+    session: Session, actor: Actor, application: Application, title: str, file: FileVersion
+) -> ApplicationFile:
+    """Make a stored file an attachment of an application."""
+    made = ApplicationFile(application_id=application.id, title=title, file_version=file)
+    made.added_at, made.added_by = clock.now(), actor.name
+    session.add(made)
+    return made
+
+
+def put_in_case(
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    direction: RecordDirection,
+    content: str,
+    files: Sequence[int] = (),
+    *,
+    dated: date | None = None,
+) -> None:
+    """Register what has come from the applicant or goes there, with its files (rule O2)."""
+    register.register_record(
+        session,
+        actor=actor,
+        case_id=case_id_of(application),
+        direction=direction,
+        dated=dated,
+        counterpart=application.organisation,
+        content=content,
+        file_version_ids=files,
+    )
+
+
+def keep_text(session: Session, actor: Actor | None, title: str, text: str) -> FileVersion:
+    """Keep what somebody has written as a text file, so that a record of it can be read."""
+    return documents.store(
+        session,
+        actor=actor,
+        kind="meddelande",
+        title=title,
+        filename=f"{title} {clock.today().isoformat()}.txt",
+        media_type="text/plain",
+        content=f"{text}\n".encode(),
+    )
+
+
+def news(
+    session: Session, actor: Actor | None, application: Application, text: str, path: str = ""
+) -> None:
+    """Let the office hear by mail what has come; ``path`` goes on from the application's page."""
+    arriving.arrived(session, actor=actor, text=text, place=page_of(application, path))
+
+
+def keep_scan(
+    session: Session, actor: Actor, title: str, filename: str, media_type: str, content: bytes
+) -> FileVersion:
+    """Keep the scan of something on paper."""
+    return documents.store(
+        session,
+        actor=actor,
+        kind="skanning",
+        title=title,
+        filename=filename,
+        media_type=media_type,
+        content=content,
+    )
+
+
+def refuse_number_in_reason(reason: str) -> None:
+    """Refuse a reason that itself has something like a personnummer."""
+    if sensitive.personal_number_spans(reason):
+        raise DomainError("release.holds_number", field="what_number")
+
+
+# What is said of a personnummer depends on where the text goes.
+IN_ANSWERS, IN_DECISION = "application.personal_number", "grant.personal_number"
+IN_LETTER, IN_OPINION = "completion.personal_number", "opinion.personal_number"
+
+
+def refuse_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
+    """Stop texts, named as their fields, with something like a personnummer (rule F4, rule F6).
+
+    ``place`` is what they are about (``notifications.letter_place``): what :func:`explain` has
+    kept there is let through. What goes in a letter is looked through as everything that leaves.
+
+    Raises:
+        DomainError: ``code`` on the field, with the ``number``.
+    """
+    for field, text in texts.items():
+        for number in _undecided(session, text, place, mailed=code == IN_LETTER):
+            raise DomainError(code, field=field, number=number)
+
+
+def _undecided(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:
+    """Yield what looks like a personnummer and that nobody has explained."""
+    found = [text[start:end] for start, end in sensitive.personal_number_spans(text)]
+    for number in found if mailed else sensitive.find_personal_numbers(text):
+        if screening_queries.list_unapproved_findings(
+            session, sensitive.scan_text(number, place=place, where="")
+        ):
+            yield number
+
+
+def explain(
+    session: Session, *, actor: Actor, place: str, where: str, texts: Mapping[str, Any], reason: str
+) -> None:
+    """Keep why what looks like a personnummer in ``texts`` is none; without a reason, do nothing.
+
+    ``where`` says for the log which text it stands in.
+
+    Raises:
+        DomainError: ``release.holds_number`` on ``what_number``.
+    """
+    refuse_number_in_reason(reason)
+    finds = sensitive.scan_data(dict(texts), place=place, where=where)
+    screening.approve_or_list_findings(
+        session, actor=actor, findings=finds, reason=reason, is_false_positive=True
+    )
+
+
+def masked(session: Session, text: str, *, place: str) -> str:
+    """Return a text that is mailed without anybody looking at it, as :func:`explain` allows."""
+    for number in _undecided(session, text, place, mailed=True):
+        text = text.replace(number, sensitive.MASKED)
+    return text
+
+
+@dataclass(frozen=True, slots=True)
+class Colleague:
+    """Somebody to work with: the name, where mail goes, and what she or he may do."""
+
+    given_name: str
+    family_name: str
+    email: str
+    part: WriterPart = WriterPart.SUBMIT
+
+
+def let_in(
+    session: Session,
+    *,
+    actor: Actor | None,
+    colleague: Colleague,
+    link_of: Callable[[str], str],
+) -> Person:
+    """Return the person behind an e-mail address as an applicant, made with a login when unknown.
+
+    Raises:
+        DomainError: on ``email`` or ``family_name``; ``application.login_closed``.
+    """
+    person, newcomer = _person(session, actor, colleague)
+    today = clock.today()
+    held = association.seats_of_person(session, person.id, today)
+    if not any(role is Role.APPLICANT for role, _ in held):
+        values = SeatValues(person_id=person.id, role=Role.APPLICANT, valid_from=today)
+        add_seat(session, actor=actor, values=values)
+    if newcomer:
+        people.invite(
+            session, actor=actor, person_id=person.id, email=colleague.email, link_of=link_of
+        )
+    return person
+
+
+def _person(session: Session, actor: Actor | None, colleague: Colleague) -> tuple[Person, bool]:
+    """Return the person behind an e-mail address, and whether she or he needs a login."""
+    if not colleague.email.strip():
+        raise DomainError("application.collaborator_email_missing", field="email")
+    user = accounts.user_by_email(session, colleague.email)
+    if user is not None and user.closed_at is not None:
+        # Only the office opens a login that it has closed.
+        raise DomainError("application.login_closed", field="email")
+    if user is not None:
+        return user.person, user.password_hash is None
+    facts = people.PersonFacts(
+        given_name=colleague.given_name.strip(),
+        family_name=colleague.family_name.strip(),
+        email=colleague.email.strip(),
+    )
+    person = people.create_person(session, actor=actor, facts=facts)
+    session.flush()
+    return person, True
+
+
+def add(
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    person: Person,
+    part: WriterPart,
+) -> Collaborator:
+    """Put somebody among those who write an application."""
+    former = {"application_id": application.id, "person_id": person.id, "part": WriterPart.FORMER}
+    session.execute(delete(Collaborator).filter_by(**former))  # she goes on with the new owner
+    made = join(session, actor, application, person.id, part)
+    sentence = f"bjöd in {person.name}: {PART_WORDS[part].lower()}"
+    details = {"person_id": person.id, "part": part}
+    note(session, actor, application, "add_collaborator", sentence, **details)
+    return made

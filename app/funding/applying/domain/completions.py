@@ -1,0 +1,180 @@
+"""Between the office and an applicant: requests for completion, questions, more time. Pure."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from app.funding.applications.domain import PENDING, ApplicationState, changes
+from app.funding.applications.domain.tailoring import FILES, TailoredForm, every_section, sections
+from app.kernel.core.days import working_day_on_or_after
+from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import format_day
+
+_FILES_TITLE = "Bilagor"
+USUAL_TIME = timedelta(days=14)
+_LONGEST = 2_000  # characters of one point
+
+SENTENCES = {
+    "completion.not_now": (
+        "Ansökan kan inte kompletteras i det här läget. Det går från att den är inskickad tills "
+        "den ligger på styrelsens dagordning."
+    ),
+    "completion.already_open": (
+        "En begäran om komplettering väntar redan på svar. Ta tillbaka den först, om du vill "
+        "skriva en ny."
+    ),
+    "completion.no_points": (
+        "Skriv vid minst en del vad som saknas och varför det behövs. Det är det som den sökande "
+        "får läsa."
+    ),
+    "completion.unknown_section": "Ansökan har ingen sådan del. Ladda om sidan och försök igen.",
+    "completion.personal_number": (
+        "Texten innehåller {number}, som ser ut som ett personnummer, och går med vanlig e-post. "
+        "Ta bort numret, eller skriv vad det är i stället."
+    ),
+    "completion.twice": "Skriv det som gäller samma del i en och samma punkt.",
+    "completion.too_long": "En punkt får ha högst {most} tecken. Dela upp den eller korta den.",
+    "completion.due_past": (
+        "Dagen {day} ger den sökande ingen tid. Välj en dag efter i dag, gärna två veckor fram."
+    ),
+    "completion.none_open": (
+        "Ingen begäran om komplettering väntar på svar. Den kan ha besvarats eller tagits tillbaka."
+    ),
+    "completion.still_missing": (
+        "Något saknas ännu i de delar som ska kompletteras. Se listan, och skicka sedan."
+    ),
+    "completion.nothing_changed": (
+        "Ingenting är ändrat i de delar som ska kompletteras. Ändra där, eller skriv i svaret "
+        "varför ansökan redan är som den ska vara."
+    ),
+    "completion.no_idea": (
+        "Det här är redan en ansökan. Begär komplettering om något saknas i den."
+    ),
+    "completion.not_answered": "Kompletteringen har inte kommit ännu.",
+    "question.empty": "Skriv något innan du skickar.",
+    "question.no_more_time": (
+        "Till och med {day} är inte mer tid än ni har. Välj en senare dag, eller lämna tomt."
+    ),
+    "question.answered": "Frågan är redan besvarad. Ladda om sidan, så ser du svaret.",
+    "question.day_over": "Dagen {day} har redan varit. Ange en dag från och med i dag.",
+    "question.nothing_to_extend": (
+        "Den sökande har ingen sista dag att hålla just nu. Lämna fältet tomt."
+    ),
+}
+
+
+def titles(form: TailoredForm) -> dict[str, str]:
+    """Return what can be asked about: the title of each page of the form, then the attachments."""
+    return {one.key: one.title for one in sections(form)} | {FILES: _FILES_TITLE}
+
+
+def every_title(version: int) -> dict[str, str]:
+    """Return the titles of all that can ever have been asked about, whatever a call leaves out."""
+    known = {one.key: one.title for one in every_section(version)}
+    return known | changes.TITLES | {FILES: _FILES_TITLE}
+
+
+def suggested_due(today: date) -> date:
+    """Return two weeks ahead, moved past days when nobody is at work."""
+    return working_day_on_or_after(today + USUAL_TIME)
+
+
+def check_request(
+    *,
+    form: TailoredForm,
+    state: ApplicationState,
+    points: Sequence[tuple[str, str]],
+    due_on: date,
+    today: date,
+) -> None:
+    """Refuse a request that cannot be made now, or that does not say what to do by when.
+
+    ``points`` are pairs of a page's key and what is missing there and why.
+
+    Raises:
+        DomainError: on ``points`` or ``due_on``, or ``completion.not_now``.
+    """
+    if state not in PENDING:
+        raise DomainError("completion.not_now")
+    if due_on <= today:
+        raise DomainError("completion.due_past", field="due_on", day=due_on)
+    _check_points(titles(form), points)
+
+
+def _check_points(known: Mapping[str, str], points: Sequence[tuple[str, str]]) -> None:
+    if not points or not all(text.strip() for _, text in points):
+        raise DomainError("completion.no_points", field="points")
+    keys = [key for key, _ in points]
+    if not set(keys) <= known.keys():
+        raise DomainError("completion.unknown_section", field="points")
+    if len(set(keys)) < len(keys):
+        raise DomainError("completion.twice", field="points")
+    if any(len(text) > _LONGEST for _, text in points):
+        raise DomainError("completion.too_long", field="points", most=_LONGEST)
+
+
+@dataclass(frozen=True, slots=True)
+class Letter:
+    """What the mails of a request say: points as (title of the page, text), and where to answer."""
+
+    due_on: date
+    points: Sequence[tuple[str, str]]
+    message: str
+    link: str
+
+
+def lead_in(due_on: str) -> str:
+    """Return the sentence that opens every request."""
+    return (
+        f"För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den {due_on}."
+    )
+
+
+def request_text(letter: Letter) -> str:
+    """Return the mail that asks, one point for each page of the form."""
+    said = f"\n\n{letter.message}" if letter.message else ""
+    return (
+        f"{lead_in(format_day(letter.due_on))}\n\n{_points(letter)}{said}\n\n"
+        f"Ändra i de delarna och skicka kompletteringen här: {letter.link}\n\n"
+        "Där kan ni också svara med egna ord. Resten av ansökan är låst så länge."
+    )
+
+
+def invitation_text(letter: Letter) -> str:
+    """Return the mail that asks for the whole application after an idea: nothing was wrong."""
+    asked = f"Fyll i resten av ansökan senast den {format_day(letter.due_on)} här: {letter.link}"
+    return f"{letter.message}\n\n{asked}".strip()
+
+
+def reminder_text(letter: Letter, *, late: bool) -> str:
+    """Return the mail that reminds, before the day or when it has passed."""
+    day = format_day(letter.due_on)
+    opening = (
+        f"Kompletteringen av er ansökan skulle ha kommit senast den {day}. Utan den kan ansökan "
+        "inte beredas."
+        if late
+        else f"Kompletteringen av er ansökan ska vara hos oss senast den {day}."
+    )
+    return (
+        f"{opening}\n\n{_points(letter)}\n\n"
+        f"Ändra i de delarna och skicka kompletteringen här: {letter.link}\n\n"
+        "Kontakta oss om ni behöver mer tid."
+    )
+
+
+def _points(letter: Letter) -> str:
+    return "\n\n".join(f"{title}\n{text}" for title, text in letter.points)
+
+
+def check_wanted(until: date, last_day: date | None, today: date) -> None:
+    """Refuse a wish for more time that gives none; raises DomainError on ``wanted_until``."""
+    if until <= max(last_day or today, today):
+        raise DomainError("question.no_more_time", field="wanted_until", day=until)
+
+
+def check_given(until: date, last_day: date | None, today: date) -> None:
+    """Refuse time that is over or that nothing waits for; raises DomainError on ``given_until``."""
+    if last_day is None:
+        raise DomainError("question.nothing_to_extend", field="given_until")
+    if until < today:
+        raise DomainError("question.day_over", field="given_until", day=until)

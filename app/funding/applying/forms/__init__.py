@@ -1,0 +1,230 @@
+"""Forms of the applicant's side: beginning, colleagues, attachments, sending, changes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from pathlib import PurePath
+from typing import Any, Self
+
+from flask_wtf.file import FileField
+from wtforms import BooleanField, MultipleFileField, RadioField, SelectField
+from wtforms.validators import InputRequired
+
+from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
+from app.funding.applications.domain import (
+    INHERITING,
+    KIND_WORDS,
+    PART_WORDS,
+    WriterPart,
+    tailoring,
+)
+from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
+from app.funding.applications.forms import NamedForm, NumbersForm
+from app.funding.applications.models import Call, Collaborator
+from app.kernel.database import editing
+from app.kernel.http import forms
+from app.kernel.http.forms import (
+    DateField,
+    Form,
+    LongTextField,
+    TextField,
+    ValidationError,
+    VersionForm,
+    coerce_id,
+)
+
+_NO_CALL = "0"
+
+
+class StartForm(Form):
+    """What is applied for, and in which call."""
+
+    kind = RadioField("Ansökan gäller", [InputRequired("Välj vad ansökan gäller.")])
+    call_id = SelectField("Utlysning", coerce=coerce_id)
+    as_file = BooleanField("Filen som kom är ansökan")
+
+    @classmethod
+    def offering(
+        cls, calls: Iterable[Call], *, inherits: bool, without_call: bool, chosen: int = 0
+    ) -> Self:
+        """Return the form with what can be chosen; an extension or a change needs no call."""
+        form = cls(data={"call_id": chosen})
+        form.kind.choices = {
+            str(kind): words
+            for kind, words in KIND_WORDS.items()
+            if (kind in INHERITING) is inherits
+        }
+        none = {_NO_CALL: "Ingen utlysning"} if without_call else {}
+        form.call_id.choices = none | {str(one.id): one.title for one in calls}
+        return form
+
+
+class ColleagueForm(NamedForm):
+    """A colleague and what she or he may do."""
+
+    part = RadioField(
+        "Uppgift",
+        [InputRequired("Välj vad kollegan ska kunna göra.")],
+        choices={str(part): words for part, words in PART_WORDS.items()},
+        default=str(WriterPart.WRITE),
+        description=(
+            "Om ansökan beviljas kan alla som skriver också skicka in rapporter och rekvisitioner."
+        ),
+    )
+
+
+class PartForm(Form):
+    """What one colleague may do."""
+
+    part = SelectField("Uppgift", choices={str(part): words for part, words in PART_WORDS.items()})
+
+
+class SubmitForm(VersionForm):
+    """The last look before an application is sent."""
+
+    confirmed = BooleanField("Jag har läst igenom ansökan och får skicka in den för organisationen")
+    unchanged = BooleanField("Skicka in ansökan fast ingenting är ändrat")
+
+    @classmethod
+    def asking(cls, read: object, *, about_nothing: bool) -> Self:
+        """Return the form for what is ``read``; it asks first when that would change nothing."""
+        form = cls(version=editing.content_version(read))
+        if not about_nothing:
+            del form.unchanged
+        return form
+
+    def validate_unchanged(self, field: BooleanField) -> None:
+        """Ask whether it is meant."""
+        if not field.data:
+            raise ValidationError(
+                "Ansökan säger samma sak som den som redan är beviljad. Ändra det som ska bli "
+                "annorlunda, eller kryssa i rutan."
+            )
+
+    def validate_confirmed(self, field: BooleanField) -> None:
+        """Ask for the mark."""
+        if not field.data:
+            raise ValidationError("Kryssa i rutan när du har läst igenom ansökan.")
+
+
+class PaperForm(SubmitForm):
+    """The same for an application that came on paper or by e-mail."""
+
+    received_on = DateField("Kom in", "Fyll i vilken dag ansökan kom in.")
+    scan = FileField(
+        "Ansökan så som den kom in", description=f"Den inskannade filen: {ALLOWED_TYPES_TEXT}."
+    )
+    late_reason = LongTextField(
+        "Skäl att ta emot den efter sista dagen",
+        limit=2000,
+        description="Fyll bara i om ansökan kom in för sent.",
+    )
+    confirmed = BooleanField("Svaren är inskrivna så som de står i ansökan")
+
+
+class WithdrawForm(Form):
+    """Why an application is taken back."""
+
+    reason = LongTextField("Skäl", limit=2000)
+
+
+class RemarkForm(NumbersForm):
+    """A remark to the others who write; it is never sent with the application."""
+
+    where = "kommentaren"
+
+    text = LongTextField(
+        "Ny kommentar",
+        "Skriv en kommentar innan du sparar.",
+        id="remark",
+        limit=2_000,
+        description="Läses bara av er som skriver ansökan.",
+    )
+
+
+class AttachmentForm(NumbersForm):
+    """Files that are attached; a title that several share stands before each file's name."""
+
+    where = "bilagans namn"
+
+    file = MultipleFileField(
+        "Filer",
+        [InputRequired("Välj minst en fil.")],
+        description=f"{ALLOWED_TYPES_TEXT}. Högst 25 MB åt gången.",
+        render_kw={"accept": ACCEPT, "multiple": True},
+    )
+    wanted = SelectField("Vad filen är")
+    title = TextField(
+        "Titel",
+        limit=200,
+        description="Vad filen är. Lämnas den tom används filens namn, och väljer du flera står "
+        "titeln före namnen.",
+    )
+
+    @classmethod
+    def wanting(cls, attachments: Iterable[tailoring.OwnQuestion]) -> Self:
+        """Return the form; it asks which of the wanted attachments a file is, if there are any."""
+        form = cls()
+        names = [one.label for one in attachments]
+        if names:
+            form.wanted.choices = {one: one for one in names} | {"": "Något annat"}
+        else:
+            del form.wanted
+        return form
+
+    def titled(self, filename: str) -> str:
+        """Return what one of the files is to be called; nothing when its own name will do."""
+        if "wanted" in self and self.wanted.data:
+            return str(self.wanted.data)
+        title = self.title.data or ""
+        several = title and len(self.file.data) > 1
+        return f"{title}, {PurePath(filename).stem.replace('_', ' ')}" if several else title
+
+    def texts(self) -> dict[str, Any]:
+        """Return the title and the names of the files."""
+        names = [one.filename for one in self.file.data or ()]
+        return {"title": self.title.data, "file": names}
+
+
+_TEXT = 4000
+
+
+WHOLE_FORM = "whole"
+
+
+class TopicForm(forms.Form):
+    """What shall change in an initiative."""
+
+    topic = RadioField("Vad gäller ansökan?", [InputRequired("Välj vad ansökan gäller.")])
+
+    @classmethod
+    def offering(cls, *, begun: bool) -> TopicForm:
+        """Return the form; what has ``begun`` can end early, but not be called off."""
+        form = cls()
+        form.topic.choices = {
+            **{str(t): words for t, words in TOPIC_WORDS.items() if not begun or t != Topic.CANCEL},
+            WHOLE_FORM: "Nytt innehåll, som andra mål eller en annan målgrupp",
+        }
+        return form
+
+
+class DeclineForm(NumbersForm):
+    """Why an applicant says no to what was granted."""
+
+    where = "avståendet"
+
+    reason = forms.LongTextField("Skäl", "Skriv skälet till avståendet.", limit=_TEXT)
+
+
+class ContactForm(NamedForm):
+    """Who answers for an application from now on, and instead of whom."""
+
+    leaving = SelectField("Ersätter", coerce=int)
+
+    @classmethod
+    def choosing(cls, people: Iterable[Collaborator]) -> Self:
+        """Return the form with those who can be replaced."""
+        form = cls()
+        those = {one.person_id: one.person.name for one in people}
+        form.leaving.choices = [(0, "Ingen, alla är kvar"), *those.items()]
+        return form

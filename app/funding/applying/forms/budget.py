@@ -1,0 +1,163 @@
+"""The form of the budget."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from typing import Any
+
+from wtforms import FieldList, FormField
+
+from app.funding.applications.domain.answers import read_answers
+from app.funding.applications.domain.budget import (
+    FINANCING_FORMS,
+    ApplicationBudget,
+    budget_of,
+    payer_of,
+    payer_words,
+)
+from app.funding.applications.domain.form import COST_CATEGORIES, Answers, Section, cost_kinds
+from app.funding.applications.domain.refusals import Path
+from app.funding.applications.forms.section import ListChoice, RowForm, SectionForm
+from app.kernel.http.forms import MAX_TEXT_LENGTH, MoneyField, TextField
+
+
+class CostRow(RowForm):
+    """One row of costs: an amount for each period."""
+
+    category = ListChoice("Slag", COST_CATEGORIES)
+    text = TextField("Vad kostnaden är", limit=MAX_TEXT_LENGTH)
+    financier = TextField("Betalas av", limit=MAX_TEXT_LENGTH)
+    amounts = FieldList(MoneyField("Belopp"), "Belopp")
+
+
+class PayerRow(RowForm):
+    """Somebody else who pays."""
+
+    financier = TextField("Finansiär", limit=MAX_TEXT_LENGTH)
+    form = ListChoice("Form", FINANCING_FORMS)
+    ore = MoneyField("Belopp")
+
+
+class YearRow(RowForm):
+    """What is applied for in one calendar year."""
+
+    year = TextField("År", limit=MAX_TEXT_LENGTH)
+    ore = MoneyField("Belopp")
+
+
+class BudgetForm(SectionForm):
+    """The whole budget."""
+
+    periods = FieldList(TextField("Period", limit=MAX_TEXT_LENGTH), "Perioder")
+    costs = FieldList(FormField(CostRow), "Kostnader")
+    financing = FieldList(FormField(PayerRow), "Finansiering")
+    applied = FieldList(FormField(YearRow), "Söks av förbundet")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        _square(self)
+
+    def tables(self) -> list[str]:
+        """Return the names of the lists of rows."""
+        return ["periods", "costs", "financing", "applied"]
+
+    def content(self) -> dict[str, Any]:
+        """Return what was typed; amounts by the names of the periods as they were typed."""
+        periods = [field.data or "" for field in self.periods.entries]
+        return {
+            "periods": periods,
+            "costs": [_cost(row.form, periods) for row in self.costs.entries],
+            "financing": [dict(row.form.data) for row in self.financing.entries],
+            "applied": [dict(row.form.data) for row in self.applied.entries],
+        }
+
+    def field_at(self, path: Path) -> Any:
+        """Return the field of an answer; amounts are known by their period's name."""
+        names = [field.data or "" for field in self.periods.entries]
+        steps = [
+            names.index(step) if "amounts" in path[:at] and step in names else step
+            for at, step in enumerate(path)
+        ]
+        return super().field_at(tuple(steps))
+
+    def counted(self) -> ApplicationBudget:
+        """Return the sums of what is typed now, right or wrong."""
+        return budget_of(read_answers(self.page, self.content())[0])
+
+    def column_sums(self) -> list[int]:
+        """Return öre by period, in the order of the columns."""
+        rows = [entry.form["amounts"].data for entry in self.costs.entries]
+        return [sum(ore or 0 for ore in column) for column in zip(*rows, strict=True)] or [
+            0 for _ in self.periods.entries
+        ]
+
+
+def _cost(row: Any, periods: Sequence[str]) -> dict[str, Any]:
+    amounts: dict[str, int] = {}
+    for name, field in zip(periods, row["amounts"].entries, strict=False):
+        if field.data is not None:
+            amounts[name] = amounts.get(name, 0) + field.data
+    texts = {"category": row["category"].data, "text": row["text"].data}
+    return {**texts, "financier": payer_of(row["financier"].data or ""), "amounts": amounts}
+
+
+def _square(form: BudgetForm) -> None:
+    """Give every row of costs as many amounts as there are periods, and the other way."""
+    rows: list[Any] = [entry.form["amounts"] for entry in form.costs.entries]
+    lists: list[Any] = [form.periods, *rows]
+    columns = max(len(fields.entries) for fields in lists)
+    for fields in lists:
+        while len(fields.entries) < columns:
+            fields.append_entry()
+
+
+def budget_form(page: Section, answers: Answers, version: int, initiative: Answers) -> BudgetForm:
+    """Return the form filled from stored answers, or from what was posted.
+
+    ``initiative`` gives the years that an empty budget begins with.
+    """
+    form: BudgetForm = _class_of(page)(data=_typed(answers, _years(initiative)))
+    if not form.is_submitted():
+        form.began_from(answers, version)
+    return form
+
+
+def _class_of(page: Section) -> type[BudgetForm]:
+    category = _instead_of(CostRow.category, ListChoice("Slag", cost_kinds(page)))
+    row = type("OwnCostRow", (CostRow,), {"category": category})
+    costs = _instead_of(BudgetForm.costs, FieldList(FormField(row), "Kostnader"))
+    return type("PageForm", (BudgetForm,), {"page": page, "costs": costs})
+
+
+def _instead_of(field: Any, other: Any) -> Any:
+    """Return the other field in the first one's place, by which WTForms orders them."""
+    other.creation_counter = field.creation_counter
+    return other
+
+
+def _years(initiative: Answers) -> list[str]:
+    first, last = initiative.get("starts_on"), initiative.get("ends_on")
+    if not first or not last:
+        return [""]
+    years = range(int(first[:4]), int(last[:4]) + 1)
+    return [str(year) for year in years][:_MOST_YEARS]
+
+
+_MOST_YEARS = 6
+
+
+def _typed(answers: Answers, years: Sequence[str]) -> dict[str, Any]:
+    budget = budget_of(answers)
+    periods = list(budget.periods) or list(years)
+    empty_cost: Mapping[str, Any] = {"amounts": [None for _ in periods]}
+    return {
+        "periods": periods,
+        "costs": [_typed_cost(cost, periods) for cost in budget.costs] or [empty_cost],
+        "financing": [asdict(one) for one in budget.financing] or [{}],
+        "applied": [{"year": str(year), "ore": ore} for year, ore in sorted(budget.applied.items())]
+        or [{"year": year, "ore": None} for year in years],
+    }
+
+
+def _typed_cost(cost: Any, periods: Sequence[str]) -> dict[str, Any]:
+    amounts = [cost.amounts.get(period) for period in periods]
+    return asdict(cost) | {"financier": payer_words(cost.financier), "amounts": amounts}

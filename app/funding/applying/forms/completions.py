@@ -1,0 +1,131 @@
+"""Forms of completions and of questions to the office."""
+
+from collections.abc import Iterable, Mapping
+from datetime import date
+from typing import Any, Self
+
+from wtforms import Field, RadioField
+from wtforms.validators import InputRequired
+
+from app.funding.applications.domain.tailoring import START_WORDS, Start
+from app.funding.applications.forms import NumbersForm
+from app.funding.applications.models import Call
+from app.kernel.http.forms import DateField, LongTextField
+
+_MOST = 2_000
+
+
+_LETTER = 5_000
+
+
+_PREFIX = "point_"
+
+
+class CompletionForm(NumbersForm):
+    """By when, and something more to say; the parts are added for the version of the form."""
+
+    where = "begäran om komplettering"
+
+    due_on = DateField(
+        "Svar senast",
+        "Fyll i senast vilken dag svaret ska ha kommit.",
+        description="Den sökande påminns tre dagar före och två dagar efter.",
+    )
+    message = LongTextField(
+        "Något mer att säga", limit=_MOST, description="Står efter punkterna i begäran."
+    )
+
+    @classmethod
+    def for_parts(
+        cls, titles: Mapping[str, str], *, due_on: date, suggested: Mapping[str, str]
+    ) -> Self:
+        """Return the form with a field for each part; ``suggested`` are texts to begin with."""
+        parts = {
+            f"{_PREFIX}{key}": LongTextField(
+                f"Vad som saknas under {title}, och varför det behövs", limit=_MOST
+            )
+            for key, title in titles.items()
+        }
+        made = cls.with_fields(parts)
+        for field in made.parts().values():
+            field.flags.optional = False  # that a part may be left empty is said once, at the top
+        if not made.is_submitted():
+            made.due_on.data = due_on
+            for key, text in suggested.items():
+                made[f"{_PREFIX}{key}"].data = text
+        return made
+
+    def parts(self) -> dict[str, Field]:
+        """Return the field of each part, by its key."""
+        return {
+            field.name.removeprefix(_PREFIX): field
+            for field in self
+            if field.name.startswith(_PREFIX)
+        }
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was written, as the service wants it; empty parts are left out."""
+        return {
+            "points": [(key, field.data) for key, field in self.parts().items() if field.data],
+            "due_on": self.due_on.data,
+            "message": self.message.data or "",
+        }
+
+
+class WholeForm(NumbersForm):
+    """Which questions an idea goes on with, and by when."""
+
+    where = "begäran om en ansökan"
+
+    asks = RadioField("Frågor", [InputRequired("Välj vilka frågor ansökan ska svara på.")])
+    due_on = DateField("Svar senast", "Fyll i senast vilken dag ansökan ska ha kommit.")
+    message = LongTextField(
+        "Något mer att säga",
+        limit=_MOST,
+        default="Vi vill att ni går vidare med idén. Det ni redan har skrivit följer med.",
+    )
+
+    @classmethod
+    def choosing(cls, calls: Iterable[Call], due_on: date) -> Self:
+        """Return the form with the ready forms, and those of the calls that ask otherwise."""
+        form = cls(due_on=due_on)
+        ready = {str(start): START_WORDS[start] for start in (Start.WHOLE, Start.SHORT)}
+        form.asks.choices = ready | {
+            str(one.id): f"Som i utlysningen {one.title}"
+            for one in calls
+            if one.own_form and one.form.start in {Start.WHOLE, Start.SHORT}
+        }
+        return form
+
+
+class WordsForm(NumbersForm):
+    """What the applicant says beside the changes, or instead of them."""
+
+    where = "svaret"
+
+    text = LongTextField(
+        "Svar med egna ord",
+        limit=_LETTER,
+        description="Skriv här om något inte kan ändras i ansökan, och varför.",
+    )
+
+
+class QuestionForm(NumbersForm):
+    """A question to the office, maybe for more time."""
+
+    where = "frågan"
+
+    text = LongTextField(
+        "Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_LETTER
+    )
+    wanted_until = DateField("Vi behöver tid till och med")
+
+
+class AnswerForm(NumbersForm):
+    """The office's answer."""
+
+    where = "svaret"
+
+    text = LongTextField("Svar", "Skriv ett svar.", limit=_LETTER)
+    given_until = DateField("Ny sista dag", description="Lämna tomt om den gamla ska gälla.")

@@ -1,0 +1,52 @@
+"""Rows of remarks between those who write, and of their questions to the office."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+
+from sqlalchemy import CheckConstraint, ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.funding.applications.models import Application
+from app.kernel.database.db import Base
+
+
+class SectionComment(Base):
+    """A remark between those who write, about one page of the form."""
+
+    __tablename__ = "section_comment"
+    __table_args__ = (CheckConstraint("text <> ''", name="has_text"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+    key: Mapped[str]  # the section
+    text: Mapped[str]
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    written_by: Mapped[str]
+    written_at: Mapped[datetime]
+    settled_at: Mapped[datetime | None]
+
+
+class Question(Base):
+    """What the applicant's side asks the office about an application, and the answer."""
+
+    __tablename__ = "application_question"
+    __table_args__ = (
+        CheckConstraint("text <> ''", name="has_text"),
+        CheckConstraint("(answered_at IS NULL) = (answer = '')", name="answered_when"),
+        CheckConstraint("given_until IS NULL OR answered_at IS NOT NULL", name="given_by_answer"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+    text: Mapped[str]
+    wanted_until: Mapped[date | None]  # more time is asked for, to and with this day
+    asked_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    asked_by: Mapped[str]
+    asked_at: Mapped[datetime]
+    answer: Mapped[str] = mapped_column(default="")
+    given_until: Mapped[date | None]  # the new last day
+    answered_by: Mapped[str] = mapped_column(default="")
+    answered_at: Mapped[datetime | None]
+
+    application: Mapped[Application] = relationship()

@@ -1,0 +1,200 @@
+"""What the applicant's side asks: drafts, what is sent, remarks and questions."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from sqlalchemy import Select, exists, func, or_, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.organisation import queries as association
+from app.association.organisation.domain import PartyType
+from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.models import Agreement
+from app.funding.agreements.queries.in_force import InForce, in_force, obstacle
+from app.funding.applications import domain as application_domain
+from app.funding.applications import models
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.changes import STILL_CHANGED, Topic
+from app.funding.applications.models import Application, ApplicationFile, Submission
+from app.funding.applications.queries import asked_changes, attached_files, completion_requests
+from app.funding.applying import domain
+from app.funding.applying.models import Question, SectionComment
+from app.funding.rulings.models import RecordedDecision
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+
+
+def _written_by(actor: Actor) -> Select[Application]:
+    writes = models.Collaborator.part.in_(
+        [application_domain.WriterPart.WRITE, application_domain.WriterPart.SUBMIT]
+    )
+    return (
+        select(Application)
+        .join(models.Collaborator)
+        .where(models.Collaborator.person_id == actor.person_id, writes)
+    )
+
+
+def granted_of(session: Session, actor: Actor) -> Sequence[Application]:
+    """Return the person's own granted applications, which can be extended or changed."""
+    ended = clock.today() - STILL_CHANGED
+    granted = _written_by(actor).where(
+        Application.outcome.in_(application_domain.GRANTED),
+        Application.declined_on.is_(None),
+        or_(Application.ends_on.is_(None), Application.ends_on >= ended),
+    )
+    return session.scalars(granted.order_by(Application.name, Application.id)).all()
+
+
+def last_sent_by(session: Session, actor: Actor) -> Application | None:
+    """Return the latest new application that the person's side has sent."""
+    sent = _written_by(actor).where(
+        Application.case_id.is_not(None), Application.extends_id.is_(None)
+    )
+    return session.scalar(sent.order_by(Application.id.desc()).limit(1))
+
+
+INVITED = "Du är inbjuden till en ansökan"
+"""The heading of a mail that is to one person, and no message to the others."""
+
+
+def drafts_of(session: Session, actor: Actor) -> Sequence[Application]:
+    """Return the drafts that a person may write in, the one begun first first."""
+    drafts = _written_by(actor).where(
+        Application.state == application_domain.ApplicationState.DRAFT
+    )
+    return session.scalars(
+        drafts.options(joinedload(Application.call)).order_by(Application.id)
+    ).all()
+
+
+def offered_to(session: Session, actor: Actor) -> Sequence[Application]:
+    """Return the applications whose agreements wait for a person's side to sign."""
+    waits = (
+        Agreement.state == AgreementState.OFFERED,
+        models.Collaborator.part == application_domain.WriterPart.SUBMIT,
+    )
+    offered = _written_by(actor).join(Agreement).where(*waits)
+    return session.scalars(offered.order_by(Application.id)).all()
+
+
+def comments(session: Session, application_id: int, key: str) -> Sequence[SectionComment]:
+    """Return the remarks on one part, in the order that they were written."""
+    return session.scalars(
+        select(SectionComment)
+        .where(SectionComment.application_id == application_id, SectionComment.key == key)
+        .order_by(SectionComment.id)
+    ).all()
+
+
+def unsettled_comments(session: Session, application_id: int) -> dict[str, int]:
+    """Return how many remarks wait on each part that has any."""
+    found = session.execute(
+        select(SectionComment.key, func.count().label("number"))
+        .where(SectionComment.application_id == application_id, SectionComment.settled_at.is_(None))
+        .group_by(SectionComment.key)
+        .order_by(SectionComment.key)
+    )
+    return {row.key: row.number for row in found}
+
+
+def comment(session: Session, application_id: int, comment_id: int) -> SectionComment:
+    """Return one remark on this application; raises NotFound."""
+    asked = select(SectionComment).filter_by(id=comment_id, application_id=application_id)
+    return db.or_404(session.scalar(asked))
+
+
+def places(session: Session, day: date) -> list[str]:
+    """Return the kommuner that belong to the association, as places: "Norsjö"."""
+    members = association.members(session, day)
+    return [
+        domain.place_name(one.name) for one in members if one.party_type is PartyType.MUNICIPALITY
+    ]
+
+
+def last_submission_number(session: Session, application_id: int) -> int:
+    """Return the number of the latest sending, 0 before the first."""
+    found = session.scalar(
+        select(func.max(models.Submission.number)).where(
+            models.Submission.application_id == application_id
+        )
+    )
+    return found or 0
+
+
+def questions(session: Session, application_id: int) -> Sequence[Question]:
+    """Return what has been asked about an application, the latest first."""
+    return session.scalars(
+        select(Question)
+        .where(Question.application_id == application_id)
+        .order_by(Question.id.desc())
+    ).all()
+
+
+def question(session: Session, application_id: int, question_id: int) -> Question:
+    """Return one question about this application, locked where one writes; raises NotFound."""
+    asked = select(Question).filter_by(id=question_id, application_id=application_id)
+    return db.or_404(session.scalar(asked.with_for_update()))
+
+
+def submission(session: Session, application_id: int, number: int) -> Submission:
+    """Return one sending; raises NotFound."""
+    asked = select(Submission).filter_by(application_id=application_id, number=number)
+    return db.or_404(session.scalar(asked))
+
+
+def completion_request(
+    session: Session, application_id: int, number: int
+) -> models.CompletionRequest:
+    """Return one request; raises NotFound."""
+    found = completion_requests(session, application_id, number=number)
+    return db.or_404(next(iter(found), None))
+
+
+def attachment(session: Session, application_id: int, file_id: int) -> ApplicationFile:
+    """Return one attachment that has not been taken off this application; raises NotFound."""
+    found = (one for one in attached_files(session, application_id) if one.id == file_id)
+    return db.or_404(next(found, None))
+
+
+def declined_unnoted(session: Session) -> Sequence[Application]:
+    """Return the grants that have been declined, and that no later § has noted."""
+    noted = exists().where(
+        RecordedDecision.case_id == Application.case_id,
+        RecordedDecision.meeting_on > Application.decided_on,
+        RecordedDecision.meeting_on >= Application.declined_on,
+    )
+    declined = select(Application).where(Application.declined_on.is_not(None), ~noted)
+    return session.scalars(declined.order_by(Application.declined_on, Application.id)).all()
+
+
+def changeable(session: Session, actor: Actor) -> list[Application]:
+    """Return the first application of each initiative that somebody can ask to have changed."""
+    found = {}
+    for one in granted_of(session, actor):
+        now = in_force(session, one)
+        if (now is None or now.is_written_by(actor)) and not obstacle(session, one, now):
+            first = now.applications[0] if now else one
+            found[first.id] = first
+    return list(found.values())
+
+
+def obstacle_to_sending(
+    session: Session, draft: Application, now: InForce | None
+) -> DomainError | None:
+    """Return what has come in the way of a change since it was begun, or None."""
+    if draft.extends is None or draft.state is not ApplicationState.DRAFT:
+        return None
+    if now and now.applications[-1].id != draft.extends_id:
+        return DomainError("change.outdated")
+    if now and now.begun and draft.topic is Topic.CANCEL:
+        return DomainError("change.begun")
+    return obstacle(session, draft.extends, now)
+
+
+def changes_nothing(session: Session, application: Application) -> bool:
+    """Say whether an extension or a change asks for neither money nor anything else."""
+    goes_on = application.extends_id is not None and application.topic is None
+    return goes_on and not (application.applied_ore or asked_changes(session, application))

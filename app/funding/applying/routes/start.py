@@ -1,0 +1,79 @@
+"""Beginning an application."""
+
+from flask import request
+
+from app.funding.agreements.queries import in_force
+from app.funding.applications import domain, policies, routes
+from app.funding.applications.domain import ApplicationKind
+from app.funding.applications.models import Application
+from app.funding.applications.queries import calls as call_queries
+from app.funding.applying import queries
+from app.funding.applying.forms import StartForm
+from app.funding.applying.routes.changes import to_change
+from app.funding.applying.services import drafts
+from app.kernel.core import clock
+from app.kernel.core.actor import is_office
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse
+
+_LARGEST_ID = 2_147_483_647  # no row has a larger one
+
+
+@routes.pages.route("/ny", methods=GET_POST)
+@requires(policies.APPLY)
+def start() -> ViewResponse:
+    """Begin an application; the office writes for one that came on paper or by e-mail."""
+    session, on_paper = db.session(), is_office(require_actor(), None)
+    earlier = _earlier()
+    if earlier and in_force.obstacle(session, earlier, in_force.in_force(session, earlier)):
+        return routes.see_page("applications.change", earlier.id)  # which says why not
+    calls = [
+        one
+        for one in call_queries.open_calls(session, clock.today())
+        if on_paper or one.open_to_all
+    ]
+    if on_paper:  # what came in time may be entered after the last day
+        calls += call_queries.lately_closed_calls(session, clock.today())
+    form = StartForm.offering(
+        calls,
+        inherits=earlier is not None,
+        without_call=on_paper or earlier is not None,
+        chosen=request.args.get("utlysning", 0, type=int),
+    )
+    if form.validate_on_submit() and (
+        made := form.run_for_result(
+            drafts.create_draft,
+            actor=require_actor(),
+            call_id=form.call_id.data or None,
+            kind=ApplicationKind(form.kind.data),
+            extends_id=earlier.id if earlier else None,
+            on_paper=on_paper,
+            as_file=on_paper and earlier is None and bool(form.as_file.data),
+            as_last_time=not on_paper,
+        )
+    ):
+        told = "Ansökan är påbörjad. Allt sparas medan du skriver."
+        if made.organisation and earlier is None:
+            told += " Organisation och kontakter kommer från er förra ansökan. Se att de stämmer."
+        return routes.see_page("applications.workspace", made.id, told)
+    return form.render(
+        "funding/applying/start.html",
+        calls=calls,
+        earlier=earlier,
+        on_paper=on_paper,
+        may_begin=calls or on_paper or earlier,
+        extendable=() if earlier or on_paper else queries.changeable(session, require_actor()),
+    )
+
+
+def _earlier() -> Application | None:
+    """Return the granted application that the new one goes on from; 404 for another's."""
+    earlier_id = request.args.get("utgar_fran", 0, type=int)
+    if not earlier_id:
+        return None
+    if not 0 < earlier_id <= _LARGEST_ID:
+        raise NotFound
+    found, _ = to_change(earlier_id)
+    return found if found.outcome in domain.GRANTED else None

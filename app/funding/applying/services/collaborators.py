@@ -1,0 +1,225 @@
+"""Those who write an application together: invited, replaced, with remarks to each other."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications import notifications
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import PART_WORDS, WriterPart
+from app.funding.applications.models import Application, Collaborator
+from app.funding.applications.services import (
+    IN_ANSWERS,
+    Colleague,
+    add,
+    let_in,
+    note,
+    refuse_personal_numbers,
+)
+from app.funding.applying import queries
+from app.funding.applying.domain import completions
+from app.funding.applying.models import SectionComment
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+
+if TYPE_CHECKING:
+    from app.association.accounts.models import Person
+
+
+def add_collaborator(
+    session: Session,
+    *,
+    actor: Actor | None,
+    application_id: int,
+    colleague: Colleague,
+    link_of: Callable[[str], str],
+    page: str,
+) -> Collaborator:
+    """Let a colleague in: found by e-mail, or made a person with a login; told by mail.
+
+    ``link_of`` makes the one-time link of a new login from its token; ``page`` is the whole
+    address of the application's page.
+
+    Raises:
+        DomainError: on ``email`` or ``family_name``; ``application.already_collaborator``.
+    """
+    application = application_queries.application(session, application_id)
+    person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
+    if person.id in application_queries.writers(session, application_id):
+        raise DomainError("application.already_collaborator", field="email", name=person.name)
+    made = add(session, actor, application, person, colleague.part)
+    mail_invited(session, application, person, colleague, page, actor=actor)
+    return made
+
+
+def mail_invited(
+    session: Session,
+    application: Application,
+    person: Person,
+    colleague: Colleague,
+    page: str,
+    *,
+    actor: Actor | None,
+) -> None:
+    """Mail somebody that she or he has been invited; ``page`` is the application's address."""
+    name = f"ansökan {application.name}" if application.name else "en ansökan om medfinansiering"
+    invited = f"{actor.name} har bjudit in dig" if actor else "Du är inbjuden"
+    what = f"{invited} att arbeta med {name}. Din uppgift: {PART_WORDS[colleague.part]}."
+    heading, text = queries.INVITED, f"{what}\n\nHär är ansökan: {page}"
+    if application.moved_in:
+        heading = f"Du är kontakt för insatsen {application.name}"
+        text = f"{invited} att lämna rapporter och rekvirera medel på insatsens sida: {page}"
+    to = [notifications.Recipient(person.name, person.email or colleague.email)]
+    notifications.mail(session, application, heading, text, to=to)
+
+
+def colleague(session: Session, application_id: int, person_id: int) -> Collaborator:
+    """Return one of those who write an application; raises NotFound."""
+    everybody = application_queries.collaborators(session, application_id)
+    return db.or_404(next((one for one in everybody if one.person_id == person_id), None))
+
+
+def change_part(
+    session: Session, *, actor: Actor, application_id: int, person_id: int, part: WriterPart
+) -> None:
+    """Change what a colleague may do; somebody who can submit must remain.
+
+    Raises:
+        DomainError: ``application.last_to_submit``.
+        NotFound: the person does not work with the application.
+    """
+    application = application_queries.application_for_update(session, application_id)
+    found = _found(session, application_id, person_id, leaves=part is not WriterPart.SUBMIT)
+    if found.part is part:
+        return
+    found.part = part
+    sentence = f"ändrade uppgiften för {found.person.name}: {PART_WORDS[part].lower()}"
+    details = {"person_id": person_id, "part": part}
+    note(session, actor, application, "change_part", sentence, **details)
+
+
+def remove_collaborator(
+    session: Session, *, actor: Actor, application_id: int, person_id: int
+) -> None:
+    """Let a colleague go; what was written stays.
+
+    Raises:
+        DomainError: ``application.last_to_submit``.
+        NotFound: the person does not work with the application.
+    """
+    application = application_queries.application_for_update(session, application_id)
+    found = _found(session, application_id, person_id, leaves=True)
+    sentence = f"tog bort {found.person.name} från ansökan"
+    session.delete(found)
+    note(session, actor, application, "remove_collaborator", sentence, person_id=person_id)
+
+
+def _found(session: Session, application_id: int, person_id: int, *, leaves: bool) -> Collaborator:
+    """Return a colleague; refuse when nobody would be left who can submit."""
+    found = colleague(session, application_id, person_id)
+    submitting = [
+        one
+        for one in application_queries.collaborators(session, application_id)
+        if one.part is WriterPart.SUBMIT
+    ]
+    if leaves and submitting == [found]:
+        raise DomainError("application.last_to_submit")
+    return found
+
+
+def replace_contact(
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    colleague: Colleague,
+    leaving_id: int | None,
+    link_of: Callable[[str], str],
+    page: str,
+) -> Collaborator:
+    """Let somebody submit, complete and withdraw an application, and another one go.
+
+    Everybody on the applicant's side is told, also the one who leaves.
+
+    Raises:
+        DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
+    """
+    application = application_queries.application_for_update(session, application_id)
+    told = notifications.recipients(session, application)
+    person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
+    if person.id == leaving_id:
+        raise DomainError("application.replaced_by_same", field="email", name=person.name)
+    there = {
+        one.person_id: one for one in application_queries.collaborators(session, application_id)
+    }
+    found = there.get(person.id) or add(session, actor, application, person, WriterPart.SUBMIT)
+    found.part = WriterPart.SUBMIT
+    leaving = there.get(leaving_id or 0)
+    instead = ""
+    if leaving is not None:
+        session.delete(leaving)
+        instead = f" i stället för {leaving.person.name}"
+    what = "insatsen" if application.moved_in else "ansökan"
+    sentence = f"gjorde {person.name} till kontakt för {what}{instead}"
+    details = {"person_id": person.id, "left": leaving_id if leaving is not None else None}
+    note(session, actor, application, "replace_contact", sentence, **details)
+    mail_invited(session, application, person, colleague, page, actor=actor)
+    notifications.mail(
+        session,
+        application,
+        f"{what.capitalize()} har fått en ny kontakt",
+        f"{actor.name} på förbundets kansli {sentence}.\n\n"
+        "Stämmer det inte? Hör genast av dig till kansliet.",
+        to=[one for one in told if one.email.lower() != (person.email or "").lower()],
+    )
+    return found
+
+
+def remarks_place(application_id: int) -> str:
+    """Return where a number in a remark stands: what is said there holds for no letter."""
+    return f"{SectionComment.__tablename__}:{application_id}"
+
+
+def add_comment(
+    session: Session, *, actor: Actor, application_id: int, key: str, text: str
+) -> SectionComment:
+    """Write a remark on one part of the application; it is never part of what is sent.
+
+    Raises:
+        DomainError: on ``text`` when it is empty or holds a personnummer (rule F4).
+        NotFound: when the application has no such part.
+    """
+    application = application_queries.application(session, application_id)
+    title = db.or_404(completions.titles(application.form).get(key))
+    if not text.strip():
+        raise DomainError("application.comment_missing", field="text")
+    refuse_personal_numbers(session, remarks_place(application.id), IN_ANSWERS, text=text)
+    made = SectionComment(
+        application_id=application_id,
+        key=key,
+        text=text.strip(),
+        person_id=actor.person_id,
+        written_by=actor.name,
+        written_at=clock.now(),
+    )
+    session.add(made)
+    note(session, actor, application, "commented", f"kommenterade delen {title}")
+    return made
+
+
+def settle_comment(
+    session: Session, *, actor: Actor, application_id: int, comment_id: int
+) -> SectionComment:
+    """Mark a remark as settled; a second time changes nothing. Raises NotFound."""
+    found = queries.comment(session, application_id, comment_id)
+    if found.settled_at is None:
+        found.settled_at = clock.now()
+        application = application_queries.application(session, application_id)
+        sentence = f"markerade en kommentar från {found.written_by} som klar"
+        note(session, actor, application, "comment_settled", sentence)
+    return found

@@ -1,0 +1,116 @@
+"""Declining a grant, and telling the board of it."""
+
+from dataclasses import replace
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain import AgendaMatter, RecordDirection
+from app.documents import kinds
+from app.documents.files import domain
+from app.documents.files import services as documents
+from app.funding.agreements import queries as agreement_queries
+from app.funding.agreements import services as agreement_services
+from app.funding.applications import notifications, services
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import ApplicationEvent
+from app.funding.applications.domain.changes import as_text, declined
+from app.funding.applications.models import Application
+from app.funding.applying import documents as papers
+from app.funding.applying import queries
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.services import proposals
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import format_day
+
+
+def may_decline(session: Session, actor: Actor, application: Application) -> bool:
+    """Say whether somebody may undo a decision: room that it freed may be another's by now."""
+    years = ruling_queries.granted_by_year(session, [application.id])
+    return is_office(actor, None) or all(ore > 0 for ore in years.values())
+
+
+def decline(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
+    """Say no to what was granted, before it is signed for; the frame has it back (rule FRAME).
+
+    It is the applicant's own act and needs no §. It is registered, both sides are told, and it
+    waits for an agenda: the board is to know that its decision is not carried out.
+
+    Raises:
+        DomainError: ``change.cannot_decline``, ``change.given_back``; on ``reason`` (rule F4).
+    """
+    application = application_queries.application_for_update(session, application_id)
+    if not application.awaits_agreement:
+        raise DomainError("change.cannot_decline")
+    if not may_decline(session, actor, application):
+        raise DomainError("change.given_back")
+    services.refuse_personal_numbers(
+        session, notifications.letter_place(application), services.IN_DECISION, reason=reason
+    )
+    if agreement_queries.agreement(session, application.id) is not None:
+        agreement_services.give_up_agreement(session, actor=actor, application_id=application.id)
+    sentence = "anmälde att sökanden avstår från det som beviljades"
+    services.advance(session, actor, application, ApplicationEvent.CLOSE, sentence, reason=reason)
+    application.declined_on = clock.today()
+    context = papers.declining_context(session, application, by=actor.name, reason=reason)
+    title = f"{context['dokumenttyp']}, {application.name}"
+    file = documents.render_and_store(
+        session,
+        kinds.ANSOKAN,
+        context,
+        replace(kinds.ANSOKAN.properties(context, clock.now()), title=title),
+        actor=actor,
+        filename=f"{context['dokumenttyp']} {domain.clean_filename_part(application.name)}.docx",
+        title=title,
+    )
+    services.put_in_case(session, actor, application, RecordDirection.IN, title, [file.id])
+    then = "Insatsen fortsätter som förut" if application.extends_id else "Ärendet är avslutat"
+    notifications.mail(
+        session,
+        application,
+        f"Ni har avstått: {application.title}",
+        f"Vi har antecknat att ni avstår från det som styrelsen beviljade i "
+        f"{application.paragraph_label}. {then}.",
+        file=file,
+        attached="Anmälan är bifogad som Word-dokument.",
+    )
+    services.news(session, actor, application, title)
+    return application
+
+
+def declines_waiting(session: Session) -> tuple[AgendaMatter, ...]:
+    """Return the declined grants that the board has not been told of and no agenda has."""
+    return tuple(
+        _for_the_board(session, one, day)
+        for one in queries.declined_unnoted(session)
+        if (day := one.declined_on)
+        and not any(
+            meeting.held_on >= day and meeting.held_on != one.decided_on
+            for meeting in proposals.standing_on(session, one)
+        )
+    )
+
+
+def _for_the_board(session: Session, application: Application, day: date) -> AgendaMatter:
+    table = as_text(declined(ruling_queries.granted_by_year(session, [application.id])))
+    return AgendaMatter(
+        case_id=application_queries.case_id_of(application),
+        heading=f"Meddelande om avstående, {application.title}",
+        background=(
+            f"{application.applicant} anmälde den {format_day(day)} att de avstår från det som "
+            f"beviljades i {application.decision_words}. Ramen för insatser är ändrad efter det."
+            f"\n\n{table}"
+        ),
+        clauses=("lägga meddelandet till handlingarna",),
+    )
+
+
+def call_up_decline(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
+    """Put a declined grant on a meeting's agenda, and say whether it waited for one."""
+    waiting = {one.case_id: one for one in declines_waiting(session)}
+    if case_id in waiting:
+        register.matter_placed(session, actor, meeting_id, waiting[case_id])
+    return case_id in waiting

@@ -1,0 +1,43 @@
+"""A call's states in words, and the limits on signing up. Pure."""
+
+from datetime import timedelta
+
+from app.funding.applications.domain.calls import CallState
+
+SIGN_UP_LIFE = timedelta(days=7)
+SIGN_UP_WINDOW = timedelta(hours=1)
+SIGN_UPS_PER_EMAIL = 3
+SIGN_UPS_PER_ADDRESS = 10
+SIGN_UP_KEPT = timedelta(days=30)
+"""Questions that nobody went on with are removed after this."""
+
+SENTENCES = {
+    "application.call_title_missing": "Skriv vad utlysningen heter.",
+    "application.call_text_missing": "Skriv vad man kan söka medel för. Texten visas öppet.",
+    "application.call_closes_before_opening": (
+        "Sista ansökningsdagen ligger före den första. Rätta en av dem."
+    ),
+    "application.call_closed": (
+        "Utlysningen tar inte emot ansökningar nu. Se vilka andra som är öppna, "
+        "eller kontakta kansliet."
+    ),
+    "application.too_many_sign_ups": (
+        "Det har kommit många frågor om länkar härifrån. Vänta en timme och försök igen, "
+        "eller kontakta kansliet."
+    ),
+    "application.sign_up_unknown": (
+        "Länken är inte giltig. Kontrollera att hela adressen kom med, eller be om en ny länk."
+    ),
+    "application.sign_up_used": (
+        "Länken har redan använts. Logga in med lösenordet som du valde, eller be om en ny länk."
+    ),
+    "application.sign_up_expired": "Länken har gått ut. Be om en ny länk.",
+}
+
+
+CALL_WORDS = {
+    CallState.DRAFT: "Utkast",
+    CallState.COMING: "Öppnar senare",
+    CallState.OPEN: "Öppen",
+    CallState.CLOSED: "Stängd",
+}

@@ -1,0 +1,353 @@
+"""The form on paper: its questions as they are printed, and the answers that come back. Pure.
+
+A filled-in form is read by its words alone, since nothing hidden in a file survives every word
+processor. A part begins at its title; a table holds questions beside or above their answers, or
+rows under the names of its columns. What is not taken in is always told.
+"""
+
+import re
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from app.funding.applications.domain import INHERITING, answers, budget, refusals, tailoring
+from app.funding.applications.domain.form import BUDGET, Answers, Content, Field, Section, Sort
+from app.kernel.core.errors import DomainError
+from app.kernel.text import cleaning, parsing
+
+SENTENCES = {
+    "paper.not_word": (
+        "Bara Word-filer (.docx) kan läsas in. Öppna blanketten och spara den i det formatet."
+    ),
+    "paper.not_the_form": (
+        "Filen har inte blankettens rubriker och frågor. Hämta den tomma blanketten och fyll i "
+        "den, eller lägg filen som en bilaga."
+    ),
+    "paper.empty": "Blanketten är tom. Spara den när den är ifylld, och välj den sparade filen.",
+}
+OPTIONAL = " (valfritt)"
+
+Table = Sequence[Sequence[str]]
+Block = str | Table
+"""A paragraph, or a table as the texts of its cells."""
+
+_AMOUNT = Field("ore", "Belopp i kronor", Sort.WHOLE)
+_KEYS = {"period", "year", "financier"}  # rows are put together by these: half of one is another
+_BUDGET_HELP = {
+    "costs": "En rad för varje kostnad och år eller fas. Summor räknas ut när blanketten läses in.",
+    "financing": "Egna medel, andra finansiärer och bidrag i annat än pengar.",
+    "applied": "Vad ni söker, kalenderår för kalenderår.",
+}
+
+
+def printed(form: tailoring.TailoredForm, places: Sequence[str]) -> tuple[Section, ...]:
+    """Return the pages with every alternative and column spelt out; ``places`` are kommuner."""
+    return tuple(
+        replace(page, fields=tuple(_printed(page, one, places) for one in page.fields))
+        for page in tailoring.sections(form)
+    )
+
+
+def _printed(page: Section, question: Field, places: Sequence[str]) -> Field:
+    if page.key == BUDGET:
+        return replace(question, fields=_columns(question), help=_BUDGET_HELP[question.name])
+    if question.sort is Sort.YES_NO:
+        return replace(question, choices=answers.YES_NO_WORDS)
+    if question.sort is Sort.MUNICIPALITIES and places:
+        return replace(question, sort=Sort.CHOICES, choices={name: name for name in places})
+    if question.name == "kind":
+        kinds = (question.choices or {}).items()
+        return replace(question, choices={key: one for key, one in kinds if key not in INHERITING})
+    return question
+
+
+def _columns(table: Field) -> tuple[Field, ...]:
+    return {
+        "costs": (
+            Field("category", "Slag", Sort.CHOICE, choices=table.choices),
+            Field(
+                "text",
+                "Vad kostnaden är",
+                Sort.LINE,
+                required=False,
+                limit=answers.COST_TEXT.limit,
+            ),
+            Field("financier", "Betalas av", Sort.LINE, required=False),
+            Field("period", "År eller fas", Sort.LINE),
+            _AMOUNT,
+        ),
+        "financing": (
+            answers.FINANCIER,
+            Field("form", "Form", Sort.CHOICE, choices=budget.FINANCING_FORMS),
+            _AMOUNT,
+        ),
+        "applied": (Field("year", "År", Sort.LINE), _AMOUNT),
+    }[table.name]
+
+
+@dataclass(frozen=True, slots=True)
+class Left:
+    """Something in the file that was not taken in: its part, where in it, and why."""
+
+    key: str
+    where: str
+    why: str
+
+
+@dataclass(slots=True)
+class Brought:
+    """The whole answers of the parts that the file answers, and what was left out."""
+
+    content: dict[str, dict[str, Any]] = field(default_factory=dict)
+    left: list[Left] = field(default_factory=list)
+
+
+def bring_in(
+    pages: Sequence[Section], filled: Iterable[Block], *, blank: Iterable[Block], before: Content
+) -> Brought:
+    """Return the answers of a filled-in form laid over those from ``before``.
+
+    ``blank`` is the empty form: what stands in it too is nothing that the applicant wrote.
+
+    Raises:
+        DomainError: on ``file``: ``paper.not_the_form``, ``paper.empty``.
+    """
+    found = Brought()
+    parts = {_plain(page.title): _Part(page, found.left) for page in pages}
+    ours = {"", *(_plain(block) for block in blank if isinstance(block, str))}
+    part = None
+    for block in filled:
+        if isinstance(block, str):
+            part = parts.get(_plain(block), part)
+            if part and _plain(block) not in ours:
+                part.leave(_quoted(block), "Texten står utanför svarsrutorna.")
+        elif part:
+            part.read(block)
+    if not any(one.recognised for one in parts.values()):
+        raise DomainError("paper.not_the_form", field="file")
+    for one in parts.values():
+        if answers := one.laid_over(before.get(one.page.key, {})):
+            found.content[one.page.key] = answers
+    if not found.content and not found.left:
+        raise DomainError("paper.empty", field="file")
+    return found
+
+
+@dataclass(slots=True)
+class _Part:
+    """One part of the form while it is read."""
+
+    page: Section
+    left: list[Left]
+    given: dict[str, Any] = field(default_factory=dict)
+    recognised: bool = False
+
+    def leave(self, where: str, why: str) -> None:
+        self.left.append(Left(self.page.key, f"{self.page.title}: {where}", why))
+
+    def read(self, table: Table) -> None:
+        heads = [_label(cell) for cell in table[0]]
+        for question in self.page.fields:
+            if heads == [_label(column.label) for column in question.fields]:
+                self._rows(question, table[1:])
+                return
+        if len(heads) == 1:  # the question above its answer
+            table = [[cell for row in table for cell in row]]
+        for label, *cells in table:
+            self._answer(label, "\n".join(cells).strip())
+
+    def _answer(self, label: str, text: str) -> None:
+        asked = {_label(one.label): one for one in self.page.fields if not one.fields}
+        question = asked.get(_label(label))
+        self.recognised |= question is not None
+        if not _marked(text, question.choices if question else None):
+            return
+        if question is None:
+            self.leave(_quoted(label), "Frågan eller tabellen finns inte i den här ansökan.")
+        elif question.name in self.given:
+            self.leave(question.label, "Frågan är besvarad två gånger. Det första svaret är med.")
+        else:
+            self.given |= self._value(question, text, question.label)
+
+    def _rows(self, question: Field, rows: Table) -> None:
+        self.recognised = True
+        for number, cells in enumerate(rows, start=1):
+            where = f"{question.label}, rad {number}"
+            if "".join(cells).strip() and (row := self._row(question.fields, cells, where)):
+                self.given.setdefault(question.name, []).append(row)
+
+    def _row(self, columns: Sequence[Field], cells: Sequence[str], where: str) -> dict[str, Any]:
+        is_money = self.page.key == BUDGET
+        if is_money and _SUM.match(_plain(" ".join(cells))):
+            return {}
+        if len(cells) != len(columns):
+            self.leave(where, "Raden har fler eller färre rutor än tabellen har kolumner.")
+            return {}
+        row: dict[str, Any] = {}
+        for column, cell in zip(columns, cells, strict=True):
+            row |= self._value(column, cell.strip(), f"{where}, {column.label}")
+        if is_money and columns[0].name == "category" and row.keys() >= {"period", "ore"}:
+            row = self._with_category(row, columns[0].choices or {}, cells[0].strip(), where)
+        lacking = [f"”{one.label}”" for one in columns if one.required and one.name not in row]
+        if is_money and lacking:  # a budget keeps no half rows
+            self.leave(where, f"Raden är inte med, eftersom {' och '.join(lacking)} saknas.")
+            return {}
+        return row
+
+    def _with_category(
+        self, row: dict[str, Any], kinds: Mapping[str, str], typed: str, where: str
+    ) -> dict[str, Any]:
+        """Return a cost with a kind, so that its amount is kept: as the row above, or the last."""
+        if "category" in row:
+            return row
+        above = self.given.get("costs")
+        kind = above[-1]["category"] if above and not typed else list(kinds)[-1]
+        self.leave(where, f"Raden är med, som ”{kinds[kind]}”. Ändra slaget om det är fel.")
+        return {"text": _one_line(typed), **row, "category": kind}
+
+    def _value(self, question: Field, text: str, where: str) -> dict[str, Any]:
+        """Return the answer under its name, or nothing."""
+        is_words = question.sort in {Sort.TEXT, Sort.LINE} and question.name not in _KEYS
+        if (
+            is_words
+            and len(whole := cleaning.clean_text(_READERS.get(question.sort, _one_line)(text)))
+            > question.limit
+        ):
+            text = _shortened(whole, question.limit)
+            told = f"Svaret är {len(whole)} tecken och får vara högst {question.limit}."
+            self.leave(where, f"{told} Början är med. Korta svaret, och ta bort {answers.CUT}.")
+        try:
+            value = _read(question, text) if _plain(text).strip("-–—") else None
+        except parsing.ParseError as error:
+            self.leave(where, str(error))
+            return {}
+        return {} if value is None else {question.name: value}
+
+    def laid_over(self, before: Answers) -> dict[str, Any] | None:
+        """Return the page's answers; one that does not agree with the others stays as it was."""
+        if not self.given:
+            return None
+        given = self.given | (_costs(self.given["costs"]) if "costs" in self.given else {})
+        kept, faults = answers.read_answers(
+            self.page, {**before, **given}, answers.numbers_in(before)
+        )
+        if not faults:
+            return kept
+        name = "costs" if faults[0].path[0] == "periods" else str(faults[0].path[0])
+        if name not in self.given:
+            self.leave(
+                "hela delen", f"Svaren går inte ihop med det som redan står. {faults[0].text}"
+            )
+            return None
+        self.leave(next(one.label for one in self.page.fields if one.name == name), faults[0].text)
+        del self.given[name]
+        return self.laid_over(before)
+
+
+def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
+    """Return rows of one amount each as the budget has them, with a column for each period."""
+    costs: dict[tuple[str, str, str], dict[str, int]] = {}
+    for row in rows:
+        what = (row["category"], row.get("text", ""), budget.payer_of(row.get("financier", "")))
+        amounts = costs.setdefault(what, {})
+        amounts[row["period"]] = amounts.get(row["period"], 0) + row["ore"]
+    return {
+        "periods": list(dict.fromkeys(row["period"] for row in rows)),
+        "costs": [
+            {"category": category, "text": text, "financier": payer, "amounts": amounts}
+            for (category, text, payer), amounts in costs.items()
+        ],
+    }
+
+
+def _shortened(text: str, limit: int) -> str:
+    """Return what fits, cut between words and marked, so that it is not sent as it is."""
+    fits = text[: limit - len(answers.CUT) - 1]
+    return f"{fits.rpartition(' ')[0].rstrip() or fits} {answers.CUT}"
+
+
+def _one_line(text: str) -> str:
+    return ", ".join(filter(None, (" ".join(one.split()).rstrip(",") for one in text.splitlines())))
+
+
+_READERS: Mapping[Sort, Callable[[str], Any]] = {
+    Sort.TEXT: str,
+    Sort.DAY: lambda text: parsing.parse_date(text).isoformat(),
+    Sort.WHOLE: parsing.parse_integer,
+    Sort.EURO: parsing.parse_euro,
+    Sort.MUNICIPALITIES: lambda text: re.split(r"[,;\n]| och ", text),
+}
+
+
+def _read(question: Field, text: str) -> Any:
+    """Return an answer as it is kept; raises UnreadableError with the cause."""
+    if question is _AMOUNT:
+        return parsing.parse_ore(text)
+    if question.choices:
+        marked = _marked(text, question.choices)
+        named = (key for line in marked for key in _listed(question.choices, line))
+        chosen = list(dict.fromkeys(named))
+        if question.sort is Sort.CHOICES:
+            return chosen
+        if len(chosen) != 1:
+            sentence = "Välj ett av alternativen, och bara ett."
+            raise parsing.ParseError(sentence)
+        return chosen[0]
+    faults = refusals.Faults()
+    value = answers.read_value(question, _READERS.get(question.sort, _one_line)(text), (), faults)
+    if faults:
+        raise parsing.ParseError(faults[0].text)
+    return value
+
+
+_BOX = "☐"
+_CROSS = re.compile(r"[☒☑✓✔✗✘×]|[\[(]x[\])]|^[\s☐]*x\b|\bx\s*$", re.IGNORECASE)
+_LIST = re.compile(r"[,;/+&]| och | samt ")
+_SUM = re.compile(r"(summa|totalt?|s:a)\b")
+_QUOTED = 60  # characters
+
+
+def _marked(text: str, choices: Mapping[str, str] | None) -> list[str]:
+    """Return the lines that are ticked, or written without a box."""
+    untouched = {"", *(_plain(f"{_BOX} {words}") for words in (choices or {}).values())}
+    lines = (line for line in text.splitlines() if _plain(line) not in untouched)
+    return [line for line in lines if _BOX not in line or _CROSS.search(line)]
+
+
+def _listed(choices: Mapping[str, str], line: str) -> list[str]:
+    """Return the alternative on a line, or those that it lists: "Norsjö och Skellefteå"."""
+    try:
+        return [_choice(choices, line)]
+    except parsing.ParseError:
+        parts = [part for part in _LIST.split(line) if part.strip()]
+        if len(parts) <= 1:
+            raise
+        return [_choice(choices, part) for part in parts]
+
+
+def _choice(choices: Mapping[str, str], line: str) -> str:
+    """Return the alternative that has these words, or the only one with a word that begins so."""
+    typed = _plain(_CROSS.sub("", line, count=1).replace(_BOX, "")).removeprefix("- ")
+    same = [key for key, words in choices.items() if _plain(words) in {typed, _plain(line)}]
+    found = same or [key for key, words in choices.items() if f" {typed}" in f" {_plain(words)}"]
+    if len(found) != 1:
+        sentence = f"{_quoted(line)} är inget av alternativen: {'; '.join(choices.values())}."
+        raise parsing.ParseError(sentence)
+    return found[0]
+
+
+def _plain(text: str) -> str:
+    return " ".join(cleaning.fold_for_search(text).casefold().split())
+
+
+def _first_line(text: str) -> str:
+    return text.strip().partition("\n")[0]
+
+
+def _label(cell: str) -> str:
+    return _plain(_first_line(cell)).replace(OPTIONAL, "")
+
+
+def _quoted(text: str) -> str:
+    line = _first_line(text)
+    return f"”{line[:_QUOTED]}{'…' if len(line) > _QUOTED else ''}”"

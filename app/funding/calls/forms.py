@@ -1,0 +1,81 @@
+"""Forms of calls: the call, its questions, reopening a draft, a filled-in Word form."""
+
+from dataclasses import fields
+
+from flask_wtf.file import FileField, FileRequired
+from wtforms import BooleanField, RadioField
+from wtforms.validators import InputRequired
+
+from app.funding.applications.domain.tailoring import START_WORDS, Start
+from app.funding.calls.services import CallFacts
+from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, TextField
+
+
+class FilledInForm(Form):
+    """A Word form that somebody has filled in."""
+
+    file = FileField(
+        "Ifylld blankett",
+        [FileRequired("Välj den ifyllda blanketten.")],
+        description="En Word-fil (.docx).",
+        render_kw={"accept": ".docx"},
+    )
+
+
+class StartingForm(Form):
+    """Which of the ready forms a call begins from."""
+
+    start = RadioField(
+        "Formulär",
+        [InputRequired("Välj ett formulär.")],
+        choices={str(start): words for start, words in START_WORDS.items()},
+    )
+
+
+class CallForm(EditForm):
+    """What the office writes about a call."""
+
+    title = TextField(
+        "Rubrik",
+        "Skriv vad utlysningen heter.",
+        limit=200,
+        description="Till exempel Insatser 2027.",
+    )
+    text = LongTextField(
+        "Vad man kan söka för",
+        "Skriv vad man kan söka medel för. Texten visas öppet.",
+        limit=10_000,
+        description="En tom rad delar stycken. Börja en rad med - för en punkt.",
+    )
+    criteria = LongTextField(
+        "Vad som vägs in",
+        limit=10_000,
+        description="Det som styrelsen och beredningen ser till när de bedömer ansökningarna.",
+    )
+    opens_on = DateField("Första ansökningsdag", "Fyll i första dagen att söka.")
+    closes_on = DateField(
+        "Sista ansökningsdag", description="Lämna tomt om man kan söka hela tiden."
+    )
+    open_to_all = BooleanField("Öppen för alla. Visas på de öppna sidorna.", default=True)
+
+    def to_facts(self) -> CallFacts:
+        """Return what was typed, as the service wants it."""
+        given = self.service_kwargs
+        return CallFacts(**{one.name: given[one.name] for one in fields(CallFacts)})
+
+
+class NewCallForm(CallForm):
+    """The same for a new one, with the form that it begins from."""
+
+    start = RadioField(
+        "Formulär",
+        choices={str(start): words for start, words in START_WORDS.items()},
+        default=str(Start.WHOLE),
+    )
+
+
+class ReopenForm(Form):
+    """Until when a draft may be sent after the last day, and why."""
+
+    until = DateField("Öppen till och med", "Fyll i vilken dag ansökan senast ska vara inskickad.")
+    reason = LongTextField("Skäl", "Skriv skälet. Det antecknas i loggen.", limit=2000)

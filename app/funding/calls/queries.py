@@ -1,0 +1,61 @@
+"""Public calls, their applications, and those who have signed up."""
+
+from collections.abc import Sequence
+from datetime import date, datetime
+
+from sqlalchemy import ColumnElement, and_, func, or_, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.funding.applications.models import Application, Call
+from app.funding.calls.models import SignUp
+from app.kernel.core.errors import NotFound
+
+
+def shown_to_all(today: date) -> ColumnElement[bool]:
+    """Hold for the calls that are open to all and not over."""
+    return and_(
+        Call.published_at.is_not(None),
+        Call.open_to_all,
+        or_(Call.closes_on.is_(None), Call.closes_on >= today),
+    )
+
+
+def public_calls(session: Session, today: date) -> Sequence[Call]:
+    """Return the calls that are open to all and not over, the one that closes first first."""
+    return session.scalars(
+        select(Call)
+        .where(shown_to_all(today))
+        .order_by(Call.closes_on.is_(None), Call.closes_on, Call.opens_on, Call.id)
+    ).all()
+
+
+def public_call(session: Session, call_id: int) -> Call:
+    """Return a call that the public may read; raises NotFound for drafts and invitations."""
+    found = session.get(Call, call_id)
+    if found is None or not found.open_to_all or found.published_at is None:
+        raise NotFound
+    return found
+
+
+def sign_up(session: Session, token_hash: str) -> SignUp | None:
+    """Return the question behind a link with its call, locked in a transaction that writes."""
+    return session.scalar(
+        select(SignUp)
+        .where(SignUp.token_hash == token_hash)
+        .options(joinedload(SignUp.call))
+        .with_for_update(of=SignUp)
+    )
+
+
+def sign_ups_since(session: Session, since: datetime, *, email: str = "", address: str = "") -> int:
+    """Return how many links have been asked for to an e-mail address, or from an address."""
+    mine = SignUp.email == email if email else SignUp.address == address
+    statement = select(func.count()).select_from(SignUp).where(mine, SignUp.created_at > since)
+    return session.scalar(statement) or 0
+
+
+def applications_in(session: Session, call_id: int) -> Sequence[Application]:
+    """Return what has been begun in a call, in the order that it was begun."""
+    return session.scalars(
+        select(Application).where(Application.call_id == call_id).order_by(Application.id)
+    ).all()

@@ -1,0 +1,258 @@
+"""Calls, kept by the office, and what everybody may read about applying."""
+
+from urllib.parse import urlsplit
+
+from flask import Blueprint, redirect, render_template, request, url_for
+
+from app.funding.applications.domain import ApplicationState, tailoring
+from app.funding.applications.domain.calls import CallState
+from app.funding.applications.domain.tailoring import START_WORDS
+from app.funding.applications.forms import NamedForm
+from app.funding.applications.models import Application, Call
+from app.funding.applications.policies import APPLY, MANAGE_CALLS, READ_PUBLIC
+from app.funding.applications.queries import calls as call_queries
+from app.funding.applications.routes import application_page, login_link, page_address, pages
+from app.funding.applying.services.submissions import reopen as open_again
+from app.funding.calls import queries, services
+from app.funding.calls.domain import CALL_WORDS, questions
+from app.funding.calls.forms import CallForm, NewCallForm, ReopenForm
+from app.funding.calls.routes.questions import counted
+from app.funding.calls.services import sign_ups
+from app.funding.calls.services.sign_ups import Asker
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, NotFound, format_error
+from app.kernel.database import audit_log, db
+from app.kernel.http.authz import current_actor, require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+
+_ALL = "/utlysningar"
+_EARLIER_FORMS = 5  # of the latest calls, to begin from
+_ONE = f"{_ALL}/<int:call_id>"
+MARKS = {
+    CallState.DRAFT: "draft",
+    CallState.COMING: "coming",
+    CallState.OPEN: "current",
+    CallState.CLOSED: "locked",
+}
+
+
+@pages.get(_ALL)
+@requires(MANAGE_CALLS)
+def calls() -> ViewResponse:
+    """List the calls."""
+    rows = call_queries.calls(db.session(), clock.today())
+    return render_template("funding/calls/calls.html", rows=rows, words=CALL_WORDS, marks=MARKS)
+
+
+@pages.get(_ONE)
+@requires(MANAGE_CALLS)
+def call(call_id: int) -> ViewResponse:
+    """Show one call: what it says, who has begun an application, what can be done."""
+    session = db.session()
+    found = call_queries.call(session, call_id)
+    return render_template(
+        "funding/calls/call.html",
+        **_row(found),
+        applications=queries.applications_in(session, call_id),
+        asks=f"{START_WORDS[found.form.start]}, {counted(found.form)}.",
+        entries=audit_log.list_entries(session, found),
+    )
+
+
+@pages.route(f"{_ALL}/ny", methods=GET_POST)
+@requires(MANAGE_CALLS)
+def call_new() -> ViewResponse:
+    """Write a call."""
+    form = NewCallForm(opens_on=clock.today())
+    tailored = [
+        one.call for one in call_queries.calls(db.session(), clock.today()) if one.call.own_form
+    ]
+    earlier = {str(one.id): one for one in tailored[:_EARLIER_FORMS]}
+    form.start.choices = {
+        **{str(start): words for start, words in START_WORDS.items()},
+        **{key: f"Samma som i {one.title}" for key, one in earlier.items()},
+    }
+    if form.validate_on_submit() and (
+        made := form.run_for_result(
+            services.create_call,
+            actor=require_actor(),
+            facts=form.to_facts(),
+            start=earlier.get(form.start.data) or tailoring.Start(form.start.data),
+        )
+    ):
+        told = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."
+        return flash_and_redirect(told, "applications.call", call_id=made.id)
+    return form.render("funding/calls/call_form.html", start_help=questions.START_HELP)
+
+
+@pages.route(f"{_ONE}/andra", methods=GET_POST)
+@requires(MANAGE_CALLS)
+def call_edit(call_id: int) -> ViewResponse:
+    """Change a call."""
+    found = call_queries.call(db.session(), call_id)
+    form = CallForm(obj=found)
+    if form.validate_on_submit() and form.run_service(
+        services.edit_call,
+        actor=require_actor(),
+        call_id=call_id,
+        version=form.version.data or 0,
+        facts=form.to_facts(),
+    ):
+        return flash_and_redirect("Utlysningen är ändrad.", "applications.call", call_id=call_id)
+    return form.render("funding/calls/call_form.html", call=found)
+
+
+@pages.post(f"{_ONE}/publicera")
+@requires(MANAGE_CALLS)
+def call_publish(call_id: int) -> ViewResponse:
+    """Let everybody who may apply see the call."""
+    with db.transaction() as session:
+        services.publish_call(session, actor=require_actor(), call_id=call_id)
+    return flash_and_redirect("Utlysningen är publicerad.", "applications.call", call_id=call_id)
+
+
+@pages.post(f"{_ONE}/avpublicera")
+@requires(MANAGE_CALLS)
+def call_unpublish(call_id: int) -> ViewResponse:
+    """Take the call off the public pages."""
+    with db.transaction() as session:
+        services.unpublish_call(session, actor=require_actor(), call_id=call_id)
+    return flash_and_redirect(
+        "Utlysningen visas inte längre.", "applications.call", call_id=call_id
+    )
+
+
+@pages.route(f"{_ONE}/bjud-in", methods=GET_POST)
+@requires(MANAGE_CALLS)
+def call_invite(call_id: int) -> ViewResponse:
+    """Begin an application for a named person, who gets a mail."""
+    found = call_queries.call(db.session(), call_id)
+    form = NamedForm()
+    if form.run_on_submit(
+        services.invite_to_call, call_id=call_id, link_of=login_link, page_of=application_page
+    ):
+        return flash_and_redirect(form.mailed, "applications.call", call_id=call_id)
+    return form.render("funding/calls/call_invite.html", call=found)
+
+
+@pages.route(f"{_ONE}/oppna/<int:application_id>", methods=GET_POST)
+@requires(MANAGE_CALLS)
+def call_reopen(call_id: int, application_id: int) -> ViewResponse:
+    """Let a draft be sent after the last day."""
+    found, draft = _draft(call_id, application_id)
+    form = ReopenForm()
+    if form.run_on_submit(open_again, application_id=draft.id, link=application_page(draft.id)):
+        told = "Ansökan är öppnad. De som skriver den får ett brev."
+        return flash_and_redirect(told, "applications.call", call_id=call_id)
+    return form.render("funding/calls/reopen.html", call=found, application=draft)
+
+
+def _draft(call_id: int, application_id: int) -> tuple[Call, Application]:
+    """Return a draft in a call; another's, or one that has been sent, is not there."""
+    session = db.session()
+    found = call_queries.call(session, call_id)
+    for application in queries.applications_in(session, call_id):
+        if application.id == application_id and application.state is ApplicationState.DRAFT:
+            return found, application
+    raise NotFound
+
+
+# Of its own, so that the menu marks "Sök medel" only here.
+funding = Blueprint("funding", __name__, url_prefix="/sok-medel")
+
+
+@funding.get("")
+@requires(READ_PUBLIC)
+def public_calls() -> ViewResponse:
+    """Say what the association finances, how to apply, and which calls there are."""
+    rows = [_row(one) for one in queries.public_calls(db.session(), clock.today())]
+    return render_template("funding/calls/public_calls.html", rows=rows)
+
+
+def _row(call: Call) -> dict[str, object]:
+    state = call.state_on(clock.today())
+    return {"call": call, "state": state, "word": CALL_WORDS[state], "mark": MARKS[state]}
+
+
+@funding.get("/<int:call_id>")
+@requires(READ_PUBLIC)
+def public_call(call_id: int) -> ViewResponse:
+    """Show one call: what for, what is weighed, the days, how to apply."""
+    found = queries.public_call(db.session(), call_id)
+    actor = current_actor()
+    may_apply = actor is not None and actor.may(APPLY)
+    return render_template("funding/calls/public_call.html", **_row(found), may_apply=may_apply)
+
+
+@funding.route("/<int:call_id>/ansok", methods=GET_POST)
+@requires(READ_PUBLIC)
+def apply(call_id: int) -> ViewResponse:
+    """Take a name and an e-mail address; the answer is the same whoever has a login."""
+    found = queries.public_call(db.session(), call_id)
+    form = NamedForm()
+    refused = 422
+    if form.validate_on_submit():
+        try:
+            _ask(call_id, form)
+        except DomainError as error:
+            form.add_domain_error(error)
+            if error.code == "application.too_many_sign_ups":
+                refused = 429
+        else:
+            return redirect_to("funding.asked", call_id=call_id)
+    page = render_template("funding/calls/apply.html", form=form, **_row(found))
+    return page, refused if form.summary_errors else 200
+
+
+def _ask(call_id: int, form: NamedForm) -> None:
+    """Queue the mail."""
+    with db.transaction() as session:
+        sign_ups.ask_for_link(
+            session,
+            call_id=call_id,
+            asker=Asker(*form.who, address=request.remote_addr or ""),
+            link_of=lambda token: page_address("funding.begin", token=token),
+            login_page=page_address("applications.start", utlysning=call_id),
+        )
+
+
+@funding.get("/<int:call_id>/brevet")
+@requires(READ_PUBLIC)
+def asked(call_id: int) -> ViewResponse:
+    """Say that a letter is on its way."""
+    found = queries.public_call(db.session(), call_id)
+    return render_template("funding/calls/asked.html", call=found)
+
+
+@funding.get("/borja/<token>")
+@requires(READ_PUBLIC)
+def begin(token: str) -> ViewResponse:
+    """Ask before beginning; the link is not consumed, since mail scanners open it."""
+    try:
+        found = sign_ups.usable_sign_up(db.session(), token)
+    except DomainError as error:
+        return _lapsed(error)
+    return render_template("funding/calls/begin.html", form=Form(), found=found)
+
+
+@funding.post("/borja/<token>")
+@requires(READ_PUBLIC)
+def begin_post(token: str) -> ViewResponse:
+    """Consume the link: make the login and the draft, and go on to choose a password."""
+    if not Form().validate_on_submit():
+        return begin(token)
+    try:
+        with db.transaction() as session:
+            made, link = sign_ups.use_sign_up(session, token=token, link_of=login_link)
+    except DomainError as error:
+        return _lapsed(error)
+    if link:
+        # The same page as in the letter, by the name that this browser knows us by.
+        draft = url_for("applications.workspace", application_id=made.id)
+        return redirect(f"{urlsplit(link).path}?next={draft}", 303)  # type: ignore[return-value]
+    return redirect_to("applications.workspace", application_id=made.id)
+
+
+def _lapsed(error: DomainError) -> ViewResponse:
+    return render_template("funding/calls/begin_lapsed.html", reason=format_error(error)), 410

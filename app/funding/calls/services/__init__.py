@@ -1,0 +1,129 @@
+"""Calls: written, published, and people invited to them."""
+
+from collections.abc import Callable
+from dataclasses import asdict, dataclass
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications import services
+from app.funding.applications.domain.tailoring import Start, ready, stored
+from app.funding.applications.models import Application, Call
+from app.funding.applications.queries.calls import call as call_by_id
+from app.funding.applications.services import Colleague, note
+from app.funding.applying.services import collaborators, drafts
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import editing
+
+
+@dataclass(frozen=True, slots=True)
+class CallFacts:
+    """What the office writes about a call; without a last day it is open all the time."""
+
+    title: str
+    text: str
+    criteria: str
+    opens_on: date
+    closes_on: date | None
+    open_to_all: bool
+
+
+_LABELS = {
+    "title": "Rubrik",
+    "text": "Vad man kan söka för",
+    "criteria": "Vad som vägs in",
+}
+
+
+def create_call(
+    session: Session, *, actor: Actor, facts: CallFacts, start: Start | Call = Start.WHOLE
+) -> Call:
+    """Write a call that asks as a ready form or another call; it is unseen until published.
+
+    Raises:
+        DomainError: on ``title``, ``text`` or ``closes_on``.
+    """
+    _check(facts)
+    made = Call(
+        **_values(facts), own_form=stored(start.form if isinstance(start, Call) else ready(start))
+    )
+    session.add(made)
+    note(session, actor, made, "create_call", f"skrev utlysningen {made.title}")
+    return made
+
+
+def edit_call(
+    session: Session, *, actor: Actor, call_id: int, version: int, facts: CallFacts
+) -> Call:
+    """Change a call; one that is published changes at once for everybody.
+
+    Raises:
+        EditConflict: when somebody else saved first; carries both texts.
+        DomainError: on ``title``, ``text`` or ``closes_on``.
+    """
+    _check(facts)
+    found = call_by_id(session, call_id)
+    earlier = editing.save(session, found, _values(facts), version=version, labels=_LABELS)
+    if earlier is not None:
+        note(session, actor, found, "edit_call", f"ändrade utlysningen {found.title}", **earlier)
+    return found
+
+
+def _check(facts: CallFacts) -> None:
+    if not facts.title.strip():
+        raise DomainError("application.call_title_missing", field="title")
+    if not facts.text.strip():
+        raise DomainError("application.call_text_missing", field="text")
+    if facts.closes_on is not None and facts.closes_on < facts.opens_on:
+        raise DomainError("application.call_closes_before_opening", field="closes_on")
+
+
+def _values(facts: CallFacts) -> dict[str, object]:
+    return asdict(facts) | {name: getattr(facts, name).strip() for name in _LABELS}
+
+
+def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
+    """Let those who may apply see the call; nothing happens when they do already."""
+    found = call_by_id(session, call_id)
+    if found.published_at is None:
+        found.published_at = clock.now()
+        note(session, actor, found, "publish_call", f"publicerade utlysningen {found.title}")
+    return found
+
+
+def unpublish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
+    """Take the call off the public pages; what has been begun can be finished."""
+    found = call_by_id(session, call_id)
+    if found.published_at is not None:
+        found.published_at = None
+        note(session, actor, found, "unpublish_call", f"avpublicerade utlysningen {found.title}")
+    return found
+
+
+def invite_to_call(
+    session: Session,
+    *,
+    actor: Actor,
+    call_id: int,
+    colleague: Colleague,
+    link_of: Callable[[str], str],
+    page_of: Callable[[int], str],
+) -> Application:
+    """Begin an application for a named person, who is told by mail and leads it.
+
+    ``link_of`` makes the one-time link of a new login from its token, ``page_of`` the page of an
+    application from its id.
+
+    Raises:
+        DomainError: on ``family_name`` or ``email``; ``application.call_closed`` after the last
+            day.
+    """
+    found = call_by_id(session, call_id)
+    if found.closes_on is not None and clock.today() > found.closes_on:
+        raise DomainError("application.call_closed")
+    person = services.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
+    made = drafts.create_draft(session, actor=actor, call_id=found.id, collaborator_id=person.id)
+    collaborators.mail_invited(session, made, person, colleague, page_of(made.id), actor=actor)
+    return made

@@ -1,0 +1,71 @@
+"""What a call asks: begun from a ready form, then changed part by part."""
+
+from collections.abc import Mapping
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications.domain import answers, merging, refusals, tailoring
+from app.funding.applications.domain.form import Answers, Section
+from app.funding.applications.domain.tailoring import START_WORDS
+from app.funding.applications.models import Call
+from app.funding.applications.queries.calls import call as call_by_id
+from app.funding.applications.services import note
+from app.funding.calls.domain import questions
+from app.kernel.core.actor import Actor
+from app.kernel.database import editing
+
+
+def begin_from(session: Session, *, actor: Actor, call_id: int, start: tailoring.Start) -> Call:
+    """Let a call ask what a ready form asks; the log keeps what it asked before."""
+    found = call_by_id(session, call_id)
+    sentence = f"bytte frågorna i utlysningen {found.title} till {START_WORDS[start].lower()}"
+    _keep(session, actor, found, tailoring.ready(start), sentence)
+    return found
+
+
+def change_form(
+    session: Session,
+    *,
+    actor: Actor,
+    call_id: int,
+    part: Section | None,
+    version: int,
+    content: Answers,
+    seen: Mapping[str, str] | None,
+) -> Call:
+    """Change what a call asks in a part, or which parts it has; begun applications stay as is.
+
+    ``content`` answers the page of ``domain.asking``, ``seen`` is as for an application's answers.
+
+    Raises:
+        AnswersRefused: with a sentence for every place that is wrong.
+        DomainError: on ``own``, when a question cannot be asked.
+        EditConflict: when somebody else has changed the same since ``version``.
+    """
+    found = call_by_id(session, call_id)
+    form = found.form
+    page = questions.about_part(form, part) if part else questions.about_parts(form)
+    theirs = (
+        questions.answers_about_part(form, part) if part else questions.answers_about_parts(form)
+    )
+    kept, faults = answers.read_answers(page, content)
+    if faults:
+        raise refusals.AnswersRefused(faults)
+    if found.version_id != version:
+        merged = merging.merge(page, kept, answers.read_answers(page, theirs)[0], seen)
+        if merged.disputed:
+            fields = merging.both_texts(page, merged, content, theirs)
+            editing.ensure_current(session, found, version=version, fields=fields)
+        kept = merged.answers
+    changed = questions.with_part(form, part, kept) if part else questions.with_parts(form, kept)
+    where = f"delen {part.title}" if part else "delar och villkor"
+    _keep(session, actor, found, changed, f"ändrade {where} i utlysningen {found.title}")
+    return found
+
+
+def _keep(
+    session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, sentence: str
+) -> None:
+    if form != call.form:
+        before, call.own_form = call.own_form, tailoring.stored(form)
+        note(session, actor, call, "change_form", sentence, before=before)

@@ -1,0 +1,145 @@
+"""Beginning an application by a one-time link."""
+
+import secrets
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from sqlalchemy import delete, update
+from sqlalchemy.orm import Session
+
+from app.association.accounts import domain
+from app.association.accounts import queries as accounts
+from app.funding.applications import services
+from app.funding.applications.domain.calls import CallState
+from app.funding.applications.models import Application, Call
+from app.funding.applications.services import Colleague
+from app.funding.applying.services import drafts
+from app.funding.calls import domain as call_domain
+from app.funding.calls import notifications
+from app.funding.calls.models import SignUp
+from app.funding.calls.queries import public_call, sign_up, sign_ups_since
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+
+
+@dataclass(frozen=True, slots=True)
+class Asker:
+    """Who asks for a link, and from where."""
+
+    given_name: str
+    family_name: str
+    email: str
+    address: str
+
+    @property
+    def name(self) -> str:
+        """Return the name as it is printed."""
+        return f"{self.given_name} {self.family_name}".strip()
+
+
+def ask_for_link(
+    session: Session,
+    *,
+    call_id: int,
+    asker: Asker,
+    link_of: Callable[[str], str],
+    login_page: str,
+) -> None:
+    """Mail a one-time link, or where to log in to somebody who has a login.
+
+    The caller cannot tell the two apart, nor that an e-mail address has had its links for now:
+    the answer is the same. ``link_of`` makes a link from a token.
+
+    Raises:
+        DomainError: ``application.call_closed``; ``application.too_many_sign_ups`` from the same
+            address (10 an hour).
+        NotFound: the call is not open to all.
+    """
+    call = public_call(session, call_id)
+    _refuse_closed(call)
+    now = clock.now()
+    since = now - call_domain.SIGN_UP_WINDOW
+    if sign_ups_since(session, since, address=asker.address) >= call_domain.SIGN_UPS_PER_ADDRESS:
+        raise DomainError("application.too_many_sign_ups")
+    email = domain.fold_email(asker.email)
+    if sign_ups_since(session, since, email=email) >= call_domain.SIGN_UPS_PER_EMAIL:
+        return
+    user = accounts.user_by_email(session, email)
+    known = user is not None and (user.password_hash is not None or user.closed_at is not None)
+    token = "" if known else secrets.token_urlsafe(32)
+    made = SignUp(
+        call=call,
+        given_name=asker.given_name.strip(),
+        family_name=asker.family_name.strip(),
+        email=email,
+        address=asker.address,
+        token_hash=domain.hash_token(token) if token else None,
+        created_at=now,
+        expires_at=now + call_domain.SIGN_UP_LIFE,
+    )
+    session.add(made)
+    session.flush()
+    if user is not None and user.closed_at is not None:
+        return  # only the office opens a login that it has closed
+    link = link_of(token) if token else login_page
+    notifications.send_sign_up(session, made, name=asker.name, link=link, known=known)
+
+
+def _refuse_closed(call: Call) -> None:
+    if call.state_on(clock.today()) is not CallState.OPEN:
+        raise DomainError("application.call_closed")
+
+
+def tidy(session: Session) -> None:
+    """Forget the questions that are too old to be gone on with; the worker calls it."""
+    session.execute(
+        delete(SignUp).where(SignUp.created_at < clock.now() - call_domain.SIGN_UP_KEPT)
+    )
+
+
+def usable_sign_up(session: Session, token: str) -> SignUp:
+    """Return what is behind a link that can still be used.
+
+    Raises:
+        DomainError: the link is unknown, has been used, or has expired.
+    """
+    found = sign_up(session, domain.hash_token(token))
+    if found is None:
+        raise DomainError("application.sign_up_unknown")
+    if found.consumed_at is not None:
+        raise DomainError("application.sign_up_used")
+    if found.expires_at <= clock.now():
+        raise DomainError("application.sign_up_expired")
+    return found
+
+
+def use_sign_up(
+    session: Session, *, token: str, link_of: Callable[[str], str]
+) -> tuple[Application, str]:
+    """Consume a link and its like: make person, login and draft; return it and where to go on.
+
+    Called on POST only, since mail scanners open links. ``link_of`` makes the link where a
+    password is chosen from its token. Where to go on is empty for somebody who has got a login
+    since.
+
+    Raises:
+        DomainError: the link cannot be used, or the call has closed.
+    """
+    found = usable_sign_up(session, token)
+    _refuse_closed(found.call)
+    own = update(SignUp).filter_by(call_id=found.call_id, email=found.email, consumed_at=None)
+    session.execute(own.where(SignUp.token_hash.is_not(None)).values(consumed_at=clock.now()))
+    links: list[str] = []
+
+    def remembered(new_token: str) -> str:
+        links.append(link_of(new_token))
+        return links[-1]
+
+    colleague = Colleague(found.given_name, found.family_name, found.email)
+    person = services.let_in(session, actor=None, colleague=colleague, link_of=remembered)
+    user = db.or_404(accounts.user_by_email(session, found.email))
+    applicant = Actor(user.id, person.id, person.name)
+    made = drafts.create_draft(session, actor=applicant, call_id=found.call_id)
+    return made, links[-1] if links else ""

@@ -1,0 +1,94 @@
+"""The applications that wait after the meeting: to be stated, told or agreed."""
+
+from dataclasses import dataclass
+from datetime import date
+from typing import Any
+
+from sqlalchemy import Select, exists, select
+from sqlalchemy.orm import Session
+
+from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.models import Agreement
+from app.funding.applications import domain
+from app.funding.applications.models import Application
+from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
+from app.kernel.core import clock
+
+
+@dataclass(frozen=True, slots=True)
+class WaitingAfterRow:
+    """An application, and the § that it waits after."""
+
+    application_id: int
+    name: str
+    paragraph_label: str
+    recorded_on: date
+
+
+def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[WaitingAfterRow]:
+    found = session.execute(
+        statement.with_only_columns(
+            Application.id,
+            Application.name,
+            RecordedDecision.paragraph_label,
+            RecordedDecision.recorded_at,
+        ).order_by(RecordedDecision.id, Application.id)
+    )
+    return [
+        WaitingAfterRow(row.id, row.name, row.paragraph_label, clock.local_date(row.recorded_at))
+        for row in found
+    ]
+
+
+def to_state(session: Session) -> list[WaitingAfterRow]:
+    """Return the applications whose attested § the office has not stated the meaning of."""
+    applied = exists().where(ApplicationDecision.record_id == RecordedDecision.record_id)
+    return _rows(
+        session,
+        select(Application)
+        .join(RecordedDecision, RecordedDecision.case_id == Application.case_id)
+        .where(
+            Application.state == domain.ApplicationState.ON_AGENDA,
+            RecordedDecision.round.is_not(None),
+            ~applied,
+        ),
+    )
+
+
+def without_letter(session: Session) -> list[WaitingAfterRow]:
+    """Return the applications whose decision nobody has told; tabling needs no letter."""
+    told = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
+    return _rows(
+        session,
+        _in_effect().where(
+            ApplicationDecision.kind != domain.DecisionKind.TABLE,
+            Application.declined_on.is_(None),
+            ~told,
+        ),
+    )
+
+
+def to_agree(session: Session) -> list[WaitingAfterRow]:
+    """Return the granted applications whose agreement has not been sent for signature."""
+    sent = exists().where(
+        Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED
+    )
+    return _rows(
+        session,
+        _in_effect().where(
+            Application.state == domain.ApplicationState.DECIDED,
+            Application.outcome.in_(
+                (domain.ApplicationOutcome.GRANTED, domain.ApplicationOutcome.GRANTED_IN_PART)
+            ),
+            ApplicationDecision.record_id == Application.decision_record_id,
+            ~sent,
+        ),
+    )
+
+
+def _in_effect() -> Select[*tuple[Any, ...]]:
+    return (
+        select(Application)
+        .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
+        .join(RecordedDecision, RecordedDecision.record_id == ApplicationDecision.record_id)
+    )

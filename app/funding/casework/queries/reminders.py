@@ -1,0 +1,64 @@
+"""What others are to do with applications: complete, give opinions, send drafts, sign."""
+
+from collections.abc import Sequence
+from datetime import date, datetime
+
+from sqlalchemy import func, or_, select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.funding.agreements.domain import AgreementEvent, AgreementState
+from app.funding.agreements.models import Agreement
+from app.funding.applications import domain
+from app.funding.applications.models import Application, Call, CompletionRequest
+from app.kernel.database.audit_log import StateChange
+
+
+def open_requests(session: Session) -> Sequence[CompletionRequest]:
+    """Return the open requests for completion of applications that can still be completed."""
+    return session.scalars(
+        select(CompletionRequest)
+        .join(CompletionRequest.application)
+        .where(
+            CompletionRequest.state == domain.CompletionState.OPEN,
+            Application.state.in_(domain.PENDING),
+        )
+        .options(joinedload(CompletionRequest.application), selectinload(CompletionRequest.points))
+        .order_by(CompletionRequest.due_on, CompletionRequest.id)
+    ).all()
+
+
+def closing_drafts(session: Session, today: date) -> Sequence[tuple[Application, date]]:
+    """Return the applicants' own drafts that have a last day ahead, with that day."""
+    last_day = func.coalesce(Application.reopened_until, Call.closes_on)
+    rows = session.execute(
+        select(Application, last_day)
+        .outerjoin(Call, Call.id == Application.call_id)
+        .where(
+            Application.state == domain.ApplicationState.DRAFT,
+            Application.on_paper.is_(False),
+            or_(Application.reopened_until >= today, Call.closes_on >= today),
+        )
+        .order_by(Application.id)
+    )
+    return [(found, day) for found, day in rows if day >= today]
+
+
+def unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, datetime]]:
+    """Return the agreements that wait for the owner's signature, and when they were sent."""
+    offered = (
+        select(StateChange.subject_id, func.max(StateChange.at).label("at"))
+        .where(
+            StateChange.subject_type == Agreement.__tablename__,
+            StateChange.event == AgreementEvent.OFFER,
+        )
+        .group_by(StateChange.subject_id)
+        .subquery()
+    )
+    rows = session.execute(
+        select(Agreement, offered.c.at)
+        .join(offered, offered.c.subject_id == Agreement.id)
+        .where(Agreement.state == AgreementState.OFFERED)
+        .options(joinedload(Agreement.application))
+        .order_by(Agreement.id)
+    )
+    return [(found, at) for found, at in rows]

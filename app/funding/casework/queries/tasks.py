@@ -1,0 +1,108 @@
+"""The applications and questions that wait for the office."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any
+
+from sqlalchemy import Select, and_, func, or_, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.funding.applications import domain
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import Application, Collaborator, CompletionRequest
+from app.funding.applying.models import Question
+from app.kernel.database import db
+
+
+def cases_of(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
+    """Return some applications' ids, each with its case's."""
+    asked = select(Application.id, Application.case_id).where(Application.id.in_(list(ids)))
+    return [(one, case_id) for one, case_id in session.execute(asked.order_by(Application.id))]
+
+
+def cases_to_register() -> Select[int | None]:
+    """Ask for the cases of applications that have come in and are not registered yet."""
+    return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
+
+
+def unanswered(session: Session) -> Sequence[Question]:
+    """Return the questions that wait for the office, the oldest first."""
+    return session.scalars(
+        select(Question)
+        .where(Question.answered_at.is_(None))
+        .options(joinedload(Question.application))
+        .order_by(Question.id)
+    ).all()
+
+
+@dataclass(frozen=True, slots=True)
+class WaitingRow:
+    """An application that waits for the office or for its applicant.
+
+    ``number`` is the request for completion that is open, or answered and not read; None for one
+    that waits for the office's next step in its ``state``.
+    """
+
+    application_id: int
+    name: str
+    state: domain.ApplicationState
+    submitted_at: datetime
+    number: int | None
+    due_on: date | None
+    answered_at: datetime | None
+    answer_number: int | None
+
+
+_WITH_THE_OFFICE = (
+    domain.ApplicationState.SUBMITTED,
+    domain.ApplicationState.REGISTERED,
+    domain.ApplicationState.READY_FOR_BOARD,
+)
+
+
+def _rows() -> Select[*tuple[Any, ...]]:
+    unread = and_(
+        CompletionRequest.state == domain.CompletionState.ANSWERED,
+        CompletionRequest.read_at.is_(None),
+    )
+    waits = or_(CompletionRequest.state == domain.CompletionState.OPEN, unread)
+    return (
+        select(
+            Application.id.label("application_id"),
+            Application.name,
+            Application.state,
+            func.coalesce(Application.submitted_at, Application.created_at).label("submitted_at"),
+            CompletionRequest.number,
+            CompletionRequest.due_on,
+            CompletionRequest.answered_at,
+            CompletionRequest.answer_number,
+        )
+        .outerjoin(
+            CompletionRequest, and_(CompletionRequest.application_id == Application.id, waits)
+        )
+        .where(
+            or_(
+                Application.state.in_(_WITH_THE_OFFICE),
+                and_(Application.state == domain.ApplicationState.DRAFT, Application.on_paper),
+                and_(
+                    Application.state.in_(sorted(domain.PENDING)), CompletionRequest.id.is_not(None)
+                ),
+            ),
+        )
+        .order_by(Application.submitted_at, Application.id, CompletionRequest.number)
+    )
+
+
+def waiting(session: Session) -> list[WaitingRow]:
+    """Return what waits for the office, or to be completed, the oldest first."""
+    return db.fetch_all(session, WaitingRow, _rows())
+
+
+def waiting_of(session: Session, person_id: int) -> list[WaitingRow]:
+    """Return the open requests for completion of the applications that a person writes."""
+    own = _rows().join(Collaborator, Collaborator.application_id == Application.id)
+    asked = own.where(
+        Collaborator.person_id == person_id, CompletionRequest.state == domain.CompletionState.OPEN
+    )
+    return db.fetch_all(session, WaitingRow, asked)

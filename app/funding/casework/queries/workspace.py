@@ -1,0 +1,128 @@
+"""Everything that the page of one application shows."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any
+
+from sqlalchemy import and_, or_, select
+from sqlalchemy.orm import Session
+
+from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.models import Agreement
+from app.funding.applications import domain, models
+from app.funding.applications.models import Application, CompletionRequest
+from app.funding.applying.queries import INVITED
+from app.funding.preparation.domain import TO_GROUP, TO_GROUP_NO_MORE
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import Stage
+from app.kernel.core import clock
+from app.kernel.database import audit_log
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.mail import outbox
+
+EVENTS = 100
+
+
+@dataclass(frozen=True, slots=True)
+class Handled:
+    """How far the office and the board have come: the facts of steps and next step.
+
+    ``taken`` has the latest day of each event of the application.
+    """
+
+    taken: dict[domain.ApplicationEvent, date]
+    proposal_made: bool = False
+    board_on: date | None = None
+    decision_stated: bool = False
+    letter_sent: bool = False
+    agreement: AgreementState | None = None
+    agreed_on: date | None = None
+
+
+def taken(session: Session, application: Application) -> dict[domain.ApplicationEvent, date]:
+    """Return the day of each event, the latest when it came twice."""
+    return {
+        domain.ApplicationEvent(one.event): clock.local_date(one.at)
+        for one in audit_log.list_state_changes(session, application)
+    }
+
+
+def agreement_of(
+    session: Session, application_id: int
+) -> tuple[AgreementState | None, date | None]:
+    """Return the state of the living agreement and the day it was signed, if any."""
+    row = session.execute(
+        select(Agreement.state, Agreement.signed_on).where(
+            Agreement.application_id == application_id,
+            Agreement.state != AgreementState.GIVEN_UP,
+        )
+    ).first()
+    return (row.state, row.signed_on) if row else (None, None)
+
+
+def handled(session: Session, application: Application) -> Handled:
+    """Return how far the handling has come."""
+    rulings = ruling_queries.rulings(session, application.id)
+    latest = [one for one in rulings if one.round == rulings[0].round]
+    # What was referred back or tabled is decided; the next proposal begins a round of its own.
+    settled = any(one.record_id is not None for one in latest)
+    stages = () if settled else [one.stage for one in latest]
+    on_agenda = application.state is domain.ApplicationState.ON_AGENDA
+    agreement, agreed_on = agreement_of(session, application.id)
+    days = taken(session, application)
+    if application.submitted_at is not None:
+        days[domain.ApplicationEvent.SUBMIT] = clock.local_date(application.submitted_at)
+    if application.decided_on is not None:
+        days[domain.ApplicationEvent.DECIDE] = application.decided_on
+    return Handled(
+        taken=days,
+        proposal_made=Stage.PROPOSAL in stages,
+        board_on=ruling_queries.board_day(session, application.id) if on_agenda else None,
+        decision_stated=Stage.DECISION in stages,
+        letter_sent=settled and ruling_queries.sent_letter(session, application.id) is not None,
+        agreement=agreement,
+        agreed_on=agreed_on,
+    )
+
+
+def events(session: Session, application_id: int, only: Sequence[str] = ()) -> Sequence[AuditEntry]:
+    """Return what was done with an application and what belongs to it, the newest first.
+
+    What its writers do among themselves is left out, unless it is among the actions of ``only``.
+    """
+    own: dict[str, Any] = {
+        kind.__tablename__: select(kind.id).filter_by(application_id=application_id)
+        for kind in (CompletionRequest, models.Preparation, Agreement)
+    }
+    about = (
+        and_(AuditEntry.subject_type == table, AuditEntry.subject_id.in_(ids))
+        for table, ids in {Application.__tablename__: [application_id], **own}.items()
+    )
+    shown = AuditEntry.action.in_(only) if only else AuditEntry.action.not_in(domain.WRITERS_ACTS)
+    asked = select(AuditEntry).where(shown, or_(*about)).order_by(AuditEntry.id.desc())
+    return session.scalars(asked.limit(EVENTS)).all()
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    """One mail about the application, as those on the applicant's side have got it."""
+
+    heading: str
+    at: datetime
+    body: str
+
+
+def messages(session: Session, application: Application) -> list[Message]:
+    """Return the mails about an application, the newest first; one sending to several is one."""
+    found: dict[tuple[str, str], Message] = {}
+    rows = outbox.messages_about(
+        session, subject_type=Application.__tablename__, subject_id=application.id
+    )
+    for row in rows:
+        if row.heading.startswith((TO_GROUP, TO_GROUP_NO_MORE, INVITED)):
+            continue
+        text = row.body.partition("\n\n")[2].rpartition("\n--\n")[0].strip()
+        key = (row.heading, text)
+        found.setdefault(key, Message(row.heading, row.created_at, text))
+    return sorted(found.values(), key=lambda one: one.at, reverse=True)

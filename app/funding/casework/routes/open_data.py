@@ -1,0 +1,71 @@
+"""What has been granted, as a public page and as open data."""
+
+import json
+
+from flask import Blueprint, Response, render_template, request
+
+from app.association.organisation import queries as association
+from app.association.register.domain import DecisionCited
+from app.association.register.services import decisions_published
+from app.funding.agreements.services import shown_at
+from app.funding.applications import policies
+from app.funding.casework.queries import lists
+from app.funding.rulings.domain.open_data import CSV_HEAD, Funder, as_360giving, csv_row
+from app.funding.rulings.queries import open_data as open_data_queries
+from app.kernel.database import db
+from app.kernel.http.authz import requires
+from app.kernel.http.web import download
+from app.kernel.text.table_writer import CSV_MIMETYPE, to_csv
+
+grants = Blueprint("grants", __name__)
+_PLACE = "/beviljade-insatser"
+
+
+@grants.get(_PLACE, endpoint="index")
+@requires(policies.READ_PUBLIC)
+def granted() -> str:
+    """List what has been granted, a year at a time."""
+    session = db.session()
+    years = open_data_queries.years(session)
+    wanted = request.args.get("ar", type=int)
+    year = wanted if wanted in years else next(iter(years), None)
+    rows = open_data_queries.granted(session, year) if year else []
+    cited = {DecisionCited(one.record_id, one.paragraph_label) for one in rows}
+    published = {
+        key: page for found in decisions_published(session, cited) for key, page in found.items()
+    }
+    return render_template(
+        "funding/casework/granted.html",
+        earlier=lists.any_moved_in(session),
+        rows=rows,
+        year=year,
+        years=years,
+        pages=published,
+        initiatives={key: page for found in shown_at(session) for key, page in found.items()},
+    )
+
+
+@grants.get(f"{_PLACE}.json")
+@requires(policies.READ_PUBLIC)
+def as_json() -> Response:
+    """Send everything that has been granted, by the 360Giving standard's names."""
+    session = db.session()
+    package = as_360giving(open_data_queries.granted(session), _funder())
+    body = json.dumps(package, ensure_ascii=False, indent=2)
+    return Response(f"{body}\n", mimetype="application/json")
+
+
+@grants.get(f"{_PLACE}.csv")
+@requires(policies.READ_PUBLIC)
+def as_table() -> Response:
+    """Send the same as a table that Excel opens."""
+    funder = _funder()
+    rows = (csv_row(one, funder) for one in open_data_queries.granted(db.session()))
+    return download(
+        to_csv(CSV_HEAD, rows), filename="beviljade-insatser.csv", media_type=CSV_MIMETYPE
+    )
+
+
+def _funder() -> Funder:
+    found = association.get_association(db.session())
+    return Funder(found.name, found.organisation_number)

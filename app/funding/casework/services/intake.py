@@ -1,0 +1,113 @@
+"""What the office does with a submitted application: register, dismiss, reserve, overrule."""
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register_services
+from app.association.register.domain import CaseState, RecordDirection
+from app.funding.applications import domain, notifications, queries, services
+from app.funding.applications.models import Application
+from app.funding.applications.notifications import letter_place
+from app.funding.applications.services import advance, note, put_in_case, refuse_personal_numbers
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+
+
+def register(session: Session, *, actor: Actor, application_id: int) -> Application:
+    """Take an application up for preparation; the case gets somebody responsible (rule O1).
+
+    The case has its number since the submission; the one who registers becomes responsible when
+    nobody is.
+
+    Raises:
+        DomainError: while a request for completion is open, or when it is registered already.
+    """
+    application = queries.application_for_update(session, application_id)
+    advance(session, actor, application, domain.ApplicationEvent.REGISTER, "registrerade ansökan")
+    case = application.case
+    if case is not None and case.responsible_id is None:
+        register_services.edit_case(
+            session,
+            actor=actor,
+            case_id=case.id,
+            version=case.version_id,
+            heading=case.heading,
+            counterpart=case.counterpart,
+            responsible_id=actor.person_id,
+        )
+    return application
+
+
+def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
+    """Write an application off without a decision by the board; the applicant is told why.
+
+    The reason is registered in the case, which is closed; nothing is deleted (rule O7).
+
+    Raises:
+        DomainError: on ``reason`` when it is empty or holds a personnummer; from the board's
+            agenda on.
+    """
+    reason = _given(reason)
+    application = queries.application_for_update(session, application_id)
+    refuse_personal_numbers(session, letter_place(application), services.IN_LETTER, reason=reason)
+    sentence = f"avskrev ansökan: {reason}"
+    advance(session, actor, application, domain.ApplicationEvent.DISMISS, sentence, reason=reason)
+    if waiting := queries.open_request(session, application.id):
+        sentence = "tog tillbaka begäran om komplettering"
+        services.advance_request(session, actor, waiting, domain.CompletionEvent.WITHDRAW, sentence)
+    application.reserved = False
+    told = f"Besked om att ansökan är avskriven: {reason}"
+    put_in_case(session, actor, application, RecordDirection.OUT, told)
+    if application.case and application.case.state is CaseState.OPEN:
+        register_services.close_case(session, actor=actor, case_id=application.case.id)
+    notifications.mail(
+        session,
+        application,
+        f"Ansökan är avskriven: {application.name}",
+        f"Kansliet har avskrivit ansökan. Den tas inte upp av styrelsen.\n\nSkäl: {reason}",
+    )
+    return application
+
+
+def _given(reason: str) -> str:
+    """Return the reason, which may not be empty."""
+    if not reason.strip():
+        raise DomainError("application.reason_missing", field="reason")
+    return reason.strip()
+
+
+def set_reserved(
+    session: Session, *, actor: Actor, application_id: int, reserved: bool
+) -> Application:
+    """Count what is applied for as reserved in the frame, or no longer (rule FRAME).
+
+    Raises:
+        DomainError: ``application.not_pending`` for one that is decided or has ended.
+    """
+    application = queries.application_for_update(session, application_id)
+    if application.state in domain.SETTLED | {domain.ApplicationState.DRAFT}:
+        raise DomainError("application.not_pending")
+    if application.reserved is not reserved:
+        application.reserved = reserved
+        what = "reserverade" if reserved else "släppte reservationen av"
+        sentence = f"{what} det sökta beloppet i ramen"
+        note(session, actor, application, "reserve", sentence, reserved=reserved)
+    return application
+
+
+def override_parties(
+    session: Session, *, actor: Actor, application_id: int, reason: str
+) -> Application:
+    """Let an application through although only one slag of parties shares the need (rule F5).
+
+    Raises:
+        DomainError: on ``reason`` when it is empty; ``application.not_pending`` for one that is
+            decided or has ended.
+    """
+    reason = _given(reason)
+    application = queries.application_for_update(session, application_id)
+    if application.state in domain.SETTLED:
+        raise DomainError("application.not_pending")
+    application.parties_override = reason
+    sentence = f"godtog att bara ett slags part deltar: {reason}"
+    note(session, actor, application, "override_parties", sentence, reason=reason)
+    return application

@@ -1,0 +1,173 @@
+"""What is counted and how it is broken down. Pure."""
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+
+from app.kernel.core.actor import is_office, permission
+
+EDIT_BREAKDOWNS = permission("figures.breakdowns", is_office)
+
+SENTENCES = {
+    "breakdown.twice": "Det finns redan ett alternativ som heter så. Ändra det i stället.",
+    "breakdown.years": "Det sista året ligger före det första.",
+    "breakdown.used": (
+        "Alternativet finns i inskickade rapporter och kan inte räknas på ett annat sätt. Ange ett "
+        "sista år och lägg till ett nytt."
+    ),
+    "breakdown.unknown_stays": "Okänd finns alltid med, så att summorna kan gå ihop.",
+}
+
+
+class Measure(StrEnum):
+    """What a figure counts. Totals, shares and those who are ongoing are never stored."""
+
+    CARRIED = "carried"  # participants who were there before the first report
+    NEW = "new"
+    ENDED = "ended"  # by reason
+    REFERRED = "referred"  # by who referred
+    VOLUME = "volume"  # participants who are a number only
+    ATTENDED = "attended"  # at the activities of a structural initiative
+    USED = "used"  # öre so far in a year, by granted line
+    FORECAST = "forecast"  # öre for a whole year
+
+    @property
+    def is_money(self) -> bool:
+        """Say whether it is öre: the latest batch holds, where participants are added up."""
+        return self in {Measure.USED, Measure.FORECAST}
+
+
+MEASURE_WORDS = {
+    Measure.CARRIED: "Pågående före första rapporten",
+    Measure.NEW: "Nya",
+    Measure.ENDED: "Avslutade",
+    Measure.REFERRED: "Remitterade",
+    Measure.VOLUME: "Deltagare som bara räknas som antal",
+    Measure.ATTENDED: "Deltagare i utbildningar och andra aktiviteter",
+    Measure.USED: "Använt hittills under året",
+    Measure.FORECAST: "Prognos för året",
+}
+
+
+class Gender(StrEnum):
+    """Whom a figure is about; ``ALL`` only where the source gives no parts."""
+
+    WOMEN = "women"
+    MEN = "men"
+    NOT_STATED = "not_stated"
+    ALL = "all"
+
+
+GENDERS = {Gender.WOMEN: "Kvinnor", Gender.MEN: "Män", Gender.NOT_STATED: "Annat eller okänt"}
+
+
+class Listing(StrEnum):
+    """The question that a breakdown answers."""
+
+    REASON = "reason"
+    REFERRER = "referrer"
+
+
+LISTING_WORDS = {Listing.REASON: "Varför de slutade", Listing.REFERRER: "Vem som remitterade"}
+
+
+class Common(StrEnum):
+    """What an association's own reason counts as, so that years can be compared."""
+
+    WORK = "work"
+    STUDIES = "studies"
+    JOB_SEEKING = "job_seeking"
+    OTHER_LASTING = "other_lasting"
+    HEALTH = "health"
+    BACK_TO_REFERRER = "back_to_referrer"
+    OTHER = "other"
+
+
+COMMON_WORDS = {
+    Common.WORK: "Arbete",
+    Common.STUDIES: "Studier",
+    Common.JOB_SEEKING: "Aktivt arbetssökande",
+    Common.OTHER_LASTING: "Annan varaktig insats",
+    Common.HEALTH: "Sjukdom eller vård",
+    Common.BACK_TO_REFERRER: "Åter till remittenten",
+    Common.OTHER: "Annat",
+}
+WORK_OR_STUDIES = frozenset({Common.WORK, Common.STUDIES})
+
+
+@dataclass(frozen=True, slots=True)
+class BreakdownChoice:
+    """One breakdown: a reason to end, or somebody who refers."""
+
+    key: str
+    listing: Listing
+    name: str
+    common: Common = Common.OTHER
+    first_year: int | None = None
+    last_year: int | None = None
+
+    def is_asked_in(self, year: int) -> bool:
+        """Say whether the reports of a year ask for it."""
+        return (self.first_year or year) <= year <= (self.last_year or year)
+
+
+UNKNOWN = {
+    one.key: one
+    for one in (
+        BreakdownChoice("unknown_reason", Listing.REASON, "Okänd"),
+        BreakdownChoice("unknown_referrer", Listing.REFERRER, "Okänd"),
+    )
+}
+_USUAL = (
+    *(BreakdownChoice(one.value, Listing.REASON, word, one) for one, word in COMMON_WORDS.items()),
+    BreakdownChoice("af", Listing.REFERRER, "Arbetsförmedlingen"),
+    BreakdownChoice("fk", Listing.REFERRER, "Försäkringskassan"),
+    BreakdownChoice("municipality", Listing.REFERRER, "Kommunen"),
+    BreakdownChoice("region", Listing.REFERRER, "Regionen"),
+    BreakdownChoice("own_wish", Listing.REFERRER, "Eget initiativ"),
+)
+
+
+def with_usual(own: Iterable[BreakdownChoice]) -> list[BreakdownChoice]:
+    """Return the usual breakdowns as the association has changed them, its own, and "Okänd"."""
+    return list({one.key: one for one in (*_USUAL, *own, *UNKNOWN.values())}.values())
+
+
+def keys_of(choices: Iterable[BreakdownChoice], classes: Collection[Common]) -> set[str]:
+    """Return the reasons that count as one of some classes."""
+    return {one.key for one in choices if one.common in classes}
+
+
+@dataclass(frozen=True, slots=True)
+class FigureCount:
+    """One figure; ``breakdown`` is the key of a choice, or the text of a granted line."""
+
+    measure: Measure
+    starts_on: date
+    ends_on: date
+    value: int
+    gender: Gender = Gender.ALL
+    breakdown: str = ""
+
+
+def total(
+    counts: Iterable[FigureCount],
+    *measures: Measure,
+    gender: Gender | None = None,
+    among: Collection[str] | None = None,
+) -> int:
+    """Add up some measures, for one gender or all, for some breakdowns or all."""
+    return sum(
+        one.value
+        for one in counts
+        if one.measure in measures
+        and gender in {None, one.gender}
+        and (among is None or one.breakdown in among)
+    )
+
+
+def ongoing(counts: Collection[FigureCount], gender: Gender | None = None) -> int:
+    """Return how many have come and not ended (rule FLOW)."""
+    came = total(counts, Measure.CARRIED, Measure.NEW, gender=gender)
+    return came - total(counts, Measure.ENDED, gender=gender)

@@ -1,0 +1,208 @@
+"""Tables, charts and chapters as data: made once, shown on the page, in Word and in Excel. Pure."""
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from enum import StrEnum
+from typing import NamedTuple
+
+from app.funding.figures.domain.showing import number
+
+_FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")
+
+
+class Unit(StrEnum):
+    """How the value of a cell is read."""
+
+    ORE = "ore"
+    COUNT = "count"
+    PER_CENT = "per_cent"  # whole: 30 is 30 %
+    PER_MILLE = "per_mille"  # 125 is 12,5 %; its bars are not drawn against the whole
+
+
+@dataclass(frozen=True, slots=True)
+class Cell:
+    """What is printed, and the number behind it; a cell of words, or a hidden one, has none."""
+
+    text: str
+    value: int | None = None
+    unit: Unit = Unit.COUNT
+    href: str = ""  # the path of the rows behind it
+    mark: str = ""  # a shape beside the word, as `mark` has them: done, rejected, warning
+
+
+_EMPTY = Cell("")
+
+
+def count_cell(value: int | None) -> Cell:
+    """Return the cell of a number of something; None is a group that is hidden."""
+    return Cell(number(value), value)
+
+
+class RowWeight(StrEnum):
+    """What a row is in its table."""
+
+    PLAIN = "plain"
+    HEADING = "heading"
+    SUM = "sum"
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """One row; ``key`` names it for checks and fields, ``note`` is the number of its note."""
+
+    key: str
+    label: str
+    cells: tuple[Cell, ...] = ()
+    weight: RowWeight = RowWeight.PLAIN
+    note: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Table:
+    """A table; the first of ``columns`` stands over the labels, ``remark`` under the rows."""
+
+    key: str
+    caption: str
+    columns: tuple[str, ...]
+    rows: tuple[Row, ...]
+    remark: str = ""
+
+    @property
+    def has_notes(self) -> bool:
+        """Say whether the table needs a column for the numbers of notes."""
+        return any(row.note for row in self.rows)
+
+    @property
+    def numeric(self) -> tuple[bool, ...]:
+        """Say of each column after the labels whether it holds numbers, and so stands right."""
+        rows = [self.cells_of(row) for row in self.rows]
+        return tuple(_are_numbers([row[at] for row in rows]) for at in range(len(self.columns) - 1))
+
+    @property
+    def shown(self) -> list[tuple[Row, list["Shown"]]]:
+        """Return each row with its cells as a page lays them out."""
+        columns = [*zip(self.columns[1:], self.numeric, strict=True)]
+        return [
+            (
+                row,
+                [
+                    Shown(*at, one.text, one.href, one.mark)
+                    for at, one in zip(columns, self.cells_of(row), strict=True)
+                ],
+            )
+            for row in self.rows
+        ]
+
+    def cells_of(self, row: Row) -> tuple[Cell, ...]:
+        """Return a cell for each column after the labels; those that the row lacks are empty."""
+        wanted = len(self.columns) - 1
+        return (row.cells + (_EMPTY,) * wanted)[:wanted]
+
+
+class Shown(NamedTuple):
+    """A cell with what its column says of it."""
+
+    column: str
+    numeric: bool
+    text: str
+    href: str
+    mark: str
+
+
+def _are_numbers(cells: Sequence[Cell]) -> bool:
+    return any(cell.value is not None and not cell.mark for cell in cells) or all(
+        not cell.mark and _FIGURE.fullmatch(cell.text) for cell in cells
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Chart:
+    """Bars for the plain rows of a table, which is always shown with them."""
+
+    table: Table
+    series: tuple[int, ...]  # which of a row's cells are drawn
+    description: str  # what it shows, for whoever does not see it
+
+    @property
+    def names(self) -> list[str]:
+        """Return what each series is called."""
+        return [self.table.columns[place + 1] for place in self.series]
+
+    def drawn(self, row: Row) -> list[Cell]:
+        """Return a cell for each series; none for a row that has no bars."""
+        if row.weight is not RowWeight.PLAIN:
+            return []
+        return [self.table.cells_of(row)[place] for place in self.series]
+
+    @property
+    def spans(self) -> list[list[tuple[int, int]]]:
+        """Return row by row where each bar begins and how long it is, in per cent of the width.
+
+        Shares are drawn against the whole, and what is below zero goes to the left.
+        """
+        rows = [self.drawn(row) for row in self.table.rows]
+        cells = [cell for row in rows for cell in row]
+        whole = 100 if any(cell.unit is Unit.PER_CENT for cell in cells) else 0
+        values = [0, whole, *(cell.value or 0 for cell in cells)]
+        least, width = min(values), (max(values) - min(values)) or 1
+
+        def span(value: int) -> tuple[int, int]:
+            return 100 * (min(value, 0) - least) // width, -(-100 * abs(value) // width)
+
+        return [[span(cell.value or 0) for cell in row] for row in rows]
+
+
+@dataclass(frozen=True, slots=True)
+class Chapter:
+    """A heading and what stands under it; a string is running text."""
+
+    heading: str
+    parts: tuple[str | Table | Chart, ...] = ()
+    level: int = 1
+
+
+@dataclass(frozen=True, slots=True)
+class DocumentSigner:
+    """Somebody who signs a document, and as what."""
+
+    name: str
+    function: str
+    signed: str = ""  # when and how; empty leaves room for a pen
+
+
+@dataclass(frozen=True, slots=True)
+class WholeDocument:
+    """A whole document: front page, contents, chapters, signatures and annexes."""
+
+    kind: str  # "Årsredovisning"
+    title: str  # "Årsredovisning 2024"
+    day: date
+    chapters: tuple[Chapter, ...]
+    annexes: tuple[Chapter, ...] = ()  # each of level 1 begins an annex
+    subtitle: str = ""
+    state: str = ""  # on the front page: "Utkast", "Fastställd av styrelsen 2025-03-20 § 14"
+    case_number: str = ""
+    signers: tuple[DocumentSigner, ...] = ()
+    signing: str = ""  # the sentence above their names
+
+    @property
+    def is_brief(self) -> bool:
+        """Say whether it is one chapter, which needs no front page, contents or heading."""
+        return len(self.chapters) == 1 and not (self.annexes or self.signers)
+
+
+def as_annex(heading: str, chapters: Sequence[Chapter]) -> tuple[Chapter, ...]:
+    """Return the chapters of a document of its own as one annex of another."""
+    if len(chapters) == 1:
+        return (Chapter(heading, chapters[0].parts),)
+    return Chapter(heading), *(replace(one, level=one.level + 1) for one in chapters)
+
+
+def tables_in(chapters: Iterable[Chapter]) -> Iterator[Table]:
+    """Yield every table, also those of the charts."""
+    for chapter in chapters:
+        for part in chapter.parts:
+            if not isinstance(part, str):
+                yield part.table if isinstance(part, Chart) else part

@@ -1,0 +1,73 @@
+"""A frozen document as data: written once, read again, compared with today's figures. Pure."""
+
+import hashlib
+import json
+from collections.abc import Iterable
+from dataclasses import asdict
+from datetime import date
+from typing import Any
+
+from app.funding.figures.domain import exhibits
+
+
+def written(paper: exhibits.WholeDocument) -> str:
+    """Return the document as JSON."""
+    return json.dumps(asdict(paper), ensure_ascii=False, default=date.isoformat)
+
+
+def read(text: str) -> exhibits.WholeDocument:
+    """Return the document that :func:`written` wrote."""
+    kept = json.loads(text)
+    kept["day"] = date.fromisoformat(kept["day"])
+    kept["signers"] = tuple(exhibits.DocumentSigner(**one) for one in kept["signers"])
+    for name in ("chapters", "annexes"):
+        kept[name] = tuple(
+            exhibits.Chapter(**one | {"parts": tuple(map(_part, one["parts"]))})
+            for one in kept[name]
+        )
+    return exhibits.WholeDocument(**kept)
+
+
+def _part(kept: str | dict[str, Any]) -> str | exhibits.Table | exhibits.Chart:
+    if isinstance(kept, str):
+        return kept
+    if "table" in kept:
+        return exhibits.Chart(
+            **kept | {"table": _table(kept["table"]), "series": tuple(kept["series"])}
+        )
+    return _table(kept)
+
+
+def _table(kept: dict[str, Any]) -> exhibits.Table:
+    rows = tuple(map(_row, kept["rows"]))
+    return exhibits.Table(**kept | {"columns": tuple(kept["columns"]), "rows": rows})
+
+
+def _row(kept: dict[str, Any]) -> exhibits.Row:
+    cells = tuple(
+        exhibits.Cell(**one | {"unit": exhibits.Unit(one["unit"])}) for one in kept["cells"]
+    )
+    return exhibits.Row(**kept | {"cells": cells, "weight": exhibits.RowWeight(kept["weight"])})
+
+
+def _figures(table: exhibits.Table) -> str:
+    """Return the numbers of a table; its words, links and sums may change without any harm."""
+    own = (row for row in table.rows if row.weight is not exhibits.RowWeight.SUM)
+    rows = ((row.key, [cell.value for cell in row.cells]) for row in own)
+    return json.dumps([table.key, [row for row in rows if any(row[1])]])
+
+
+def digest(tables: Iterable[exhibits.Table]) -> str:
+    """Return the SHA-256 of the numbers in some tables."""
+    return hashlib.sha256("".join(map(_figures, tables)).encode()).hexdigest()
+
+
+def changed(then: Iterable[exhibits.Table], now: Iterable[exhibits.Table]) -> list[str]:
+    """Return the captions of the tables whose numbers differ, and of those that came or went."""
+    before, after = ({_figures(one): one.caption for one in tables} for tables in (then, now))
+    differing = (
+        caption
+        for figures, caption in (before | after).items()
+        if (figures in before) != (figures in after)
+    )
+    return list(dict.fromkeys(differing))

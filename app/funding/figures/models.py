@@ -1,0 +1,105 @@
+"""Rows of figures and goals, in batches that never change, and the association's breakdowns."""
+
+from datetime import date, datetime
+
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.funding.figures.domain import Common, Gender, Listing, Measure
+from app.funding.figures.domain.goals import GoalVerdict
+from app.kernel.database.append_only import append_only
+from app.kernel.database.db import Base, enum_check
+
+
+class Breakdown(Base):
+    """A breakdown of the association's own, or a usual one as the association has changed it."""
+
+    __tablename__ = "breakdown"
+    __table_args__ = (
+        enum_check("listing", Listing),
+        enum_check("common", Common),
+        CheckConstraint("last_year >= first_year", name="ends_after_start"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    key: Mapped[str] = mapped_column(unique=True)
+    listing: Mapped[Listing]
+    name: Mapped[str]
+    common: Mapped[Common]
+    first_year: Mapped[int | None]
+    last_year: Mapped[int | None]
+
+
+class FigureBatch(Base):
+    """Figures that somebody gave at one time about one subject; a correction is a new batch."""
+
+    __tablename__ = "figure_batch"
+    __table_args__ = (
+        Index(None, "subject_type", "subject_id"),
+        CheckConstraint("replaces_id IS NULL OR reason <> ''", name="says_why"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    subject_type: Mapped[str]
+    subject_id: Mapped[int]
+    source: Mapped[str]  # "Lägesrapport 2"
+    given_at: Mapped[datetime]
+    given_by: Mapped[str]
+    replaces_id: Mapped[int | None] = mapped_column(ForeignKey("figure_batch.id"), unique=True)
+    reason: Mapped[str]
+
+
+class Figure(Base):
+    """One number: of what, when, about whom."""
+
+    __tablename__ = "figure"
+    __table_args__ = (
+        enum_check("measure", Measure),
+        enum_check("gender", Gender),
+        UniqueConstraint(
+            "batch_id",
+            "measure",
+            "starts_on",
+            "ends_on",
+            "breakdown",
+            "gender",
+            name="uq_figure_once",
+        ),
+        CheckConstraint("ends_on >= starts_on", name="ends_after_start"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    batch_id: Mapped[int] = mapped_column(ForeignKey("figure_batch.id"))
+    measure: Mapped[Measure]
+    starts_on: Mapped[date]
+    ends_on: Mapped[date]
+    breakdown: Mapped[str]
+    gender: Mapped[Gender]
+    value: Mapped[int] = mapped_column(BigInteger)
+
+
+class Goal(Base):
+    """A goal as it read when its result was given."""
+
+    __tablename__ = "goal"
+    __table_args__ = (
+        enum_check("verdict", GoalVerdict),
+        CheckConstraint("value <= whole", name="part_of_whole"),  # rule SHARE
+        CheckConstraint("verdict <> 'missed' OR comment <> ''", name="says_why"),  # rule GOAL
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    batch_id: Mapped[int] = mapped_column(ForeignKey("figure_batch.id"), index=True)
+    text: Mapped[str]
+    indicator: Mapped[str]
+    target: Mapped[str]
+    measure: Mapped[str]
+    result: Mapped[str]
+    value: Mapped[int | None]
+    whole: Mapped[int | None]
+    verdict: Mapped[GoalVerdict]
+    comment: Mapped[str]
+
+
+for _model in (FigureBatch, Figure, Goal):
+    append_only(_model)

@@ -1,0 +1,72 @@
+"""The office's pages of breakdowns."""
+
+from dataclasses import replace
+
+from flask import Blueprint, render_template
+from wtforms import RadioField
+from wtforms.validators import NumberRange, Optional
+
+from app.funding.figures import domain, queries, services
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import InlineConflictForm, TextField, WholeNumberField
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
+
+pages = Blueprint("figures", __name__, url_prefix="/indelningar")
+_NEW = {"ny-orsak": domain.Listing.REASON, "ny-remittent": domain.Listing.REFERRER}
+_YEAR = [Optional(), NumberRange(2000, 2100, "Skriv året med fyra siffror, till exempel 2026.")]
+
+
+class BreakdownForm(InlineConflictForm):
+    """A reason to end, or somebody who refers."""
+
+    name = TextField("Namn", "Skriv vad alternativet ska heta.", limit=80)
+    common = RadioField(
+        "Räknas som",
+        choices={one.value: word for one, word in domain.COMMON_WORDS.items()},
+        description="Gör att åren kan jämföras även när förbundet byter indelning.",
+    )
+    first_year = WholeNumberField("Första år", _YEAR)
+    last_year = WholeNumberField("Sista år", _YEAR)
+
+    def choice(self, before: domain.BreakdownChoice) -> domain.BreakdownChoice:
+        """Return the breakdown as it was typed."""
+        return replace(
+            before,
+            name=self.name.data or "",
+            common=domain.Common(self.common.data) if "common" in self else before.common,
+            first_year=self.first_year.data,
+            last_year=self.last_year.data,
+        )
+
+
+@pages.get("")
+@requires(domain.EDIT_BREAKDOWNS)
+def index() -> ViewResponse:
+    """List what owners choose among."""
+    return render_template(
+        "funding/figures/index.html",
+        choices=queries.choices(db.session()),
+        new=_NEW,
+        listings=domain.LISTING_WORDS,
+        classes=domain.COMMON_WORDS,
+        fixed=domain.UNKNOWN,
+    )
+
+
+@pages.route("/<key>", methods=GET_POST)
+@requires(domain.EDIT_BREAKDOWNS)
+def edit(key: str) -> ViewResponse:
+    """Add or change a breakdown."""
+    known = {one.key: one for one in queries.choices(db.session())}
+    found = domain.BreakdownChoice("", _NEW[key], "") if key in _NEW else db.or_404(known.get(key))
+    form = BreakdownForm(obj=found)
+    if found.listing is domain.Listing.REFERRER:
+        del form.common
+    if form.validate_on_submit() and form.run_service(
+        services.save_breakdown, actor=require_actor(), choice=form.choice(found)
+    ):
+        return flash_and_redirect("Alternativet är sparat.", "figures.index")
+    return form.render(
+        "funding/figures/edit.html", choice=found, listing=domain.LISTING_WORDS[found.listing]
+    )

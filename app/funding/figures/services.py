@@ -1,0 +1,117 @@
+"""Saving a batch of figures, changing the breakdowns, and making files of exhibits."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import asdict, replace
+from datetime import UTC, datetime, time
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.documents.files import services as documents
+from app.documents.kinds import RAPPORT
+from app.documents.word import Properties
+from app.funding.figures import domain, queries
+from app.funding.figures.documents import Block, context, workbook
+from app.funding.figures.domain.exhibits import Table, WholeDocument
+from app.funding.figures.domain.goals import JudgedGoal
+from app.funding.figures.models import Breakdown, Figure, FigureBatch, Goal
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+
+_note = audit_log.Recorder("breakdown")
+
+
+def save_batch(
+    session: Session,
+    *,
+    actor: Actor,
+    subject: audit_log.HasIdentity,
+    source: str,
+    counts: Iterable[domain.FigureCount],
+    goals: Iterable[JudgedGoal],
+    replaces_id: int | None,
+    reason: str,
+) -> FigureBatch:
+    """Save figures for good; the caller logs the act that brought them."""
+    batch = FigureBatch(
+        subject_type=subject.__tablename__,
+        subject_id=subject.id,
+        source=source,
+        given_at=clock.now(),
+        given_by=actor.name,
+        replaces_id=replaces_id,
+        reason=reason,
+    )
+    session.add(batch)
+    session.flush()
+    session.add_all(Figure(batch_id=batch.id, **asdict(one)) for one in counts)
+    session.add_all(Goal(batch_id=batch.id, **asdict(one)) for one in goals)
+    return batch
+
+
+def save_breakdown(
+    session: Session, *, actor: Actor, choice: domain.BreakdownChoice
+) -> domain.BreakdownChoice:
+    """Change a breakdown, or add one that has no key yet.
+
+    Raises:
+        DomainError: ``breakdown.unknown_stays``, ``.twice``, ``.years``, ``.used``.
+    """
+    others = {one.key: one for one in queries.choices(session)}
+    before = others.pop(choice.key, None)
+    if choice.key in domain.UNKNOWN:
+        raise DomainError("breakdown.unknown_stays")
+    names = {one.name.casefold() for one in others.values() if one.listing is choice.listing}
+    if choice.name.casefold() in names:
+        raise DomainError("breakdown.twice", field="name")
+    if choice.last_year and not choice.is_asked_in(choice.last_year):
+        raise DomainError("breakdown.years", field="last_year")
+    if before and before.common is not choice.common and queries.is_used(session, choice.key):
+        raise DomainError("breakdown.used", field="common")
+    choice = choice if before else replace(choice, key=f"own{len(others)}")
+    row = queries.breakdown(session, choice.key) or Breakdown()
+    for name, value in asdict(choice).items():
+        setattr(row, name, value)
+    session.add(row)
+    did = f"{'ändrade' if before else 'lade till'} {choice.name} i rapporternas indelningar"
+    _note(session, actor, row, "saved", did, before=asdict(before) if before else {})
+    return choice
+
+
+def as_workbook(title: str, tables: Iterable[Table]) -> bytes:
+    """Return the tables as an Excel file, a sheet for each."""
+    return workbook(title, tables, clock.today())
+
+
+def as_word(session: Session, paper: WholeDocument) -> bytes:
+    """Return a paper in the association's look; the same paper and look give the same bytes."""
+    return documents.render_document(session, RAPPORT, *_for_word(session, paper)).content
+
+
+def keep_as_word(
+    session: Session,
+    paper: WholeDocument,
+    *,
+    actor: Actor | None,
+    filename: str,
+    after: FileVersion | None = None,
+) -> FileVersion:
+    """Keep a paper as a Word file: a new document, or a new version ``after`` another."""
+    data, properties = _for_word(session, paper)
+    return documents.render_and_store(
+        session, RAPPORT, data, properties, actor=actor, filename=filename, after=after
+    )
+
+
+def _for_word(session: Session, paper: WholeDocument) -> tuple[Block, Properties]:
+    data = context(paper, association.get_association(session), "Styrelsen")
+    return data, RAPPORT.properties(data, datetime.combine(paper.day, time(12), UTC))

@@ -1,0 +1,153 @@
+"""An initiative's life: agreed, running, ended. Pure."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from enum import StrEnum
+
+from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
+from app.kernel.core.hooks import Task
+from app.kernel.core.state_machine import StateMachine, Transition
+
+
+class InitiativeState(StrEnum):
+    """Where an initiative is in its life."""
+
+    AGREED = "agreed"
+    RUNNING = "running"
+    ENDED = "ended"
+    CANCELLED = "cancelled"
+
+
+class InitiativeEvent(StrEnum):
+    """What can happen to an initiative."""
+
+    START = "start"
+    END = "end"
+    CANCEL = "cancel"
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativeFacts:
+    """What the guards look at (rule AGR)."""
+
+    agreement_signed: bool
+    starts_on: date
+    today: date
+    being_changed: bool = False
+    being_cancelled: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativeAccess:
+    """Who is on the owner's side of one initiative, by person id."""
+
+    owner_side: frozenset[int] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativePanel:
+    """A part of an initiative's page: a template that is rendered with ``values``.
+
+    The page's own parts have the orders 20 (money), 40 (goals) and 80 (decisions).
+    A panel with the order of one of them takes its place. ``tasks`` stand first on the page.
+    """
+
+    order: int
+    template: str
+    values: Mapping[str, object] = field(default_factory=dict)
+    tasks: tuple[Task, ...] = ()
+
+
+def _agreed(facts: InitiativeFacts) -> str | None:
+    """Keep an initiative from starting without a signed agreement (rule AGR)."""
+    return None if facts.agreement_signed else "initiative.no_agreement"
+
+
+def _time_has_come(facts: InitiativeFacts) -> str | None:
+    return None if facts.today >= facts.starts_on else "initiative.too_early"
+
+
+def _still_wanted(facts: InitiativeFacts) -> str | None:
+    return "initiative.being_changed" if facts.being_cancelled else None
+
+
+def _no_change_waits(facts: InitiativeFacts) -> str | None:
+    return "initiative.being_changed" if facts.being_changed else None
+
+
+INITIATIVE_MACHINE: StateMachine[InitiativeState, InitiativeEvent, InitiativeFacts] = StateMachine(
+    "initiative",
+    InitiativeState.AGREED,
+    [
+        Transition(
+            InitiativeState.AGREED,
+            InitiativeEvent.START,
+            InitiativeState.RUNNING,
+            (_agreed, _time_has_come, _still_wanted),
+        ),
+        Transition(
+            InitiativeState.RUNNING, InitiativeEvent.END, InitiativeState.ENDED, (_no_change_waits,)
+        ),
+        Transition(InitiativeState.AGREED, InitiativeEvent.CANCEL, InitiativeState.CANCELLED),
+    ],
+)
+
+OVER = frozenset({InitiativeState.ENDED, InitiativeState.CANCELLED})
+
+STATE_WORDS = {
+    InitiativeState.AGREED: "Överenskommelse",
+    InitiativeState.RUNNING: "Pågår",
+    InitiativeState.ENDED: "Avslutad",
+    InitiativeState.CANCELLED: "Genomförs inte",
+}
+
+
+def status_word(state: InitiativeState, ends_on: date, today: date) -> str:
+    """Return a word that is true also before the office has noted the start or the end."""
+    if state is InitiativeState.RUNNING and ends_on < today:
+        return "Slutredovisas"
+    return "Beviljad" if state is InitiativeState.AGREED else STATE_WORDS[state]
+
+
+HANDED_OVER = (
+    "{owner} har tagit över insatsen {name}. Era ansökningar och rekvisitioner kan ni läsa som "
+    "förut. Kansliet lämnar ut det övriga."
+)
+
+SENTENCES = {
+    "initiative.no_agreement": (
+        "Insatsen kan börja när överenskommelsen är undertecknad. Registrera underskriften först."
+    ),
+    "initiative.too_early": "Insatsen börjar först på sin startdag.",
+    "initiative.being_changed": (
+        "En ändring av insatsen behandlas. Vänta tills den är klar eller återtagen."
+    ),
+    "initiative.incomplete": (
+        "Ansökan saknar inriktning eller period, så insatsen kan inte läggas upp. Rätta ansökan."
+    ),
+    "initiative.described": (
+        "Inriktning och mål går att ändra för en inflyttad insats tills en rapport eller en "
+        "ändring har påbörjats."
+    ),
+    "initiative.other_direction": (
+        "Ansökan har en annan inriktning än insatsen. Inriktningen är låst från start, så den "
+        "delen behöver bli en egen insats."
+    ),
+}
+
+
+def owns(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for somebody on the owner's side of this initiative."""
+    if actor is None:
+        return False
+    return not isinstance(obj, InitiativeAccess) or actor.person_id in obj.owner_side
+
+
+owner = has_role(Role.APPLICANT)
+
+# The list: those on the owner's side see their own.
+SEE_INITIATIVES = permission("followup.see", is_office, is_board, is_auditor, owner)
+READ_INITIATIVE = permission("followup.read", is_office, is_board, is_auditor, owns)
+HANDLE_INITIATIVE = permission("followup.handle", is_office)
+EXTEND_INITIATIVE = permission("followup.extend", is_office, (owner, owns))

@@ -1,0 +1,365 @@
+"""Every question about initiatives, with a deterministic order."""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from sqlalchemy import ColumnElement, Subquery, case, func, select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.association.accounts.models import Person
+from app.association.register.models import Case
+from app.funding.agreements import domain as agreement_domain
+from app.funding.agreements.domain import GrantedLine, PlannedPayment, PlannedReport, Terms
+from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
+from app.funding.agreements.queries import in_force as in_force_queries
+from app.funding.applications import models
+from app.funding.applications import queries as applications
+from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.budget import ApplicationBudget, budget_of
+from app.funding.applications.domain.changes import Grant, Line, Topic
+from app.funding.applications.queries import TOPIC
+from app.funding.initiatives.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
+from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.queries import open_data
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Permission
+from app.kernel.core.errors import NotFound
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db
+
+committed: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.committed")
+"""Answers with öre by granted line (text, year) that no change can take away: it has been paid."""
+
+moved: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.moved")
+"""Answers with öre that the office has moved to or from a line, and that no agreement has yet."""
+
+released: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.released")
+"""Answers with öre that the office has given back to the frame, by line."""
+
+reported: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.reported")
+"""Answers with öre that the owner's last report says are used, by line."""
+
+
+def initiative(session: Session, initiative_id: int) -> Initiative:
+    """Return one initiative with its application and extensions; raises NotFound."""
+    found = session.get(
+        Initiative,
+        initiative_id,
+        options=[
+            joinedload(Initiative.application),
+            joinedload(Initiative.case),
+            selectinload(Initiative.extensions).joinedload(InitiativeExtension.application),
+        ],
+    )
+    return db.or_404(found)
+
+
+def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
+    """Return the initiatives, running ones first; only the person's own unless ``everything``."""
+    ended = case((Initiative.state.in_(OVER), 1), else_=0)
+    statement = select(Initiative).order_by(
+        ended, Initiative.ends_on.desc(), Initiative.name, Initiative.id
+    )
+    if not everything:
+        statement = statement.where(owned_by(actor.person_id))
+    return session.scalars(statement.options(joinedload(Initiative.case))).all()
+
+
+def every(session: Session) -> Sequence[Initiative]:
+    """Return all initiatives, each with the application that it began with."""
+    asked = select(Initiative).options(joinedload(Initiative.application))
+    return session.scalars(asked.order_by(Initiative.id)).all()
+
+
+def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
+    """Hold for the initiatives on whose owner's side somebody is, or is as one who writes."""
+    without = {WriterPart.FORMER, WriterPart.COMMENT} if writing else {WriterPart.FORMER}
+    own = select(models.Collaborator.application_id).where(
+        models.Collaborator.person_id == person_id, models.Collaborator.part.not_in(sorted(without))
+    )
+    sides = _sides()
+    return Initiative.id.in_(select(sides.c.initiative_id).where(sides.c.application_id.in_(own)))
+
+
+def signed_applications() -> Subquery:
+    """Return each initiative with each of its signed applications."""
+    return (
+        select(Initiative.application_id, Initiative.id.label("initiative_id"))
+        .union_all(select(InitiativeExtension.application_id, InitiativeExtension.initiative_id))
+        .subquery()
+    )
+
+
+def _sides() -> Subquery:
+    """Return the applications whose writers are the owner's side: those since it took over.
+
+    Other short changes only borrow the persons, so that one who leaves is taken away once.
+    """
+    parts = signed_applications()
+    taken_over = (
+        select(InitiativeExtension.initiative_id, func.max(models.Application.id).label("since"))
+        .join(models.Application, models.Application.id == InitiativeExtension.application_id)
+        .where(TOPIC.in_([Topic.OWNER.value]))
+        .group_by(InitiativeExtension.initiative_id)
+        .subquery()
+    )
+    since = func.coalesce(taken_over.c.since, 0)
+    return (
+        select(parts)
+        .join(models.Application, models.Application.id == parts.c.application_id)
+        .outerjoin(taken_over, taken_over.c.initiative_id == parts.c.initiative_id)
+        .where(
+            (models.Application.id == since) | ((models.Application.id > since) & TOPIC.is_(None))
+        )
+        .subquery()
+    )
+
+
+def owner_side(session: Session, found: Initiative) -> list[models.Collaborator]:
+    """Return each person on the owner's side once, with the part that was given last."""
+    sides = _sides()
+    rows = session.scalars(
+        select(models.Collaborator)
+        .join(sides, sides.c.application_id == models.Collaborator.application_id)
+        .where(sides.c.initiative_id == found.id, models.Collaborator.part != WriterPart.FORMER)
+        .options(joinedload(models.Collaborator.person))
+        .order_by(models.Collaborator.id)
+    )
+    return list({one.person_id: one for one in rows}.values())
+
+
+def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person]]:
+    """Return those who have handed the initiative over, each after the owner's name then."""
+    changes = {one.application_id: one.application.form.change for one in found.extensions}
+    rows = select(models.Collaborator).where(
+        models.Collaborator.application_id.in_(changes),
+        models.Collaborator.part == WriterPart.FORMER,
+    )
+    return [
+        (change.before.owner, one.person)
+        for one in session.scalars(rows.order_by(models.Collaborator.id))
+        if (change := changes[one.application_id])
+    ]
+
+
+def is_marked_case() -> ColumnElement[bool]:
+    """Hold for the initiatives whose case may be secret (rule O3)."""
+    return Initiative.case.has(Case.confidentiality_provision != "")
+
+
+def owners_application(found: Initiative) -> models.Application:
+    """Return the application where today's owner has named its people and its account."""
+    handed = [one.application for one in found.extensions if one.application.topic is Topic.OWNER]
+    return handed[-1] if handed else found.application
+
+
+def initiative_of(session: Session, application_id: int) -> Initiative | None:
+    """Return the initiative that an application began or has been added to, or None."""
+    extended = select(InitiativeExtension.initiative_id).where(
+        InitiativeExtension.application_id == application_id
+    )
+    return session.scalar(
+        select(Initiative).where(
+            (Initiative.application_id == application_id) | Initiative.id.in_(extended)
+        )
+    )
+
+
+def moved_in_with(session: Session, case_id: int) -> int | None:
+    """Return the application id of the initiative that was moved in with a case, or None."""
+    own = select(Initiative.application_id).filter_by(case_id=case_id, moved_in=True)
+    return db.memoize(session, f"moved in with {case_id}", lambda: session.scalar(own))
+
+
+def granted_in(session: Session, case_id: int) -> int | None:
+    """Return the id of the application that a case is about, also one that was moved in."""
+    application = applications.application_of_case(session, case_id)
+    return application.id if application else moved_in_with(session, case_id)
+
+
+def open_initiatives(session: Session) -> dict[int, Initiative]:
+    """Return the initiative of each application, but none that is secret or masked (rule O2)."""
+    parts = signed_applications()
+    rows = session.execute(
+        select(parts.c.application_id, parts.c.initiative_id, Case.confidentiality_provision)
+        .join(models.Application, models.Application.id == parts.c.application_id)
+        .join(Case, Case.id == models.Application.case_id)
+    ).all()
+    known = {one.id: one for one in session.scalars(select(Initiative))}
+    masked = open_data.unnamed(session)
+    marked = {
+        row.initiative_id
+        for row in rows
+        if row.confidentiality_provision or row.application_id in masked
+    }
+    return {
+        row.application_id: known[row.initiative_id]
+        for row in rows
+        if row.initiative_id not in marked
+    }
+
+
+def access(session: Session, found: Initiative) -> InitiativeAccess:
+    """Return the facts that the policies look at."""
+    return InitiativeAccess(frozenset(one.person_id for one in owner_side(session, found)))
+
+
+def initiative_for(
+    session: Session, actor: Actor, initiative_id: int, needed: Permission
+) -> Initiative:
+    """Return the initiative for one who may; raises NotFound also for somebody else's."""
+    found = initiative(session, initiative_id)
+    if not actor.may(needed, access(session, found)):
+        former = any(one.id == actor.person_id for _, one in former_owners(session, found))
+        raise NotFound(HANDED_OVER.format(name=found.name, owner=found.owner) if former else "")
+    return found
+
+
+def owners(session: Session, found: Initiative) -> Sequence[Person]:
+    """Return the persons on the owner's side today, to whom letters about the initiative go."""
+    return [one.person for one in owner_side(session, found)]
+
+
+def application_ids(found: Initiative) -> list[int]:
+    """Return the applications that the initiative's money comes from, the first one first."""
+    return [found.application_id, *(one.application_id for one in found.extensions)]
+
+
+def granted_by_year(session: Session, found: Initiative) -> dict[int, int]:
+    """Return what attested §§ have granted it in all, in öre by calendar year."""
+    return ruling_queries.granted_by_year(session, application_ids(found))
+
+
+def _counting(session: Session, found: Initiative) -> Sequence[Agreement]:
+    """Return its signed agreements that still say something, in the order they were signed."""
+    ids = [found.agreement_id, *(one.agreement_id for one in found.extensions)]
+    parts = selectinload(Agreement.reports), selectinload(Agreement.payments)
+    asked = select(Agreement).where(Agreement.id.in_(ids)).options(*parts)
+    rows = db.memoize(session, f"agreements {ids}", lambda: session.scalars(asked).all())
+    known = {one.id: one for one in rows}
+    return agreement_domain.counting([known[one] for one in ids])
+
+
+def report_days(session: Session, found: Initiative) -> list[AgreementReport]:
+    """Return the reports that are to be made, by day, after all changes: the only place for it."""
+    return agreement_domain.report_days([(one, one.reports) for one in _counting(session, found)])
+
+
+def planned_payments(session: Session, found: Initiative) -> list[AgreementPayment]:
+    """Return the payments that are planned, by day, after all changes: the only place for it."""
+    rows = (payment for one in _counting(session, found) for payment in one.payments)
+    return sorted(rows, key=lambda one: (one.due_on, one.id))
+
+
+def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...]:
+    """Return what is granted by cost and year after all changes: the only place for it.
+
+    It is the budget that both parties have signed; each year adds up to what §§ have granted.
+    """
+    return agreement_domain.granted_lines(
+        budget_of(one.budget) for one in _counting(session, found)
+    )
+
+
+def in_force(session: Session, application_id: int) -> in_force_queries.InForce | None:
+    """Return all that a change begins from, of the initiative that an application belongs to."""
+    found = initiative_of(session, application_id)
+    if found is None:
+        return None
+    return db.memoize(session, f"in force {found.id}", lambda: _in_force(session, found))
+
+
+def _in_force(session: Session, found: Initiative) -> in_force_queries.InForce:
+    signed = _counting(session, found)
+    lines = tuple(((one.text, one.year), one.ore) for one in granted_lines(session, found))
+    number = owners_application(found).organisation_number
+    paid, moves, used, back = (
+        {line: ore for answer in hook(session, found) for line, ore in answer.items() if ore}
+        for hook in (committed, moved, reported, released)
+    )
+    return in_force_queries.InForce(
+        grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
+        terms=Terms(
+            budget=ApplicationBudget(
+                costs=tuple(c for one in signed for c in budget_of(one.budget).costs)
+            ),
+            reports=tuple(
+                PlannedReport(one.due_on, one.final) for one in report_days(session, found)
+            ),
+            payments=tuple(
+                PlannedPayment(p.due_on, p.ore) for p in planned_payments(session, found)
+            ),
+            terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
+            our_signatory=signed[-1].our_signatory,
+        ),
+        paid=paid,
+        moved=moves,
+        used=used,
+        released=back,
+        applications=[found.application, *(one.application for one in found.extensions)],
+        people=owner_side(session, found),
+        begun=found.state is not InitiativeState.AGREED or bool(used),
+        over=found.state in OVER,
+    )
+
+
+def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
+    """Return the office's moves that later agreements have in their budgets, by line.
+
+    They are those from before a change was begun, and what its budget has beyond its §.
+    """
+    moves: Counter[Line] = Counter()
+    for one in found.extensions:
+        if change := one.application.form.change:
+            budget = budget_of(session.get_one(Agreement, one.agreement_id).budget)
+            moves.update(dict(change.moved))
+            moves.update(
+                {(x.text, x.year): x.ore for x in agreement_domain.granted_lines([budget])}
+            )
+            moves.subtract(ruling_queries.after_change(session, one.application, change).amounts)
+    return moves
+
+
+def moves_signed_until(found: Initiative) -> date:
+    """Return the last day whose moves have become part of an agreement."""
+    signed = (one.added_at for one in found.extensions if one.application.topic)
+    return max(map(clock.local_date, signed), default=date.min)
+
+
+def unused(session: Session) -> list[tuple[int, int]]:
+    """Return (calendar year, öre) of all that initiatives were granted and never used."""
+    kept = session.scalars(select(Initiative.unused).order_by(Initiative.id))
+    return [(int(year), ore) for years in kept for year, ore in years.items()]
+
+
+@dataclass(frozen=True, slots=True)
+class GrantRow:
+    """One grant of the initiative: which application, which §, which agreement."""
+
+    application: models.Application
+    agreement: Agreement
+    granted_ore: int
+    ends_on: date | None
+
+
+def grants(session: Session, found: Initiative) -> list[GrantRow]:
+    """Return each grant with its agreement, the first one first."""
+    agreements = {
+        one.id: one
+        for one in session.scalars(
+            select(Agreement)
+            .where(Agreement.application_id.in_(application_ids(found)))
+            .options(selectinload(Agreement.reports), joinedload(Agreement.signed_file))
+        )
+    }
+    first = found.application
+    return [
+        GrantRow(first, agreements[found.agreement_id], first.granted_ore or 0, first.ends_on),
+        *(
+            GrantRow(one.application, agreements[one.agreement_id], one.granted_ore, one.ends_on)
+            for one in found.extensions
+        ),
+    ]

@@ -1,0 +1,217 @@
+"""What a request says in Word and on its page, and the tables for the accounting firm."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.organisation.domain import letterhead
+from app.documents.word import parse_prose
+from app.funding.initiatives import queries as initiatives
+from app.funding.payments import queries
+from app.funding.payments.domain import AMOUNT_WORDS, RequestState
+from app.funding.payments.domain.account import Account, Key, LineAccount, drawn
+from app.funding.payments.models import Payment, PaymentList, PaymentRequest
+from app.kernel.core import clock
+from app.kernel.core.money import format_kronor
+from app.kernel.text.table_writer import Cell, Ore, to_xlsx
+
+if TYPE_CHECKING:
+    from app.funding.applications.models import Application
+    from app.funding.initiatives.models import Initiative
+
+ASSURANCE = (
+    "Uppgifterna är riktiga, beloppet hör till insatsen och samma kostnader ersätts inte av "
+    "någon annan."
+)
+
+
+def _cited(grants: Iterable[Application]) -> str:
+    return "; ".join(one.decision_words for one in grants)
+
+
+def grants_of(session: Session, row: PaymentRequest) -> list[Application]:
+    """Return the applications whose §§ pay a request, or would if it were approved today."""
+    if row.payment:
+        return row.payment.grants
+    found = row.initiative
+    paying = {one.application_id for one in drawn(queries.account(session, found), row.amounts)}
+    every = [one.application for one in initiatives.grants(session, found)]
+    return [one for one in every if one.id in paying] or every
+
+
+def _figures(lines: Sequence[LineAccount], amounts: Mapping[Key, int]) -> dict[str, str]:
+    now = sum(amounts.get(one.key, 0) for one in lines)
+    return {
+        "beviljat": format_kronor(sum(one.in_force for one in lines)),
+        "tidigare": format_kronor(sum(one.taken for one in lines)),
+        "nu": format_kronor(now),
+        "kvar": format_kronor(sum(one.free for one in lines) - now),
+    }
+
+
+def table(money: Account, amounts: Mapping[Key, int]) -> dict[str, Any]:
+    """Return every line of the years that a request is about, and their sum."""
+    years = {key.year for key in amounts}
+    keys = dict.fromkeys([*(one.key for one in money.lines if one.key.year in years), *amounts])
+    lines = [money.line(key) for key in keys]
+    return {
+        "rader": [{"kostnad": str(one.key), **_figures([one], amounts)} for one in lines],
+        "summa": _figures(lines, amounts),
+    }
+
+
+def request_context(session: Session, row: PaymentRequest, sent: str = "") -> dict[str, Any]:
+    """Return the data of a request that is not yet a payment, in the vocabulary of REKVISITION."""
+    found = row.initiative
+    return {
+        "forbund": letterhead(association.get_association(session)),
+        "dokumenttyp": "Rekvisition" if sent else "Rekvisition, utkast",
+        "organ": "Kansliet",
+        "datum": clock.today().isoformat(),
+        "dnr": found.case.number,
+        "rubrik": f"Rekvisition {row.number} för {found.name}",
+        "belopp_rubrik": AMOUNT_WORDS.get(row.state, "Rekvirerat"),
+        "mottagare": row.payee,
+        "orgnr": row.organisation_number,
+        "konto": row.giro,
+        "referens": row.reference,
+        "beslutet": _cited(grants_of(session, row)),
+        **table(queries.account(session, found), row.amounts),
+        "avser": parse_prose(row.purpose),
+        "underlag": [one.file_version.filename for one in row.files],
+        "intyg": ASSURANCE,
+        "foretradare": row.signatory,
+        "inskickad": sent,
+        "granskad": f"{row.checked_on} av {row.checked_by.name}" if row.checked_by else "",
+        "attesterad": f"{row.approved_on} av {row.approved_by.name}" if row.approved_by else "",
+    }
+
+
+def afterwards(row: PaymentRequest) -> dict[str, Any]:
+    """Return the frozen data of a request that is done with, under what became of it."""
+    paid_on = row.payment.paid_on if row.payment else None
+    ended = {RequestState.PAID: f"utbetald {paid_on}", RequestState.WITHDRAWN: "återtagen"}
+    how = ended.get(row.state, "stoppad" if row.payment else "avslagen")
+    said: dict[str, Any] = {
+        "dokumenttyp": f"Rekvisition, {how}",
+        "belopp_rubrik": AMOUNT_WORDS[row.state],
+    }
+    if not paid_on:  # nothing was taken from what is left
+        said["rader"] = [one | {"kvar": "–"} for one in row.frozen["rader"]]
+        said["summa"] = row.frozen["summa"] | {"kvar": "–"}
+    return row.frozen | said
+
+
+def _persons(row: PaymentRequest | None) -> list[Cell]:
+    both = (row.checked_by, row.approved_by) if row else (None, None)
+    return [one.name if one else None for one in both]
+
+
+_LIST_HEAD = (
+    "Mottagare", "Organisationsnummer", "Konto", "Att betala, kr", "Referens", "Insats",
+    "Diarienummer", "Rekvisition", "Avser år", "Beslut", "Granskad av", "Attesterad av",
+    "Attestdag", "Anmärkning",
+)  # fmt: skip
+
+
+def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cell]:
+    found, years = payment.initiative, sorted({one.year for one in payment.parts})
+    remark = ""
+    if payment.paid_on:
+        remark = f"Redan betald {payment.paid_on}: {format_kronor(payment.ore)}"
+    elif payment.struck_on or queries.faults(session, row):
+        remark = f"Ska inte betalas: {format_kronor(payment.ore)}"
+    shares = [
+        f"{year}: {format_kronor(sum(one.ore for one in payment.parts if one.year == year))}"
+        for year in years
+    ]
+    return [
+        row.payee,
+        row.organisation_number,
+        row.giro,
+        None if remark else Ore(payment.ore),
+        row.reference or f"{found.case.number} rekv {row.number}",
+        found.name,
+        found.case.number,
+        str(row.number),
+        "; ".join(shares) if years[1:] else str(years[0]),
+        _cited(payment.grants),
+        *_persons(row),
+        row.approved_on,
+        remark,
+    ]
+
+
+def list_as_xlsx(session: Session, listed: PaymentList) -> bytes:
+    """Return a row for each transfer; fetched again, it has no amount for what is done with."""
+    rows = [_listed(session, one, one.request) for one in listed.payments if one.request]
+    total = sum(cell.ore for row in rows for cell in row if isinstance(cell, Ore))
+    # In words, so that neither a sum of the column nor an import takes it for one more transfer.
+    payer = association.get_association(session).name
+    rows += [[], [f"Summa att betala: {format_kronor(total)}"], [f"Betalare: {payer}"]]
+    return to_xlsx(f"Utbetalningslista {listed.number}", _LIST_HEAD, rows, made_on=listed.made_on)
+
+
+_BOOK_HEAD = (
+    "Betald", "Insats", "Diarienummer", "Huvudman", "Post", "Kostnad", "Avser år", "Belopp, kr",
+    "Beslut", "Granskad av", "Attesterad av", "Registrerad av", "Lista", "Anteckning",
+)  # fmt: skip
+
+
+def payments_as_xlsx(title: str, payments: Iterable[Payment]) -> bytes:
+    """Return what has been paid, a row for each line and §, to be held against the books."""
+    rows: list[list[Cell]] = [
+        [
+            one.paid_on,
+            one.initiative.name,
+            one.initiative.case.number,
+            one.request.payee if one.request else one.initiative.owner,
+            one.name,
+            part.text,
+            part.year,
+            Ore(part.ore),
+            _cited([part.application]),
+            *_persons(one.request),
+            None if one.request else one.made_by,
+            one.listed.number if one.listed else None,
+            one.note,
+        ]
+        for one in payments
+        if one.paid_on and not one.struck_on
+        for part in one.parts
+    ]
+    return to_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today())
+
+
+_YEAR_COLUMNS = {
+    "Beviljat, kr": "granted",
+    "Utbetalt, kr": "paid",
+    "På väg, kr": "approved",
+    "Återfört, kr": "released",
+    "Kvar, kr": "free",
+}
+
+
+def _sum(lines: Sequence[LineAccount], name: str) -> Cell:
+    if name in {"paid", "free"} and any(one.unknown for one in lines):
+        return "Okänt"
+    return Ore(sum(getattr(one, name) for one in lines))
+
+
+def year_as_xlsx(title: str, every: Iterable[tuple[Initiative, Sequence[LineAccount]]]) -> bytes:
+    """Return a year's money, a row for each initiative."""
+    rows: list[list[Cell]] = [
+        [
+            found.name,
+            found.owner,
+            found.case.number,
+            *(_sum(lines, name) for name in _YEAR_COLUMNS.values()),
+        ]
+        for found, lines in every
+    ]
+    head = ("Insats", "Huvudman", "Diarienummer", *_YEAR_COLUMNS)
+    return to_xlsx(title, head, rows, made_on=clock.today())

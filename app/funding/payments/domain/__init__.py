@@ -1,0 +1,245 @@
+"""The life of a request for payment, who may do what with money, and the words for it. Pure."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+
+from app.funding.applications.domain.answers import check_bankgiro, check_plusgiro
+from app.funding.initiatives.domain import owner, owns
+from app.funding.payments.domain.account import Key
+from app.kernel.core.actor import Role, has_role, is_auditor, is_board, is_office, permission
+from app.kernel.core.errors import DomainError
+from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.text.sensitive import truncated_personal_numbers
+
+
+class RequestState(StrEnum):
+    """Where a rekvisition is."""
+
+    DRAFT = "draft"
+    SENT = "sent"
+    CHECKED = "checked"
+    APPROVED = "approved"
+    PAID = "paid"
+    RETURNED = "returned"
+    REFUSED = "refused"
+    WITHDRAWN = "withdrawn"
+
+
+class RequestEvent(StrEnum):
+    """What can happen to it."""
+
+    SEND = "send"
+    CHECK = "check"
+    APPROVE = "approve"
+    PAY = "pay"
+    RETURN = "return"
+    REFUSE = "refuse"
+    WITHDRAW = "withdraw"
+    STOP = "stop"
+    UNPAY = "unpay"
+
+
+class PaymentKind(StrEnum):
+    """Why money moved."""
+
+    REQUESTED = "requested"
+    EARLIER = "earlier"  # paid without a request here, as before the association had Klubba
+    REPAID = "repaid"
+    REBOOKED = "rebooked"  # an advance that follows a move to another line; adds up to nothing
+
+
+_S, _E = RequestState, RequestEvent
+WITH_OWNER = frozenset({_S.DRAFT, _S.RETURNED})
+WITH_ASSOCIATION = frozenset({_S.SENT, _S.CHECKED})
+OPEN = WITH_OWNER | WITH_ASSOCIATION
+PRESIDIUM = (Role.CHAIR, Role.VICE_CHAIR)
+NEXT_STEP = {_S.SENT: _E.CHECK, _S.CHECKED: _E.APPROVE}
+
+
+@dataclass(frozen=True, slots=True)
+class Hands:
+    """Who acts now, and who has had to do with the request before, by person id (rule PAY)."""
+
+    person_id: int
+    owner_side: frozenset[int] = frozenset()
+    writers: frozenset[int] = frozenset()  # who have saved or sent it
+    checked_by: int | None = None
+
+
+def _impartial(hands: Hands) -> str | None:
+    return "payment.own" if hands.person_id in hands.owner_side else None
+
+
+def _second_person(hands: Hands) -> str | None:
+    """Keep whoever wrote, sent or checked it from approving too (rule PAY)."""
+    same = hands.person_id in {*hands.writers, hands.checked_by}
+    return "payment.same_person" if same else None
+
+
+REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, Hands] = StateMachine(
+    "payment_request",
+    _S.DRAFT,
+    [
+        Transition(_S.DRAFT, _E.SEND, _S.SENT),
+        Transition(_S.RETURNED, _E.SEND, _S.SENT),
+        Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_impartial,)),
+        Transition(_S.CHECKED, _E.APPROVE, _S.APPROVED, (_impartial, _second_person)),
+        Transition(_S.APPROVED, _E.PAY, _S.PAID),
+        Transition(_S.APPROVED, _E.STOP, _S.REFUSED),
+        Transition(_S.PAID, _E.UNPAY, _S.APPROVED),
+        *(Transition(one, _E.RETURN, _S.RETURNED) for one in sorted(WITH_ASSOCIATION)),
+        *(Transition(one, _E.REFUSE, _S.REFUSED) for one in sorted(WITH_ASSOCIATION)),
+        *(Transition(one, _E.WITHDRAW, _S.WITHDRAWN) for one in sorted(OPEN)),
+    ],
+)
+
+STATE_TAGS = {
+    _S.DRAFT: ("draft", "Utkast"),
+    _S.SENT: ("current", "Inskickad"),
+    _S.CHECKED: ("current", "Granskad"),
+    _S.APPROVED: ("current", "Attesterad"),
+    _S.PAID: ("done", "Utbetald"),
+    _S.RETURNED: ("warning", "Ska ändras"),
+    _S.REFUSED: ("rejected", "Betalas inte ut"),
+    _S.WITHDRAWN: ("skipped", "Återtagen"),
+}
+STEP_WORDS = {_E.CHECK: "Granska", _E.APPROVE: "Attestera"}
+# What a request's amount is called in Word: nobody is to pay by a paper that is not to be paid.
+AMOUNT_WORDS = {
+    _S.APPROVED: "Att betala",
+    _S.PAID: "Utbetalt",
+    _S.REFUSED: "Betalas inte ut",
+    _S.WITHDRAWN: "Betalas inte ut",
+}
+KIND_WORDS = {
+    PaymentKind.EARLIER: "Tidigare utbetalning",
+    PaymentKind.REPAID: "Återbetalning",
+    PaymentKind.REBOOKED: "Ombokning",
+}
+GIROS = {"Bankgiro": check_bankgiro, "Plusgiro": check_plusgiro}
+
+
+@dataclass(frozen=True, slots=True)
+class Asked:
+    """What an owner writes in a request."""
+
+    amounts: Mapping[Key, int]
+    purpose: str
+    giro_kind: str
+    giro: str
+    signatory: str
+    reference: str = ""
+
+
+def account_number(kind: str, typed: str) -> str:
+    """Return "Bankgiro 670-6600"; the same digits are somebody else's in the other giro."""
+    said = {"b": "Bankgiro", "p": "Plusgiro"}.get(typed.strip()[:1].lower(), kind)
+    if said != kind:
+        raise DomainError("payment.other_giro", field="giro", said=said.lower(), kind=kind.lower())
+    try:
+        return f"{kind} {GIROS[kind](typed)}"
+    except DomainError as error:
+        raise DomainError(error.code, field="giro") from None
+
+
+def refuse_personal_numbers(**texts: str) -> None:
+    """Refuse a personnummer in texts, named as their fields: they are mailed and passed on."""
+    for name, text in texts.items():
+        for number in truncated_personal_numbers(text):
+            raise DomainError("payment.personal_number", field=name, number=number)
+
+
+SENTENCES = {
+    "payment.own": "Du företräder huvudmannen. Någon annan granskar och attesterar.",
+    "payment.same_person": (
+        "Du har skrivit eller granskat rekvisitionen. En annan person attesterar den."
+    ),
+    "payment.report_due": (
+        "Utbetalningen väntar på {report} som skulle ha skickats in senast den {day}."
+    ),
+    "payment.other_owner": (
+        "Insatsen har bytt huvudman till {owner}. Ändra rekvisitionen innan den skickas in."
+    ),
+    "payment.nothing": "Skriv ett belopp på minst en rad.",
+    "payment.negative": "{line}: skriv beloppet utan minustecken.",
+    "payment.over_line": "{line}: {asked} är mer än de {left} som finns kvar.",
+    "payment.over_used": (
+        "{line}: enligt slutrapporten har {used} använts, så högst {left} kan betalas ut."
+    ),
+    "payment.over_year": (
+        "Efter styrelsens beslut finns {left} kvar för {year}. Det räcker inte till {asked}."
+    ),
+    "payment.over_paid": "{line}: {asked} är mer än de {left} som har betalats ut.",
+    "payment.one_at_a_time": (
+        "Rekvisition {number} är redan inskickad. Nästa kan skrivas när den är attesterad "
+        "eller återtagen."
+    ),
+    "payment.changed": (
+        "Uppgifterna har ändrats sedan du öppnade sidan, så inget gjordes nu. Se vad som gäller "
+        "innan du försöker igen."
+    ),
+    "payment.other_giro": "Du har skrivit {said} men valt {kind}. Ändra det ena.",
+    "payment.personal_number": (
+        "{number} ser ut som ett personnummer. Ta bort det, eller skriv numret på ett annat sätt."
+    ),
+    "payment.no_original": (
+        "Bifoga huvudmannens egen rekvisition eller faktura. Det behövs när kansliet registrerar."
+    ),
+    "payment.new_account": "Stäm av kontot med huvudmannen och kryssa i att det är gjort.",
+    "payment.listed": (
+        "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån stryka den och kryssa "
+        "i att det är gjort."
+    ),
+    "payment.future": "Dagen har inte varit ännu. Ange dagen då pengarna betalades.",
+    "payment.before_approval": "Dagen ligger före attesten {day}. Ange en senare dag.",
+    "payment.before_agreement": (
+        "Överenskommelsen undertecknades {day}. Inget kan ha betalats före den dagen."
+    ),
+    "payment.before_paid": (
+        "Till och med {day} var {paid} utbetalt, så beloppet kan inte ha kommit tillbaka då. "
+        "Kontrollera dagen."
+    ),
+    "payment.none_to_list": "Det finns inga attesterade utbetalningar att sätta upp på en lista.",
+    "payment.held": (
+        "Rekvisition {number} för {name} ryms inte längre. Öppna och stoppa den, eller anteckna "
+        "där att den ändå har betalats."
+    ),
+    "payment.move_amount": "Skriv ett belopp över noll och högst {most}.",
+    "payment.move_same": "Välj två olika kostnader.",
+    "payment.move_year": "Att flytta pengar mellan år beslutas av styrelsen. Ansök om en ändring.",
+    "payment.move_limit": (
+        "Kansliet får flytta sammanlagt {limit} för {year} ({percent} procent), och det här skulle "
+        "bli {moved}. Mer beslutas av styrelsen: ansök om en ändring."
+    ),
+    "payment.agreement_out": (
+        "En ny överenskommelse är ute för underskrift, och dess budget står fast. Vänta tills den "
+        "är undertecknad, eller ta tillbaka den först."
+    ),
+    "payment.same_striker": "Du har begärt strykningen. En annan person bekräftar den.",
+    "payment.needed": "Posten kan inte strykas: senare poster för {line} bygger på den.",
+    "payment.claim_open": "Det finns redan ett återkrav. Stryk det innan du skickar ett nytt.",
+    "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",
+    "payment.claim_day": "Ange en dag efter i dag.",
+    "payment.under_way": (
+        "En attesterad rekvisition är inte betald. Anteckna den som betald eller stoppa den först."
+    ),
+    "payment.unknown": "Registrera först vad insatsen har fått. Sedan går den att slutreglera.",
+    "payment.not_final": "Insatsen slutregleras en gång, när slutrapporten är godkänd.",
+}
+
+
+_presides = has_role(*PRESIDIUM)
+
+SEE_PAYMENTS = permission("economy.see", is_office, is_board, is_auditor)
+# The door in the menu; the board comes by the initiative, or by what it is asked to approve.
+FOLLOW_PAYMENTS = permission("economy.follow", is_office, is_auditor)
+# As with the application, whoever takes part reads without a seat: letters go to them.
+READ_MONEY = permission("economy.read", is_office, is_board, is_auditor, owns)
+# Invoices and payrolls name people: they are for those who check them.
+READ_EVIDENCE = permission("economy.evidence", is_office, _presides, is_auditor, (owner, owns))
+WRITE_REQUEST = permission("economy.request", is_office, (owner, owns))
+# An office of one person has the board's chair for its second pair of eyes (rule PAY).
+APPROVE_REQUEST = permission("economy.approve", is_office, _presides)
+ACT_ON_REQUEST = permission("economy.act", *WRITE_REQUEST.grants, *APPROVE_REQUEST.grants)
+HANDLE_MONEY = permission("economy.handle", is_office)

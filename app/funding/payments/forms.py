@@ -1,0 +1,211 @@
+"""Forms about money; those with an amount for each granted line get their fields from the lines."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, TypeVar
+
+from wtforms import BooleanField, MultipleFileField, RadioField, SelectField, SelectMultipleField
+from wtforms.validators import InputRequired, Optional
+
+from app.funding.payments.documents import ASSURANCE
+from app.funding.payments.domain import GIROS, Asked, account_number
+from app.funding.payments.domain.account import Key, LineAccount
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.http.forms import (
+    DateField,
+    Form,
+    InlineConflictForm,
+    LongTextField,
+    MoneyField,
+    TextField,
+    ValidationError,
+    VersionForm,
+)
+
+_NOTE = 1000  # characters
+_MAILED = "Huvudmannen får läsa det du skriver."
+
+
+class StepForm(VersionForm):
+    """Something done to what the page showed; its other fields are called as the service's."""
+
+    class Meta(Form.Meta):
+        """Several stand on one page with prefixes; the request's token is checked before them."""
+
+        csrf = False
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was filled in, as the service takes it."""
+        own = {name: self[name].data for name in ("note", "day", "confirmed") if name in self}
+        return {"version": self.expected_version, **own}
+
+
+class SendForm(StepForm):
+    """The owner's assurance."""
+
+    assured = BooleanField(
+        f"Huvudmannens behöriga företrädare har godkänt rekvisitionen och intygar: {ASSURANCE}",
+        [InputRequired("Kryssa i att den behöriga företrädaren intygar uppgifterna.")],
+    )
+
+
+class CheckForm(StepForm):
+    """The first person's word."""
+
+    confirmed = BooleanField(
+        "Jag har stämt av kontot med mottagaren",
+        description="Ring ett nummer som förbundet har sedan tidigare.",
+    )
+
+
+class NoteForm(StepForm):
+    """Why something is done."""
+
+    note = LongTextField("Skäl", "Skriv skälet.", limit=_NOTE, description=_MAILED)
+
+
+class StopForm(NoteForm):
+    """Why a listed payment is stopped."""
+
+    confirmed = BooleanField("Ekonomibyrån har bekräftat att pengarna inte betalas ut")
+
+
+class PaidForm(StepForm):
+    """When money left or came."""
+
+    day = DateField("Betalningsdag", "Ange dagen då pengarna betalades.")
+
+
+class _GiroForm(StepForm):
+    giro_kind = RadioField(
+        "Betalas till",
+        [InputRequired("Välj bankgiro eller plusgiro.")],
+        choices={kind: kind for kind in GIROS},
+    )
+    giro = TextField("Gironummer", "Skriv bankgironumret eller plusgironumret.", limit=40)
+
+    def validate_giro(self, field: TextField) -> None:
+        """Tell of a wrong number together with everything else that is wrong."""
+        try:
+            if self.giro_kind.data in GIROS:
+                account_number(self.giro_kind.data, field.data or "")
+        except DomainError as error:
+            raise ValidationError(format_error(error)) from None
+
+
+def giro_fields(account: str) -> dict[str, str]:
+    """Return "Bankgiro 670-6600" as a form's two fields."""
+    kind, _, number = account.partition(" ")
+    return {"giro_kind": kind or "Bankgiro", "giro": number}
+
+
+class LinesForm(StepForm):
+    """An amount for each of some lines; made by :func:`with_lines`."""
+
+    lines: Sequence[LineAccount] = ()
+
+    @property
+    def amounts(self) -> dict[Key, int]:
+        """Return the lines that something is written on."""
+        return {one.key: ore for one in self.lines if (ore := self[one.key.field].data)}
+
+    def fits(self, faults: Iterable[DomainError]) -> bool:
+        """Put every fault beside its line, and say whether there was none."""
+        for fault in faults:
+            self.add_domain_error(fault)
+        return not self.summary_errors
+
+
+L = TypeVar("L", bound=LinesForm)
+
+
+def with_lines(
+    kind: type[L], lines: Sequence[LineAccount], amounts: Mapping[Key, int], **data: Any
+) -> L:
+    """Return a form of a kind with a field for each line."""
+    fields = {one.key.field: MoneyField(str(one.key)) for one in lines}
+    data |= {key.field: ore or None for key, ore in amounts.items()}
+    return kind.with_fields({**fields, "lines": lines}, **data)
+
+
+class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
+    """A rekvisition."""
+
+    linked_prefixes = ("giro",)
+    purpose = LongTextField(
+        "Vad beloppet avser",
+        "Skriv vad beloppet avser.",
+        limit=4000,
+        description="Period och kostnader, till exempel: löner och hyra januari–juni.",
+    )
+    file = MultipleFileField(
+        "Underlag",
+        description="Utdrag ur bokföringen eller fakturor, om kostnaderna har uppstått. Du kan "
+        "välja flera filer. De blir allmänna handlingar: ta bort personnummer och deltagares namn.",
+    )
+    removed = SelectMultipleField(
+        "Bifogade filer: kryssa i dem som ska tas bort",
+        [Optional()],
+        coerce=int,
+        validate_choice=False,
+    )
+    reference = TextField("Er referens", limit=50, description="Följer med betalningen.")
+    signatory = TextField(
+        "Behörig företrädare",
+        "Skriv vem som står för rekvisitionen.",
+        limit=200,
+        description="Den som får rekvirera pengar för huvudmannen.",
+    )
+
+    @property
+    def asked(self) -> Asked:
+        """Return what was written."""
+        names = ("purpose", "giro_kind", "giro", "signatory", "reference")
+        return Asked(self.amounts, **{name: self[name].data or "" for name in names})
+
+    @property
+    def uploads(self) -> list[Any]:
+        """Return the files that were chosen."""
+        return [one for one in self.file.data or () if getattr(one, "filename", "")]
+
+
+class ReleaseForm(LinesForm, NoteForm):
+    """What goes back to the frame without having been paid."""
+
+
+class EarlierForm(LinesForm, PaidForm):
+    """A payment that stands in the books."""
+
+    note = TextField(
+        "Verifikation eller anteckning",
+        "Skriv var betalningen finns i bokföringen.",
+        description=_MAILED,
+    )
+
+
+class RepaymentForm(EarlierForm):
+    """Money that has come back."""
+
+    goes_to = RadioField(
+        "Vad händer med pengarna?",
+        choices={
+            "frame": "De går tillbaka till ramen och kan beviljas till annat",
+            "initiative": "Insatsen får rekvirera dem igen",
+        },
+        default="frame",
+    )
+
+
+class MoveForm(NoteForm):
+    """Money from one line to another."""
+
+    source = SelectField("Från", [InputRequired("Välj kostnaden som pengarna tas från.")])
+    target = SelectField("Till", [InputRequired("Välj kostnaden som får pengarna.")])
+    amount = MoneyField("Belopp", [InputRequired("Skriv beloppet.")])
+
+
+class ClaimForm(NoteForm, _GiroForm):
+    """What the owner is to pay back."""
+
+    amount = MoneyField("Belopp att betala tillbaka", [InputRequired("Skriv beloppet.")])
+    day = DateField("Betalas senast", "Ange sista dag att betala.")

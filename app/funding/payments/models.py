@@ -1,0 +1,295 @@
+"""Rows about requests, payments and changed lines. What is wrong is struck, never removed."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.accounts.models import Person
+from app.documents.files.models import FileVersion
+from app.funding.applications.models import Application
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.domain import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
+from app.funding.payments.domain.account import Key
+from app.kernel.database.append_only import append_only, freeze_once_set
+from app.kernel.database.db import Base, enum_check
+
+_OPEN = text("state IN ('draft', 'returned', 'sent', 'checked')")
+
+
+class _OnLine:
+    """An amount on one granted line."""
+
+    text: Mapped[str]
+    year: Mapped[int]
+    ore: Mapped[int] = mapped_column(BigInteger)
+
+    @property
+    def key(self) -> Key:
+        """Return the line."""
+        return Key(self.text, self.year)
+
+
+class PaymentRequest(Base):
+    """A rekvisition. It hangs on an initiative, which has a signed agreement (rule AGR)."""
+
+    __tablename__ = "payment_request"
+    __table_args__ = (
+        enum_check("state", RequestState),
+        UniqueConstraint("initiative_id", "number"),
+        # Rule PAY: the database itself asks for two persons, and for one request at a time.
+        CheckConstraint(
+            "approved_by_id IS NULL OR (checked_by_id IS NOT NULL "
+            "AND approved_by_id <> checked_by_id AND approved_by_id <> written_by_id)",
+            name="two_persons",
+        ),
+        Index(
+            "uq_payment_request_open",
+            "initiative_id",
+            unique=True,
+            sqlite_where=_OPEN,
+            postgresql_where=_OPEN,
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"))
+    number: Mapped[int]
+    state: Mapped[RequestState] = mapped_column(index=True)
+    payee: Mapped[str]
+    organisation_number: Mapped[str]
+    giro: Mapped[str]  # "Bankgiro 670-6600"
+    reference: Mapped[str]
+    purpose: Mapped[str]
+    signatory: Mapped[str]
+    written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    sent_on: Mapped[date | None]
+    checked_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    checked_on: Mapped[date | None]
+    approved_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    approved_on: Mapped[date | None]
+    remark: Mapped[str] = mapped_column(default="")  # why it was returned, refused or stopped
+    returned_on: Mapped[date | None]
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    version_id: Mapped[int] = mapped_column()
+
+    initiative: Mapped[Initiative] = relationship()
+    checked_by: Mapped[Person | None] = relationship(foreign_keys=[checked_by_id])
+    approved_by: Mapped[Person | None] = relationship(foreign_keys=[approved_by_id])
+    file_version: Mapped[FileVersion | None] = relationship()
+    lines: Mapped[list[RequestLine]] = relationship(
+        order_by="RequestLine.id", cascade="all, delete-orphan", lazy="selectin"
+    )
+    files: Mapped[list[RequestFile]] = relationship(
+        order_by="RequestFile.id", cascade="all, delete-orphan"
+    )
+    payment: Mapped[Payment | None] = relationship(back_populates="request")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def amounts(self) -> dict[Key, int]:
+        """Return what it asks for, by line."""
+        return {one.key: one.ore for one in self.lines}
+
+    @property
+    def ore(self) -> int:
+        """Return what it asks for in all."""
+        return sum(one.ore for one in self.lines)
+
+    @property
+    def frozen(self) -> dict[str, Any]:
+        """Return what its document said when it was last sent or approved."""
+        return (self.file_version.data if self.file_version else None) or {}
+
+    @property
+    def tag(self) -> tuple[str, str]:
+        """Return its state as a shape and a word."""
+        return STATE_TAGS[self.state]
+
+    @property
+    def place(self) -> str:
+        """Return the path of its page."""
+        return f"/insatser/{self.initiative_id}/rekvisitioner/{self.number}"
+
+
+class RequestLine(_OnLine, Base):
+    """What a request asks for on one line."""
+
+    __tablename__ = "request_line"
+    __table_args__ = (CheckConstraint("ore > 0", name="positive"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    request_id: Mapped[int] = mapped_column(ForeignKey("payment_request.id"), index=True)
+
+
+class RequestFile(Base):
+    """Underlag: an invoice, an extract from the books."""
+
+    __tablename__ = "request_file"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    request_id: Mapped[int] = mapped_column(ForeignKey("payment_request.id"), index=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+
+    file_version: Mapped[FileVersion] = relationship(lazy="joined")
+
+
+class PaymentList(Base):
+    """Approved payments that went to the accounting firm together; each is on one list only."""
+
+    __tablename__ = "payment_list"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    number: Mapped[int] = mapped_column(unique=True)
+    made_on: Mapped[date]
+    made_by: Mapped[str]
+
+    payments: Mapped[list[Payment]] = relationship(order_by="Payment.id", back_populates="listed")
+
+    @property
+    def unpaid(self) -> list[Payment]:
+        """Return those that are still to be paid."""
+        return [one for one in self.payments if not (one.paid_on or one.struck_on)]
+
+
+class Payment(Base):
+    """Money to the owner, from the day it is approved; less than nothing when it came back."""
+
+    __tablename__ = "payment"
+    __table_args__ = (
+        enum_check("kind", PaymentKind),
+        CheckConstraint("(kind = 'requested') = (request_id IS NOT NULL)", name="requested"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"), index=True)
+    kind: Mapped[PaymentKind]
+    request_id: Mapped[int | None] = mapped_column(ForeignKey("payment_request.id"), unique=True)
+    claim_id: Mapped[int | None] = mapped_column(ForeignKey("repayment_claim.id"))
+    note: Mapped[str] = mapped_column(default="")
+    made_on: Mapped[date]
+    made_by: Mapped[str]
+    list_id: Mapped[int | None] = mapped_column(ForeignKey("payment_list.id"), index=True)
+    paid_on: Mapped[date | None] = mapped_column(index=True)
+    struck_on: Mapped[date | None]
+    # Who wants it struck, and why; another person does it (rule PAY).
+    doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    doubt: Mapped[str] = mapped_column(default="")
+
+    initiative: Mapped[Initiative] = relationship()
+    doubted_by: Mapped[Person | None] = relationship()
+    request: Mapped[PaymentRequest | None] = relationship(back_populates="payment")
+    listed: Mapped[PaymentList | None] = relationship(back_populates="payments")
+    parts: Mapped[list[PaymentPart]] = relationship(order_by="PaymentPart.id", lazy="selectin")
+
+    @property
+    def ore(self) -> int:
+        """Return its amount."""
+        return sum(one.ore for one in self.parts)
+
+    @property
+    def name(self) -> str:
+        """Return what it is called in a list."""
+        return f"Rekvisition {self.request.number}" if self.request else KIND_WORDS[self.kind]
+
+    @property
+    def grants(self) -> list[Application]:
+        """Return the applications whose §§ it rests on."""
+        return list(dict.fromkeys(one.application for one in self.parts))
+
+
+class PaymentPart(_OnLine, Base):
+    """The share of a payment on one line that one § has granted."""
+
+    __tablename__ = "payment_part"
+    __table_args__ = (CheckConstraint("ore <> 0", name="something"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    payment_id: Mapped[int] = mapped_column(ForeignKey("payment.id"), index=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+
+    application: Mapped[Application] = relationship()
+
+
+class LineChange(_OnLine, Base):
+    """Money that the office took from a line: to another (rule MOVE), or back to the frame."""
+
+    __tablename__ = "line_change"
+    __table_args__ = (CheckConstraint("ore > 0", name="positive"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"), index=True)
+    target: Mapped[str | None]  # the cost that got it, in the same year; None: the frame
+    payment_id: Mapped[int | None] = mapped_column(ForeignKey("payment.id"))  # that goes with it
+    note: Mapped[str]
+    made_on: Mapped[date]
+    made_by: Mapped[str]
+    struck_on: Mapped[date | None]
+
+    @property
+    def name(self) -> str:
+        """Return what it is called in a list."""
+        return "Omfördelning" if self.target else "Återföring till ramen"
+
+
+class RepaymentClaim(Base):
+    """Återkrav: money that the owner has been asked to pay back (rule BACK)."""
+
+    __tablename__ = "repayment_claim"
+    __table_args__ = (CheckConstraint("ore > 0", name="positive"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"), index=True)
+    ore: Mapped[int] = mapped_column(BigInteger)
+    giro: Mapped[str]  # the association's own
+    note: Mapped[str]
+    made_on: Mapped[date]
+    due_on: Mapped[date]
+    struck_on: Mapped[date | None]
+
+    initiative: Mapped[Initiative] = relationship()
+    payments: Mapped[list[Payment]] = relationship(viewonly=True, lazy="selectin")
+
+    name = "Återkrav"
+
+    @property
+    def outstanding(self) -> int:
+        """Return what is still to come."""
+        back = sum(one.ore for one in self.payments if not one.struck_on)
+        return 0 if self.struck_on else max(self.ore + back, 0)
+
+
+Strikable = Payment | LineChange | RepaymentClaim  # what the office enters itself
+
+
+class Settlement(Base):
+    """The office has closed the money against a final report; a corrected one needs a new."""
+
+    __tablename__ = "settlement"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    report_version_id: Mapped[int] = mapped_column(ForeignKey("report_version.id"), unique=True)
+    made_on: Mapped[date]
+
+
+freeze_once_set(
+    PaymentRequest,
+    "approved_by_id",
+    "checked_by_id",
+    "payee",
+    "giro",
+    "reference",
+)
+append_only(
+    Payment,
+    mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"),
+)
+freeze_once_set(Payment, "list_id")
+append_only(PaymentPart)
+append_only(PaymentList)
+append_only(LineChange, mutable=("struck_on",))
+append_only(RepaymentClaim, mutable=("struck_on",))

@@ -1,0 +1,535 @@
+"""Every question about requests and payments, with a deterministic order."""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy.orm import Session, aliased, joinedload, selectinload
+
+from app.association.accounts.models import Person, User
+from app.association.organisation import queries as association
+from app.association.organisation.queries import SeatRow
+from app.association.register.models import Record, RecordFile
+from app.documents.files.models import FileVersion
+from app.funding.agreements import queries as agreement_queries
+from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.queries import in_force
+from app.funding.applications import queries as applications
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import Application
+from app.funding.figures import queries as figures
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.domain import OVER
+from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.payments import domain, models
+from app.funding.payments.domain import Hands, PaymentKind, RequestState
+from app.funding.payments.domain import account as rules
+from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
+from app.funding.payments.models import (
+    LineChange,
+    Payment,
+    PaymentList,
+    PaymentPart,
+    PaymentRequest,
+)
+from app.funding.reports import queries as reports
+from app.funding.reports.domain import sheet
+from app.funding.reports.models import ProgressReport, ReportVersion
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.funding.rulings.queries import IN_EFFECT
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import sum_by_key
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.text.swedish import format_day
+
+
+def lock(session: Session, found: Initiative) -> None:
+    """Wait for whoever else is at the initiative's money, and forget what was read before."""
+    session.flush()
+    session.execute(select(Initiative.id).where(Initiative.id == found.id).with_for_update())
+    session.expire_all()
+
+
+def account(session: Session, found: Initiative) -> Account:
+    """Return an initiative's money line by line: the only place where it is added up."""
+    sums: defaultdict[Key, Counter[str]] = defaultdict(Counter)
+    for line in initiatives.granted_lines(session, found):
+        sums[Key(line.text, line.year)]["agreed"] += line.ore
+    signed = initiatives.application_ids(found)
+    unsigned = _unsigned(session, signed)
+    for change in (one for one in line_changes(session, found) if not one.struck_on):
+        if change.target is None:
+            sums[change.key]["released"] += change.ore
+        else:
+            sums[change.key]["moved"] -= change.ore
+            sums[Key(change.target, change.year)]["moved"] += change.ore
+    for line_key, ore in initiatives.signed_moves(session, found).items():
+        sums[Key(*line_key)]["moved"] -= ore
+    parts = []
+    for part, paid_on in session.execute(
+        select(PaymentPart, Payment.paid_on)
+        .join(Payment)
+        .where(Payment.initiative_id == found.id, Payment.struck_on.is_(None))
+        .order_by(PaymentPart.id)
+    ):
+        sums[part.key]["paid" if paid_on else "approved"] += part.ore
+        parts.append(GrantedPart(part.key, part.application_id, part.ore))
+    _cut(sums, _decided_lines(session, unsigned))
+    used = reports.used_by_final_report(session, found)
+    last_unknown = clock.today().year if found.payments_missing else 0
+    lines = [
+        LineAccount(
+            key,
+            used=None if used is None else used.get(key, 0),
+            unknown=key.year <= last_unknown,
+            **sums[key],
+        )
+        for key in sorted(sums, key=lambda key: key.year)
+        if any(sums[key].values())
+    ]
+    raised = +_decided_lines(session, signed[1:])
+    return Account(lines, _grants(session, signed, unsigned), parts, raised)
+
+
+def _unsigned(session: Session, signed: Sequence[int]) -> list[int]:
+    """Return the changes that the board has granted and that wait for their agreement."""
+    return [one.id for one in in_force.under_way(session, signed) if one.awaits_agreement]
+
+
+def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[int, Key]]:
+    """Return what the §§ about some changes add to each line, or take from it."""
+    found: Counter[tuple[int, Key]] = Counter()
+    for decision in filter(
+        None, (ruling_queries.latest_in_effect(session, one) for one in changes)
+    ):
+        for line in decision.lines:
+            found[decision.application_id, Key(line.text, line.year)] += line.ore
+    return found
+
+
+def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
+    """Count what unsigned changes take; an advance that only is to change lines is not owed."""
+    raised = sum_by_key((key.year, ore) for (_, key), ore in (+decided).items())
+    for (_, key), ore in (-decided).items():
+        if line := sums.get(key):  # a cut that names no line is felt in its year
+            unpaid = line["agreed"] + line["moved"] - line["released"] - line["paid"]
+            follows = min(max(ore - max(unpaid, 0), 0), raised[key.year])
+            raised[key.year] -= follows
+            line["cut"] += ore - follows
+
+
+def _grants(
+    session: Session, signed: Sequence[int], unsigned: Sequence[int]
+) -> dict[tuple[int, int], int]:
+    """Return what the §§ stand for: more money once it is signed (rule AGR), less at once."""
+    decided = [
+        (one, ruling_queries.granted_by_year(session, [one])) for one in (*signed, *unsigned)
+    ]
+    return rules.standing_grants(
+        (one, {year: ore for year, ore in years.items() if ore < 0 or one in signed})
+        for one, years in decided
+    )
+
+
+def committed(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return what each line of the agreement must keep, whatever is changed."""
+    return dict(rules.committed(account(session, found)).items())
+
+
+def moved(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return what the office has moved to each line, or from it."""
+    lines = account(session, found).lines if line_changes(session, found) else ()
+    return {one.key: one.moved for one in lines if one.moved}
+
+
+def released(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return what the office has given back to the frame from each line."""
+    lines = account(session, found).lines if line_changes(session, found) else ()
+    return {one.key: one.released for one in lines}
+
+
+def back_already(
+    session: Session, application_id: int, change: Mapping[tuple[str, int], int]
+) -> dict[int, int]:
+    """Return by year what the frame would get twice, were a change added to what it has back."""
+    found = initiatives.initiative_of(session, application_id)
+    if found is None or not found.unused:
+        return {}
+    return rules.given_way(
+        account(session, found), {Key(*line): ore for line, ore in change.items()}
+    )
+
+
+def agreement_is_out(session: Session, found: Initiative) -> bool:
+    """Say whether a new budget has been sent to be signed."""
+    changes = in_force.under_way(session, initiatives.application_ids(found))
+    rows = (agreement_queries.agreement(session, one.id) for one in changes if one.topic)
+    return any(one and one.state is AgreementState.OFFERED for one in rows)
+
+
+def unrecorded(session: Session, found: Initiative, money: Account) -> bool:
+    """Say whether money may have been paid that is not entered; the office's own word counts."""
+    if found.payments_missing is not None:
+        return found.payments_missing
+    return rules.unrecorded(money, due_now(session, found, money), clock.today())
+
+
+def payments_missing(session: Session) -> Sequence[Initiative]:
+    """Return the initiatives of which the office has yet to say what was paid before."""
+    history = Initiative.moved_in & Initiative.state.in_(OVER)  # its own page still says so
+    missing = select(Initiative).where(Initiative.payments_missing.is_(True), ~history)
+    return session.scalars(missing.order_by(Initiative.name, Initiative.id)).all()
+
+
+def doubted(session: Session) -> Sequence[Payment]:
+    """Return the entered payments that somebody wants struck."""
+    return _payments(session, Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
+
+
+def lowered(session: Session, case_id: int | None = None) -> list[Initiative]:
+    """Return the initiatives that a § has taken from, while its agreement is not signed."""
+    cuts = (
+        select(Application.extends_id)
+        .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
+        .join(GrantLine)
+        .where(Application.state == ApplicationState.DECIDED, GrantLine.ore < 0)
+    )
+    ids = session.scalars(cuts.where(Application.case_id == case_id) if case_id else cuts)
+    found = (initiatives.initiative_of(session, one) for one in sorted(set(filter(None, ids))))
+    return list(filter(None, found))
+
+
+def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]:
+    """Return the changes under way that would take from a line, each with the years."""
+    return {
+        one: {
+            year
+            for line in ruling_queries.lines_of(session, one.id)
+            for year, ore in line.years.items()
+            if ore < 0
+        }
+        for one in in_force.under_way(session, initiatives.application_ids(found))
+    }
+
+
+def reported(session: Session, found: Initiative) -> dict[Key, int]:
+    """Return what the report sent last says was used, in the years that it covers to their end."""
+    own = reports.schedule(session, found)
+    if not own.sent:
+        return {}
+    row, batch = own.rows[max(own.sent)], own.sent[max(own.sent)].batch_id
+    return {
+        Key(text, year): ore
+        for (text, year), ore in sheet.used(figures.counts(session, [batch])[batch]).items()
+        if row.final or date(year, 12, 31) <= row.ends_on
+    }
+
+
+def of_year(session: Session, year: int) -> list[tuple[Initiative, list[LineAccount]]]:
+    """Return every initiative that has money of one year, with that year's lines."""
+    granted = select(ApplicationDecision.application_id).join(GrantLine).filter_by(year=year)
+    extended = Initiative.extensions.any(InitiativeExtension.application_id.in_(granted))
+    found = session.scalars(
+        select(Initiative)
+        .where(Initiative.application_id.in_(granted) | extended)
+        .order_by(Initiative.name, Initiative.id)
+    ).all()
+    return [(one, lines) for one in found if (lines := account(session, one).of(year))]
+
+
+def marked() -> ColumnElement[bool]:
+    """Hold when a request's case, or a record with some version of it, is secret (rule O3)."""
+    documents = (
+        select(FileVersion.document_id)
+        .join(RecordFile)
+        .join(Record)
+        .where(Record.confidentiality_provision != "")
+    )
+    frozen = aliased(FileVersion)
+    versions = select(frozen.id).where(frozen.document_id.in_(documents))
+    return initiatives.is_marked_case() | PaymentRequest.file_version_id.in_(versions)
+
+
+def is_marked(session: Session, row: PaymentRequest) -> bool:
+    """Say whether one request may be secret (rule O3)."""
+    own = select(PaymentRequest.id).join(Initiative).where(PaymentRequest.id == row.id)
+    return session.scalar(own.where(marked())) is not None
+
+
+def due_now(session: Session, found: Initiative, money: Account) -> Due:
+    """Return what the agreement's plan lets the owner request today."""
+    plan = [(one.due_on, one.ore) for one in initiatives.planned_payments(session, found)]
+    return rules.due(money, plan, clock.today())
+
+
+def version(session: Session, found: Initiative) -> int:
+    """Return a number that grows with each entry, so that a form sent twice enters once."""
+    entries = select(func.count()).where(
+        AuditEntry.subject_type == Initiative.__tablename__,
+        AuditEntry.subject_id == found.id,
+        AuditEntry.action.startswith("economy."),
+    )
+    return session.scalar(entries) or 0
+
+
+def line_changes(session: Session, found: Initiative) -> Sequence[LineChange]:
+    """Return what the office has moved or given back, the oldest first."""
+    own = select(LineChange).where(LineChange.initiative_id == found.id)
+    return session.scalars(own.order_by(LineChange.id)).all()
+
+
+def requests(session: Session, found: Initiative) -> Sequence[PaymentRequest]:
+    """Return an initiative's requests, the latest first."""
+    own = select(PaymentRequest).where(PaymentRequest.initiative_id == found.id)
+    return session.scalars(own.order_by(PaymentRequest.number.desc())).all()
+
+
+def request(session: Session, found: Initiative, number: int) -> PaymentRequest:
+    """Return one request; raises NotFound."""
+    row = session.scalar(select(PaymentRequest).filter_by(initiative_id=found.id, number=number))
+    return db.or_404(row)
+
+
+def open_request(session: Session, found: Initiative) -> PaymentRequest | None:
+    """Return the request that is being written or dealt with; there is one at most."""
+    return next((one for one in requests(session, found) if one.state in domain.OPEN), None)
+
+
+def requests_in(session: Session, states: Collection[RequestState]) -> Sequence[PaymentRequest]:
+    """Return all requests in some states, the one that has waited longest first."""
+    return session.scalars(
+        select(PaymentRequest)
+        .where(PaymentRequest.state.in_(states))
+        .order_by(PaymentRequest.sent_on, PaymentRequest.id)
+        .options(joinedload(PaymentRequest.initiative), joinedload(PaymentRequest.payment))
+    ).all()
+
+
+def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
+    """Return a reason to wait for each report that is overdue (rule PAY)."""
+    return [
+        DomainError(
+            "payment.report_due",
+            report=f"{one.name.lower()}en",
+            day=format_day(one.due_on),
+            number=one.number,
+        )
+        for one in reports.overdue(session, found, clock.today())
+    ]
+
+
+def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
+    """Return why a request that is not yet paid does not fit what holds today."""
+    found, money = row.initiative, account(session, row.initiative)
+    if row.state is RequestState.APPROVED:
+        return rules.unpayable(money.before(row.amounts), row.amounts)
+    if row.state in domain.WITH_OWNER and row.payee != found.owner:
+        return [DomainError("payment.other_owner", owner=found.owner)]
+    return rules.unpayable(money, row.amounts)
+
+
+def former_payees(session: Session, row: PaymentRequest) -> list[Person]:
+    """Return those who sent a request and have since handed the initiative over."""
+    former = initiatives.former_owners(session, row.initiative) if row.sent_on else ()
+    return [person for owner, person in former if owner == row.payee != row.initiative.owner]
+
+
+def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
+    """Return what the machine's guards look at."""
+    side = initiatives.access(session, row.initiative).owner_side
+    return Hands(person_id, side, _writers(session, row), row.checked_by_id)
+
+
+def _writers(session: Session, row: PaymentRequest) -> frozenset[int]:
+    """Return who has saved or sent a request that waits to be approved; the row has the last."""
+    if row.state is not RequestState.CHECKED:
+        return frozenset()
+    logged = (
+        select(User.person_id)
+        .join(AuditEntry, AuditEntry.user_id == User.id)
+        .where(AuditEntry.subject_type == row.__tablename__, AuditEntry.subject_id == row.id)
+        .where(AuditEntry.action.in_(["payment_request.saved", "payment_request.send"]))
+    )
+    return frozenset({row.written_by_id, *session.scalars(logged)})
+
+
+def presidium(session: Session) -> list[SeatRow]:
+    """Return the chair and the vice chairs of the board, not those of a committee."""
+    seats = association.seats_at(session, body_id=association.board(session).id, day=clock.today())
+    return [one for one in seats if one.role in domain.PRESIDIUM]
+
+
+def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
+    """Return who is asked to take the next step: the office, or the chairs when it has nobody."""
+    side, step = initiatives.access(session, row.initiative).owner_side, domain.NEXT_STEP[row.state]
+    writers = _writers(session, row)
+
+    def able(person_id: int) -> bool:
+        facts = Hands(person_id, side, writers, row.checked_by_id)
+        return not domain.REQUEST_MACHINE.blocking_reasons(row.state, step, facts)
+
+    return _asked(session, able)
+
+
+def second_persons(session: Session, row: Payment) -> list[SeatRow]:
+    """Return who is asked to strike a payment that somebody doubts."""
+    side = initiatives.access(session, row.initiative).owner_side
+    return _asked(session, lambda person_id: person_id not in {*side, row.doubted_by_id})
+
+
+def _asked(session: Session, able: Callable[[int], bool]) -> list[SeatRow]:
+    logins = select(User.person_id).where(User.closed_at.is_(None), User.password_hash.is_not(None))
+    present = set(session.scalars(logins))
+
+    def of(seats: list[SeatRow]) -> list[SeatRow]:
+        each = {one.person_id: one for one in seats}
+        return [seat for person, seat in each.items() if person in present and able(person)]
+
+    return of(association.office_at(session, clock.today())) or of(presidium(session))
+
+
+@dataclass(frozen=True, slots=True)
+class Payee:
+    """What the association knows of an owner from before; the account to suggest comes first."""
+
+    organisation_number: str
+    giros: tuple[str, ...]
+    signatory: str
+
+
+def payee(session: Session, found: Initiative) -> Payee:
+    """Return what the applications and approved requests of today's owner say."""
+    approved = [
+        one
+        for one in requests(session, found)
+        if one.payee == found.owner and one.state in {RequestState.APPROVED, RequestState.PAID}
+    ]
+    giros, names = [one.giro for one in approved], [one.signatory for one in approved]
+    number = ""
+    for grant in reversed(initiatives.grants(session, found)):
+        said = applications.answers(session, grant.application.id).get("organisation", {})
+        if grant.application.organisation == found.owner:
+            giros += [
+                f"{kind} {said[kind.lower()]}" for kind in domain.GIROS if said.get(kind.lower())
+            ]
+            names.append(grant.agreement.owner_signatory)
+            number = number or said.get("organisation_number") or ""
+    return Payee(number, tuple(giros), next(filter(None, names), ""))
+
+
+def _payments(session: Session, *where: ColumnElement[bool]) -> Sequence[Payment]:
+    return session.scalars(
+        select(Payment)
+        .where(*where)
+        .order_by(func.coalesce(Payment.paid_on, Payment.made_on), Payment.id)
+        .options(
+            joinedload(Payment.initiative),
+            joinedload(Payment.request),
+            selectinload(Payment.parts).joinedload(PaymentPart.application),
+        )
+    ).all()
+
+
+def payments(session: Session, found: Initiative) -> Sequence[Payment]:
+    """Return an initiative's payments by day, struck ones too."""
+    return _payments(session, Payment.initiative_id == found.id)
+
+
+def paid_in(session: Session, year: int) -> Sequence[Payment]:
+    """Return what was paid or came back during a year, struck entries too."""
+    during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
+    return _payments(session, during)
+
+
+def paid_by_case(session: Session, case_id: int) -> Sequence[Payment]:
+    """Return the payments that rest on a decision in a case."""
+    own = select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
+    found = _payments(session, Payment.id.in_(own), Payment.struck_on.is_(None))
+    return [one for one in found if one.ore]
+
+
+def payment_list(session: Session, number: int) -> PaymentList:
+    """Return one list; raises NotFound."""
+    row = session.scalar(select(PaymentList).filter_by(number=number))
+    return db.or_404(row)
+
+
+def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
+    """Return the lists of a year and all that are not yet paid, the latest first."""
+    unpaid = PaymentList.payments.any(Payment.paid_on.is_(None) & Payment.struck_on.is_(None))
+    return session.scalars(
+        select(PaymentList)
+        .where(PaymentList.made_on.between(date(year, 1, 1), date(year, 12, 31)) | unpaid)
+        .order_by(PaymentList.number.desc())
+        .options(selectinload(PaymentList.payments))
+    ).all()
+
+
+def claims(session: Session, found: Initiative | None = None) -> list[models.RepaymentClaim]:
+    """Return what is claimed back and has not come, of one initiative or of all."""
+    rows = (
+        select(models.RepaymentClaim).filter_by(struck_on=None).order_by(models.RepaymentClaim.id)
+    )
+    rows = rows.filter_by(initiative_id=found.id) if found else rows
+    return [one for one in session.scalars(rows) if one.outstanding]
+
+
+def strikable(session: Session, found: Initiative) -> dict[tuple[str, int], models.Strikable]:
+    """Return the office's own entries that count, by what their addresses call them."""
+    entered = {PaymentKind.EARLIER, PaymentKind.REPAID}
+    signed_for = initiatives.moves_signed_until(found)
+    changes = [
+        one for one in line_changes(session, found) if not one.target or one.made_on > signed_for
+    ]
+    every: dict[tuple[str, int], models.Strikable] = {
+        **{("betalning", one.id): one for one in payments(session, found) if one.kind in entered},
+        **{("andring", one.id): one for one in changes},
+        **{("aterkrav", one.id): one for one in claims(session, found)},
+    }
+    return {name: one for name, one in every.items() if not one.struck_on}
+
+
+def own_giro(session: Session) -> str:
+    """Return the account that the association named in its latest claim."""
+    latest = select(models.RepaymentClaim.giro).order_by(models.RepaymentClaim.id.desc()).limit(1)
+    return session.scalar(latest) or ""
+
+
+def unsettled(session: Session) -> dict[Initiative, int]:
+    """Return the initiatives that wait to be settled, each with its final report's version."""
+    return {found: version for found, version, settled in ending(session) if not settled}
+
+
+def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
+    """Return those with an accepted final report that wait to be settled or closed.
+
+    Each comes with that report's version, and whether it is settled.
+    """
+    later = aliased(ReportVersion)
+    settled = exists().where(models.Settlement.report_version_id == ReportVersion.id)
+    rows = session.execute(
+        select(Initiative, ReportVersion.id, settled)
+        .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
+        .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
+        .where(
+            ProgressReport.final,
+            ProgressReport.ends_on >= Initiative.ends_on,  # or it has been extended since
+            ReportVersion.accepted_at.is_not(None),
+            ~exists().where(later.report_id == ProgressReport.id, later.id > ReportVersion.id),
+            ~settled | Initiative.state.not_in(sorted(OVER)),
+        )
+        .order_by(ReportVersion.id)
+    )
+    return [(found, version, bool(done)) for found, version, done in rows]
+
+
+def years(session: Session) -> list[int]:
+    """Return this year and those with something granted or paid, the latest first."""
+    days = (clock.today(), *session.scalars(select(Payment.paid_on).distinct()))
+    granted = select(GrantLine.year).join(ApplicationDecision).where(IN_EFFECT).distinct()
+    return sorted({*session.scalars(granted), *(day.year for day in days if day)}, reverse=True)

@@ -1,0 +1,87 @@
+"""What is done with an initiative's money.
+
+Every act locks the initiative first and counts again, and names the version that its page showed:
+of two who act at once, the second is told that something has changed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection
+from app.funding.applications.services import keep_text
+from app.funding.payments import domain, queries
+from app.funding.payments.domain.account import GrantedPart
+from app.funding.payments.models import Payment, PaymentPart, PaymentRequest
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
+
+
+def lock_request(session: Session, row: PaymentRequest, version: int) -> None:
+    """Lock a request's initiative; raises DomainError unless it is as the person saw it."""
+    queries.lock(session, row.initiative)
+    if row.version_id != version:
+        raise DomainError("payment.changed")
+
+
+def raise_first(faults: Iterable[DomainError]) -> None:
+    """Raise the first of some reasons, if there is any."""
+    for fault in faults:
+        raise fault
+
+
+def advance(
+    session: Session, actor: Actor, row: PaymentRequest, event: domain.RequestEvent, sentence: str
+) -> None:
+    """Take a step of the request's machine and log it."""
+    hands = queries.hands(session, row, actor.person_id)
+    audit_log.Transitioner(domain.REQUEST_MACHINE)(session, actor, row, event, sentence, hands)
+
+
+def add_payment(
+    session: Session,
+    actor: Actor,
+    found: Initiative,
+    kind: domain.PaymentKind,
+    parts: Iterable[GrantedPart],
+    **more: Any,
+) -> Payment:
+    """Enter a payment with its parts."""
+    made = Payment(
+        initiative_id=found.id,
+        kind=kind,
+        made_on=clock.today(),
+        made_by=actor.name,
+        parts=[
+            PaymentPart(text=key.text, year=key.year, application_id=application_id, ore=ore)
+            for key, application_id, ore in parts
+        ],
+        **more,
+    )
+    session.add(made)
+    session.flush()
+    return made
+
+
+def register_letter(
+    session: Session, actor: Actor, found: Initiative, title: str, text: str
+) -> None:
+    """Put what the association has written to the owner in the initiative's case (rule O2)."""
+    register.register_record(
+        session,
+        actor=actor,
+        case_id=found.case_id,
+        direction=RecordDirection.OUT,
+        counterpart=found.owner,
+        content=title,
+        file_version_ids=[keep_text(session, actor, title, text).id],
+    )

@@ -1,0 +1,271 @@
+"""What the member organisations say together, and who may be recused (PREP, K12). Pure."""
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from typing import Any
+
+from app.funding.applications.domain import OpinionState, Stance, budget, form
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+from app.kernel.core.state_machine import StateMachine, Transition
+
+
+class OpinionEvent(StrEnum):
+    """What can happen to an opinion."""
+
+    SEND = "send"
+    RECUSE = "recuse"
+
+
+OPINION_MACHINE: StateMachine[OpinionState, OpinionEvent, None] = StateMachine(
+    "opinion",
+    OpinionState.OPEN,
+    [
+        Transition(OpinionState.OPEN, OpinionEvent.SEND, OpinionState.SENT),
+        Transition(OpinionState.OPEN, OpinionEvent.RECUSE, OpinionState.RECUSED),
+    ],
+)
+
+
+OPINION_WORDS = {
+    OpinionState.OPEN: "Väntar",
+    OpinionState.SENT: "Lämnat",
+    OpinionState.RECUSED: "Jäv",
+}
+RECUSED_WORD = "Jäv"
+
+
+class Ground(StrEnum):
+    """Why an organisation or its person is recused (rules K12, K13; KL 6:28)."""
+
+    PARTY = "party"
+    REPRESENTS = "represents"
+    SUPERVISION = "supervision"
+    OTHER = "other"
+
+
+GROUND_WORDS = {
+    Ground.PARTY: "Är själv part i ansökan, eller står den som är part nära",
+    Ground.REPRESENTS: "Företräder sökanden eller någon som ansökan gäller",
+    Ground.SUPERVISION: "Har tillsyn över sökandens verksamhet",
+    Ground.OTHER: "Någon annan omständighet som kan rubba förtroendet för opartiskheten",
+}
+
+MEMBERS_OPINION_LIMIT = 4_000
+"""Characters in one opinion's text."""
+
+SENTENCES = {
+    "preparation.not_preparatory": "{body} bereder inte ansökningar. Välj en beredande grupp.",
+    "preparation.nobody_seated": (
+        "Ingen medlem har en plats i {body} i dag. Lägg till platser under Förbundet, eller välj "
+        "en annan grupp."
+    ),
+    "preparation.due_passed": "Den dagen har redan varit. Välj i dag eller en senare dag.",
+    "preparation.due_after_meeting": ("Gruppen möts den {day}. Be om yttranden senast den dagen."),
+    "preparation.none_open": "Ansökan bereds inte just nu, så det här går inte att ändra.",
+    "preparation.reason_missing": "Skriv varför ansökan går till styrelsen utan beredning.",
+    "preparation.no_case": "Ansökan har inget ärende ännu, så underlaget kan inte registreras.",
+    "opinion.not_yours": (
+        "Du har ingen plats för den medlemmen i gruppen, så du kan inte lämna dess yttrande."
+    ),
+    "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
+    "opinion.changed": "Yttrandet har ändrats sedan du läste det. Öppna det och läs det igen.",
+    "opinion.stance_missing": "Välj vad er organisation säger om ansökan.",
+    "opinion.amount_missing": "Fyll i det belopp som ni tillstyrker.",
+    "opinion.amount_not_part": (
+        "Ansökan gäller {applied}. Ett belopp till en del är större än noll och mindre än det."
+    ),
+    "opinion.text_missing": "Skriv skälen, så att sökanden och styrelsen förstår ställningen.",
+    "opinion.ground_missing": "Välj vad jävet beror på.",
+    "opinion.ground_alone": "Välj att ni anmäler jäv och avstår, eller Inget jäv här.",
+    "opinion.amount_alone": "Välj att ni tillstyrker till en del, eller ta bort beloppet.",
+    "opinion.personal_number": (
+        "Texten innehåller {number}, som ser ut som ett personnummer. Yttrandet blir en allmän "
+        "handling och får inte innehålla uppgifter om enskilda deltagare. Ta bort numret, eller "
+        "spara och skriv vad det är i stället."
+    ),
+    "group.day_taken": "{body} har redan ett möte den {day}. Öppna det i stället.",
+    "group.matter_elsewhere": "Ärendet hör till en annan grupp.",
+    "group.nobody_present": "Fyll i vilka som var med innan rapporten görs.",
+    "group.in_future": "Mötet är den {day} och har inte varit ännu. Gör rapporten efter mötet.",
+}
+"""What is said when something about the preparation is refused."""
+
+
+TO_GROUP = "Att yttra sig om: "
+TO_GROUP_NO_MORE = "Inget yttrande behövs: "
+"""How the headings begin of mails to those who prepare; the applicant's page leaves them out."""
+
+
+def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore: int) -> int | None:
+    """Return the amount in öre that belongs to a stance: only a grant in part has one (PART).
+
+    Raises:
+        DomainError: on ``stance``, ``ore`` or ``text``.
+    """
+    if stance is None:
+        raise DomainError("opinion.stance_missing", field="stance")
+    if stance is Stance.GRANT_IN_PART:
+        if ore is None:
+            raise DomainError("opinion.amount_missing", field="ore")
+        if not 0 < ore < applied_ore:
+            applied = format_kronor(applied_ore)
+            raise DomainError("opinion.amount_not_part", field="ore", applied=applied)
+    if stance is not Stance.GRANT and not text.strip():
+        raise DomainError("opinion.text_missing", field="text")
+    return ore if stance is Stance.GRANT_IN_PART else None
+
+
+def check_due(due_on: date | None, meets_on: date | None, *, today: date) -> None:
+    """Refuse a last day for opinions that has been, or that comes after the group's meeting.
+
+    Raises:
+        DomainError: on ``due_on``.
+    """
+    if due_on is None:
+        return
+    if due_on < today:
+        raise DomainError("preparation.due_passed", field="due_on")
+    if meets_on is not None and due_on > meets_on:
+        raise DomainError("preparation.due_after_meeting", field="due_on", day=meets_on.isoformat())
+
+
+def sees_opinions(
+    *, unbound: bool, own: Sequence[OpinionState], others_open: bool, decided: bool = False
+) -> bool:
+    """Say whether a person may see what the organisations said (rule PREP).
+
+    ``unbound`` for those who give no opinion at all: the office, the auditor, the board. ``own``
+    are the states of the person's own organisations' opinions; a member of the group who speaks
+    for none of them waits until nobody is left to influence (``others_open``). Whoever has declared
+    a recusal has no part in the matter before it is ``decided`` (rule K12).
+    """
+    if unbound:
+        return True
+    if OpinionState.RECUSED in own and not decided:
+        return False
+    if own:
+        return OpinionState.OPEN not in own
+    return not others_open
+
+
+_WORD = re.compile(r"\w+")
+_GENERIC = frozenset({"kommun", "region", "kommunen", "regionen", "förbundet", "organisation"})
+_LEGAL = frozenset({"ab", "aktiebolag", "ekonomisk", "förening", "stiftelsen", "stiftelse"})
+_SHORT = 6  # letters; one short word alone says too little
+_EVERYBODYS = frozenset(
+    {
+        "gmail.com", "hotmail.com", "outlook.com", "live.se", "live.com", "icloud.com",
+        "yahoo.com", "yahoo.se", "telia.com", "bredband.net", "hotmail.se", "outlook.se",
+    }
+)  # fmt: skip
+
+
+@dataclass(frozen=True, slots=True)
+class Contact:
+    """A person that the application names, and what she or he is in it."""
+
+    task: str
+    name: str
+    email: str
+
+
+@dataclass(frozen=True, slots=True)
+class Involved:
+    """Everybody that an application is about: persons, and (what it is, organisation)."""
+
+    contacts: tuple[Contact, ...] = ()
+    organisations: tuple[tuple[str, str], ...] = ()
+    domains: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class Sitting:
+    """Somebody who prepares or decides; ``members`` are those whom the person represents."""
+
+    name: str
+    email: str = ""
+    organisation: str = ""
+    members: tuple[str, ...] = ()
+
+
+def involved(answers: Mapping[str, Mapping[str, Any]]) -> Involved:
+    """Return whom the answers of an application name: rule K12, rule K13."""
+    organisation = answers.get("organisation", {})
+    contacts = tuple(
+        Contact(
+            form.CONTACT_ROLES.get(row.get("role") or "", "Kontaktperson").lower(),
+            row.get("name") or "",
+            row.get("email") or "",
+        )
+        for row in answers.get("contacts", {}).get("people") or ()
+    )
+    owner = answers.get("parties", {}).get("owner") or ""
+    financiers = [one.financier for one in budget.budget_of(answers.get("budget")).financing]
+    named = [("sökande", organisation.get("name") or ""), ("huvudman för insatsen", owner)]
+    named += [("medfinansiär", name) for name in financiers]
+    addresses = [organisation.get("email") or "", *(contact.email for contact in contacts)]
+    return Involved(
+        contacts,
+        tuple((what, name) for what, name in dict.fromkeys(named) if name),
+        frozenset(filter(None, map(_domain, addresses))),
+    )
+
+
+def reasons(person: Sitting, about: Involved) -> tuple[str, ...]:
+    """Return in Swedish what points to a recusal; a suggestion, never a ruling (K12, K13)."""
+    members = (
+        f"företräder en medlem som berörs: {reason}"
+        for member in person.members
+        for reason in member_reasons(member, about)
+    )
+    return tuple(dict.fromkeys([*_named(person, about), *_works(person, about), *members]))
+
+
+def member_reasons(member: str, about: Involved) -> tuple[str, ...]:
+    """Return in Swedish why a member organisation itself may be recused (rules K12, K13)."""
+    return tuple(
+        f"{member} är {what}"
+        for what, name in about.organisations
+        if same_organisation(member, name)
+    )
+
+
+def _named(person: Sitting, about: Involved) -> Iterator[str]:
+    for contact in about.contacts:
+        same_mail = bool(person.email) and person.email.casefold() == contact.email.casefold()
+        if same_mail or _plain(person.name) == _plain(contact.name):
+            yield f"står i ansökan som {contact.task}"
+
+
+def _works(person: Sitting, about: Involved) -> Iterator[str]:
+    for what, name in about.organisations:
+        if same_organisation(person.organisation, name):
+            yield f"arbetar hos {name}, som är {what}"
+    if _domain(person.email) in about.domains:
+        yield "har e-postadress hos samma organisation som sökandens kontaktpersoner"
+
+
+def _domain(email: str) -> str:
+    domain = email.rpartition("@")[2].casefold() if "@" in email else ""
+    return "" if domain in _EVERYBODYS else domain
+
+
+def _plain(name: str) -> tuple[str, ...]:
+    return tuple(word for word in _WORD.findall(name.casefold()) if word not in _LEGAL)
+
+
+def same_organisation(one: str, other: str) -> bool:
+    """Say whether two names mean the same organisation: equal, or the one stands in the other."""
+    short, long = sorted((_plain(one), _plain(other)), key=len)
+    if not short or (len(short) == 1 and not _distinctive(short[0])):
+        return False
+    starts = range(len(long) - len(short) + 1)
+    return any(long[at : at + len(short)] == short for at in starts)
+
+
+def _distinctive(word: str) -> bool:
+    return len(word) >= _SHORT and word not in _GENERIC

@@ -1,0 +1,300 @@
+"""Forms of the preparation: assign, an opinion, the position, a meeting, the agenda."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import TYPE_CHECKING, Any
+
+from wtforms import BooleanField, RadioField, SelectField
+from wtforms.validators import InputRequired, Optional
+
+from app.association.register.domain import MeetingAhead
+from app.funding.applications.domain import STANCE_WORDS, Stance
+from app.funding.applications.forms import NumbersForm
+from app.funding.preparation import domain
+from app.funding.preparation.domain import Ground
+from app.kernel.http import forms, ui
+from app.kernel.http.forms import (
+    DateField,
+    EditForm,
+    Form,
+    InlineConflictForm,
+    LongTextField,
+    MoneyField,
+    MultiCheckboxField,
+    TextField,
+)
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import Body
+    from app.association.organisation.queries import SeatRow
+    from app.funding.applications.models import GroupMeeting, Opinion, Preparation
+
+
+_BY_WORD = {word: stance for stance, word in STANCE_WORDS.items()}
+_WORDS = {word: word for word in _BY_WORD}
+
+
+def _word(stance: Stance | None) -> str | None:
+    return STANCE_WORDS[stance] if stance else None
+
+
+class AssignForm(Form):
+    """Which group prepares, when it meets, and by when the members answer."""
+
+    body_id = RadioField("Grupp", [InputRequired("Välj vilken grupp som ska bereda ansökan.")])
+    meets_on = DateField("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
+    due_on = DateField("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
+
+    @classmethod
+    def for_bodies(cls, bodies: Iterable[Body]) -> AssignForm:
+        """Return the form with the groups to choose among; one group alone is chosen."""
+        form = cls()
+        form.body_id.choices = {str(body.id): body.name for body in bodies}
+        if len(form.body_id.choices) == 1 and not form.is_submitted():
+            form.body_id.data = next(iter(form.body_id.choices))
+        return form
+
+
+class TimesForm(InlineConflictForm):
+    """When the group meets, and by when the members answer."""
+
+    meets_on = DateField("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
+    due_on = DateField("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
+
+
+class ReasonForm(NumbersForm):
+    """Why an application goes to the board without preparation."""
+
+    where = "skälet"
+
+    reason = LongTextField(
+        "Skäl", "Skriv varför ansökan går till styrelsen utan beredning.", limit=2_000
+    )
+
+
+class OpinionForm(NumbersForm, EditForm):
+    """What one member organisation says."""
+
+    where = "yttrandet"
+
+    autosaved = True
+    stance = RadioField(
+        "Er ställning",
+        [Optional()],
+        choices={**_WORDS, domain.RECUSED_WORD: "Vi anmäler jäv och avstår"},
+    )
+    ore = MoneyField(
+        "Belopp som ni tillstyrker", description="Bara när ni tillstyrker till en del."
+    )
+    ground = RadioField(
+        "Vad jävet beror på",
+        [Optional()],
+        choices={**{str(k): v for k, v in domain.GROUND_WORDS.items()}, "": "Inget jäv"},
+    )
+    text = LongTextField(
+        "Skäl",
+        limit=domain.MEMBERS_OPINION_LIMIT,
+        description="Skriv kort vad som väger för och emot. Nämn aldrig enskilda deltagare.",
+    )
+
+    @classmethod
+    def for_opinion(cls, opinion: Opinion) -> OpinionForm:
+        """Return the form filled from what has been written so far."""
+        stance = domain.RECUSED_WORD if opinion.ground else _word(opinion.stance)
+        stored = {
+            "stance": stance,
+            "ore": opinion.ore,
+            "ground": opinion.ground,
+            "text": opinion.text,
+        }
+        form = cls(data=stored, version=opinion.version_id)
+        for later in (form.stance, form.text, form.ground):
+            later.flags.optional = False  # a draft may lack it, what is sent may not
+        return form
+
+    @property
+    def recused(self) -> bool:
+        """Say whether the organisation means to recuse itself."""
+        return bool(self.stance.data == domain.RECUSED_WORD)
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Ask for the ground of a recusal, and about what does not go with the stance."""
+        right = bool(super().validate(extra_validators))
+        wrong: list[tuple[Any, str]] = []
+        if self.recused and not self.ground.data:
+            wrong.append((self.ground, "opinion.ground_missing"))
+        elif self.stance.data and self.ground.data and not self.recused:
+            wrong.append((self.ground, "opinion.ground_alone"))
+        stance = _BY_WORD.get(self.stance.data or "")
+        if self.ore.data and stance not in {None, Stance.GRANT_IN_PART}:
+            wrong.append((self.ore, "opinion.amount_alone"))
+        for field, code in wrong:
+            field.errors = [*field.errors, domain.SENTENCES[code]]
+        return right and not wrong
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return super().service_kwargs | {
+            "stance": _BY_WORD.get(self.stance.data or ""),
+            "ground": Ground(self.ground.data) if self.recused and self.ground.data else None,
+        }
+
+
+class PositionForm(NumbersForm, EditForm):
+    """Where the group stands, and what was said."""
+
+    where = "ställningstagandet"
+
+    stance = RadioField("Gruppens ställningstagande", [Optional()], choices=_WORDS)
+    ore = MoneyField(
+        "Belopp som gruppen tillstyrker", description="Bara vid tillstyrkan till en del."
+    )
+    text = LongTextField(
+        "Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget."
+    )
+    notes = LongTextField(
+        "Anteckningar från mötet",
+        limit=20_000,
+        description="Står i gruppens rapport. En rad som börjar med bindestreck blir en punkt.",
+    )
+
+    @classmethod
+    def for_round(cls, found: Preparation) -> PositionForm:
+        """Return the form filled from the round, or from what the opinions point to."""
+        stored = {"stance": _word(found.position), "ore": found.position_ore, "notes": found.notes}
+        form = cls(data=stored | {"text": found.position_text}, version=found.version_id)
+        if found.position is None and not form.is_submitted():
+            stance, form.ore.data = found.proposed
+            form.stance.data = _word(stance)
+        form.stance.flags.optional = False
+        return form
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return super().service_kwargs | {"stance": _BY_WORD.get(self.stance.data or "")}
+
+
+class NewMeetingForm(Form):
+    """A group's meeting that is not noted yet."""
+
+    body_id = SelectField("Grupp", [InputRequired("Välj grupp.")])
+    held_on = DateField("Dag", "Fyll i vilken dag gruppen möts.")
+    place = TextField("Plats")
+
+    @classmethod
+    def for_bodies(cls, bodies: Iterable[Body]) -> NewMeetingForm:
+        """Return the form with the groups to choose among."""
+        form = cls()
+        form.body_id.choices = {str(body.id): body.name for body in bodies}
+        return form
+
+
+class GroupMeetingForm(NumbersForm, EditForm):
+    """When and where a group met, who was there, what else came up."""
+
+    where = "anteckningarna"
+    has_unversioned_data = True  # the ticks are of the seats as they are now
+
+    held_on = DateField("Dag", "Fyll i vilken dag gruppen möts.")
+    place = TextField("Plats")
+    seated = MultiCheckboxField(
+        "Närvarande", description="De som inte är markerade står som frånvarande i rapporten."
+    )
+    others = LongTextField(
+        "Fler närvarande",
+        limit=2_000,
+        description="Ett namn på varje rad, till exempel Ann Ek, Norrsele kommun.",
+    )
+    other_points = LongTextField(
+        "Övriga punkter",
+        limit=20_000,
+        description="En rad som börjar med bindestreck blir en punkt.",
+    )
+
+    @classmethod
+    def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow]) -> GroupMeetingForm:
+        """Return the form filled from a meeting; nobody noted yet means that all were there."""
+        names = list(dict.fromkeys(_line(seat) for seat in seats))
+        noted = f"{meeting.present}\n{meeting.absent}".splitlines()
+        new = [name for name in names if name not in noted]
+        present = [
+            line if line in names else _called_now(line, new)
+            for line in meeting.present.splitlines()
+            if line.strip()
+        ]
+        untouched = not present and not meeting.absent
+        seated = names if untouched else [name for name in names if name in present]
+        others = "\n".join(line for line in present if line not in names)
+        form = cls(obj=meeting, data={"seated": seated, "others": others})
+        form.seated.choices = {name: name for name in names}
+        return form
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        choices = [str(name) for name in self.seated.choices or ()]
+        chosen = [name for name in choices if name in (self.seated.data or ())]
+        others = [line.strip() for line in (self.others.data or "").splitlines() if line.strip()]
+        return {
+            "version": self.version.data or 0,
+            "held_on": self.held_on.data,
+            "place": self.place.data or "",
+            "present": "\n".join([*chosen, *others]),
+            "absent": "\n".join(name for name in choices if name not in chosen),
+            "other_points": self.other_points.data or "",
+        }
+
+
+def _line(seat: SeatRow) -> str:
+    """Return "Gun Berg, Norrsele kommun"."""
+    return ", ".join(filter(None, (seat.name, seat.member_organisation)))
+
+
+def _called_now(line: str, new: Sequence[str]) -> str:
+    """Return the line of a seat whose holder or member has got another name since it was noted."""
+    name, _, member = line.partition(", ")
+    for one in new:
+        now, _, there = one.partition(", ")
+        if now == name or (there == member and set(now.split()) & set(name.split())):
+            return one
+    return line
+
+
+class MatterForm(Form):
+    """A matter to take up in a group's meeting."""
+
+    preparation_id = SelectField("Ärende", [InputRequired("Välj ett ärende.")])
+
+    @classmethod
+    def for_matters(cls, matters: Iterable[Preparation]) -> MatterForm:
+        """Return the form with the matters to choose among."""
+        form = cls()
+        form.preparation_id.choices = {str(one.id): one.application.name for one in matters}
+        return form
+
+
+class AgendaForm(forms.Form):
+    """Which meeting, what stands above the proposal, and which papers go with it."""
+
+    meeting_id = RadioField(
+        "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=int, choices={}
+    )
+    background = forms.RichTextField(
+        "Bakgrund",
+        description="Står ovanför förslaget på dagordningen och i protokollet.",
+    )
+    presenter = forms.TextField("Föredragande")
+    with_brief = BooleanField("Beredningsunderlaget", default=True)
+    with_application = BooleanField("Ansökan som den skickades in", default=True)
+
+    def offer(self, meetings: Iterable[MeetingAhead]) -> None:
+        """Let these meetings be chosen, the nearest one first."""
+        found = list(meetings)
+        self.meeting_id.choices = {
+            str(one.meeting_id): f"{one.body_name} {ui.short_date(one.held_on)}" for one in found
+        }
+        if not self.is_submitted() and found:
+            self.meeting_id.data = found[0].meeting_id

@@ -1,0 +1,323 @@
+"""The preparation of an application: rounds, opinions, groups, their meetings and documents."""
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
+from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
+
+from app.association.accounts.models import Person
+from app.association.organisation.models import Body, MemberOrganisation, Seat
+from app.association.register.models import Record, RecordFile
+from app.documents.files.models import Document, FileVersion
+from app.funding.applications import domain
+from app.funding.applications.domain import ApplicationState, OpinionState, changes
+from app.funding.applications.models import (
+    Application,
+    AppliedYear,
+    GroupMeeting,
+    Opinion,
+    Preparation,
+)
+from app.funding.applications.queries import TOPIC
+from app.funding.rulings.domain import Stage
+from app.funding.rulings.models import ApplicationDecision
+from app.kernel.core import clock
+from app.kernel.database import db
+
+BRIEF = "beredningsunderlag"
+
+
+def standing(session: Session, application_id: int) -> Preparation | None:
+    """Return the latest round of an application, or None before the first."""
+    return next(iter(rounds(session, application_id)), None)
+
+
+def rounds(session: Session, application_id: int) -> tuple[Preparation, ...]:
+    """Return every round of an application, the latest first."""
+    return _rounds(session, Preparation.application_id == application_id)[::-1]
+
+
+def treated(session: Session, meeting_id: int) -> tuple[Preparation, ...]:
+    """Return the rounds that a group treats in a meeting, in the order they came."""
+    return _rounds(session, Preparation.meeting_id == meeting_id)
+
+
+_GOES_ON = Preparation.closed_at.is_(None) & (Application.state == ApplicationState.IN_PREPARATION)
+
+
+def open_rounds(session: Session) -> tuple[Preparation, ...]:
+    """Return the rounds in which groups prepare applications now, in the order they came."""
+    return _rounds(session, _GOES_ON)
+
+
+def addable(session: Session, meeting: GroupMeeting) -> list[Preparation]:
+    """Return the group's open rounds outside a meeting."""
+    own = _rounds(session, _GOES_ON, Preparation.body_id == meeting.body_id)
+    return [one for one in own if one.meeting_id != meeting.id]
+
+
+def _rounds(session: Session, *where: ColumnElement[bool]) -> tuple[Preparation, ...]:
+    whole = (
+        contains_eager(Preparation.application).joinedload(Application.case),
+        joinedload(Preparation.body),
+        joinedload(Preparation.meeting),
+        selectinload(Preparation.opinions).joinedload(Opinion.member_organisation),
+    )
+    asked = select(Preparation).join(Application).where(*where).options(*whole)
+    return tuple(session.scalars(asked.order_by(Preparation.id)))
+
+
+def open_preparation(session: Session, application_id: int) -> Preparation | None:
+    """Return the round that goes on, locked until the commit, or None."""
+    return session.scalar(
+        select(Preparation)
+        .where(Preparation.application_id == application_id, Preparation.closed_at.is_(None))
+        .with_for_update()
+    )
+
+
+def last_preparation(session: Session, application_id: int) -> Preparation | None:
+    """Return the latest round, locked until the commit, or None."""
+    return session.scalar(
+        select(Preparation)
+        .where(Preparation.application_id == application_id)
+        .order_by(Preparation.number.desc())
+        .limit(1)
+        .with_for_update()
+    )
+
+
+def preparation(session: Session, preparation_id: int) -> Preparation:
+    """Return one round; raises NotFound."""
+    return db.or_404(session.get(Preparation, preparation_id))
+
+
+def opinion(session: Session, opinion_id: int) -> Opinion:
+    """Return one opinion; raises NotFound."""
+    return db.or_404(session.get(Opinion, opinion_id))
+
+
+def _of_day(day: date) -> ColumnElement[bool]:
+    return and_(Seat.valid_from <= day, or_(Seat.valid_to.is_(None), Seat.valid_to >= day))
+
+
+def seated_members(session: Session, *, body_id: int, day: date) -> Sequence[MemberOrganisation]:
+    """Return the member organisations that have a seat in a body on a day, in their own order."""
+    seated = select(Seat.member_organisation_id).where(Seat.body_id == body_id, _of_day(day))
+    return session.scalars(
+        select(MemberOrganisation)
+        .where(MemberOrganisation.id.in_(seated))
+        .order_by(MemberOrganisation.position, MemberOrganisation.id)
+    ).all()
+
+
+def spoken_for(session: Session, person_id: int, day: date) -> dict[int, frozenset[int]]:
+    """Return which members a person speaks for in each body on a day: {body id: member ids}."""
+    found: dict[int, set[int]] = defaultdict(set)
+    rows = session.execute(
+        select(Seat.body_id, Seat.member_organisation_id).where(
+            Seat.person_id == person_id, _of_day(day)
+        )
+    )
+    for body_id, member_id in rows:
+        if body_id is not None and member_id is not None:
+            found[body_id].add(member_id)
+    return {body_id: frozenset(members) for body_id, members in found.items()}
+
+
+def own_opinions(session: Session, found: Preparation, person_id: int) -> list[Opinion]:
+    """Return the opinions in a round of the organisations that a person speaks for today."""
+    members = spoken_for(session, person_id, clock.today()).get(found.body_id, ())
+    return [one for one in found.opinions if one.member_organisation_id in members]
+
+
+@dataclass(frozen=True, slots=True)
+class AskedRow:
+    """One opinion that somebody may write, with what the list says of its application."""
+
+    application_id: int
+    name: str
+    applicant: str
+    applied_ore: int
+    group: str
+    organisation: str
+    state: OpinionState
+    sent_at: datetime | None
+    due_on: date | None
+    meets_on: date | None
+    open: bool
+
+    @property
+    def by_when(self) -> date | None:
+        """Return the last day for opinions, or else the day of the group's meeting."""
+        return self.due_on or self.meets_on
+
+    @property
+    def waits(self) -> bool:
+        """Say whether the opinion is still to be written."""
+        return self.open and self.state is OpinionState.OPEN
+
+
+def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
+    """Return the opinions that a person may write or has a part in, the latest rounds first."""
+    seats = spoken_for(session, person_id, day)
+    if not seats:
+        return []
+    mine = or_(
+        *(
+            and_(Preparation.body_id == body_id, Opinion.member_organisation_id.in_(members))
+            for body_id, members in sorted(seats.items())
+        )
+    )
+
+    statement = (
+        select(
+            Application.id.label("application_id"),
+            Application.name,
+            Application.organisation.label("applicant"),
+            Application.applied_ore,
+            Body.name.label("group"),
+            MemberOrganisation.name.label("organisation"),
+            Opinion.state,
+            Opinion.sent_at,
+            Preparation.due_on,
+            GroupMeeting.held_on.label("meets_on"),
+            _GOES_ON.label("open"),
+        )
+        .join(Preparation, Preparation.application_id == Application.id)
+        .join(Opinion, Opinion.preparation_id == Preparation.id)
+        .join(MemberOrganisation, MemberOrganisation.id == Opinion.member_organisation_id)
+        .join(Body, Body.id == Preparation.body_id)
+        .outerjoin(GroupMeeting, GroupMeeting.id == Preparation.meeting_id)
+        .where(mine)
+        .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
+    )
+    return db.fetch_all(session, AskedRow, statement)
+
+
+def applied_years(session: Session, application_id: int) -> list[tuple[int, int]]:
+    """Return what is applied for as (year, öre), the first year first."""
+    rows = session.execute(
+        select(AppliedYear.year, AppliedYear.ore)
+        .where(AppliedYear.application_id == application_id)
+        .order_by(AppliedYear.year)
+    )
+    return [(year, ore) for year, ore in rows]
+
+
+def employers(session: Session, person_ids: Collection[int]) -> dict[int, str]:
+    """Return where people work, by person id."""
+    rows = session.execute(select(Person.id, Person.organisation).where(Person.id.in_(person_ids)))
+    return dict(rows.all())
+
+
+def stored_brief(session: Session, case_id: int) -> FileVersion | None:
+    """Return the latest brief to the board that is registered in a case, or None."""
+    return session.scalar(
+        select(FileVersion)
+        .join(Document, Document.id == FileVersion.document_id)
+        .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
+        .join(Record, Record.id == RecordFile.record_id)
+        .where(Record.case_id == case_id, Document.kind == BRIEF)
+        .options(joinedload(FileVersion.document))
+        .order_by(FileVersion.id.desc())
+        .limit(1)
+    )
+
+
+def group_meetings(
+    session: Session, body_ids: Collection[int] | None = None
+) -> Sequence[GroupMeeting]:
+    """Return the groups' meetings, the latest first; of some bodies when they are given."""
+    statement = _meetings().order_by(GroupMeeting.held_on.desc(), GroupMeeting.id.desc())
+    if body_ids is not None:
+        statement = statement.where(GroupMeeting.body_id.in_(body_ids))
+    return session.scalars(statement).all()
+
+
+def _meetings() -> Select[GroupMeeting]:
+    return select(GroupMeeting).options(
+        joinedload(GroupMeeting.body), joinedload(GroupMeeting.file_version)
+    )
+
+
+def matters_by_meeting(session: Session) -> dict[int, int]:
+    """Return how many matters each group meeting has treated, by meeting id."""
+    rows = session.execute(
+        select(Preparation.meeting_id, func.count())
+        .where(Preparation.meeting_id.is_not(None))
+        .group_by(Preparation.meeting_id)
+    )
+    return {meeting_id: number for meeting_id, number in rows if meeting_id is not None}
+
+
+def group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
+    """Return one group meeting with its body; raises NotFound."""
+    return db.or_404(session.scalar(_meetings().where(GroupMeeting.id == meeting_id)))
+
+
+def group_meeting_of(session: Session, *, body_id: int, held_on: date) -> GroupMeeting | None:
+    """Return a group's meeting of a day, or None."""
+    return session.scalar(
+        select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on == held_on)
+    )
+
+
+def cases_with(session: Session, document_id: int) -> list[int]:
+    """Return the ids of the cases in which a version of a document is registered."""
+    rows = session.scalars(
+        select(Record.case_id)
+        .join(RecordFile, RecordFile.record_id == Record.id)
+        .join(FileVersion, FileVersion.id == RecordFile.file_version_id)
+        .where(FileVersion.document_id == document_id)
+        .distinct()
+        .order_by(Record.case_id)
+    )
+    return list(rows)
+
+
+@dataclass(frozen=True, slots=True)
+class ReadyRow:
+    """An application that is ready for the board, and whether the office has proposed anything."""
+
+    case_id: int
+    heading: str
+    proposed: bool
+
+
+def ready(session: Session) -> list[ReadyRow]:
+    """Return the applications that are ready for the board and stand on no agenda, oldest first."""
+    ended = (
+        select(func.count())
+        .where(
+            ApplicationDecision.application_id == Application.id,
+            ApplicationDecision.record_id.is_not(None),
+            ApplicationDecision.kind.in_(
+                (domain.DecisionKind.REFER_BACK, domain.DecisionKind.TABLE)
+            ),
+        )
+        .correlate(Application)
+        .scalar_subquery()
+    )
+    proposal = aliased(ApplicationDecision)
+    proposed = exists().where(
+        proposal.application_id == Application.id,
+        proposal.stage == Stage.PROPOSAL,
+        proposal.round == ended + 1,
+    )
+    rows = session.execute(
+        select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
+        .where(
+            Application.state == domain.ApplicationState.READY_FOR_BOARD,
+            Application.case_id.is_not(None),
+        )
+        .order_by(Application.id)
+    )
+    return [
+        ReadyRow(row.case_id, f"Ansökan om {changes.about_words(row.topic)}, {row.name}", row.made)
+        for row in rows
+        if row.case_id is not None
+    ]

@@ -1,0 +1,111 @@
+"""What is written to the board: the brief, and the office's letter."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.documents import kinds
+from app.documents.files import services as documents
+from app.funding.applications import domain
+from app.funding.applications import queries as application_queries
+from app.funding.applications.documents import Context
+from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.models import Application
+from app.funding.applications.services import note
+from app.funding.preparation import documents as preparation_documents
+from app.funding.preparation import queries
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import GRANTING, Ruling, clauses, frame, in_full
+from app.funding.rulings.queries import frame as frame_queries
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+
+def official_letter(session: Session, application: Application) -> Context:
+    """Return the office's letter to the board as it stands now; nothing is kept.
+
+    Raises:
+        DomainError: ``application.no_proposal``.
+    """
+    row = ruling_queries.proposal(session, application.id)
+    if row is None:
+        raise DomainError("application.no_proposal")
+    ruling = ruling_queries.ruling_of(row)
+    years = frame_queries.room(session, application=application, ruling=ruling)
+    return preparation_documents.official_letter_context(session, application, ruling, frame=years)
+
+
+_DECIDED = frozenset({ApplicationState.DECIDED, ApplicationState.CLOSED})
+
+
+def brief(session: Session, application: Application) -> Context:
+    """Return the data of the brief as things stand now, or as the board had it when it decided.
+
+    The frame shows what the proposed grant would take, or a grant in full when none is proposed
+    (rule FRAME).
+    """
+    if application.state in _DECIDED:
+        stored = queries.stored_brief(session, application.case_id or 0)
+        if stored is not None and stored.data:
+            return stored.data
+    lines = ruling_queries.lines_of(session, application.id)
+    row = ruling_queries.proposal(session, application.id)
+    proposed = ruling_queries.ruling_of(row) if row else None
+    grants = proposed if proposed and proposed.kind in GRANTING else None
+    asked = grants or Ruling(DecisionKind.GRANT, in_full(lines))
+    known = frame_queries.room(session, application=application, ruling=asked)
+    takes = counted = frame_queries.takes(session, application, asked)
+    if application.state is ApplicationState.ON_AGENDA:
+        counted = takes if grants else {}
+    elif application.state not in domain.PENDING:
+        takes = counted = ruling_queries.granted_by_year(session, [application.id])
+    matter = ruling_queries.matter_of(application)
+    return preparation_documents.brief_context(
+        session,
+        application,
+        frame=frame.with_and_without(known, takes=takes, counted=counted)
+        if any(year.frame is not None for year in known)
+        else (),
+        clauses=clauses(proposed, matter, lines) if proposed else (),
+    )
+
+
+def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVersion:
+    """Make the brief in Word and register it in the case: the annex that the board gets.
+
+    The same content is not made twice: then the stored version is returned. A later one is a new
+    version of the same document.
+
+    Raises:
+        DomainError: ``preparation.no_case`` before the application has a case.
+    """
+    application = application_queries.application(session, application_id)
+    if application.case_id is None:
+        raise DomainError("preparation.no_case")
+    context = brief(session, application)
+    earlier = queries.stored_brief(session, application.case_id)
+    if earlier is not None and earlier.data == context:
+        return earlier
+    made = documents.render_and_store(
+        session,
+        kinds.BEREDNINGSUNDERLAG,
+        context,
+        actor=actor,
+        filename=preparation_documents.brief_filename(application),
+        after=earlier,
+    )
+    register.register_record(
+        session,
+        actor=actor,
+        case_id=application.case_id,
+        content=f"Beredningsunderlag, {application.name}",
+        file_version_ids=[made.id],
+    )
+    note(session, actor, application, "brief", "gjorde beredningsunderlaget till styrelsen")
+    return made

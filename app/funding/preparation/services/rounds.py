@@ -1,0 +1,303 @@
+"""Preparing an application in a group: assign, ask, the position, on to the board (PREP)."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries as association
+from app.association.register.domain import RecusalHint
+from app.funding.applications import domain as application_domain
+from app.funding.applications import notifications, queries
+from app.funding.applications.models import Application, Opinion, Preparation
+from app.funding.applications.notifications import Recipient, letter_place
+from app.funding.applications.services import IN_OPINION, advance, note, refuse_personal_numbers
+from app.funding.preparation import domain
+from app.funding.preparation import queries as rows
+from app.funding.preparation.domain import Sitting
+from app.funding.preparation.services import opinions
+from app.funding.rulings.domain import asked
+from app.funding.rulings.queries import matter_of
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, editing
+from app.kernel.text.swedish import format_day
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import Body
+
+
+def ask(
+    session: Session, *, application: Application, body: Body, by_when: date | None, link: str
+) -> int:
+    """Tell everybody who speaks for a member in the group; return how many mails there are.
+
+    ``link`` is the whole address of the page where the opinion is written.
+    """
+    what, ends = asked(matter_of(application), application.applied_ore), ""
+    earlier = application.extends
+    if (
+        application.kind is application_domain.ApplicationKind.EXTENSION
+        and earlier
+        and earlier.ends_on
+    ):
+        ends = f" Insatsen är beviljad till och med den {format_day(earlier.ends_on)}."
+    due = f" senast den {format_day(by_when)}" if by_when else ""
+    return notifications.mail(
+        session,
+        application,
+        f"{domain.TO_GROUP}{application.name}",
+        f"{what}{ends}\n\n"
+        f"{body.name} bereder ansökan, och varje medlem i gruppen yttrar sig{due}. Ni som "
+        "företräder samma medlem lämnar ett yttrande tillsammans.\n\n"
+        f"Läs ansökan och skriv yttrandet här:\n{link}",
+        to=_people(session, body.id),
+        why="är med och bereder",
+    )
+
+
+def call_off(session: Session, *, application: Application, preparation: Preparation) -> None:
+    """Tell the same people that the application has been taken back."""
+    notifications.mail(
+        session,
+        application,
+        f"{domain.TO_GROUP_NO_MORE}{application.name}",
+        f"{application.organisation} har återtagit ansökan. Ni behöver inte yttra er om den.",
+        to=_people(session, preparation.body_id),
+        why="var med och beredde",
+    )
+
+
+def _people(session: Session, body_id: int) -> list[Recipient]:
+    """Return everybody who speaks for a member in the group."""
+    seats = association.seats_at(session, body_id=body_id, day=clock.today())
+    return [Recipient(seat.name, seat.email) for seat in seats if seat.member_organisation_id]
+
+
+def assign(
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    body_id: int,
+    meets_on: date | None = None,
+    due_on: date | None = None,
+    link: str = "",
+) -> Preparation:
+    """Give an application to a group: one opinion per member with a seat there today (PREP).
+
+    ``meets_on`` is the day of the group's meeting, ``due_on`` the last day for opinions. A round
+    that goes on in another group is laid aside; what has been sent there stays. With a ``link``
+    to the page of the opinion the group's people get a mail.
+
+    Raises:
+        DomainError: on ``body_id`` or ``due_on``; ``transition.not_allowed`` or
+            ``transition.blocked`` when the application cannot be prepared now.
+    """
+    application = queries.application(session, application_id)
+    body = opinions.group(session, body_id)
+    members = rows.seated_members(session, body_id=body.id, day=clock.today())
+    if not members:
+        raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
+    domain.check_due(due_on, meets_on, today=clock.today())
+    _begin(session, actor, application, body)
+    last = rows.last_preparation(session, application.id)
+    made = Preparation(
+        application_id=application.id,
+        number=last.number + 1 if last else 1,
+        body_id=body.id,
+        meeting=opinions.meeting_of_day(session, actor=actor, body=body, day=meets_on),
+        due_on=due_on,
+        assigned_at=clock.now(),
+        opinions=[
+            Opinion(member_organisation_id=member.id, position=place)
+            for place, member in enumerate(members, start=1)
+        ],
+    )
+    session.add(made)
+    session.flush()
+    if link:
+        ask(session, application=application, body=body, by_when=due_on or meets_on, link=link)
+    return made
+
+
+def _begin(session: Session, actor: Actor, application: Application, body: Body) -> None:
+    """Take the application into preparation, or lay aside the round that goes on."""
+    sentence = f"gav ansökan till {body.name} för beredning"
+    if application.state is not application_domain.ApplicationState.IN_PREPARATION:
+        advance(session, actor, application, application_domain.ApplicationEvent.PREPARE, sentence)
+        return
+    earlier = rows.open_preparation(session, application.id)
+    if earlier is not None:
+        earlier.closed_at = clock.now()
+        opinions.leave_meeting(earlier)
+    note(session, actor, application, "reassign", f"{sentence} i stället")
+
+
+def reschedule(
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    meets_on: date | None,
+    due_on: date | None,
+) -> Preparation:
+    """Move the last day for opinions, and the matter to the group's meeting of another day.
+
+    Raises:
+        DomainError: on ``due_on``; ``preparation.none_open``.
+    """
+    found = opinions.going_on(rows.open_preparation(session, application_id))
+    domain.check_due(due_on, meets_on, today=clock.today())
+    opinions.move_matter(session, actor, found, meets_on)
+    found.due_on = due_on
+    when = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
+    note(session, actor, found.application, "reschedule", f"ändrade tiden för yttrandena: {when}")
+    return found
+
+
+_LABELS = {
+    "stance": "Ställningstagande",
+    "ore": "Belopp",
+    "text": "Skäl",
+    "notes": "Anteckningar",
+}
+
+
+def set_position(
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    version: int,
+    stance: application_domain.Stance | None,
+    ore: int | None = None,
+    text: str = "",
+    notes: str = "",
+) -> Preparation:
+    """Write where the group stands and what was said; without a stance only the notes are kept.
+
+    ``ore`` is the amount of a grant in part, in öre.
+
+    Raises:
+        EditConflict: when somebody else saved first; carries both texts.
+        DomainError: on ``ore``, ``text`` or ``notes``; ``preparation.none_open``.
+    """
+    found = opinions.going_on(rows.open_preparation(session, application_id))
+    text, notes = text.strip(), notes.strip()
+    place = letter_place(found.application)
+    refuse_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
+    ore = domain.check_stance(stance, ore, text, found.application.applied_ore) if stance else None
+    values = {"position": stance, "position_ore": ore, "position_text": text, "notes": notes}
+    texts = [
+        (name, label, opinions.shown(ours), opinions.shown(getattr(found, column)))
+        for (name, label), (column, ours) in zip(_LABELS.items(), values.items(), strict=True)
+    ]
+    if not (earlier := editing.save(session, found, values, version=version, texts=texts)):
+        return found
+    if "position" in earlier["before"]:
+        found.position_at = clock.now() if stance else None
+    sentence = f"skrev in ställningstagandet från {found.body.name}"
+    audit_log.record(
+        session, actor=actor, action="preparation.position", subject=found, sentence=sentence
+    )
+    return found
+
+
+def close(session: Session, *, actor: Actor, application_id: int) -> Application:
+    """End the preparation: the application is ready for the board.
+
+    Raises:
+        DomainError: ``preparation.none_open``; ``transition.blocked`` without the group's
+            position, or while a completion is waited for.
+    """
+    found = opinions.going_on(rows.open_preparation(session, application_id))
+    event, sentence = (
+        application_domain.ApplicationEvent.MAKE_READY,
+        f"avslutade beredningen i {found.body.name}",
+    )
+    waits = found.position is None
+    advance(session, actor, found.application, event, sentence, opinions_open=waits)
+    found.closed_at = clock.now()
+    return found.application
+
+
+def go_without(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
+    """Send a registered application on to the board without preparation, for a reason.
+
+    Raises:
+        DomainError: on ``reason``; ``transition.not_allowed`` or ``transition.blocked``.
+    """
+    reason = reason.strip()
+    if not reason:
+        raise DomainError("preparation.reason_missing", field="reason")
+    application = queries.application(session, application_id)
+    refuse_personal_numbers(session, letter_place(application), IN_OPINION, reason=reason)
+    if application.state is not application_domain.ApplicationState.REGISTERED:
+        raise DomainError("transition.not_allowed")
+    sentence = f"lämnade ansökan till styrelsen utan beredning: {reason}"
+    advance(
+        session,
+        actor,
+        application,
+        application_domain.ApplicationEvent.MAKE_READY,
+        sentence,
+        reason=reason,
+    )
+    return application
+
+
+def take_back(session: Session, *, actor: Actor, application_id: int) -> Application:
+    """Take an application that waits for the board back to its group; the last round goes on.
+
+    Raises:
+        DomainError: ``transition.not_allowed``.
+    """
+    application = queries.application(session, application_id)
+    sentence = "tog tillbaka ansökan till beredningen"
+    advance(session, actor, application, application_domain.ApplicationEvent.TAKE_BACK, sentence)
+    last = rows.last_preparation(session, application_id)
+    if last is not None:
+        last.closed_at = None
+    return application
+
+
+def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
+    """Return who of today's board may be recused in an application's case (rule K12, rule K13)."""
+    application = queries.application_of_case(session, case_id)
+    if application is None:
+        return ()
+    about = domain.involved(queries.answers(session, application.id))
+    writing = queries.writers(session, application.id)
+    board = association.board(session)
+    seats = association.seats_at(session, body_id=board.id, day=clock.today())
+    employers = rows.employers(session, [seat.person_id for seat in seats])
+    found = []
+    for seat in seats:
+        members = (seat.member_organisation,) if seat.member_organisation else ()
+        sitting = Sitting(seat.name, seat.email, employers.get(seat.person_id, ""), members)
+        words = (*_written_by(seat.person_id, writing), *domain.reasons(sitting, about))
+        if words:
+            found.append(RecusalHint(seat.person_id, seat.name, "; ".join(words)))
+    return tuple(found)
+
+
+def own_hints(
+    session: Session, *, access: application_domain.Access, person_id: int, member: str
+) -> tuple[str, ...]:
+    """Return what points to a recusal of a member organisation or of who writes for it."""
+    about = domain.involved(queries.answers(session, access.application_id))
+    person = accounts.person(session, person_id)
+    sitting = Sitting(person.name, person.email, person.organisation)
+    found = (*_written_by(person_id, access.parts), *domain.reasons(sitting, about))
+    return (*domain.member_reasons(member, about), *(f"Du {reason}" for reason in found))
+
+
+def _written_by(person_id: int, writing: Collection[int]) -> tuple[str, ...]:
+    """Whoever writes an application stands close to it (rule K12, KL 6:28)."""
+    return ("skriver på ansökan",) if person_id in writing else ()

@@ -1,0 +1,214 @@
+"""Which reports an initiative owes, the life of one, and who may do what. Pure."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import date, timedelta
+from enum import StrEnum
+
+from app.funding.agreements.domain import ReportDay
+from app.funding.initiatives.domain import owner, owns
+from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.state_machine import StateMachine, Transition
+
+SEE_ALL = permission("reports.see_all", is_office, is_board, is_auditor)
+WRITE_REPORT = permission("reports.write", is_office, (owner, owns))
+HANDLE_REPORTS = permission("reports.handle", is_office)
+
+
+class ReportState(StrEnum):
+    """Where a report is; one that is only awaited has no row."""
+
+    DRAFT = "draft"
+    SENT = "sent"
+    RETURNED = "returned"
+    ACCEPTED = "accepted"
+    CORRECTING = "correcting"
+    WAIVED = "waived"
+    BEFORE = "before"  # all that were due before the installation could take reports
+
+
+class ReportEvent(StrEnum):
+    """What can happen to a report."""
+
+    SEND = "send"
+    RETURN = "return"
+    ACCEPT = "accept"
+    CORRECT = "correct"
+    KEEP_SENT = "keep_sent"
+    KEEP_ACCEPTED = "keep_accepted"
+    WAIVE = "waive"
+    ASK_AGAIN = "ask_again"
+
+
+WRITTEN_IN = (ReportState.DRAFT, ReportState.RETURNED, ReportState.CORRECTING)
+REPORT_MACHINE: StateMachine[ReportState, ReportEvent, None] = StateMachine(
+    "report",
+    ReportState.DRAFT,
+    [
+        *(Transition(state, ReportEvent.SEND, ReportState.SENT) for state in WRITTEN_IN),
+        Transition(ReportState.SENT, ReportEvent.RETURN, ReportState.RETURNED),
+        Transition(ReportState.SENT, ReportEvent.ACCEPT, ReportState.ACCEPTED),
+        Transition(ReportState.SENT, ReportEvent.CORRECT, ReportState.CORRECTING),
+        Transition(ReportState.ACCEPTED, ReportEvent.CORRECT, ReportState.CORRECTING),
+        Transition(ReportState.CORRECTING, ReportEvent.KEEP_SENT, ReportState.SENT),
+        Transition(ReportState.CORRECTING, ReportEvent.KEEP_ACCEPTED, ReportState.ACCEPTED),
+        Transition(ReportState.DRAFT, ReportEvent.WAIVE, ReportState.WAIVED),
+        Transition(ReportState.WAIVED, ReportEvent.ASK_AGAIN, ReportState.DRAFT),
+        Transition(ReportState.BEFORE, ReportEvent.ASK_AGAIN, ReportState.DRAFT),
+    ],
+)
+_TAGS = {
+    None: ("coming", "Väntas"),
+    ReportState.DRAFT: ("draft", "Utkast"),
+    ReportState.SENT: ("current", "Inskickad"),
+    ReportState.RETURNED: ("warning", "Återsänd"),
+    ReportState.ACCEPTED: ("done", "Godkänd"),
+    ReportState.CORRECTING: ("draft", "Rättas"),
+    ReportState.WAIVED: ("skipped", "Behövs inte"),
+    ReportState.BEFORE: ("skipped", "Utanför Klubba"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Period:
+    """One report that an initiative owes or has made: its number stays when days are moved."""
+
+    number: int
+    starts_on: date
+    ends_on: date
+    due_on: date
+    final: bool
+    state: ReportState | None = None
+
+    @property
+    def name(self) -> str:
+        """Return what kind of report it is."""
+        return "Slutrapport" if self.final else "Lägesrapport"
+
+    @property
+    def title(self) -> str:
+        """Return what tells it from the initiative's other reports."""
+        if self.state is ReportState.BEFORE:
+            return "Tidigare rapporter"
+        return self.name if self.final else f"{self.name} {self.number}"
+
+    @property
+    def span(self) -> str:
+        """Return the time that it is about."""
+        if self.final and self.starts_on == self.ends_on:  # ended within time that is reported
+            return "tiden efter förra rapporten"
+        return f"{self.starts_on} – {self.ends_on}"
+
+    @property
+    def unsent(self) -> bool:
+        """Say whether no version of it has come."""
+        return self.state in {None, ReportState.DRAFT}
+
+    @property
+    def owed(self) -> bool:
+        """Say whether the association waits for it."""
+        return self.unsent or self.state is ReportState.RETURNED
+
+    def late(self, today: date) -> bool:
+        """Say whether it is owed after its last day (rule LATE)."""
+        return self.owed and self.due_on < today
+
+    def tag(self, today: date) -> tuple[str, str]:
+        """Return its mark and its word."""
+        return ("late", "Sen") if self.unsent and self.late(today) else _TAGS[self.state]
+
+
+_DAY = timedelta(days=1)
+# Reports in these months are about the year or the half-year that has ended.
+_COUNTED_FROM = {2: 1, 3: 1, 8: 7}
+
+
+def _last_day(due_on: date, starts_on: date) -> date:
+    """Return the turn of the month that a report is about, or its own day when there is none."""
+    month = (due_on + _DAY).replace(day=1)
+    turns = (month.replace(month=_COUNTED_FROM.get(month.month, month.month)), month)
+    return next((turn - _DAY for turn in turns if turn > starts_on), due_on)
+
+
+def periods(
+    settled: Sequence[Period], days: Sequence[ReportDay], *, starts_on: date, ends_on: date
+) -> list[Period]:
+    """Return what is sent or waived as it was, then what the agreements ask for today.
+
+    Each period begins the day after the one before, so nobody is counted twice or not at all; the
+    time of a waived report goes to the next.
+    """
+    found = list(settled)
+    if found and found[-1].final and found[-1].ends_on >= ends_on:
+        return found
+    covered = max(
+        (one.ends_on for one in found if one.state is not ReportState.WAIVED),
+        default=starts_on - _DAY,
+    )
+    answered = max((one.due_on for one in found), default=date.min)
+    final_on = max((day.due_on for day in days if day.final), default=None)
+    for day in days:
+        last = _last_day(day.due_on, covered + _DAY)
+        if answered < day.due_on < (final_on or date.max) and covered < last < ends_on:
+            found.append(Period(len(found) + 1, covered + _DAY, last, day.due_on, final=False))
+            covered = last
+    if final_on:
+        last = max(ends_on, covered)
+        found.append(Period(len(found) + 1, min(covered + _DAY, last), last, final_on, final=True))
+    return found
+
+
+def before(every: Sequence[Period], today: date) -> Period | None:
+    """Return the reports whose last day has passed as one, made elsewhere; None without any."""
+    passed = [one for one in every if one.due_on < today]
+    if not passed:
+        return None
+    return replace(passed[-1], number=1, starts_on=passed[0].starts_on, state=ReportState.BEFORE)
+
+
+def closed(period: Period, every: Sequence[Period], today: date) -> str:
+    """Return the code of why a report cannot be written in; nothing when it can."""
+    if period.state not in {None, *WRITTEN_IN}:
+        return "report.closed"
+    if any(one.unsent for one in every[: period.number - 1]):
+        return "report.in_order"
+    return "report.not_begun" if today < min(period.starts_on, period.due_on) else ""
+
+
+SENTENCES = {
+    "report.closed": "Rapporten går inte att ändra nu. Öppna den igen och se vad som gäller.",
+    "report.in_order": "Rapporterna bygger på varandra. Den förra behöver bli klar först.",
+    "report.not_begun": "Rapporten går att skriva när perioden har börjat.",
+    "report.changed": "Rapporten har ändrats sedan du öppnade sidan. Läs den igen.",
+    "report.later_begun": "Nästa rapport har redan tagit över den här perioden.",
+    "report.no_reason": "Skriv varför, med en mening eller två.",
+    "report.personal_number": (
+        "Texten innehåller något som ser ut som ett personnummer ({number}). Ta bort det: "
+        "förbundet tar inte emot uppgifter om enskilda deltagare."
+    ),
+    "report.unanswered": "Fyll i ”{label}”.",
+    "report.no_amount": "Fyll i ”{label}”, även om det är 0 kr.",
+    "report.nobody": "Fyll i antalet nya deltagare. Skriv 0 om ingen har börjat.",
+    "report.flow": "{who}: {ended} har avslutats, men bara {there} har deltagit under perioden.",
+    "report.flow_later": (
+        "{who}: senare rapporter avslutar {lacking} fler än som då finns kvar. Rätta dem först."
+    ),
+    "report.own_total": "Tabellen ger {counted} deltagare under perioden, men er lista har {own}.",
+    "report.own_ongoing": "Tabellen ger {counted} pågående vid slutet, men er lista har {own}.",
+    "report.reasons": "{who}: avslutade är {whole}, men orsakerna blir {parts}. {advice}",
+    "report.referrers": "Nya deltagare är {whole}, men de remitterade blir {parts}. {advice}",
+    "report.forecast": "Prognosen för {year} är lägre än de {used} som redan är använda.",
+    "goal.no_result": "Mål {number}: skriv resultatet.",
+    "goal.no_verdict": "Mål {number}: välj om det är uppnått.",
+    "goal.no_comment": "Mål {number}: skriv i kommentaren varför det inte är uppnått.",
+    "goal.disagrees": (
+        "Mål {number}: {result} når inte målvärdet {target}. Ändra bedömningen, eller förklara "
+        "den i kommentaren."
+    ),
+    "goal.per_cent": (
+        "Mål {number}: skriv antal utan procent, till exempel ”14 av 20 svarande”. Procenten "
+        "räknas fram. Andra procenttal kan stå i kommentaren."
+    ),
+    "goal.over_whole": "Mål {number}: i ”{result}” är delen större än helheten.",
+    "goal.no_whole": "Mål {number}: skriv vilka som räknas, till exempel ”{result} svarande”.",
+}

@@ -1,0 +1,88 @@
+"""The form of a report, made from its questions, and that of an act on it."""
+
+from typing import Any
+
+from wtforms import RadioField, SelectField
+from wtforms.validators import Optional
+
+from app.funding.reports.domain.sheet import Question, Sheet, Sort
+from app.kernel.http.forms import (
+    EditForm,
+    LongTextField,
+    MoneyField,
+    TextField,
+    ValidationError,
+    VersionForm,
+    WholeNumberField,
+)
+
+_MOST = 100_000
+
+
+class ActForm(VersionForm):
+    """Something done with a report as it was read."""
+
+    reason = LongTextField("Skäl", limit=2_000)
+
+    def asks(self, label: str) -> None:
+        """Ask for the reason in the words of this act."""
+        self.reason.label.text = label
+        self.reason.flags.optional = False
+
+
+class ReportForm(EditForm):
+    """A draft: what is missing is asked for when it is sent."""
+
+    autosaved = True
+
+    @property
+    def summary_errors(self) -> list[tuple[str | None, str]]:
+        """Name the field in each sentence: the same one fits many cells."""
+        labels: dict[str | None, str] = {
+            f"#{one.id}": f"{one.label.text.rstrip('?')}: " for one in self
+        }
+        return [(href, labels.get(href, "") + text) for href, text in super().summary_errors]
+
+
+class _Count(WholeNumberField):
+    """A number of people."""
+
+    def parse(self, text: str) -> int:
+        """Read a dash as nobody, and refuse per cent, which would pass for people (rule SHARE)."""
+        if "%" in text or "procent" in text.lower():
+            raise ValidationError("Skriv antalet personer, inte procent.")
+        value = 0 if text in {"-", "–", "—"} else super().parse(text)
+        if not 0 <= value <= _MOST:
+            raise ValidationError("Skriv ett antal mellan 0 och 100 000.")
+        return value
+
+
+class _Amount(MoneyField):
+    """What is used or will be."""
+
+    def parse(self, text: str) -> int:
+        """Read the amount, which is never below nothing."""
+        ore = super().parse(text)
+        if ore < 0:
+            raise ValidationError("Skriv beloppet utan minustecken.")
+        return ore
+
+
+def _field(question: Question) -> Any:
+    if question.choices:
+        kind = SelectField if question.sort is Sort.MEASURE else RadioField
+        return kind(question.label, [Optional()], choices=dict(question.choices))
+    if question.sort is Sort.TEXT:
+        return LongTextField(question.label, limit=10_000)
+    return {Sort.COUNT: _Count, Sort.MONEY: _Amount, Sort.LINE: TextField}[question.sort](
+        question.label
+    )
+
+
+def report_form(sheet: Sheet, version: int) -> ReportForm:
+    """Return the form of a report, filled with what is stored."""
+    fields = {name: _field(question) for name, question in sheet.questions.items()}
+    form = ReportForm.with_fields(fields, data=sheet.answers, version=version)
+    for name, question in sheet.questions.items():
+        form[name].flags.optional = name in {*sheet.texts, "attended"} and not question.required
+    return form

@@ -1,0 +1,70 @@
+"""Rows about reports: the one that is written in, and each version as it was sent."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import Any
+
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.documents.files.models import FileVersion
+from app.funding.figures.models import FigureBatch
+from app.funding.reports.domain import Period, ReportState
+from app.kernel.database.append_only import append_only, freeze_once_set
+from app.kernel.database.db import Base, enum_check, from_row
+
+
+class ProgressReport(Base):
+    """A lägesrapport or slutrapport; its days follow the agreements until it is sent or waived."""
+
+    __tablename__ = "progress_report"
+    __table_args__ = (
+        enum_check("state", ReportState),
+        UniqueConstraint("initiative_id", "number"),
+        CheckConstraint("ends_on >= starts_on", name="ends_after_start"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"))
+    number: Mapped[int]
+    starts_on: Mapped[date]
+    ends_on: Mapped[date]
+    due_on: Mapped[date]
+    final: Mapped[bool]
+    state: Mapped[ReportState]
+    answers: Mapped[dict[str, Any]]  # by the names of Sheet.questions
+    remark: Mapped[str] = mapped_column(default="")  # why the office returned or waived it
+    returned_on: Mapped[date | None]
+    version_id: Mapped[int] = mapped_column()
+
+    versions: Mapped[list[ReportVersion]] = relationship(order_by="ReportVersion.number")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def period(self) -> Period:
+        """Return its days as they were last saved."""
+        return from_row(Period, self)
+
+
+class ReportVersion(Base):
+    """A report as it was sent: its answers, its figures and its document."""
+
+    __tablename__ = "report_version"
+    __table_args__ = (UniqueConstraint("report_id", "number"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    report_id: Mapped[int] = mapped_column(ForeignKey("progress_report.id"))
+    number: Mapped[int]
+    answers: Mapped[dict[str, Any]]
+    batch_id: Mapped[int] = mapped_column(ForeignKey("figure_batch.id"), unique=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    accepted_at: Mapped[datetime | None]
+
+    batch: Mapped[FigureBatch] = relationship(lazy="joined")
+    file_version: Mapped[FileVersion] = relationship()
+
+
+append_only(ReportVersion, mutable=("accepted_at",))
+freeze_once_set(ReportVersion, "accepted_at")

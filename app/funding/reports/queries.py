@@ -1,0 +1,463 @@
+"""Questions about reports: which an initiative owes, and what those that are sent come to."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date, timedelta
+from itertools import takewhile
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.association.register.models import Record, RecordFile
+from app.funding.agreements.domain import GrantedLine
+from app.funding.agreements.models import AgreementReport
+from app.funding.agreements.queries import in_force
+from app.funding.applications import queries as applications
+from app.funding.applications.domain import InitiativeDirection, WriterPart
+from app.funding.applications.models import Collaborator
+from app.funding.figures import queries as figures
+from app.funding.figures.domain import FigureCount, Measure, total
+from app.funding.figures.domain.goals import JudgedGoal, recounted
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.domain import InitiativeAccess, InitiativeState
+from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.reports import domain
+from app.funding.reports.domain import Period, ReportState
+from app.funding.reports.domain.results import ParticipantResults, results
+from app.funding.reports.domain.sheet import Sheet, used
+from app.funding.reports.models import ProgressReport, ReportVersion
+from app.kernel.core.errors import NotFound
+from app.kernel.text.swedish import format_day, pluralize
+
+
+@dataclass(frozen=True, slots=True)
+class Schedule:
+    """An initiative with all its reports, and by number the rows of those that are begun."""
+
+    initiative: Initiative
+    periods: Sequence[Period]
+    rows: dict[int, ProgressReport]
+
+    def period(self, number: int) -> Period:
+        """Return one report; raises NotFound."""
+        if not 1 <= number <= len(self.periods):
+            raise NotFound
+        return self.periods[number - 1]
+
+    @property
+    def individual(self) -> bool:
+        """Say whether the initiative has participants of its own."""
+        return self.initiative.direction is InitiativeDirection.INDIVIDUAL
+
+    @property
+    def owed(self) -> Period | None:
+        """Return the report that the owner is to send next."""
+        return next((one for one in self.periods if one.owed), None)
+
+    @property
+    def sent(self) -> dict[int, ReportVersion]:
+        """Return the latest version of each report that has one."""
+        return {number: row.versions[-1] for number, row in self.rows.items() if row.versions}
+
+    @property
+    def accepted(self) -> dict[int, ReportVersion]:
+        """Return the latest accepted versions, up to the first report that has none."""
+        found = {}
+        for number in self.sent:
+            versions = [one for one in self.rows[number].versions if one.accepted_at]
+            if not versions:
+                break
+            found[number] = versions[-1]
+        return found
+
+
+def schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Schedule]:
+    """Return the reports of each initiative."""
+    rows: dict[int, dict[int, ProgressReport]] = {one.id: {} for one in initiatives}
+    for row in session.scalars(
+        select(ProgressReport)
+        .where(ProgressReport.initiative_id.in_(rows))
+        .order_by(ProgressReport.number)
+        .options(selectinload(ProgressReport.versions))
+    ):
+        rows[row.initiative_id][row.number] = row
+    return [_schedule(session, one, rows[one.id]) for one in initiatives]
+
+
+def _schedule(session: Session, found: Initiative, rows: dict[int, ProgressReport]) -> Schedule:
+    periods = domain.periods(
+        [row.period for row in rows.values() if row.state is not ReportState.DRAFT],
+        [] if found.state is InitiativeState.CANCELLED else initiatives.report_days(session, found),
+        starts_on=found.starts_on,
+        ends_on=found.ends_on,
+    )
+    states = {number: row.state for number, row in rows.items()}
+    return Schedule(found, [replace(one, state=states.get(one.number)) for one in periods], rows)
+
+
+def schedule(session: Session, found: Initiative) -> Schedule:
+    """Return the reports of one initiative."""
+    return schedules(session, [found])[0]
+
+
+def every_schedule(session: Session) -> list[Schedule]:
+    """Return the reports of all initiatives, by name."""
+    found = session.scalars(select(Initiative).options(selectinload(Initiative.extensions)))
+    return schedules(session, sorted(found, key=lambda one: (one.name.casefold(), one.id)))
+
+
+def behind(session: Session, today: date) -> list[Schedule]:
+    """Return the initiatives that may have a late report, without loading all the others."""
+    settled = select(ProgressReport.id).where(
+        ProgressReport.initiative_id == Initiative.id,
+        ProgressReport.due_on >= AgreementReport.due_on,
+        ProgressReport.state != ReportState.DRAFT,
+    )
+    passed = (
+        select(Initiative.id)
+        .outerjoin(InitiativeExtension)
+        .join(
+            AgreementReport,
+            AgreementReport.agreement_id.in_(
+                [Initiative.agreement_id, InitiativeExtension.agreement_id]
+            ),
+        )
+        .where(AgreementReport.due_on < today, ~settled.exists())
+    )
+    found = session.scalars(
+        select(Initiative).where(Initiative.id.in_(passed.correlate(None)))
+    ).all()
+    return schedules(session, found) if found else []
+
+
+def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
+    """Return the reports whose last day has passed and that are not sent, or are sent back."""
+    return [one for one in schedule(session, found).periods if one.late(today)]
+
+
+def begun(session: Session, found: Initiative) -> bool:
+    """Say whether there is any report but those that were made elsewhere."""
+    rows = schedule(session, found).rows.values()
+    return any(row.state is not ReportState.BEFORE for row in rows)
+
+
+def used_so_far(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return öre used by granted line and year, as the last report that was sent has it."""
+    batches = [one.batch_id for one in schedule(session, found).sent.values()][-1:]
+    return used(figures.counts(session, batches)[batches[0]]) if batches else {}
+
+
+def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str, int], int] | None:
+    """Return öre used by granted line and year; None until the final report is accepted."""
+    own = schedule(session, found)
+    row = own.rows.get(len(own.periods))
+    batches = [one.batch_id for one in row.versions if one.accepted_at] if row and row.final else []
+    return used(figures.counts(session, batches)[batches[-1]]) if batches else None
+
+
+def _lines(session: Session, found: Initiative) -> list[GrantedLine]:
+    """Return what the owner may use on each line."""
+    ore = Counter(
+        {(one.text, one.year): one.ore for one in initiatives.granted_lines(session, found)}
+    )
+    for answer in initiatives.moved(session, found):
+        ore.update(answer)
+    for answer in initiatives.released(session, found):
+        ore.subtract(answer)
+    return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
+
+
+def sheet(session: Session, own: Schedule, number: int) -> Sheet:
+    """Return a report as it is being written."""
+    sent = own.sent
+    counts = figures.counts(session, [one.batch_id for one in sent.values()])
+    found = Sheet(
+        period=own.period(number),
+        individual=own.individual,
+        choices=figures.choices(session),
+        agreed_goals=own.initiative.goals,
+        granted=_lines(session, own.initiative),
+        earlier=[counts[one.batch_id] for at, one in sent.items() if at < number],
+        later=[counts[one.batch_id] for at, one in sent.items() if at > number],
+        since=own.period(min(sent)).starts_on
+        if sent and own.period(1).state is ReportState.BEFORE
+        else None,
+        sent=counts[sent[number].batch_id] if number in sent else (),
+        answers=own.rows[number].answers if number in own.rows else {},
+    )
+    if number in own.rows:
+        return found
+    if not sent:
+        return replace(found, answers=found.suggestions)
+    last = max(sent)
+    return replace(found, answers=found.carried_over(sent[last].answers, own.rows[last].ends_on))
+
+
+def _writers(session: Session, found: Initiative) -> Sequence[Collaborator]:
+    return session.scalars(
+        select(Collaborator)
+        .where(
+            Collaborator.application_id.in_(initiatives.application_ids(found)),
+            Collaborator.person_id.in_(initiatives.access(session, found).owner_side),
+            Collaborator.part.in_([WriterPart.WRITE, WriterPart.SUBMIT]),
+        )
+        .order_by(Collaborator.id)
+        .options(joinedload(Collaborator.person))
+    ).all()
+
+
+def writers(session: Session, found: Initiative) -> InitiativeAccess:
+    """Return those on the owner's side who may do more than comment."""
+    return InitiativeAccess(frozenset(one.person_id for one in _writers(session, found)))
+
+
+def recipients(session: Session, found: Initiative) -> list[tuple[str, str]]:
+    """Return names and addresses of those who report, or else of the application's contacts."""
+    people = {one.person.email: one.person.name for one in _writers(session, found)}
+    if not people:
+        answers = applications.answers(session, initiatives.application_ids(found)[-1])
+        named = answers.get("contacts", {}).get("people") or ()
+        people = {
+            one.get("email"): one.get("name") for one in named if one.get("role") == "contact"
+        }
+    return [(name or "", email) for email, name in people.items() if email]
+
+
+def to_review(session: Session) -> list[tuple[ProgressReport, str]]:
+    """Return what waits for the office, each with the name of its initiative."""
+    rows = select(ProgressReport, Initiative.name).join(Initiative).order_by(ProgressReport.id)
+    return [
+        (row, name)
+        for row, name in session.execute(rows.where(ProgressReport.state == ReportState.SENT))
+    ]
+
+
+def is_marked(session: Session, found: Initiative, versions: Sequence[ReportVersion]) -> bool:
+    """Say whether the case, or the record of one of the versions, may be secret (rule O3)."""
+    marked = (
+        select(Record.id)
+        .join(RecordFile)
+        .where(
+            RecordFile.file_version_id.in_([one.file_version_id for one in versions]),
+            Record.confidentiality_provision != "",
+        )
+    )
+    return bool(found.case.confidentiality_provision or session.scalar(marked.limit(1)))
+
+
+def marked() -> ColumnElement[bool]:
+    """Hold for the reports of which :func:`is_marked` says so, joined with their initiatives."""
+    records = (
+        select(ReportVersion.report_id)
+        .join(RecordFile, RecordFile.file_version_id == ReportVersion.file_version_id)
+        .join(Record)
+        .where(Record.confidentiality_provision != "")
+    )
+    return initiatives.is_marked_case() | ProgressReport.id.in_(records)
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativeYear:
+    """One initiative in a year; money is öre, and None where no report says anything."""
+
+    initiative: Initiative
+    latest: Period | None
+    reporting: str
+    settled_to: date  # the last day that nothing is left to report or accept about
+    goals: Sequence[JudgedGoal]
+    attended: int
+    granted: int
+    used: int | None
+    forecast: int | None
+    unsigned: Sequence[str]  # §§ about changes that the frame counts already
+
+
+@dataclass(frozen=True, slots=True)
+class Situation:
+    """Läget i insatserna."""
+
+    year: int
+    standings: Sequence[InitiativeYear]
+    results: ParticipantResults
+    summary: str
+    outside: Sequence[str]  # initiatives of the year that have reported it outside Klubba
+    before: (
+        ParticipantResults | None
+    )  # last year, when this one is whole and can be compared with it
+
+
+def years_of(own: Schedule) -> range:
+    """Return the calendar years that an initiative reports about."""
+    asked = [one for one in own.periods if one.state is not ReportState.BEFORE]
+    return range(asked[0].starts_on.year, asked[-1].ends_on.year + 1) if asked else range(0)
+
+
+def situation(
+    session: Session, every: Sequence[Schedule], *, year: int, today: date, least: int
+) -> Situation:
+    """Return what the latest version of each sent report says about a year."""
+    near = [own for own in every if {year - 1, year} & set(years_of(own))]
+    batches = [one.batch_id for own in near for one in own.sent.values()]
+    counts, goals = figures.counts(session, batches), figures.goals(session, batches)
+    choices = figures.choices(session)
+
+    def of_year(wanted: int) -> ParticipantResults:
+        return results(_reported(near, counts, wanted), choices, year=wanted, least=least)
+
+    def standing(own: Schedule) -> InitiativeYear:
+        sent = _sent_about(own, year)
+        reports = [
+            [c for c in counts[one.batch_id] if c.ends_on.year == year] for one in own.sent.values()
+        ]
+        said = goals[own.sent[sent[-1].number].batch_id] if sent else ()
+        until = [
+            c for one in own.sent.values() for c in counts[one.batch_id] if c.ends_on.year <= year
+        ]
+        changes = in_force.under_way(session, initiatives.application_ids(own.initiative))
+        return InitiativeYear(
+            initiative=own.initiative,
+            latest=sent[-1] if sent else None,
+            reporting=" ".join(_reporting(own, year, today)),
+            settled_to=_settled_to(own, sent),
+            goals=[recounted(one, until, choices) for one in said],
+            attended=sum(total(one, Measure.ATTENDED) for one in reports),
+            granted=initiatives.granted_by_year(session, own.initiative).get(year, 0),
+            unsigned=[one.decision_words for one in changes if one.awaits_agreement],
+            used=_latest(reports, Measure.USED),
+            forecast=_latest(
+                reports, Measure.USED if sent and _closes_year(sent[-1]) else Measure.FORECAST
+            ),
+        )
+
+    found = of_year(year)
+    standings = [standing(own) for own in near if year in years_of(own)]
+    # A part of a year, or of its initiatives, is not compared with a whole one.
+    closed = all(_closes_year(one.latest) for one in standings if one.latest)
+    whole = closed and not awaited(near, year)
+    before = of_year(year - 1) if whole else None
+    outside = [
+        own.initiative.name
+        for own in every
+        for one in own.periods
+        if one.state is ReportState.BEFORE
+        and one.starts_on.year <= year <= one.ends_on.year
+        and year not in years_of(own)
+    ]
+    summary = found.summary(before.whole["participants"] if before else None)
+    return Situation(year, standings, found, summary, list(dict.fromkeys(outside)), before)
+
+
+def reported(
+    session: Session, every: Sequence[Schedule], year: int
+) -> dict[int, list[FigureCount]]:
+    """Return by initiative all figures of those that have reported participants of a year."""
+    near = [own for own in every if _sent_about(own, year)]
+    batches = [one.batch_id for own in near for one in own.sent.values()]
+    return _reported(near, figures.counts(session, batches), year)
+
+
+def _reported(
+    every: Sequence[Schedule], counts: Mapping[int, Sequence[FigureCount]], year: int
+) -> dict[int, list[FigureCount]]:
+    return {
+        own.initiative.id: [c for one in own.sent.values() for c in counts[one.batch_id]]
+        for own in every
+        if own.individual and _sent_about(own, year)
+    }
+
+
+def awaited(every: Sequence[Schedule], year: int) -> list[str]:
+    """Return the initiatives that have participants of a year still to report."""
+    return [
+        own.initiative.name
+        for own in every
+        if own.individual and any(one.unsent and one.ends_on.year == year for one in own.periods)
+    ]
+
+
+def _closes_year(period: Period) -> bool:
+    return period.final or period.ends_on == date(period.ends_on.year, 12, 31)
+
+
+def _settled_to(own: Schedule, sent: Sequence[Period]) -> date:
+    accepted = [*takewhile(lambda one: own.sent[one.number].accepted_at, sent)]
+    if not accepted:
+        return own.initiative.starts_on - timedelta(days=1)
+    return date.max if accepted[-1].final else accepted[-1].ends_on
+
+
+def _sent_about(own: Schedule, year: int) -> list[Period]:
+    return [one for one in map(own.period, own.sent) if one.ends_on.year == year]
+
+
+def _latest(reports: Sequence[Sequence[FigureCount]], measure: Measure) -> int | None:
+    saying = [one for one in reports if any(count.measure is measure for count in one)]
+    return total(saying[-1], measure) if saying else None
+
+
+def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
+    """Yield how far the year's figures can be trusted."""
+    sent = _sent_about(own, year)
+    yield f"Till och med {format_day(sent[-1].ends_on)}." if sent else "Ingen rapport."
+    if sent and sent[0].starts_on != max(date(year, 1, 1), own.initiative.starts_on):
+        yield f"Räknat från {format_day(sent[0].starts_on)}."
+    if not all(own.sent[one.number].accepted_at for one in sent):
+        yield "Inte godkänt ännu."
+    if late := sum(
+        one.unsent and one.late(today) for one in own.periods if one.starts_on.year <= year
+    ):
+        yield pluralize(late, "En rapport är sen.", "rapporter är sena.")
+
+
+@dataclass(frozen=True, slots=True)
+class SoFar:
+    """One initiative since its start."""
+
+    since: date
+    until: date
+    final: bool
+    results: ParticipantResults
+    attended: int
+    goals: Sequence[JudgedGoal]
+
+
+def so_far(
+    session: Session, own: Schedule, versions: Mapping[int, ReportVersion], *, least: int
+) -> SoFar | None:
+    """Return what some versions, by report, say together; None without any."""
+    if not versions:
+        return None
+    batches = [one.batch_id for one in versions.values()]
+    counts = figures.counts(session, batches)
+    every = [one for batch in counts.values() for one in batch]
+    attended = total(every, Measure.ATTENDED)
+    last, choices = own.period(max(versions)), figures.choices(session)
+    said = figures.goals(session, batches[-1:])[batches[-1]]
+    return SoFar(
+        since=own.period(min(versions)).starts_on,
+        until=last.ends_on,
+        final=last.final,
+        results=results({own.initiative.id: every}, choices, least=least),
+        attended=attended if attended >= least else 0,
+        goals=[recounted(one, every, choices) for one in said],
+    )
+
+
+def openly(session: Session, own: Schedule, *, least: int) -> SoFar | None:
+    """Return what everybody may read of an initiative's accepted reports (rules SMALL, O3).
+
+    What a year's table of all initiatives hides is hidden here too, since its sums may be public.
+    Why people ended tells of health, also in a large group and from one report to the next.
+    """
+    found = so_far(session, own, own.accepted, least=least)
+    if found is None or is_marked(session, own.initiative, list(own.accepted.values())):
+        return None
+    every, choices = every_schedule(session), figures.choices(session)
+    whole = {**found.results.whole}
+    for year in (one for one in years_of(own) if _sent_about(own, one)):
+        table = results(reported(session, every, year), choices, year=year, least=least)
+        whole |= {key: n for key, n in table.lines.get(own.initiative.id, {}).items() if n is None}
+    lines = {own.initiative.id: whole}
+    shown = replace(found.results, whole=whole, lines=lines, reasons=(), referrers=())
+    return replace(found, results=shown)

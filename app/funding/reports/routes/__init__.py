@@ -1,0 +1,237 @@
+"""Pages of one report: written, checked and sent, read, accepted or sent back."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from typing import Any
+
+from flask import Blueprint, request
+
+from app.association.organisation import queries as association
+from app.association.register.domain import READ_REGISTER
+from app.funding.figures.domain import GENDERS
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.domain import READ_INITIATIVE
+from app.funding.reports import documents, queries, services
+from app.funding.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, closed
+from app.funding.reports.domain.sheet import changes, faults, live_texts
+from app.funding.reports.forms import ActForm, report_form
+from app.funding.reports.models import ReportVersion
+from app.funding.reports.queries import Schedule
+from app.kernel.core import clock
+from app.kernel.core.errors import format_error
+from app.kernel.database import audit_log, db
+from app.kernel.http import web
+from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.autosave import list_invalid_fields
+from app.kernel.http.web import (
+    GET_POST,
+    ViewResponse,
+    autosave_failed,
+    autosave_ok,
+    flash_and_redirect,
+    redirect_to,
+    wants_json,
+)
+
+pages = Blueprint(
+    "reports", __name__, url_prefix="/insatser/<int:initiative_id>/rapporter/<int:number>"
+)
+
+
+def _opened(initiative_id: int, *, to_write: bool = False) -> Schedule:
+    """Return the reports of an initiative; somebody else's do not exist."""
+    session = db.session()
+    found = initiatives.initiative_for(session, require_actor(), initiative_id, READ_INITIATIVE)
+    if to_write:
+        authorize(WRITE_REPORT, queries.writers(session, found))
+    return queries.schedule(session, found)
+
+
+def _writes(own: Schedule) -> bool:
+    return require_actor().may(WRITE_REPORT, queries.writers(db.session(), own.initiative))
+
+
+def _closed(own: Schedule, number: int) -> str:
+    return closed(own.period(number), own.periods, clock.today())
+
+
+def _version(own: Schedule, number: int) -> int:
+    return own.rows[number].version_id if number in own.rows else 0
+
+
+def _does(form: ActForm, act: Callable[..., None], own: Schedule, number: int, **more: Any) -> bool:
+    return form.run_service(
+        act, actor=require_actor(), initiative=own.initiative, number=number, **more
+    )
+
+
+def _readable(own: Schedule, number: int) -> list[ReportVersion]:
+    """Return the sent versions; what may be secret is for the owner and the register (rule O3)."""
+    versions = own.rows[number].versions if number in own.rows else []
+    opens = require_actor().may(READ_REGISTER) or _writes(own)
+    return (
+        versions if opens or not queries.is_marked(db.session(), own.initiative, versions) else []
+    )
+
+
+@pages.get("")
+@requires(READ_INITIATIVE)
+def report(initiative_id: int, number: int) -> ViewResponse:
+    """Show a report; the owner who comes from a letter lands in the form."""
+    own = _opened(initiative_id)
+    awaited = own.period(number).owed and not _closed(own, number)
+    if awaited and _writes(own) and not require_actor().may(HANDLE_REPORTS):
+        return redirect_to("reports.write", initiative_id=initiative_id, number=number)
+    return _page(own, number, ActForm())
+
+
+def _page(own: Schedule, number: int, form: ActForm) -> ViewResponse:
+    session, period, row = db.session(), own.period(number), own.rows.get(number)
+    versions, writes = _readable(own, number), _writes(own)
+    form.version.data = _version(own, number)
+    form.asks("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
+    changed = []
+    if len(versions) > 1:
+        sheet = replace(queries.sheet(session, own, number), answers=versions[-1].answers)
+        changed = changes(sheet, versions[-2].answers)
+    return form.render(
+        "funding/reports/report.html",
+        initiative=own.initiative,
+        period=period,
+        row=row,
+        versions=versions,
+        changes=changed,
+        outdated=versions
+        and any(at < number and one.id > versions[-1].id for at, one in own.sent.items()),
+        first=next((one for one in own.periods if one.unsent), None),
+        closed=SENTENCES.get(_closed(own, number)),
+        writes=writes,
+        handles=require_actor().may(HANDLE_REPORTS),
+        events=audit_log.list_entries(session, row) if row and (writes or versions) else (),
+        today=clock.today(),
+    )
+
+
+@pages.route("/skriv", methods=GET_POST)
+@requires(WRITE_REPORT)
+def write(initiative_id: int, number: int) -> ViewResponse:
+    """Let a report be written; each save is answered with its sums and what does not add up."""
+    own = _opened(initiative_id, to_write=True)
+    here = {"initiative_id": initiative_id, "number": number}
+    if request.method != "POST" and _closed(own, number):
+        return redirect_to("reports.report", **here)
+    sheet = queries.sheet(db.session(), own, number)
+    form, row = report_form(sheet, _version(own, number)), None
+    if form.validate_on_submit():
+        for _ in form.save_attempts():
+            row = form.run_for_result(
+                services.save,
+                actor=require_actor(),
+                initiative=own.initiative,
+                number=number,
+                version=form.expected_version,
+                answers=form.data,
+            )
+    unread = {
+        one["name"]: one["text"] for one in (*form.skipped_fields, *list_invalid_fields(form))
+    }
+    if row and wants_json():
+        told = live_texts(replace(sheet, answers=row.answers), unread)
+        others = "Någon annan har också skrivit. Ladda om sidan."
+        told["others-wrong"] = others if form.is_page_outdated else ""
+        return autosave_ok(form, version=row.version_id, told=told)
+    if row and request.form.get("do") == "check":
+        return redirect_to("reports.check", **here)
+    if row:
+        return flash_and_redirect(
+            "Rapporten är sparad, men inte inskickad.", "reports.write", **here
+        )
+    if wants_json():
+        return autosave_failed(form)
+    typed = {
+        name: value
+        for name, value in form.data.items()
+        if value is not None and not form[name].errors
+    }
+    return form.render(
+        "funding/reports/write.html",
+        initiative=own.initiative,
+        period=sheet.period,
+        row=own.rows.get(number),
+        sheet=sheet,
+        told=live_texts(replace(sheet, answers=typed), unread),
+        genders=GENDERS,
+    )
+
+
+@pages.route("/skicka", methods=GET_POST)
+@requires(WRITE_REPORT)
+def check(initiative_id: int, number: int) -> ViewResponse:
+    """Show the report as it will be read, with what is missing, and send it."""
+    own = _opened(initiative_id, to_write=True)
+    here = {"initiative_id": initiative_id, "number": number}
+    if _closed(own, number):
+        return redirect_to("reports.report", **here)
+    form = ActForm()
+    if form.validate_on_submit() and _does(
+        form, services.send, own, number, version=form.expected_version
+    ):
+        return flash_and_redirect(
+            "Rapporten är inskickad och diarieförd.", "reports.report", **here
+        )
+    session, today = db.session(), clock.today()
+    sheet, head = queries.sheet(session, own, number), association.get_association(session)
+    serial = own.sent[number].number + 1 if number in own.sent else 1
+    form.version.data = _version(own, number)
+    return form.render(
+        "funding/reports/check.html",
+        initiative=own.initiative,
+        period=sheet.period,
+        faults=[(one.field, format_error(one)) for one in faults(sheet)],
+        d=documents.report_context(
+            sheet, own.initiative, head, by=require_actor().name, serial=serial, today=today
+        ),
+        today=today,
+    )
+
+
+@pages.post("/ratta")
+@requires(WRITE_REPORT)
+def correct(initiative_id: int, number: int) -> ViewResponse:
+    """Begin a correction, or give it up."""
+    own, form = _opened(initiative_id, to_write=True), ActForm()
+    drops = request.form.get("do") == "drop"
+    act = services.drop_correction if drops else services.correct
+    if not _does(form, act, own, number, version=form.expected_version):
+        return _page(own, number, form)
+    return redirect_to(
+        "reports.report" if drops else "reports.write", initiative_id=initiative_id, number=number
+    )
+
+
+@pages.post("")
+@requires(HANDLE_REPORTS)
+def handle(initiative_id: int, number: int) -> ViewResponse:
+    """Accept a report, send it back, do without it or ask for it again."""
+    own, form = _opened(initiative_id), ActForm()
+    read, why = {"version": form.expected_version}, {"reason": form.reason.data}
+    acts: dict[str, tuple[Callable[..., None], Mapping[str, object], str]] = {
+        "accept": (services.accept, read, "är godkänd"),
+        "return": (services.send_back, {**read, **why}, "är återsänd"),
+        "waive": (services.waive, why, "väntas inte längre"),
+        "ask": (services.ask_again, read, "väntas igen"),
+    }
+    act, values, done = db.or_404(acts.get(request.form.get("do", "")))
+    if form.validate_on_submit() and _does(form, act, own, number, **values):
+        return flash_and_redirect(
+            f"{own.period(number).name}en om {own.initiative.name} {done}.", "results.index"
+        )
+    return _page(own, number, form)
+
+
+@pages.get("/version-<int:serial>.docx")
+@requires(READ_INITIATIVE)
+def word(initiative_id: int, number: int, serial: int) -> ViewResponse:
+    """Give a version as it was registered."""
+    files = {one.number: one.file_version for one in _readable(_opened(initiative_id), number)}
+    return web.download_stored(db.or_404(files.get(serial)))

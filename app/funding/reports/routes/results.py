@@ -1,0 +1,186 @@
+"""Pages about all initiatives: who has reported, and Läget i insatserna."""
+
+from collections.abc import Iterable, Sequence
+
+from flask import Blueprint, flash, render_template, request
+
+from app.association.organisation import queries as association
+from app.association.reminders import queries as sent_reminders
+from app.association.reminders import services as reminders
+from app.documents.files import services as files
+from app.documents.files.domain import DOCX
+from app.documents.kinds.reports import LAGET
+from app.funding.figures import queries as figures
+from app.funding.reports import documents, queries
+from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL
+from app.funding.reports.notifications import awaited_of
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import ViewResponse, download, flash_and_redirect, redirect_to, year_tabs
+from app.kernel.text.swedish import pluralize
+from app.kernel.text.table_writer import XLSX_MIMETYPE, Row, to_xlsx
+
+pages = Blueprint("results", __name__, url_prefix="/rapporter")
+_QUARTERS = (
+    "Till och med mars",
+    "Till och med juni",
+    "Till och med september",
+    "Till och med december",
+)
+
+
+def _years(every: Sequence[queries.Schedule]) -> list[int]:
+    return sorted({year for own in every for year in queries.years_of(own)}, reverse=True)
+
+
+def _year(every: Sequence[queries.Schedule]) -> int:
+    """Return the year that is asked for; in January that is still the one that is reported on."""
+    wanted, today = request.args.get("ar", 0, type=int), clock.today()
+    if wanted in _years(every):
+        return wanted
+    over = (
+        one.ends_on.year
+        for own in every
+        for one in own.periods
+        if one.ends_on < today or not one.unsent
+    )
+    return min(max(over, default=today.year), today.year)
+
+
+def _year_nav(every: Sequence[queries.Schedule], endpoint: str) -> list[dict[str, object]]:
+    return year_tabs(_years(every), _year(every), endpoint, "ar")
+
+
+@pages.get("")
+@requires(SEE_ALL)
+def index() -> ViewResponse:
+    """Show initiatives by periods, and for the office what to read and whom to remind."""
+    session, today = db.session(), clock.today()
+    every, handles = queries.every_schedule(session), require_actor().may(HANDLE_REPORTS)
+    year = _year(every)
+    rows = [
+        (
+            own.initiative,
+            [
+                (_QUARTERS[(one.ends_on.month - 1) // 3], one)
+                for one in own.periods
+                if one.ends_on.year == year
+            ],
+        )
+        for own in every
+    ]
+    filled = {quarter for _, cells in rows for quarter, _ in cells}
+    awaited = sorted(
+        awaited_of(session, every if handles else (), today), key=lambda one: one.due_on
+    )
+    reminded = sent_reminders.last_days(session)
+    unreachable = {one.key for one in awaited if not one.letter(today).people}
+    return render_template(
+        "funding/reports/index.html",
+        year=year,
+        years=_year_nav(every, "results.index"),
+        columns=[one for one in _QUARTERS if one in filled],
+        rows=[row for row in rows if row[1]],
+        to_review=queries.to_review(session) if handles else (),
+        awaited=awaited,
+        reminded=reminded,
+        unreachable=unreachable,
+        to_remind=[
+            one.subject.id
+            for one in awaited
+            if reminded.get(one.key) != today and one.key not in unreachable
+        ],
+        handles=handles,
+        today=today,
+    )
+
+
+@pages.post("/paminn")
+@requires(HANDLE_REPORTS)
+def remind() -> ViewResponse:
+    """Remind the owners of some initiatives now."""
+    keys = [("initiative", one) for one in request.form.getlist("insats", type=int)]
+    try:
+        with db.transaction() as session:
+            letters = reminders.send(session, actor=require_actor(), keys=keys)
+    except DomainError as error:
+        flash(format_error(error), "error")
+        return redirect_to("results.index")
+    return flash_and_redirect(
+        pluralize(letters, "Ett brev är skickat.", "brev är skickade."), "results.index"
+    )
+
+
+def _situation(every: Sequence[queries.Schedule], *, exact: bool = False) -> queries.Situation:
+    """Return the year; files are passed on, so they hide small groups for all (rule SMALL)."""
+    session = db.session()
+    least = 0 if exact else association.charter(session).smallest_group
+    return queries.situation(session, every, year=_year(every), today=clock.today(), least=least)
+
+
+def _context(found: queries.Situation) -> documents.Context:
+    session = db.session()
+    head, body = association.get_association(session), association.board(session).name
+    return documents.situation_context(found, head, body=body, today=clock.today())
+
+
+@pages.get("/laget")
+@requires(SEE_ALL)
+def situation() -> ViewResponse:
+    """Show Läget i insatserna."""
+    every, handles = queries.every_schedule(db.session()), require_actor().may(HANDLE_REPORTS)
+    found = _situation(every, exact=handles)
+    return render_template(
+        "funding/reports/situation.html",
+        situation=found,
+        d=_context(found),
+        charts=found.results.charts,
+        columns=documents.PARTICIPANTS,
+        years=_year_nav(every, "results.situation"),
+        handles=handles,
+    )
+
+
+@pages.get("/laget.docx")
+@requires(SEE_ALL)
+def word() -> ViewResponse:
+    """Give Läget i insatserna as a paper for the board."""
+    context = _context(_situation(queries.every_schedule(db.session())))
+    made = files.render_document(db.session(), LAGET, context)
+    return download(made.content, filename=documents.filename(context["rubrik"]), media_type=DOCX)
+
+
+def _workbook(title: str, table: Iterable[Row]) -> ViewResponse:
+    head, *rows = table
+    content = to_xlsx(title, [str(one) for one in head], rows, made_on=clock.today())
+    return download(content, filename=documents.filename(title, "xlsx"), media_type=XLSX_MIMETYPE)
+
+
+@pages.get("/laget.xlsx")
+@requires(SEE_ALL)
+def excel() -> ViewResponse:
+    """Give a row for each initiative."""
+    found = _situation(queries.every_schedule(db.session()))
+    return _workbook(f"Läget i insatserna {found.year}", documents.situation_table(found))
+
+
+@pages.get("/diagram.xlsx")
+@requires(SEE_ALL)
+def charts() -> ViewResponse:
+    """Give the tables of the charts."""
+    found = _situation(queries.every_schedule(db.session()))
+    return _workbook(f"Orsaker och remittenter {found.year}", documents.charts_table(found))
+
+
+@pages.get("/siffror.xlsx")
+@requires(HANDLE_REPORTS)
+def every_figure() -> ViewResponse:
+    """Give the office every figure of all years, with nothing hidden."""
+    session = db.session()
+    every = queries.every_schedule(session)
+    counts = figures.counts(session, [one.batch_id for own in every for one in own.sent.values()])
+    return _workbook(
+        "Alla siffror", documents.figures_table(every, counts, figures.choices(session))
+    )

@@ -1,0 +1,252 @@
+"""What is done with a report: written, sent, accepted or sent back, corrected, waived."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection
+from app.association.reminders.services.arriving import arrived
+from app.documents.kinds.reports import INSATSRAPPORT
+from app.funding.figures import services as figures
+from app.funding.initiatives import services as initiatives
+from app.funding.initiatives.domain import InitiativeState
+from app.funding.reports import documents, domain, notifications, queries
+from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
+from app.funding.reports.domain.sheet import Sheet, faults
+from app.funding.reports.models import ProgressReport, ReportVersion
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, editing
+from app.kernel.text.sensitive import truncated_personal_numbers
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
+
+_note = audit_log.Recorder("report")
+_step = audit_log.Transitioner(REPORT_MACHINE)
+
+
+def _open(session: Session, initiative: Initiative, number: int) -> tuple[queries.Schedule, Sheet]:
+    own = queries.schedule(session, initiative)
+    if code := closed(own.period(number), own.periods, clock.today()):
+        raise DomainError(code)
+    return own, queries.sheet(session, own, number)
+
+
+def _row(session: Session, own: queries.Schedule, number: int) -> ProgressReport:
+    """Return the report's row, made if need be, with the days that hold now."""
+    period = own.period(number)
+    row = own.rows.get(number) or ProgressReport(
+        initiative_id=own.initiative.id, number=number, state=ReportState.DRAFT, answers={}
+    )
+    row.starts_on, row.ends_on = period.starts_on, period.ends_on
+    row.due_on, row.final = period.due_on, period.final
+    session.add(row)
+    return row
+
+
+def _as_read(own: queries.Schedule, number: int, version: int) -> ProgressReport:
+    """Return the row, unless it has changed since the person read it."""
+    row = own.rows.get(number)
+    if row is None or row.version_id != version:
+        raise DomainError("report.changed")
+    return row
+
+
+def _refuse_numbers(text: str, field: str) -> None:
+    """Stop what looks like a personnummer before it is stored (rule F6)."""
+    for number in truncated_personal_numbers(text):
+        raise DomainError("report.personal_number", field=field, number=number)
+
+
+def _check_reason(reason: str) -> None:
+    if not reason:
+        raise DomainError("report.no_reason", field="reason")
+    _refuse_numbers(reason, "reason")
+
+
+def save(
+    session: Session,
+    *,
+    actor: Actor,
+    initiative: Initiative,
+    number: int,
+    version: int,
+    answers: Mapping[str, Any],
+) -> ProgressReport:
+    """Save a draft, whether it adds up or not.
+
+    Raises:
+        DomainError: ``report.personal_number``, or why it is closed.
+        EditConflict: when somebody else saved first.
+    """
+    own, sheet = _open(session, initiative, number)
+    given = {
+        name: answers[name] for name in sheet.questions if editing.format_value(answers.get(name))
+    }
+    for name, value in given.items():
+        if isinstance(value, str):
+            _refuse_numbers(value, name)
+    texts = [
+        (name, one.label, one.show(given.get(name)), one.show(sheet.answers.get(name)))
+        for name, one in sheet.questions.items()
+        if not one.choices
+    ]
+    row = _row(session, own, number)
+    editing.save(session, row, {"answers": given}, version=version, texts=texts)
+    session.flush()
+    # One row in the log for a stretch of writing, not one for each field.
+    latest = [(one.action, one.user_id) for one in audit_log.list_entries(session, row, limit=1)]
+    if latest != [("report.saved", actor.user_id)]:
+        _note(session, actor, row, "saved", "skrev i rapporten")
+    return row
+
+
+def send(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Send a report: its figures are saved for good and its document is registered in the case.
+
+    Raises:
+        DomainError: the first of its faults, ``report.changed``, or why it is closed.
+    """
+    own, sheet = _open(session, initiative, number)
+    _as_read(own, number, version)
+    for fault in faults(sheet):
+        raise fault
+    row, before = _row(session, own, number), own.sent.get(number)
+    serial = len(row.versions) + 1
+    title = sheet.period.title + (f", version {serial}" if before else "")
+    batch = figures.save_batch(
+        session,
+        actor=actor,
+        subject=initiative,
+        source=title,
+        counts=sheet.counts,
+        goals=map(sheet.outcome, sheet.goals),
+        replaces_id=before.batch_id if before else None,
+        reason=sheet.text("reason"),
+    )
+    head = association.get_association(session)
+    by = (
+        f"{actor.name}, förbundets kansli, åt huvudmannen" if is_office(actor, None) else actor.name
+    )
+    context = documents.report_context(
+        sheet, initiative, head, by=by, serial=serial, today=clock.today()
+    )
+    document = register.register_document(
+        session,
+        INSATSRAPPORT,
+        context,
+        actor=actor,
+        filename=documents.filename(f"{title} {initiative.name}"),
+        case_id=initiative.case_id,
+        content=f"{title} om {initiative.name}, {sheet.period.span}",
+        after=before.file_version if before else None,
+        direction=RecordDirection.IN,
+        counterpart=initiative.owner,
+    )
+    # The reason belongs to this version: the next correction has to give its own.
+    row.answers = {name: value for name, value in row.answers.items() if name != "reason"}
+    row.versions.append(
+        ReportVersion(number=serial, answers=row.answers, batch=batch, file_version=document)
+    )
+    _step(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
+    text = f"{initiative.name}: {title.lower()} har kommit in"
+    arrived(session, actor=actor, text=text, place=notifications.place(initiative, number))
+
+
+def accept(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Accept the version that the office has read; an initiative that reports has started."""
+    row = _as_read(queries.schedule(session, initiative), number, version)
+    _step(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
+    row.versions[-1].accepted_at = clock.now()
+    begun = max(initiative.starts_on, initiative.agreement_signed_on) <= clock.today()
+    if begun and initiative.state is InitiativeState.AGREED:
+        initiatives.start(session, actor=actor, initiative_id=initiative.id)
+    notifications.accepted(session, initiative, row)
+
+
+def send_back(
+    session: Session,
+    *,
+    actor: Actor,
+    initiative: Initiative,
+    number: int,
+    version: int,
+    reason: str,
+) -> None:
+    """Send a report back to the owner with what has to change."""
+    row = _as_read(queries.schedule(session, initiative), number, version)
+    _check_reason(reason)
+    _step(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
+    row.remark, row.returned_on = reason, clock.today()
+    notifications.returned(session, initiative, row)
+
+
+def correct(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Open a sent report for a new version; the one before holds until that is sent."""
+    row = _as_read(queries.schedule(session, initiative), number, version)
+    _step(session, actor, row, ReportEvent.CORRECT, "började rätta rapporten")
+
+
+def drop_correction(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Give up a correction that is not sent."""
+    row = _as_read(queries.schedule(session, initiative), number, version)
+    accepted = row.versions and row.versions[-1].accepted_at
+    event = ReportEvent.KEEP_ACCEPTED if accepted else ReportEvent.KEEP_SENT
+    _step(session, actor, row, event, "avbröt rättelsen")
+    row.answers = row.versions[-1].answers
+
+
+def waive(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, reason: str
+) -> None:
+    """Do without the report that is next; the one after covers its time."""
+    own = queries.schedule(session, initiative)
+    if any(one.unsent for one in own.periods[: number - 1]):
+        raise DomainError("report.in_order")
+    _check_reason(reason)
+    row = _row(session, own, number)
+    _step(session, actor, row, ReportEvent.WAIVE, f"avstod från rapporten: {reason}")
+    row.remark = reason
+
+
+def ask_again(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Ask for a waived report after all, as long as no later one is sent or waived."""
+    own = queries.schedule(session, initiative)
+    row = _as_read(own, number, version)
+    if not all(one.unsent for one in own.periods[number:]):
+        raise DomainError("report.later_begun")
+    _step(session, actor, row, ReportEvent.ASK_AGAIN, "begärde rapporten igen")
+
+
+def move_in(session: Session, initiative: Initiative) -> None:
+    """Let nobody be late with what was due before the initiative came here."""
+    passed = domain.before(queries.schedule(session, initiative).periods, clock.today())
+    if passed:
+        session.add(ProgressReport(initiative_id=initiative.id, answers={}, **asdict(passed)))
+
+
+def move_out(session: Session, initiative: Initiative) -> None:
+    """Remove what :func:`move_in` made."""
+    made = select(ProgressReport).filter_by(initiative_id=initiative.id, state=ReportState.BEFORE)
+    for row in session.scalars(made).all():
+        session.delete(row)
+    session.flush()

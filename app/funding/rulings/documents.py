@@ -1,0 +1,132 @@
+"""The letter about the board's decision, as a document."""
+
+from collections.abc import Mapping
+from datetime import date
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.documents.word import parse_prose
+from app.funding.applications import queries as application_queries
+from app.funding.applications.documents import Context, head
+from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.changes import as_text
+from app.funding.applications.domain.form import ShownTable
+from app.funding.applications.models import Application
+from app.funding.rulings import models, queries
+from app.funding.rulings.domain import GRANTING, OUTCOME_SENTENCES, OUTCOMES
+from app.kernel.core import clock, money
+from app.kernel.core.actor import Role
+from app.kernel.text.swedish import format_day
+
+
+def _compared(table: ShownTable | None) -> list[Any]:
+    return parse_prose(as_text(table), marked=True) if table else []
+
+
+_OPENINGS = {
+    **{kind: OUTCOME_SENTENCES[outcome] for kind, outcome in OUTCOMES.items()},
+    DecisionKind.REFER_BACK: "Styrelsen har återremitterat ärendet om er ansökan.",
+    DecisionKind.TABLE: "Styrelsen har bordlagt ärendet om er ansökan.",
+}
+_AGREEMENT_COMES = (
+    "Vi skriver en överenskommelse med er. Den ska vara undertecknad innan insatsen börjar.",
+    "Ingenting betalas ut innan överenskommelsen är undertecknad.",
+    "Kontakta oss om ni vill ändra insatsens upplägg efter beslutet.",
+)
+_CHANGE_COMES = (
+    "Vi skickar en ny överenskommelse. Ändringen gäller när båda parter har undertecknat den.",
+    "Till dess gäller den tidigare överenskommelsen.",
+)
+_NEXT = {
+    DecisionKind.GRANT: _AGREEMENT_COMES,
+    DecisionKind.GRANT_IN_PART: _AGREEMENT_COMES,
+    DecisionKind.REJECT: (
+        "Ärendet avslutas hos oss. Ni kan lämna en ny ansökan om förutsättningarna ändras.",
+    ),
+    DecisionKind.REFER_BACK: (
+        "Ärendet bereds igen. Vi hör av oss om något behöver kompletteras.",
+        "Styrelsen tar upp ärendet på nytt när beredningen är klar.",
+    ),
+    DecisionKind.TABLE: ("Styrelsen tar upp ärendet på nytt. Ni behöver inte göra något.",),
+}
+
+
+def _signed_by(session: Session) -> dict[str, str]:
+    """Return the director, who writes for the office."""
+    seats = association.office_at(session, clock.today())
+    found = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
+    if found is None:
+        return {"namn": "Kansliet", "roll": ""}
+    return {"namn": found.name, "roll": found.title or found.role_word}
+
+
+def _by_year(amounts: Mapping[int, int]) -> list[dict[str, str]]:
+    return [
+        {"ar": str(year), "belopp": money.format_kronor(ore)}
+        for year, ore in sorted(amounts.items())
+    ]
+
+
+def _period(application: Application) -> str:
+    if application.starts_on is None or application.ends_on is None:
+        return ""
+    return f"{application.starts_on.isoformat()} till {application.ends_on.isoformat()}"
+
+
+def letter_context(
+    session: Session,
+    application: Application,
+    row: models.ApplicationDecision,
+    paragraph: models.RecordedDecision,
+    *,
+    appeal_ends: date | None,
+) -> Context:
+    """Return the data of the letter about a decision in effect, in BESLUTSMEDDELANDE's words."""
+    ruling = queries.ruling_of(row)
+    charter = association.charter(session)
+    # The answer to a change goes to the owner that asked for it, also when another takes over.
+    asking = (application.extends if application.topic else None) or application
+    organisation = application_queries.answers(session, asking.id).get("organisation", {})
+    table = queries.comparison(session, application) if row.kind in GRANTING else None
+    label = paragraph.paragraph_label.replace(" ", money.NBSP)
+    where = f"den {format_day(paragraph.meeting_on)}, {label}"
+    heading = f"Beslut om er ansökan, {application.name}"
+    return {
+        **head(
+            session, "Beslutsmeddelande", heading, application.case_number, by=paragraph.body_name
+        ),
+        "mottagare": {
+            "namn": asking.organisation,
+            "adress": _address_lines(organisation.get("postal_address") or ""),
+        },
+        "insats": application.name,
+        "inledning": _OPENINGS[DecisionKind.GRANT_IN_PART if row.ends_on else row.kind],
+        "beslutet": where,
+        "beslut_inledning": charter.decision_words.strip().rstrip(":"),
+        "beslut": list(paragraph.clauses),  # the words that were attested
+        "belopp": _by_year(ruling.by_year) if ruling.total and not table else [],
+        "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",
+        "andring": _compared(table),
+        "skal": parse_prose(" ".join(ruling.reasons.split())),
+        "nu": list(_CHANGE_COMES if table else _NEXT[row.kind]),
+        # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
+        "overklagande": _how_to_appeal(charter.how_to_appeal, appeal_ends)
+        if row.kind in OUTCOMES
+        else "",
+        "underskrift": _signed_by(session),
+    }
+
+
+def _how_to_appeal(text: str, last_day: date | None) -> str:
+    known = (
+        f"Sista dagen att överklaga det här beslutet är den {format_day(last_day)}."
+        if last_day
+        else ""
+    )
+    return "\n".join(filter(None, [text, known]))
+
+
+def _address_lines(address: str) -> str:
+    return "\n".join(part.strip() for part in address.replace("\n", ",").split(",") if part.strip())

@@ -1,0 +1,545 @@
+"""What a board can decide about an application, to be counted, and in official Swedish. Pure.
+
+Amounts are whole öre by (calendar year, line); a line is a cost that the association alone pays,
+its part of the costs that are paid together, or the whole amount when the budget parts nothing.
+
+Every clause is written without its leading "att".
+"""
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date
+from enum import StrEnum
+from types import MappingProxyType
+
+from app.funding.applications import domain
+from app.funding.applications.domain import (
+    ApplicationKind,
+    ApplicationOutcome,
+    DecisionKind,
+    changes,
+)
+from app.funding.applications.domain.budget import ASSOCIATION, TOGETHER, ApplicationBudget
+from app.funding.applications.domain.changes import Change, Grant, Line, Topic
+from app.kernel.core import money
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+from app.kernel.text.cleaning import split_att_clauses
+from app.kernel.text.swedish import format_day, join_words
+
+DECISION_WORDS = {
+    DecisionKind.GRANT: "Bevilja",
+    DecisionKind.GRANT_IN_PART: "Bevilja till en del",
+    DecisionKind.REJECT: "Avslå",
+    DecisionKind.REFER_BACK: "Återremittera",
+    DecisionKind.TABLE: "Bordlägga",
+}
+
+
+class Stage(StrEnum):
+    """The office proposes, the board decides; the two are kept apart."""
+
+    PROPOSAL = "proposal"
+    DECISION = "decision"
+
+
+Cell = tuple[int, int]
+"""A calendar year and the position of a line."""
+
+Amounts = Mapping[Cell, int]
+
+WHOLE_AMOUNT = "Medfinansiering"
+SHARED_COSTS = "Del av övriga kostnader"
+SHARED = 1000
+"""The position of the part of the costs that are paid together: after the costs of its own."""
+GRANTING = frozenset({DecisionKind.GRANT, DecisionKind.GRANT_IN_PART})
+OUTCOMES: Mapping[DecisionKind, ApplicationOutcome] = {
+    DecisionKind.GRANT: ApplicationOutcome.GRANTED,
+    DecisionKind.GRANT_IN_PART: ApplicationOutcome.GRANTED_IN_PART,
+    DecisionKind.REJECT: ApplicationOutcome.REJECTED,
+}
+
+SENTENCES = {
+    "grant.above_applied": (
+        "Beloppet är större än vad som har sökts för raden det året. Skriv högst {applied}."
+    ),
+    "grant.negative": "Beloppet kan inte vara mindre än noll.",
+    "grant.no_such_cell": "Sökanden har inte sökt något för den raden det året.",
+    "grant.nothing": "Skriv minst ett belopp, eller välj att avslå ansökan.",
+    "grant.not_less": (
+        "Beloppen är lika med hela det sökta beloppet. Välj Bevilja, eller sänk något belopp."
+    ),
+    "grant.no_reasons": "Skriv skälen till avslaget. De står i beslutet och i beslutsmeddelandet.",
+    "grant.no_refer_to": "Skriv till vem och för vad ärendet återremitteras.",
+    "grant.table_to_passed": "Ange en dag efter den {day}, eller lämna fältet tomt.",
+    "grant.end_outside": "Ange en dag från {first} till {last}: mellan det gällande och det sökta.",
+    "grant.after_end": (
+        "Pengar läggs på {year}, efter det slutdatumet. Bevilja inget för det året, eller begär en "
+        "komplettering med andra belopp."
+    ),
+    "grant.no_purpose": (
+        "Ansökan saknar ett ändamål enligt 7 § lagen om finansiell samordning. "
+        "Be sökanden komplettera innan pengar beviljas."
+    ),
+    "board.no_proposal_now": (
+        "Förslaget skrivs från det att ansökan är registrerad tills styrelsen har beslutat."
+    ),
+    "board.proposal_outdated": (
+        "Förslaget till beslut beviljar mer än ansökan nu gäller. Öppna förslaget, se över "
+        "beloppen och spara det igen."
+    ),
+    "board.no_such_meeting": (
+        "Välj ett av de sammanträden som visas. Dagordningen för de andra går inte att ändra."
+    ),
+    "board.not_on_agenda": "Ärendet är inte på någon dagordning.",
+    "board.other_words": (
+        "Beslutet lyder inte som den justerade paragrafen, och det går inte att ändra när det är "
+        "sparat. Ändra det, eller skriv varför det ändå är det beslut som paragrafen innehåller."
+    ),
+    "board.meeting_begun": (
+        "Sammanträdet har börjat. Ange vad styrelsen beslutade, eller ta bort paragrafen ur "
+        "protokollet om ärendet utgick."
+    ),
+    "grant.personal_number": (
+        "Texten innehåller {number}, som ser ut som ett personnummer. Ta bort numret, eller spara "
+        "och skriv vad det är i stället."
+    ),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class AppliedLine:
+    """One line that is applied for, in öre by calendar year."""
+
+    position: int
+    text: str
+    years: Mapping[int, int]
+
+
+@dataclass(frozen=True, slots=True)
+class Ruling:
+    """A proposal to the board or the board's decision; which fields matter depends on the kind."""
+
+    kind: DecisionKind
+    amounts: Amounts = field(default_factory=lambda: MappingProxyType({}))
+    conditions: tuple[str, ...] = ()
+    reasons: str = ""
+    refer_to: str = ""
+    table_to: date | None = None
+    ends_on: date | None = None  # of a change, when it is another than was asked
+
+    @property
+    def total(self) -> int:
+        """Return the granted (or proposed) amount in öre; 0 for what is no grant."""
+        return sum(self.amounts.values()) if self.kind in GRANTING else 0
+
+    @property
+    def by_year(self) -> dict[int, int]:
+        """Return öre by calendar year, years without money left out."""
+        return _sums((year, ore) for (year, _), ore in sorted(self.amounts.items()))
+
+    @property
+    def by_line(self) -> dict[int, int]:
+        """Return öre by line."""
+        return _sums((position, ore) for (_, position), ore in sorted(self.amounts.items()))
+
+
+def _sums(pairs: Iterable[tuple[int, int]]) -> dict[int, int]:
+    return {key: ore for key, ore in money.sum_by_key(pairs).items() if ore}
+
+
+def applied_lines(budget: ApplicationBudget, *, in_one: bool = False) -> tuple[AppliedLine, ...]:
+    """Return what is applied for, by cost as far as the budget says so.
+
+    The costs that name the association as the one who pays are lines of their own; what remains is
+    its part of those that are paid together. All is one line when they come to more than is
+    applied for any year, or ``in_one`` asks for it.
+    """
+    applied = {year: ore for year, ore in sorted(budget.applied.items()) if ore}
+    own = _own_lines(budget)
+    summed = _sums((year, ore) for line in own for year, ore in line.years.items())
+    if in_one or not summed or any(ore > applied.get(year, 0) for year, ore in summed.items()):
+        return (AppliedLine(0, WHOLE_AMOUNT, applied),)
+    rest = _sums((year, ore - summed.get(year, 0)) for year, ore in applied.items())
+    return (*own, AppliedLine(SHARED, _shared(budget), rest)) if rest else own
+
+
+def _own_lines(budget: ApplicationBudget) -> tuple[AppliedLine, ...]:
+    own = [
+        cost
+        for cost in budget.costs
+        if cost.total and (cost.financier == ASSOCIATION or budget.is_all_ours)
+    ]
+    return tuple(
+        AppliedLine(
+            position,
+            cost.words,
+            {int(year): ore for year, ore in cost.amounts.items() if year.isdigit() and ore},
+        )
+        for position, cost in enumerate(own, start=1)
+    )
+
+
+def _shared(budget: ApplicationBudget) -> str:
+    """Return the words for the costs that are paid together: the cost's own when it is one."""
+    shared = [cost for cost in budget.costs if cost.financier == TOGETHER and cost.total]
+    return shared[0].words if len(shared) == 1 else SHARED_COSTS
+
+
+def changed_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
+    """Return what a change applies for: the differences only (rule CHANGE)."""
+    years: dict[str, dict[int, int]] = {}
+    for (text, year), ore in moved.items():
+        years.setdefault(text, {})[year] = ore
+    return tuple(AppliedLine(at, *line) for at, line in enumerate(years.items(), start=1))
+
+
+def can_be_parted(lines: Iterable[AppliedLine]) -> bool:
+    """Say whether money is only asked for: half of a move or of nothing has no meaning."""
+    return min(in_full(lines).values(), default=0) > 0
+
+
+def in_full(lines: Iterable[AppliedLine]) -> dict[Cell, int]:
+    """Return the amounts that grant everything that is applied for."""
+    return {(year, line.position): ore for line in lines for year, ore in line.years.items()}
+
+
+def cell_errors(lines: Iterable[AppliedLine], amounts: Amounts) -> dict[Cell, DomainError]:
+    """Return what is wrong with each amount: no line and year above what is applied (rule PART)."""
+    applied = in_full(lines)
+    return {
+        cell: DomainError(
+            wrong, field=cell_name(*cell), applied=format_kronor(applied.get(cell, 0))
+        )
+        for cell, ore in amounts.items()
+        if (wrong := _wrong(ore, applied.get(cell, 0)))
+    }
+
+
+def _wrong(ore: int, applied: int) -> str | None:
+    if ore < 0:
+        return "grant.negative"
+    if ore and not applied:
+        return "grant.no_such_cell"
+    return "grant.above_applied" if ore > applied else None
+
+
+def cell_name(year: int, position: int) -> str:
+    """Return the name of the form field of one amount."""
+    return f"ore_{year}_{position}"
+
+
+def check_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
+    """Refuse a ruling that does not say what its kind asks for (rules PART, A5).
+
+    Raises:
+        DomainError: on the field that is wrong, the first amount first.
+    """
+    if ruling.kind is DecisionKind.GRANT_IN_PART:
+        _check_in_part(ruling, lines)
+    if ruling.kind is DecisionKind.REJECT and not ruling.reasons:
+        raise DomainError("grant.no_reasons", field="reasons")  # rule A5
+    if ruling.kind is DecisionKind.REFER_BACK and not ruling.refer_to:
+        raise DomainError("grant.no_refer_to", field="refer_to")
+
+
+def _check_in_part(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
+    if not can_be_parted(lines):
+        raise DomainError("change.whole", field="kind")
+    for error in cell_errors(lines, ruling.amounts).values():
+        raise error
+    if not ruling.total:
+        raise DomainError("grant.nothing", field="kind")
+    if ruling.total >= sum(in_full(lines).values()):
+        raise DomainError("grant.not_less", field="kind")
+
+
+def tidied(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
+    """Return the ruling with what its kind has no use for left out, and a grant filled in."""
+    kind = ruling.kind
+    amounts: Amounts = {}
+    if kind is DecisionKind.GRANT:
+        amounts = in_full(lines)
+    elif kind is DecisionKind.GRANT_IN_PART:
+        amounts = {cell: ore for cell, ore in sorted(ruling.amounts.items()) if ore}
+    return Ruling(
+        kind=kind,
+        amounts=amounts,
+        conditions=split_att_clauses(ruling.conditions) if kind in GRANTING else (),
+        reasons=ruling.reasons.strip()
+        if kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
+        else "",
+        refer_to=ruling.refer_to.strip() if kind is DecisionKind.REFER_BACK else "",
+        table_to=ruling.table_to if kind is DecisionKind.TABLE else None,
+        ends_on=ruling.ends_on if kind in GRANTING else None,
+    )
+
+
+# Words that begin a sentence of their own and are no names: small inside another sentence.
+_STARTERS = re.compile(
+    "Ansökan|Beloppet|Budgeten|De|Deltagarna|Den|Det|Ekonomin|Ett|En|Flera|Förbundet|"
+    "Förbundets|Huvudmannen|I|Ingen|Insatsen|Insatsens|Kostnaderna|Medel|Medlen|Målgruppen|"
+    "Pengarna|På|Ramen|Sökanden|Styrelsen|Underlaget|Utvärderingen|Vid|Årets|Överenskommelse|"
+    "Överenskommelsen|Redovisning|Redovisningen|Rapport|Rapportering|Resultatet|Resultaten|"
+    "Lägesrapport|Slutrapport|Minst|Ny|Nya|Nytt|Högst|Alla|Behovet|Frågan|Frågor|Ärendet|"
+    "Till|För|Efter|Innan|När|Om|Att"
+)
+_SEVERAL = re.compile(r"[.!?]\s+\S|\n")
+
+
+@dataclass(frozen=True, slots=True)
+class Matter:
+    """What a ruling is about, as its sentences name it."""
+
+    organisation: str
+    name: str
+    kind: ApplicationKind = ApplicationKind.NEW
+    starts_on: date | None = None
+    ends_on: date | None = None
+    change: Change | None = None
+    organisation_number: str = ""
+
+    @property
+    def applicant(self) -> str:
+        """Return who applies: for a change of owner, the one who leaves."""
+        return self.change.before.owner if self.change else self.organisation
+
+    @property
+    def new_end(self) -> date | None:
+        """Return the last day that a change asks for, when it is another than holds."""
+        return self.ends_on if self.change and self.change.before.ends_on != self.ends_on else None
+
+
+def granted_after(
+    change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]
+) -> Grant:
+    """Return what holds when a ruling has granted a change, whole or in part."""
+    texts = {line.position: line.text for line in lines}
+    # A proposal from before a completion may have lines that are no longer asked for.
+    amounts = in_full(lines) if ruling.kind is DecisionKind.GRANT else ruling.amounts
+    moved = {(texts[at], year): ore for (year, at), ore in amounts.items() if at in texts}
+    return replace(
+        change.before.plus(moved),
+        owner=matter.organisation,
+        owner_number=matter.organisation_number,
+        starts_on=matter.starts_on or change.before.starts_on,
+        ends_on=ruling.ends_on or matter.ends_on or change.before.ends_on,
+    )
+
+
+def with_end(ruling: Ruling, matter: Matter, *, attested: bool = False) -> Ruling:
+    """Return the ruling with an end of its own only when that is another than was asked.
+
+    What an ``attested`` § has granted is entered also when it has money after its end.
+
+    Raises:
+        DomainError: on ``ends_on``.
+    """
+    if matter.change is None or matter.new_end is None or ruling.kind not in GRANTING:
+        return replace(ruling, ends_on=None)
+    before, chosen = matter.change.before, ruling.ends_on or matter.new_end
+    first = max(min(before.ends_on, matter.new_end), matter.starts_on or date.min)
+    last = max(before.ends_on, matter.new_end)
+    if not first <= chosen <= last:
+        raise DomainError("grant.end_outside", field="ends_on", first=first, last=last)
+    late = [year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year]
+    if late and not attested:
+        raise DomainError("grant.after_end", field="ends_on", year=late[0])
+    return replace(ruling, ends_on=None if chosen == matter.new_end else chosen)
+
+
+def clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
+    """Return the att-satser that say what the ruling says, ready for agenda and minutes."""
+    if matter.change and ruling.kind in GRANTING:
+        after = granted_after(matter.change, matter, ruling, lines)
+        in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
+        rest = ["i övrigt avslå ansökan"] if in_part else []
+        return (*_change(matter.change, after, matter.name), *rest, *_conditions(ruling))
+    writers = {
+        DecisionKind.GRANT: _grant,
+        DecisionKind.GRANT_IN_PART: _grant_in_part,
+        DecisionKind.REJECT: _reject,
+        DecisionKind.REFER_BACK: _refer_back,
+        DecisionKind.TABLE: _table,
+    }
+    return tuple(writers[ruling.kind](ruling, matter, lines))
+
+
+def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
+    """Yield att-satser that can be read alone: each says what held and what holds instead."""
+    before, what = change.before, f"insatsen {name}"
+    if change.topic is Topic.CANCEL:
+        first = format_day(before.starts_on)
+        yield f"godkänna att {what}, som skulle ha börjat den {first}, ställs in"
+    if after.owner_words != before.owner_words:
+        yield (
+            f"godkänna {after.owner_words} som huvudman för {what} i stället för "
+            f"{before.owner_words}"
+        )
+    yield from _other_days(before, after, what)
+    more = after.total - before.total
+    if more > 0:
+        yield f"bevilja {after.owner} ytterligare högst {format_kronor(more)} för {what}"
+    if (moved := changes.difference(before, after)) and after.lines:
+        yield f"ändra beloppen för {what}: " + join_words(
+            f"{text} {year} från {format_kronor(before.amounts.get((text, year), 0))} till "
+            f"{format_kronor(after.amounts.get((text, year), 0))}"
+            for text, year in moved
+        )
+    if more < 0:
+        yield f"återföra {format_kronor(-more)} till ramen för insatser"
+    if more:
+        sums = f"från {format_kronor(before.total)} till {format_kronor(after.total)}"
+        yield f"det sammanlagda beviljade beloppet därmed ändras {sums}"
+    else:
+        yield f"det sammanlagda beviljade beloppet, {format_kronor(before.total)}, är oförändrat"
+
+
+def _other_days(before: Grant, after: Grant, what: str) -> Iterable[str]:
+    if after.starts_on != before.starts_on:
+        days = f"från den {format_day(before.starts_on)} till den {format_day(after.starts_on)}"
+        yield f"flytta starten för {what} {days}"
+    days = f"den {format_day(after.ends_on)} i stället för den {format_day(before.ends_on)}"
+    if after.ends_on > before.ends_on:
+        yield f"förlänga {what} så att den slutar {days}"
+    elif after.ends_on < before.ends_on:
+        yield f"avsluta {what} i förtid, {days}"
+
+
+def _grant(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
+    yield from _prolong(matter)
+    if ruling.total:
+        amount = f"medfinansiering med högst {format_kronor(ruling.total)}"
+        yield (
+            f"bevilja {matter.organisation} {amount} för insatsen {matter.name}"
+            f"{_period(matter)}{_by_year(ruling)}"
+        )
+    yield from _rest(ruling, lines)
+
+
+def _grant_in_part(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
+    yield from _prolong(matter)
+    yield (
+        f"bevilja ansökan från {matter.organisation} om medfinansiering av insatsen {matter.name} "
+        f"till en del, med högst {format_kronor(ruling.total)}{_period(matter)}{_by_year(ruling)}, "
+        "och i övrigt avslå den"
+    )
+    yield from _rest(ruling, lines)
+
+
+def _prolong(matter: Matter) -> Iterable[str]:
+    if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
+        yield f"förlänga insatsen {matter.name} till och med den {format_day(matter.ends_on)}"
+    elif matter.kind is ApplicationKind.CHANGE:
+        yield f"godkänna den sökta ändringen av insatsen {matter.name}"
+
+
+def _rest(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
+    texts = {line.position: line.text for line in lines}
+    shares = [(texts.get(position, ""), ore) for position, ore in ruling.by_line.items()]
+    if len(shares) > 1:
+        named = join_words(f"{text} med {format_kronor(ore)}" for text, ore in shares)
+        yield f"fördela beloppet på {named}"
+    yield from _conditions(ruling)
+
+
+def _conditions(ruling: Ruling) -> Iterable[str]:
+    for condition in ruling.conditions:
+        yield f"som villkor ange att {inside(condition)}"
+
+
+def _reject(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+    about = changes.about_words(matter.change.topic if matter.change else None)
+    what = f"avslå ansökan från {matter.applicant} om {about} av insatsen {matter.name}"
+    yield f"{what} {motivated(ruling.reasons)}"
+
+
+def motivated(reasons: str) -> str:
+    """Return reasons as the end of a sentence (rule A5): "med motiveringen att insatsen …"."""
+    if _SEVERAL.search(reasons.strip()):
+        return f"med följande motivering: {' '.join(reasons.split())}".rstrip(".")
+    return f"med motiveringen att {inside(reasons)}"
+
+
+def _refer_back(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+    where = inside(ruling.refer_to)
+    link = "" if where.startswith(("till ", "för ")) else "för att "
+    yield f"återremittera ärendet {link}{where}"
+
+
+def _table(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+    when = (
+        f"sammanträdet den {format_day(ruling.table_to)}"
+        if ruling.table_to
+        else "nästa sammanträde"
+    )
+    yield f"bordlägga ärendet till {when}"
+
+
+def asked(matter: Matter, applied_ore: int) -> str:
+    """Return what is applied for in a sentence."""
+    if matter.change:
+        what = changes.TOPIC_WORDS[matter.change.topic].lower()
+        return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {what}."
+    amount = f"{format_kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
+    if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
+        more = f" och om {amount}" if applied_ore else ""
+        return (
+            f"{matter.organisation} ansöker om förlängning av insatsen {matter.name} till och med "
+            f"den {format_day(matter.ends_on)}{more}."
+        )
+    if matter.kind is ApplicationKind.CHANGE and not applied_ore:
+        return f"{matter.organisation} ansöker om ändring av insatsen {matter.name}."
+    return f"{matter.organisation} ansöker om {amount} för insatsen {matter.name}{_period(matter)}."
+
+
+def _period(matter: Matter) -> str:
+    if matter.starts_on is None or matter.ends_on is None:
+        return ""
+    first, last = matter.starts_on.year, matter.ends_on.year
+    return f" under {first}" if first == last else f" under perioden {first}–{last}"
+
+
+def _by_year(ruling: Ruling) -> str:
+    years = ruling.by_year
+    if len(years) < 2:  # noqa: PLR2004 -- one amount needs no sharing out
+        return ""
+    return ", fördelat med " + join_words(
+        f"{format_kronor(ore)} {year}" for year, ore in years.items()
+    )
+
+
+def inside(sentence: str) -> str:
+    """Return a sentence as part of another one: no leading "att", no full stop, small first."""
+    text = re.sub(r"^att\s+", "", " ".join(sentence.split()), flags=re.IGNORECASE).rstrip(".")
+    first = text.split(" ", 1)[0]
+    return text[:1].lower() + text[1:] if _STARTERS.fullmatch(first) else text
+
+
+def same_words(attested: Iterable[str], composed: Iterable[str]) -> bool:
+    """Say whether everything that was composed stands in the attested §, whatever the spacing.
+
+    A § may hold more, for instance that it is declared attested at once.
+    """
+    found = {_plain(text) for text in attested}
+    return all(_plain(text) in found for text in composed)
+
+
+def _plain(text: str) -> str:
+    return " ".join(text.split()).rstrip(".").casefold()
+
+
+OUTCOME_SENTENCES = {
+    domain.ApplicationOutcome.GRANTED: "Styrelsen har beslutat att bevilja er ansökan.",
+    domain.ApplicationOutcome.GRANTED_IN_PART: (
+        "Styrelsen har beslutat att bevilja er ansökan till en del."
+    ),
+    domain.ApplicationOutcome.REJECTED: "Styrelsen har beslutat att avslå er ansökan.",
+}
+
+
+def in_short(ruling: Ruling) -> str:
+    """Return a ruling in a line: "Bevilja till en del, 300 000 kr"."""
+    amount = f", {money.format_kronor(ruling.total)}" if ruling.total else ""
+    return f"{DECISION_WORDS[ruling.kind]}{amount}"

@@ -1,0 +1,155 @@
+"""Forms of proposal, decision and frame."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import asdict, replace
+from datetime import date
+from typing import Any
+
+from wtforms import RadioField
+from wtforms.validators import InputRequired
+
+from app.funding.applications.domain import DecisionKind
+from app.funding.applications.forms import NumbersForm
+from app.funding.rulings import domain
+from app.funding.rulings.domain import DECISION_WORDS, AppliedLine, Cell, Ruling
+from app.kernel.core.errors import format_error
+from app.kernel.http import forms
+
+_TEXT = 4000
+
+
+class RulingForm(NumbersForm, forms.EditForm):
+    """A proposal or a decision; the amounts are fields of their own, see :func:`ruling_form`."""
+
+    where = "beslutet"
+
+    kind = RadioField(
+        "Beslut",
+        [InputRequired("Välj ett av alternativen.")],
+        choices={str(kind): word for kind, word in DECISION_WORDS.items()},
+        coerce=DecisionKind,
+    )
+    conditions = forms.LongTextField(
+        "Villkor",
+        limit=_TEXT,
+        description="Ett på varje rad, till exempel: Insatsen redovisar två gånger om året.",
+    )
+    reasons = forms.LongTextField(
+        "Skäl",
+        limit=_TEXT,
+        description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",
+    )
+    refer_to = forms.LongTextField(
+        "Återremitteras till och för",
+        limit=_TEXT,
+        description="Fortsätt meningen: återremittera ärendet …, till exempel till "
+        "utvecklingsgruppen för att beskriva målgruppen.",
+    )
+    table_to = forms.DateField(
+        "Bordläggs till sammanträdet", description="Lämna tomt för nästa sammanträde."
+    )
+    ends_on = forms.DateField(
+        "Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta."
+    )
+    ground = forms.TextField(
+        "Varför är det samma beslut som i paragrafen?",
+        description="Till exempel: paragrafen säger medfinansiera, med samma belopp. Det står i "
+        "loggen.",
+    )
+
+    lines: Sequence[AppliedLine] = ()
+    new_end: date | None = None  # that a change asks for
+
+    @property
+    def cells(self) -> list[Cell]:
+        """Return every line and year that can be granted in part."""
+        return sorted(domain.in_full(self.lines)) if domain.can_be_parted(self.lines) else []
+
+    @property
+    def years(self) -> list[int]:
+        """Return the years that something is applied for."""
+        return sorted({year for year, _ in self.cells})
+
+    def cell(self, year: int, position: int) -> Any:
+        """Return the field of one amount, or None where nothing is applied for."""
+        return self._fields.get(domain.cell_name(year, position))
+
+    @property
+    def ruling(self) -> Ruling:
+        """Return what was typed as a value."""
+        return Ruling(
+            kind=self.kind.data,
+            amounts={cell: self.cell(*cell).data or 0 for cell in self.cells},
+            conditions=tuple((self.conditions.data or "").splitlines()),
+            reasons=self.reasons.data or "",
+            refer_to=self.refer_to.data or "",
+            table_to=self.table_to.data,
+            ends_on=self.ends_on.data if self.ends_on.data != self.new_end else None,
+        )
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return {"wanted": self.ruling, "version": self.version.data or 0}
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Say beside each cell what is wrong with its amount (rule PART)."""
+        fine = bool(super().validate(extra_validators))
+        if self.kind.data is DecisionKind.GRANT and self._amount_typed():
+            told = "Du har ändrat ett belopp. Välj Bevilja till en del, eller skriv det sökta igen."
+            self.kind.errors = [told]
+            return False
+        if self.kind.data is not DecisionKind.GRANT_IN_PART:
+            return fine
+        faults = domain.cell_errors(self.lines, self.ruling.amounts)
+        for (year, position), error in faults.items():
+            field = self.cell(year, position)
+            field.errors = [*field.errors, format_error(error)]
+        return fine and not faults
+
+    def _amount_typed(self) -> bool:
+        """Say whether a cell holds something else than is applied for and than it was given."""
+        full = domain.in_full(self.lines)
+        fields = ((self.cell(*cell), full.get(cell)) for cell in self.cells)
+        return any(one.data not in {None, one.object_data, ore} for one, ore in fields)
+
+
+def ruling_form(
+    lines: Sequence[AppliedLine], ruling: Ruling | None, version: int, new_end: date | None = None
+) -> RulingForm:
+    """Return the form with one field for each line and year, filled from a ruling."""
+    fields = {
+        domain.cell_name(year, line.position): forms.MoneyField(f"{line.text} {year}")
+        for line in lines
+        for year in line.years
+        if domain.can_be_parted(lines)
+    }
+
+    shown = ruling or Ruling(DecisionKind.GRANT, domain.in_full(lines))
+    amounts = shown.amounts or domain.in_full(lines)
+    data = {
+        **asdict(replace(shown, amounts={})),
+        "conditions": "\n".join(shown.conditions),
+        "ends_on": shown.ends_on or new_end,
+        "version": version,
+        **{domain.cell_name(*cell): amounts.get(cell, 0) for cell in domain.in_full(lines)},
+    }
+    form = RulingForm.with_fields({**fields, "lines": tuple(lines), "new_end": new_end}, data=data)
+    form.ground.flags.optional = False
+    if not form.cells:
+        whole = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
+        form.kind.choices = {str(k): word for k, word in DECISION_WORDS.items() if k in whole}
+    return form
+
+
+class FrameForm(forms.Form):
+    """The frame of one year."""
+
+    year = forms.WholeNumberField("År")
+    ore = forms.MoneyField("Ram för insatser")
+    source = forms.TextField(
+        "Beslut", description="Var ramen är beslutad, till exempel Budget 2017, § 66/2016."
+    )
+    version = forms.VersionField()

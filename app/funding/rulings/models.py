@@ -1,0 +1,126 @@
+"""Rows of what the board grants: the frame, decisions with their lines, and letters."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import Any
+
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship, synonym
+
+from app.documents.files.models import FileVersion
+from app.funding.applications import domain
+from app.funding.applications.models import Application
+from app.funding.rulings.domain import Stage
+from app.kernel.database.append_only import append_only
+from app.kernel.database.db import Base, enum_check
+
+
+class FundFrame(Base):
+    """The year's frame for initiatives (rule FRAME)."""
+
+    __tablename__ = "fund_frame"
+    __table_args__ = (CheckConstraint("ore >= 0", name="not_negative"),)
+
+    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    id: Mapped[int] = synonym("year")  # by which the log names it
+    ore: Mapped[int] = mapped_column(BigInteger)
+    source: Mapped[str] = mapped_column(default="")  # "Budget 2017, § 62/2016"
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class ApplicationDecision(Base):
+    """What is proposed to the board, or what the board decided, in a form that can be counted.
+
+    A round has one proposal and at most one decision; a decision takes effect when the § is
+    attested (rule DEC), which sets ``record_id``.
+    """
+
+    __tablename__ = "application_decision"
+    __table_args__ = (
+        enum_check("stage", Stage),
+        enum_check("kind", domain.DecisionKind),
+        UniqueConstraint("application_id", "round", "stage"),
+        CheckConstraint(
+            "stage = 'decision' OR record_id IS NULL", name="only_decisions_take_effect"
+        ),
+        CheckConstraint("kind <> 'reject' OR reasons <> ''", name="rejection_has_reasons"),  # A5
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    round: Mapped[int]
+    stage: Mapped[Stage]
+    kind: Mapped[domain.DecisionKind]
+    conditions: Mapped[str] = mapped_column(default="")  # one a line
+    reasons: Mapped[str] = mapped_column(default="")
+    refer_to: Mapped[str] = mapped_column(default="")  # for what, when it is referred back
+    table_to: Mapped[date | None]  # the meeting that it is tabled to
+    ends_on: Mapped[date | None]  # of a change, when the board gives another than was asked
+    meeting_on: Mapped[date | None]  # the meeting whose agenda it is on
+    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
+    written_at: Mapped[datetime]
+    written_by: Mapped[str]
+    moved_in: Mapped[bool] = mapped_column(default=False)  # in effect by minutes from before
+    version_id: Mapped[int] = mapped_column()
+
+    application: Mapped[Application] = relationship()
+    lines: Mapped[list[GrantLine]] = relationship(
+        order_by="GrantLine.year, GrantLine.position", cascade="all, delete-orphan"
+    )
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class RecordedDecision(Base):
+    """A § about a case, as the attested minutes sent it back; nothing else decides (rule DEC)."""
+
+    __tablename__ = "recorded_decision"
+    __table_args__ = (UniqueConstraint("case_id", "record_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))
+    record_id: Mapped[int] = mapped_column(ForeignKey("record.id"), unique=True)
+    round: Mapped[int | None]  # the application's round when it came; None: not on the agenda
+    meeting_on: Mapped[date]
+    body_name: Mapped[str]
+    paragraph_label: Mapped[str]
+    clauses: Mapped[list[Any]]  # att-satser without the word "att", as they were attested
+    recorded_at: Mapped[datetime]
+
+
+class GrantLine(Base):
+    """An amount granted (or proposed) for one line of the budget in one calendar year.
+
+    Less than nothing when a change takes from what was granted before: the sum is what holds.
+    """
+
+    __tablename__ = "grant_line"
+    __table_args__ = (UniqueConstraint("decision_id", "year", "position"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    decision_id: Mapped[int] = mapped_column(ForeignKey("application_decision.id"))
+    year: Mapped[int] = mapped_column(index=True)
+    position: Mapped[int]  # the line of the budget; 0 when the whole amount is one line
+    text: Mapped[str] = mapped_column(default="")  # the line in words
+    ore: Mapped[int] = mapped_column(BigInteger)
+
+
+class DecisionLetter(Base):
+    """The letter that tells the applicant what was decided."""
+
+    __tablename__ = "decision_letter"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    decision_id: Mapped[int] = mapped_column(ForeignKey("application_decision.id"), unique=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    sent_at: Mapped[datetime | None]
+    sent_to: Mapped[str] = mapped_column(default="")
+
+    decision: Mapped[ApplicationDecision] = relationship()
+    file_version: Mapped[FileVersion] = relationship()
+
+
+append_only(RecordedDecision)

@@ -1,0 +1,242 @@
+"""What is proposed, decided and written about one application."""
+
+from collections.abc import Sequence
+from datetime import date
+from typing import Any
+
+from sqlalchemy import Select, func, select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.funding.applications.domain import DecisionKind, changes, form
+from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.changes import Change, Grant
+from app.funding.applications.domain.form import Content, ShownTable
+from app.funding.applications.models import Application
+from app.funding.applications.queries import counting_answers, section_row
+from app.funding.rulings import domain, models
+from app.funding.rulings.domain import GRANTING, Ruling, Stage, granted_after
+from app.funding.rulings.models import ApplicationDecision, RecordedDecision
+from app.kernel.database import db
+
+_ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
+
+
+IN_EFFECT = ApplicationDecision.record_id.is_not(None) | ApplicationDecision.moved_in
+"""Holds for decisions that an attested § carries (rule DEC), here or from before the move."""
+
+
+def current_round(session: Session, application_id: int) -> int:
+    """Return the round: 1, and one more for each time the board referred it back or tabled it."""
+    ended = (
+        one.record_id is not None and one.kind in _ROUND_ENDS
+        for one in rulings(session, application_id)
+    )
+    return sum(ended) + 1
+
+
+def rulings(session: Session, application_id: int) -> Sequence[ApplicationDecision]:
+    """Return every proposal and decision, the latest round first and its proposal first.
+
+    They are a handful; a page that only reads asks for them once.
+    """
+    asked = (
+        select(ApplicationDecision)
+        .where(ApplicationDecision.application_id == application_id)
+        .options(selectinload(ApplicationDecision.lines))
+        .order_by(ApplicationDecision.round.desc(), ApplicationDecision.stage.desc())
+    )
+    return db.memoize(session, f"rulings of {application_id}", lambda: session.scalars(asked).all())
+
+
+def ruling_row(
+    session: Session, application_id: int, stage: Stage, number: int = 0
+) -> ApplicationDecision | None:
+    """Return the proposal or the decision of a round, the present one unless it is given."""
+    wanted = (number or current_round(session, application_id), stage)
+    found = (one for one in rulings(session, application_id) if (one.round, one.stage) == wanted)
+    return next(found, None)
+
+
+def proposal(session: Session, application_id: int) -> ApplicationDecision | None:
+    """Return the office's proposal of the present round, or None."""
+    return ruling_row(session, application_id, Stage.PROPOSAL)
+
+
+def decision(session: Session, application_id: int) -> ApplicationDecision | None:
+    """Return what the board decided in the present round, or None; see ``record_id`` for effect."""
+    return ruling_row(session, application_id, Stage.DECISION)
+
+
+def board_day(session: Session, application_id: int) -> date | None:
+    """Return the day of the board's meeting whose agenda the application has been put on."""
+    proposals = (one for one in rulings(session, application_id) if one.stage is Stage.PROPOSAL)
+    return next((one.meeting_on for one in proposals), None)
+
+
+def latest_in_effect(session: Session, application_id: int) -> ApplicationDecision | None:
+    """Return the latest decision that an attested § carries, or None (rule DEC)."""
+    found = (one for one in rulings(session, application_id) if one.record_id is not None)
+    return next(found, None)
+
+
+def effect(
+    session: Session, application_id: int
+) -> tuple[ApplicationDecision, RecordedDecision] | None:
+    """Return the latest decision in effect with the attested § that carries it, or None."""
+    row = latest_in_effect(session, application_id)
+    if row is None:
+        return None
+    carried = select(RecordedDecision).where(RecordedDecision.record_id == row.record_id)
+    return row, session.scalars(carried).one()
+
+
+def ruling_of(row: ApplicationDecision) -> domain.Ruling:
+    """Return a row as a value."""
+    return domain.Ruling(
+        kind=row.kind,
+        amounts={(line.year, line.position): line.ore for line in row.lines},
+        conditions=tuple(row.conditions.splitlines()),
+        reasons=row.reasons,
+        refer_to=row.refer_to,
+        table_to=row.table_to,
+        ends_on=row.ends_on,
+    )
+
+
+def matter_of(application: Application) -> domain.Matter:
+    """Return what a ruling about the application names."""
+    return db.from_row(domain.Matter, application, change=application.form.change)
+
+
+def lines_of(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
+    """Return what is applied for, by line and year; a page that only reads asks once."""
+    return db.memoize(
+        session, f"lines of {application_id}", lambda: _lines(session, application_id)
+    )
+
+
+def _lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
+    if change := session.get_one(Application, application_id).form.change:
+        after = changes.asked_for(change, counting_answers(session, application_id))
+        return domain.changed_lines(changes.difference(change.before, after))
+    section = section_row(session, application_id, form.BUDGET)
+    budget = budget_of(section.content if section else None)
+    lines = domain.applied_lines(budget)
+    if (lines[-1].position == domain.SHARED or budget.is_all_ours) and _ruled_in_one(
+        session, application_id
+    ):
+        return domain.applied_lines(budget, in_one=True)
+    return lines
+
+
+def after_change(session: Session, application: Application, change: Change) -> Grant:
+    """Return what holds by the § that granted a change."""
+    row = next(one for one in rulings(session, application.id) if one.record_id)
+    lines = lines_of(session, application.id)
+    return domain.granted_after(change, matter_of(application), ruling_of(row), lines)
+
+
+def _ruled_in_one(session: Session, application_id: int) -> bool:
+    """Say whether a proposal or a decision already gives the whole amount as one line."""
+    ruled = select(models.GrantLine.id).join(
+        ApplicationDecision, models.GrantLine.decision_id == ApplicationDecision.id
+    )
+    ruled = ruled.where(
+        ApplicationDecision.application_id == application_id,
+        models.GrantLine.position == 0,
+        models.GrantLine.text == domain.WHOLE_AMOUNT,
+    )
+    return session.scalar(ruled.limit(1)) is not None
+
+
+def recorded(session: Session, case_id: int) -> Sequence[RecordedDecision]:
+    """Return the §§ about a case that attested minutes have sent back, the latest first."""
+    return session.scalars(
+        select(RecordedDecision)
+        .where(RecordedDecision.case_id == case_id)
+        .order_by(RecordedDecision.meeting_on.desc(), RecordedDecision.id.desc())
+    ).all()
+
+
+def recorded_by(session: Session, record_id: int) -> RecordedDecision | None:
+    """Return the § of a record, or None."""
+    return session.scalar(select(RecordedDecision).where(RecordedDecision.record_id == record_id))
+
+
+def waiting_paragraph(session: Session, application: Application) -> RecordedDecision | None:
+    """Return an attested § of this round whose decision has not been applied yet, the first one."""
+    return session.scalar(
+        select(RecordedDecision)
+        .where(
+            RecordedDecision.case_id == application.case_id,
+            RecordedDecision.round == current_round(session, application.id),
+            RecordedDecision.record_id.not_in(
+                select(ApplicationDecision.record_id).where(
+                    ApplicationDecision.record_id.is_not(None)
+                )
+            ),
+        )
+        .order_by(RecordedDecision.id)
+        .limit(1)
+    )
+
+
+def letter(session: Session, decision_id: int) -> models.DecisionLetter | None:
+    """Return the letter about a decision, or None."""
+    return session.scalar(
+        select(models.DecisionLetter)
+        .where(models.DecisionLetter.decision_id == decision_id)
+        .options(joinedload(models.DecisionLetter.file_version))
+    )
+
+
+def sent_letter(session: Session, application_id: int) -> models.DecisionLetter | None:
+    """Return the letter about the latest decision in effect, once it has been sent."""
+    row = latest_in_effect(session, application_id)
+    found = letter(session, row.id) if row else None
+    return found if found and found.sent_at else None
+
+
+def granted_lines() -> Select[*tuple[Any, ...]]:
+    """Return the statement of what rulings grant, by year."""
+    return (
+        select(models.GrantLine.year, func.sum(models.GrantLine.ore))
+        .join(ApplicationDecision, ApplicationDecision.id == models.GrantLine.decision_id)
+        .where(ApplicationDecision.kind.in_(domain.GRANTING))
+        .group_by(models.GrantLine.year)
+    )
+
+
+def by_year(session: Session, statement: Select[*tuple[Any, ...]]) -> dict[int, int]:
+    """Return the öre of each year in a statement; years without money are left out."""
+    return {year: int(ore) for year, ore in session.execute(statement) if ore}
+
+
+def granted_by_year(session: Session, application_ids: Sequence[int]) -> dict[int, int]:
+    """Return what attested §§ have granted these applications, in öre by calendar year."""
+    own = granted_lines().where(ApplicationDecision.application_id.in_(application_ids), IN_EFFECT)
+    return by_year(session, own.order_by(models.GrantLine.year))
+
+
+def comparison(
+    session: Session,
+    application: Application,
+    *,
+    ruling: Ruling | None = None,
+    content: Content | None = None,
+) -> ShownTable | None:
+    """Return a change beside what held: as a ruling or the board grants it, or else as it is asked.
+
+    None for an application that is no change.
+    """
+    change = application.form.change
+    if change is None:
+        return None
+    if ruling is None and (row := latest_in_effect(session, application.id)):
+        ruling = ruling_of(row)
+    if ruling and ruling.kind in GRANTING:
+        lines = lines_of(session, application.id)
+        after = granted_after(change, matter_of(application), ruling, lines)
+    else:
+        after = changes.asked_for(change, content or counting_answers(session, application.id))
+    return changes.side_by_side(change, after)

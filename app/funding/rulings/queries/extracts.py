@@ -1,0 +1,47 @@
+"""What the sender of minute extracts needs to know about applicants."""
+
+from collections.abc import Sequence
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.models import Person
+from app.decisions.extracts.domain import Known
+from app.decisions.extracts.queries import LetterRow
+from app.funding.applications.domain import WriterPart
+from app.funding.applications.models import Application, Collaborator
+from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
+from app.kernel.database import db
+
+
+def list_decision_letters(session: Session, case_ids: Sequence[int]) -> list[LetterRow]:
+    return db.fetch_all(
+        session,
+        LetterRow,
+        select(
+            RecordedDecision.case_id,
+            RecordedDecision.meeting_on.label("held_on"),
+            Application.id.label("application_id"),
+            Application.organisation,
+            DecisionLetter.sent_at,
+        )
+        .join(Application, Application.case_id == RecordedDecision.case_id)
+        # The office may not have stated yet what the § decided about the application.
+        .outerjoin(ApplicationDecision, ApplicationDecision.record_id == RecordedDecision.record_id)
+        .outerjoin(DecisionLetter, DecisionLetter.decision_id == ApplicationDecision.id)
+        .where(RecordedDecision.case_id.in_(case_ids))
+        .order_by(RecordedDecision.id),
+    )
+
+
+def list_applicant_contacts(session: Session) -> list[Known]:
+    """List each collaborator's address under the application's name, the newest first."""
+    return db.fetch_all(
+        session,
+        Known,
+        select(Application.name, Application.organisation, Person.email)
+        .join(Collaborator, Collaborator.application_id == Application.id)
+        .join(Person, Person.id == Collaborator.person_id)
+        .where(Person.email != "", Collaborator.part != WriterPart.FORMER)
+        .order_by(Application.id.desc(), Collaborator.id),
+    )

@@ -1,0 +1,197 @@
+"""The year's frame, and what is decided and reserved against it (rule FRAME)."""
+
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from sqlalchemy import BigInteger, Select, cast, func, select
+from sqlalchemy.orm import Session
+
+from app.funding.applications import domain, models
+from app.funding.applications.domain.changes import Line
+from app.funding.applications.models import Application
+from app.funding.rulings import queries
+from app.funding.rulings.domain import Ruling, Stage
+from app.funding.rulings.domain.frame import FrameFacts, FrameYear, frame_years
+from app.funding.rulings.models import ApplicationDecision, FundFrame, GrantLine
+from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
+
+never_used: Hook[[Session], Iterable[tuple[int, int]]] = Hook("applications.never_used")
+"""Answers with (calendar year, öre) that was granted and has come back (rule FRAME)."""
+
+
+budgeted: Hook[[Session, int], str] = Hook("applications.budgeted")
+"""Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
+
+
+back_already: Hook[[Session, int, Mapping[Line, int]], Mapping[int, int]] = Hook(
+    "applications.back_already"
+)
+"""Answers with öre by year that the frame has back already of what a change would give it.
+
+It is given the application that the change goes on from, and what each line gets or gives up.
+"""
+
+
+def frames(session: Session) -> Sequence[FundFrame]:
+    """Return the frames that have been decided, the latest year first."""
+    return session.scalars(select(FundFrame).order_by(FundFrame.year.desc())).all()
+
+
+def frame_of(session: Session, year: int) -> FundFrame | None:
+    """Return the frame of a year, or None."""
+    return session.get(FundFrame, year)
+
+
+def room(
+    session: Session,
+    *,
+    application: Application | None = None,
+    ruling: Ruling | None = None,
+    also: Iterable[int] = (),
+) -> list[FrameYear]:
+    """Return the room this year and the next three, with what a ruling would take (rule FRAME).
+
+    An ``application`` that is on an agenda is counted by its proposal there; ``ruling`` is what
+    its page is about to say.
+    """
+    facts = frame_facts(session, application=application, ruling=ruling)
+    years = set(ruling.by_year) if ruling else set()
+    return frame_years(facts, first=clock.today().year, years={*years, *also})
+
+
+@dataclass(frozen=True, slots=True)
+class DecidedRow:
+    """What one § takes of one year's frame, or below zero gives back."""
+
+    year: int
+    application: Application
+    ore: int
+
+
+def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
+    """Return the §§ that the decided sums of some years are made of, the oldest first."""
+    ore = cast(func.sum(GrantLine.ore), BigInteger)
+    statement = (
+        standing_grants()
+        .with_only_columns(GrantLine.year, Application, ore)
+        .where(GrantLine.year.in_(years))
+        .group_by(Application.id)
+        .having(ore != 0)
+        .order_by(GrantLine.year, Application.decided_on, Application.id)
+    )
+    return [DecidedRow(year, one, ore) for year, one, ore in session.execute(statement)]
+
+
+def standing_grants() -> Select[*tuple[Any, ...]]:
+    """Return the statement of what is granted and not declined, by year (rule FRAME)."""
+    return (
+        queries.granted_lines()
+        .join(Application, Application.id == ApplicationDecision.application_id)
+        .where(queries.IN_EFFECT, Application.declined_on.is_(None))
+    )
+
+
+def takes(session: Session, application: Application, ruling: Ruling) -> dict[int, int]:
+    """Return what a ruling would take of each year's frame, or below zero give it (rule FRAME)."""
+    found = dict(ruling.by_year)
+    if application.extends_id and any(ore < 0 for ore in ruling.amounts.values()):
+        texts = {one.position: one.text for one in queries.lines_of(session, application.id)}
+        lines = {(texts.get(at, ""), year): ore for (year, at), ore in ruling.amounts.items()}
+        for answer in back_already(session, application.extends_id, lines):
+            found |= {year: found.get(year, 0) + ore for year, ore in answer.items()}
+    return found
+
+
+def _on_agendas(session: Session) -> dict[int, int]:
+    """Return what the proposals on agendas would take; those that give back are looked into."""
+    rows = session.execute(_proposed().add_columns(func.min(GrantLine.ore))).all()
+    found = Counter({year: int(ore) for year, ore, _ in rows})
+    if any(least < 0 for *_, least in rows):
+        lowering = _proposed().with_only_columns(GrantLine.decision_id).where(GrantLine.ore < 0)
+        for decision_id in set(session.scalars(lowering.group_by(GrantLine.decision_id))):
+            row = session.get_one(ApplicationDecision, decision_id)
+            found.update(takes(session, row.application, queries.ruling_of(row)))
+            found.subtract(queries.ruling_of(row).by_year)
+    return {year: ore for year, ore in found.items() if ore}
+
+
+def frame_facts(
+    session: Session, *, application: Application | None = None, ruling: Ruling | None = None
+) -> FrameFacts:
+    """Return the sums, in five statements however many applications there are.
+
+    A sixth asks for what is reserved for the application on the page.
+    """
+    reserved = _reserved(session)
+    here: dict[int, int] = {}
+    here_reserved: dict[int, int] = {}
+    if application and ruling and application.state in domain.PENDING:
+        here = takes(session, application, ruling)
+        if application.reserved:
+            here_reserved = queries.by_year(
+                session, _applied().where(Application.id == application.id)
+            )
+    return FrameFacts(
+        frames={one.year: one.ore for one in frames(session)},
+        decided=_decided(session),
+        reserved=reserved[False],
+        reserved_on_agenda=reserved[True],
+        on_agenda=_on_agendas(session),
+        here=here,
+        here_reserved=here_reserved,
+    )
+
+
+def _decided(session: Session) -> dict[int, int]:
+    """Return what §§ have granted, less what has been declined or never used (rule FRAME)."""
+    found = queries.by_year(session, standing_grants())
+    for year, ore in (one for answer in never_used(session) for one in answer):
+        found[year] = found.get(year, 0) - ore
+    return found
+
+
+def _reserved(session: Session) -> dict[bool, dict[int, int]]:
+    """Return what is reserved by year, for what is on an agenda (True) and for other pending."""
+    on_agenda = Application.state == domain.ApplicationState.ON_AGENDA
+    rows = session.execute(
+        _applied()
+        .add_columns(on_agenda)
+        .where(Application.state.in_([*domain.PENDING, domain.ApplicationState.ON_AGENDA]))
+        .group_by(on_agenda)
+    )
+    found: dict[bool, dict[int, int]] = {True: {}, False: {}}
+    for year, ore, listed in rows:
+        if ore:
+            found[bool(listed)][year] = int(ore)
+    return found
+
+
+def _applied() -> Select[*tuple[Any, ...]]:
+    return (
+        select(models.AppliedYear.year, func.sum(models.AppliedYear.ore))
+        .join(Application, Application.id == models.AppliedYear.application_id)
+        .where(Application.reserved.is_(True), models.AppliedYear.ore > 0)
+        .group_by(models.AppliedYear.year)
+    )
+
+
+def _proposed() -> Select[*tuple[Any, ...]]:
+    """The proposals on agendas: of each application the one of its latest round."""
+    latest = (
+        select(func.max(ApplicationDecision.round))
+        .where(ApplicationDecision.application_id == Application.id)
+        .correlate(Application)
+        .scalar_subquery()
+    )
+    return (
+        queries.granted_lines()
+        .join(Application, Application.id == ApplicationDecision.application_id)
+        .where(
+            Application.state == domain.ApplicationState.ON_AGENDA,
+            ApplicationDecision.stage == Stage.PROPOSAL,
+            ApplicationDecision.round == latest,
+        )
+    )

@@ -1,0 +1,155 @@
+"""What has been granted, as the public reads it."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from sqlalchemy import extract, func, select
+from sqlalchemy.orm import Session
+
+from app.association.register.models import Case
+from app.decisions.public_minutes.queries import masked_paragraphs
+from app.funding.applications import domain
+from app.funding.applications.models import Application, Submission
+from app.funding.rulings.domain.open_data import Granted, amount_stands
+from app.kernel.text import sensitive
+
+_GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
+
+_UNNAMED = "Insats med sekretess"
+
+
+def years(session: Session) -> list[int]:
+    """Return the years in which anything was granted, the latest first."""
+    year = extract("year", Application.decided_on)
+    rows = session.scalars(select(year).where(_GRANTED).distinct().order_by(year.desc()))
+    return [int(one) for one in rows]
+
+
+def granted(
+    session: Session, year: int | None = None, *, among: Sequence[int] | None = None
+) -> list[Granted]:
+    """Return the grants of a year, or all, the latest first.
+
+    Starts from attested decisions, never from drafts: an application without an outcome cannot
+    be reached from here (rule DEC). What is told is what was sent last.
+    """
+    last = (
+        select(func.max(Submission.number))
+        .where(Submission.application_id == Application.id)
+        .correlate(Application)
+        .scalar_subquery()
+    )
+    statement = (
+        select(Application, Case.number, Case.confidentiality_provision, Submission.content)
+        .join(Case, Case.id == Application.case_id)
+        .join(Submission, Submission.application_id == Application.id)
+        .where(_GRANTED, Submission.number == last)
+        .order_by(Application.decided_on.desc(), Application.id.desc())
+    )
+    if year is not None:
+        statement = statement.where(extract("year", Application.decided_on) == year)
+    if among is not None:
+        statement = statement.where(Application.id.in_(among))
+    left = _left_to_read(session)
+    return [
+        _row(
+            row.Application,
+            row.number,
+            row.content,
+            is_open=not (row.confidentiality_provision or goes_on_from_marked(row.Application)),
+            left=left,
+        )
+        for row in session.execute(statement)
+    ]
+
+
+def unnamed(session: Session) -> set[int]:
+    """Return the applications whose name or applicant is masked in the minutes (rule GDPR)."""
+    left = _left_to_read(session)
+    return {one.id for one in left if not _is_named(one, left)}
+
+
+def masked(session: Session) -> set[int]:
+    """Return the applications whose § has masks: a sum over them could give an amount away."""
+    return {one.id for one in _left_to_read(session)}
+
+
+def _left_to_read(session: Session) -> dict[Application, str]:
+    """Return the applications that a masked § decided, with the text of that §."""
+    texts = masked_paragraphs(session)
+    records = {key.record_id for key in texts}
+    decided = select(Application).where(Application.decision_record_id.in_(records))
+    return {
+        one: texts[one.decision_cited]
+        for one in (session.scalars(decided) if texts else ())
+        if one.decision_cited in texts
+    }
+
+
+def _stands(words: str, application: Application, left: Mapping[Application, str]) -> bool:
+    """Say whether words may be told: of a masked §, only what it still says itself."""
+    return application not in left or " ".join(words.split()) in " ".join(left[application].split())
+
+
+def _amount(ore: int, application: Application, left: Mapping[Application, str]) -> int | None:
+    return ore if application not in left or amount_stands(ore, left[application]) else None
+
+
+def _is_named(application: Application, left: Mapping[Application, str]) -> bool:
+    own = (application.name, application.organisation)
+    earlier = application.extends if left else None
+    return all(_stands(words, application, left) for words in own) and (
+        earlier is None or _is_named(earlier, left)
+    )
+
+
+def goes_on_from_marked(application: Application) -> bool:
+    """Say whether a change would tell what the mark on an earlier case keeps back (rule O2)."""
+    earlier = application.extends
+    if earlier is None:
+        return False
+    return bool(earlier.case and earlier.case.confidentiality_provision) or goes_on_from_marked(
+        earlier
+    )
+
+
+def _row(
+    application: Application,
+    number: str,
+    content: Mapping[str, Any],
+    *,
+    is_open: bool,
+    left: Mapping[Application, str],
+) -> Granted:
+    is_open = is_open and _is_named(application, left)
+    answers = content.get("sections", {}) if is_open else {}
+    head = answers.get("initiative", {})
+    summary = head.get("summary") or ""
+    day, granted_ore = application.decided_on, application.granted_ore
+    if day is None or granted_ore is None:
+        raise ValueError(application.id)  # the database does not let it happen
+    return Granted(
+        number=number,
+        name=sensitive.mask_personal_numbers(application.name) if is_open else _UNNAMED,
+        organisation=sensitive.mask_personal_numbers(application.organisation) if is_open else "",
+        organisation_number=application.organisation_number if is_open else "",
+        kind=application.kind,
+        direction=application.direction,
+        summary=sensitive.mask_personal_numbers(summary)
+        if _stands(summary, application, left)
+        else "",
+        purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
+        municipalities=tuple(head.get("municipalities") or ()),
+        applied_ore=_amount(application.applied_ore, application, left),
+        granted_ore=0 if application.declined_on else _amount(granted_ore, application, left),
+        declined_on=application.declined_on,
+        topic=application.topic,
+        applicant=sensitive.mask_personal_numbers(application.applicant) if is_open else "",
+        decided_on=day,
+        paragraph_label=application.paragraph_label,
+        starts_on=application.starts_on,
+        ends_on=application.ends_on,
+        open=is_open,
+        application_id=application.id,
+        record_id=application.decision_record_id or 0,
+    )

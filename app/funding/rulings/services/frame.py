@@ -1,0 +1,64 @@
+"""Setting and removing the year's frame (rule FRAME)."""
+
+from sqlalchemy.orm import Session
+
+from app.funding.rulings.models import FundFrame
+from app.funding.rulings.queries import frame as frame_queries
+from app.kernel.core import money
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, editing
+
+_note = audit_log.Recorder("frame")
+
+
+_FIRST_YEAR, _LAST_YEAR = 2004, 2100  # the law on coordination is from 2003
+
+
+def set_frame(
+    session: Session,
+    *,
+    actor: Actor | None,
+    year: int,
+    ore: int | None,
+    source: str = "",
+    version: int = 0,
+) -> FundFrame:
+    """Type the frame of a year that has no adopted budget here; raises as :func:`write_frame`."""
+    for decision in filter(None, frame_queries.budgeted(session, year)):
+        raise DomainError("frame.budgeted", field="year", year=year, decision=decision)
+    return write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
+
+
+def remove_frame(session: Session, *, actor: Actor | None, found: FundFrame) -> None:
+    """Leave a year without a frame, since the decision that gave it no longer holds."""
+    sentence = f"tog bort ramen för {found.year}, som kom från {found.source}"
+    _note(session, actor, found, "removed", sentence, before=found.ore)
+    session.delete(found)
+
+
+def write_frame(
+    session: Session, *, actor: Actor | None, year: int, ore: int | None, source: str, version: int
+) -> FundFrame:
+    """Write what the year's budget leaves for initiatives, in öre, and where that was decided.
+
+    Raises:
+        DomainError: on ``year`` or ``ore``.
+        EditConflict: when somebody else wrote another amount since ``version``.
+    """
+    if not _FIRST_YEAR <= year <= _LAST_YEAR:
+        raise DomainError("frame.year", field="year")
+    if ore is None:
+        raise DomainError("frame.no_amount", field="ore")
+    if ore < 0:
+        raise DomainError("frame.negative", field="ore")
+    source = source.strip()
+    found = frame_queries.frame_of(session, year)
+    if found is None:
+        session.add(found := FundFrame(year=year))
+    before = found.ore
+    texts = [("ore", "Ram", money.format_kronor(ore), money.format_kronor(before or 0))]
+    if editing.save(session, found, {"ore": ore, "source": source}, version=version, texts=texts):
+        sentence = f"satte ramen för {year} till {money.format_kronor(ore)}"
+        _note(session, actor, found, "set", sentence, before=before, source=source)
+    return found

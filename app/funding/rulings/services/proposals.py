@@ -1,0 +1,172 @@
+"""The office's proposal to the board, and the meetings that it can stand on."""
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain import MeetingAhead
+from app.funding.applications import domain as application_domain
+from app.funding.applications import notifications
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import Application
+from app.funding.applications.services import IN_DECISION, note, refuse_personal_numbers
+from app.funding.rulings import domain, queries
+from app.funding.rulings.domain import Ruling, Stage
+from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, editing
+from app.kernel.text.swedish import format_day
+
+PROPOSABLE = (application_domain.PENDING - {ApplicationState.SUBMITTED}) | {
+    ApplicationState.ON_AGENDA
+}
+
+
+def save_proposal(
+    session: Session, *, actor: Actor, application_id: int, version: int, wanted: Ruling
+) -> ApplicationDecision:
+    """Write what the office proposes; amounts are öre by (year, line of what is applied for).
+
+    What has been put on an agenda already is not touched: put it there again.
+
+    Raises:
+        DomainError: on the field that is wrong (rules PART, A5, F3, F4); ``board.no_proposal_now``.
+        EditConflict: when somebody else saved another proposal since ``version``.
+    """
+    application = application_queries.application(session, application_id)
+    if application.state not in PROPOSABLE:
+        raise DomainError("board.no_proposal_now")
+
+    ruling = checked(session, application, wanted)
+    row = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
+    texts = list(composed(session, application, ruling))
+    note(session, actor, application, "proposed", "skrev förslaget till beslut", clauses=texts)
+    return row
+
+
+def checked(session: Session, application: Application, wanted: Ruling) -> Ruling:
+    """Return the ruling without what its kind has no use for, or refuse it.
+
+    What looks like a personnummer is stopped, since it will be public (rule F4), and only what
+    serves a purpose in 7 § of the law is granted (rule F3).
+
+    Raises:
+        DomainError: on the field that is wrong (rules PART, A5, F3, F4).
+    """
+    lines = queries.lines_of(session, application.id)
+    ruling = domain.tidied(wanted, lines)
+    domain.check_ruling(ruling, lines)
+    if ruling.table_to:
+        day = queries.board_day(session, application.id) or clock.today()
+        if ruling.table_to <= day:
+            raise DomainError("grant.table_to_passed", field="table_to", day=format_day(day))
+    attested = bool(application.topic and queries.waiting_paragraph(session, application))
+    ruling = domain.with_end(ruling, queries.matter_of(application), attested=attested)
+    refuse_personal_numbers(
+        session,
+        notifications.letter_place(application),
+        IN_DECISION,
+        reasons=ruling.reasons,
+        conditions="\n".join(ruling.conditions),
+        refer_to=ruling.refer_to,
+    )
+    purpose = application_queries.answers(session, application.id).get("purpose", {})
+    # A short change keeps the purpose, which for a grant from before the move was tried then.
+    tried = application.topic and application_queries.chain(session, application)[-1].moved_in
+    if ruling.kind in domain.GRANTING and not (purpose.get("purposes") or tried):
+        raise DomainError("grant.no_purpose", field="kind")
+    return ruling
+
+
+def write_ruling(
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    stage: Stage,
+    ruling: Ruling,
+    version: int,
+) -> ApplicationDecision:
+    """Keep a ruling as the proposal or decision of the present round; rows are reused.
+
+    Raises:
+        EditConflict: when the stored one is another than ``version`` was.
+    """
+    number = queries.current_round(session, application.id)
+    row = queries.ruling_row(session, application.id, stage, number)
+    if row is None:
+        row = ApplicationDecision(application_id=application.id, round=number, stage=stage)
+        session.add(row)
+    elif (stored := queries.ruling_of(row)) != ruling:
+        mine, theirs = (
+            "\n".join(f"att {one}" for one in composed(session, application, words))
+            for words in (ruling, stored)
+        )
+        fields = [("", "Förslag eller beslut", mine, theirs)]
+        editing.ensure_current(session, row, version=version, fields=fields)
+    row.kind, row.reasons = ruling.kind, ruling.reasons
+    row.conditions = "\n".join(ruling.conditions)
+    row.refer_to, row.table_to, row.ends_on = ruling.refer_to, ruling.table_to, ruling.ends_on
+    row.written_at = clock.now()
+    row.written_by = actor.name if actor else audit_log.SYSTEM_NAME
+    texts = {line.position: line.text for line in queries.lines_of(session, application.id)}
+    row.lines = []
+    session.flush()  # the old rows leave before the new ones take their places
+    row.lines = [
+        GrantLine(year=year, position=position, text=texts.get(position, ""), ore=ore)
+        for (year, position), ore in sorted(ruling.amounts.items())
+    ]
+    session.flush()
+    return row
+
+
+def composed(session: Session, application: Application, ruling: Ruling) -> tuple[str, ...]:
+    """Return the att-satser of a ruling, without the word "att"."""
+    matter = queries.matter_of(application)
+    return domain.clauses(ruling, matter, queries.lines_of(session, application.id))
+
+
+def meetings_ahead(session: Session) -> tuple[MeetingAhead, ...]:
+    """Return the meetings whose agenda can still be written, nearest first."""
+    answers = register.meetings_ahead(session, clock.today())
+    return tuple(meeting for answer in answers for meeting in answer)
+
+
+def standing_on(session: Session, application: Application) -> tuple[MeetingAhead, ...]:
+    """Return the meetings on whose agenda the case stands, the latest first."""
+    if application.case_id is None:
+        return ()
+    answers = register.matter_meetings(session, application.case_id)
+    return tuple(meeting for answer in answers for meeting in answer)
+
+
+def meeting_has_begun(session: Session, application: Application) -> bool:
+    """Say whether the case stands on an agenda that can no longer be written."""
+    ahead = {one.meeting_id for one in meetings_ahead(session)}
+    standing = {one.meeting_id for one in standing_on(session, application)}
+    return bool(standing) and not standing & ahead
+
+
+def worded(
+    session: Session, application: Application, row: ApplicationDecision | None
+) -> tuple[str, ...]:
+    """Return the att-satser of a stored ruling, without the word "att"; none without one."""
+    return composed(session, application, queries.ruling_of(row)) if row else ()
+
+
+def agenda_notices(
+    session: Session, application: Application, done: str, *, placed: bool = False
+) -> list[tuple[str, str]]:
+    """Say what was done, and who still reads an earlier proposal, as (text, category)."""
+    written = meetings_ahead(session)
+    standing = [one for one in standing_on(session, application) if one in written]
+    if standing and not placed:
+        done += " Dagordningen har det tidigare förslaget, tills du skriver om ärendet där."
+    notices = [(done, "success")]
+    if any(one.summoned for one in standing):
+        sentence = (
+            "Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse."
+        )
+        notices.append((sentence, "warning"))
+    return notices

@@ -1,0 +1,1 @@
+"""Basic types and rules that need neither a database nor a request."""

@@ -1,0 +1,681 @@
+"""The legal and customary rules that Klubba enforces; the source of docs/rules.md. Pure.
+
+Each id is cited, after the word rule, in the code that enforces it and in the test that guards it.
+None of this is legal advice. Whatever the charter or the rules of procedure may decide is a
+setting with a default.
+"""
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from enum import StrEnum
+
+
+class Level(StrEnum):
+    """What happens when a rule is violated."""
+
+    ERROR = "stoppas"
+    WARNING = "varning"
+    SETTING = "inställning"
+    NOTED = "antecknas"
+
+
+@dataclass(frozen=True, slots=True)
+class Rule:
+    """A row of the table. ``id`` may be two ids joined by a slash; ``kept_in`` is a module path."""
+
+    id: str
+    text: str
+    source: str
+    levels: tuple[Level, ...]
+    kept_in: str
+
+    @property
+    def ids(self) -> tuple[str, ...]:
+        return tuple(self.id.split("/"))
+
+
+CHARTER = "lag (2003:1210), förbundsordningen"
+E, W, S, N = Level.ERROR, Level.WARNING, Level.SETTING, Level.NOTED
+
+
+APPLICATIONS: tuple[Rule, ...] = (
+    Rule(
+        "DEC",
+        "Styrelsen beslutar, och en ansökan blir beviljad eller avslagen bara genom en justerad "
+        "paragraf. Dessförinnan ser sökanden att ärendet bereds.",
+        CHARTER,
+        (E,),
+        "funding.rulings.services",
+    ),
+    Rule(
+        "CHANGE",
+        "En ändring av en insats beslutas som skillnaden mot det som gäller, och tar aldrig en rad "
+        "under det som är utbetalt.",
+        "god ekonomisk hushållning",
+        (E,),
+        "funding.applications.domain",
+    ),
+    Rule(
+        "FRAME",
+        "Vid förslag och beslut visas årets ram minus beslutat och reserverat, år för år, och vad "
+        "som är kvar om allt på dagordningen beviljas.",
+        "god ekonomisk hushållning",
+        (W,),
+        "funding.rulings.domain",
+    ),
+    Rule(
+        "SPLIT",
+        "Staten betalar hälften av medlemsbidragen, regionen en fjärdedel och kommunerna en "
+        "fjärdedel efter en nyckel som är 100 procent. Delarna är hela kronor och blir summan.",
+        CHARTER,
+        (E,),
+        "finance.budget.domain",
+    ),
+    Rule(
+        "PART",
+        "Det som beviljas till en del är mindre än det sökta, och ingen rad något år är större.",
+        "följer av ansökan",
+        (E,),
+        "funding.rulings.domain",
+    ),
+    Rule(
+        "A5",
+        "Ett avslag har skäl, och beslutsmeddelandet talar om hur man överklagar.",
+        "förvaltningslagen 32 och 33 §§",
+        (E,),
+        "funding.rulings.domain",
+    ),
+    Rule(
+        "AGR",
+        "En undertecknad överenskommelse finns innan insatsen börjar och innan något betalas ut.",
+        "förbundets villkor",
+        (E,),
+        "funding.initiatives.services",
+    ),
+    Rule(
+        "FLOW",
+        "Pågående är de som fanns plus nya minus avslutade, per kön, och aldrig under noll.",
+        "god ordning",
+        (E,),
+        "funding.reports.domain",
+    ),
+    Rule(
+        "ENDS",
+        "Orsakerna är lika många som de avslutade, per kön, och remitterade som de nya.",
+        "god ordning",
+        (E,),
+        "funding.reports.domain",
+    ),
+    Rule(
+        "SHARE",
+        "Procent skrivs aldrig in: en andel har en del och en namngiven helhet.",
+        "god ordning",
+        (E,),
+        "funding.figures.domain",
+    ),
+    Rule(
+        "GOAL",
+        "Varje mål bedöms, ett missat förklaras, och inget är öppet i en slutrapport.",
+        "förbundets villkor",
+        (E,),
+        "funding.reports.domain",
+    ),
+    Rule(
+        "LATE",
+        "Huvudmannen påminns 14 dagar före en rapports sista dag, på dagen och 7 dagar efter.",
+        "förbundets villkor",
+        (W, S),
+        "funding.reports.domain",
+    ),
+    Rule(
+        "SMALL",
+        "Utanför kansliet döljs grupper under fem personer eller tio svar, och tal som röjer dem.",
+        "dataskyddsförordningen",
+        (E, S),
+        "funding.figures.domain",
+    ),
+    Rule(
+        "MARGIN",
+        "Ett resultat är högre eller lägre först bortom två procentenheter och ett svars vikt.",
+        "god ordning",
+        (W,),
+        "reporting.indicators.domain",
+    ),
+    Rule(
+        "ANON",
+        "Enkäter sparar bara antal, aldrig ett svar, och visar inget innan de har stängts. Ett "
+        "gott exempel visas först när en andra person har godkänt det.",
+        "dataskyddsförordningen",
+        (E,),
+        "reporting.surveys.domain",
+    ),
+    Rule(
+        "EVEN",
+        "Ett mått är jämställt vid 40–60 procent av vardera könet, eller högst 20 procentenheters "
+        "skillnad.",
+        "god ordning",
+        (E,),
+        "reporting.goals.domain",
+    ),
+    Rule(
+        "PAY",
+        "En utbetalning granskas och attesteras av två olika personer, överstiger aldrig beviljat "
+        "minus utbetalt plus återbetalt, och väntar medan en förfallen rapport saknas.",
+        "intern kontroll",
+        (E,),
+        "funding.payments.services",
+    ),
+    Rule(
+        "BOOKS",
+        "Bokföring som inte går ihop läses inte in. Börjar året på andra belopp än det förra "
+        "slutade på visas kontona och skillnaden.",
+        "lag (2018:597) om kommunal bokföring och redovisning",
+        (E, W),
+        "finance.books.domain",
+    ),
+    Rule(
+        "PLACE",
+        "Varje konto med belopp står på precis en rad innan bokföringen används.",
+        "god ordning",
+        (E,),
+        "finance.books.domain",
+    ),
+    Rule(
+        "MOVE",
+        "Kansliet får flytta en del av ett års belopp mellan kostnader. Mer beslutar styrelsen om.",
+        "delegationsordningen",
+        (S,),
+        "funding.payments.domain",
+    ),
+    Rule(
+        "BACK",
+        "Pengar som inte har använts begärs tillbaka när slutrapporten är godkänd.",
+        "förbundets villkor",
+        (W,),
+        "funding.payments.domain",
+    ),
+    Rule(
+        "ADD",
+        "Varje summa är lika med sina delar, och samma sak har samma belopp i alla tabeller. En "
+        "halv krona per term är avrundning. Mer ska rättas eller förklaras i en not.",
+        "god redovisningssed",
+        (E,),
+        "finance.statements.domain",
+    ),
+    Rule(
+        "LAST",
+        "Jämförelsetalen är de som står i förra årets underskrivna årsredovisning.",
+        "god redovisningssed",
+        (W,),
+        "finance.statements.domain",
+    ),
+    Rule(
+        "PAID",
+        "Det som är utbetalt till en insats för ett år är det som är bokfört på den.",
+        "intern kontroll",
+        (W,),
+        "finance.statements.domain",
+    ),
+    Rule(
+        "EQ",
+        "Ett eget kapital över en viss del av årets medlemsbidrag påpekas.",
+        "förbundets val",
+        (W, S),
+        "finance.statements.domain",
+    ),
+    Rule(
+        "F3",
+        "Varje insats tjänar något av ändamålen i 7 § lagen om finansiell samordning.",
+        "lag (2003:1210) 7 §",
+        (E,),
+        "funding.applying.domain",
+    ),
+    Rule(
+        "F4/F6",
+        "Ansökan innehåller inga personuppgifter om deltagare: ett personnummer i fri text "
+        "stoppas. Åldrar utanför 16–64 år påpekas.",
+        "lag (2003:1210) 7 §, dataskyddsförordningen",
+        (E, W),
+        "funding.applications.domain",
+    ),
+    Rule(
+        "F5",
+        "Minst två slags parter delar behovet; två kommuner räknas som ett slag. Kansliet kan "
+        "godta färre med ett skäl.",
+        "lag (2003:1210) 7 §",
+        (E,),
+        "funding.applying.domain",
+    ),
+    Rule(
+        "F31",
+        "Ett förbund som självt söker som ägare av ett ESF-projekt varnas.",
+        "vägledning om finansiell samordning",
+        (W,),
+        "funding.applying.domain",
+    ),
+    Rule(
+        "TYPE",
+        "En insats är individinriktad eller strukturövergripande, aldrig båda.",
+        "vägledning om finansiell samordning",
+        (E,),
+        "funding.applications.domain",
+    ),
+    Rule(
+        "DEMIN",
+        "Statligt stöd under de senaste tre åren anges; taket är 300 000 euro.",
+        "förordning (EU) 2023/2831",
+        (W,),
+        "funding.applying.domain",
+    ),
+    Rule(
+        "PREP",
+        "En beredande grupp lämnar ett yttrande per medlem: tillstyrkan, till en del, avstyrkan, "
+        "återremiss eller jäv. Andras yttranden visas när det egna är skickat, och det skickade "
+        "är låst. Gruppens ställningstagande är enigt, delat eller ofullständigt.",
+        "god ordning",
+        (E,),
+        "funding.preparation.domain",
+    ),
+)
+
+
+MEETINGS: tuple[Rule, ...] = (
+    Rule(
+        "F14",
+        "Vid lika röstetal avgör ordförandens utslagsröst. I val och ärenden om anställning avgör "
+        "lotten i stället.",
+        "kommunallagen 5 kap.",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "F15",
+        "Beslut fattas med enkel majoritet av de avgivna rösterna. Kvalificerad majoritet gäller "
+        "bara där förbundsordningen säger det.",
+        "förbundsordningen",
+        (S,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "K1",
+        "Den som avstår från att rösta och den som inte deltar i beslutet antecknas var för sig. "
+        "Ordföranden kan inte avstå när röstetalet är lika.",
+        "kommunallagen 4 kap.",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "K2",
+        "Den som har deltagit i beslutet kan reservera sig innan sammanträdet avslutas. En "
+        "skriftlig motivering kan lämnas fram till justeringen.",
+        "kommunallagen 4 kap.",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "K3",
+        "Yrkanden som inte återtagits, i vilken ordning frågan ställdes och utfallet står i "
+        "protokollet.",
+        "kommunallagen 5 kap.",
+        (N,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "IMM",
+        "En paragraf kan justeras omedelbart. Den får sitt nummer genast, och protokollet hänvisar "
+        "till den.",
+        "kommunallagen 5 kap., arbetsordningen",
+        (N,),
+        "meetings.minutes.services",
+    ),
+    Rule(
+        "F17/K16",
+        "Delegationsbeslut och ordförandens brådskande beslut har egna nummerserier och anmäls vid "
+        "nästa sammanträde.",
+        "kommunallagen 6 kap., delegationsordningen",
+        (W,),
+        "decisions.delegated.services",
+    ),
+    Rule(
+        "PC",
+        "Något tydligt lagstöd för beslut per capsulam är inte funnet. Formen är avslagen tills "
+        "förbundet slår på den, kräver svar om både formen och saken från varje ordinarie ledamot "
+        "som sitter när beslutet fattas, och ett nej till formen stoppar den. Beslutet får eget "
+        "nummer och dokument och anmäls vid nästa sammanträde.",
+        "arbetsordningen",
+        (S, E),
+        "decisions.per_capsulam.services",
+    ),
+    Rule(
+        "F18",
+        "Budgeten beslutas senast den 30 november efter samråd med medlemmarna. Påminnelse från "
+        "den 1 oktober.",
+        "lag (2003:1210), förbundsordningen",
+        (W,),
+        "meetings.calendar.domain",
+    ),
+    Rule(
+        "F20",
+        "Årsredovisningen lämnas inom tre månader från årets slut. Påminnelse från den 1 mars.",
+        "lag (2018:597), förbundsordningen",
+        (W,),
+        "meetings.calendar.domain",
+    ),
+    Rule(
+        "F22",
+        "Årsredovisningen skrivs under av de ordinarie ledamöterna, med funktion i styrelsen. Den "
+        "vars uppdrag har upphört väntas inte in.",
+        "praxis",
+        (E,),
+        "reporting.annual_report.services",
+    ),
+    Rule(
+        "F25",
+        "Varje medlem prövar ansvarsfriheten för styrelsen. Året är avslutat när alla har svarat.",
+        "lag (2003:1210), förbundsordningen",
+        (N,),
+        "reporting.annual_report.services",
+    ),
+)
+
+
+RULES: tuple[Rule, ...] = (
+    Rule(
+        "F1",
+        "Förbundet har medlemmar av fyra slag: Arbetsförmedlingen, Försäkringskassan, minst en "
+        "region och minst en kommun.",
+        CHARTER,
+        (W,),
+        "association.organisation.domain",
+    ),
+    Rule(
+        "F7",
+        "Förbundet anslår på de anslagstavlor som förbundsordningen anger. Varje tavla har sitt "
+        "eget bevis om anslag.",
+        CHARTER,
+        (S,),
+        "decisions.notice_board.services",
+    ),
+    Rule(
+        "F9",
+        "Varje medlem har minst en ledamot och en ersättare i styrelsen, lika många av varje, och "
+        "ingen person företräder två medlemmar.",
+        CHARTER,
+        (W,),
+        "association.organisation.domain",
+    ),
+    Rule(
+        "F11",
+        "Ett uppdrag gäller en mandatperiod. Bara den vars uppdrag gäller på sammanträdesdagen kan "
+        "antecknas som närvarande ledamot eller ersättare.",
+        CHARTER,
+        (W, S),
+        "meetings.minutes.services",
+    ),
+    Rule(
+        "F13/K11",
+        "Styrelsen är beslutsför när fler än hälften av platserna för ledamöter är besatta av "
+        "tjänstgörande, räknat för varje paragraf. Annars kan paragrafen bara innehålla "
+        "information, ajournering eller bordläggning.",
+        "kommunallagen 5 kap., förbundsordningen",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "F16",
+        "För var och en antecknas om deltagandet sker i rummet, på distans med ljud och bild "
+        "eller med enbart ljud. Distans kräver att protokollet anger det beslut som tillåter det, "
+        "och enbart ljud dessutom ett skäl. Allt skrivs ut i protokollet.",
+        "kommunallagen 5 kap., arbetsordningen",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "F28",
+        "Den som är medlem i en kommun eller region som ingår i förbundet får överklaga. "
+        "Förbundets medlemmar får det inte.",
+        "kommunallagen 13 kap., förbundsordningen",
+        (S,),
+        "association.organisation.domain",
+    ),
+    Rule(
+        "K6",
+        "Protokollet kan inte låsas förrän varje beslutsparagraf har ett beslut. Det som saknas "
+        "visas som en lista.",
+        "kommunallagen 5 kap.",
+        (E, W),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "K7",
+        "Protokollet justeras senast fjorton dagar efter sammanträdet. Påminnelse från dag tio, "
+        "försenat efter dag fjorton.",
+        "kommunallagen 5 kap. 69 §",
+        (W,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "K10",
+        "Adjungerade och gäster tjänstgör aldrig. Närvaro kan gälla vissa paragrafer eller del av "
+        "en paragraf.",
+        "kommunallagen 5 kap., arbetsordningen",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "K12",
+        "Den som är jävig är frånvarande vid paragrafen: tjänstgör inte och justerar den inte. "
+        "Den som prövas och inte är jävig behåller sin plats. Båda skrivs ut i protokollet.",
+        "kommunallagen 6 kap.",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "K13",
+        "Jäv föreslås när någon står i ansökan eller arbetar hos sökanden, en medfinansiär eller "
+        "huvudmannen. Det gäller styrelsen, beredande grupper och tjänstemän.",
+        "kommunallagen 6 kap. 28 §, förvaltningslagen 16–18 §§",
+        (W,),
+        "funding.preparation.domain",
+    ),
+    Rule(
+        "K14",
+        "Jäv minskar antalet närvarande. Kravet på beslutsförhet sänks inte av det.",
+        "kommunallagen 5 kap.",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "SUB",
+        "Ersättare tjänstgör i den beslutade ordningen, först för den egna medlemmen. Den som har "
+        "lämnat sammanträdet av annat skäl än jäv och tjänstgör igen påpekas.",
+        "arbetsordningen",
+        (W,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "NUM",
+        "Paragrafnummer löper för organ och kalenderår. De ges när protokollet låses, från en låst "
+        "räknare, och ändras eller återanvänds aldrig.",
+        "god ordning",
+        (E,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "SUM",
+        "Kallelsen skickas minst så många dagar före sammanträdet som arbetsordningen säger. En "
+        "skickad kallelse är låst, en ny är en ny version som visar vad som har ändrats.",
+        "arbetsordningen",
+        (W,),
+        "meetings.agenda.domain",
+    ),
+    Rule(
+        "ATT",
+        "Ordföranden, sekreteraren och de valda justerarna justerar samma låsta fil. Den som leder "
+        "eller för protokollet vid vissa paragrafer justerar dem. Ingen justerar två gånger, och "
+        "ingen justerar en paragraf som den var jävig i.",
+        "kommunallagen 5 kap.",
+        (E,),
+        "meetings.minutes.models",
+    ),
+    Rule(
+        "UNL",
+        "Låsta protokoll kan låsas upp innan alla har justerat. Då stryks justeringarna, orsaken "
+        "antecknas och en ny version skapas. Efter justeringen låses ingenting upp.",
+        "förvaltningslagen (2017:900)",
+        (E,),
+        "meetings.minutes.services",
+    ),
+    Rule(
+        "K17",
+        "Anslagstavlan är en egen offentlig sida som nås från startsidan utan inloggning.",
+        "kommunallagen 8 kap.",
+        (E,),
+        "decisions.notice_board.routes",
+    ),
+    Rule(
+        "K18",
+        "Anslagstavlan visar bara anslag: tillkännagivanden om justerade protokoll och om "
+        "sammanträden.",
+        "kommunallagen 8 kap.",
+        (E,),
+        "decisions.notice_board.queries",
+    ),
+    Rule(
+        "K19",
+        "Anslaget sätts upp senast andra dagen efter justeringen och anger var protokollet finns "
+        "och vilken dag det sattes upp. Det kan varken ändras, tas bort eller tas ned i förtid.",
+        "kommunallagen 8 kap. 12 §",
+        (E,),
+        "decisions.notice_board.domain",
+    ),
+    Rule(
+        "K20",
+        "Tiden för överklagande är tre veckor från anslaget. Sista dagen flyttas förbi helger, och "
+        "anslaget tas ned dagen efter. Har det inte visats hela tiden anslås det på nytt.",
+        "kommunallagen 13 kap. 5 §, lag (1930:173)",
+        (E,),
+        "decisions.notice_board.domain",
+    ),
+    Rule(
+        "DOS",
+        "Varje sida följer WCAG 2.1 AA, och en tillgänglighetsredogörelse säger vart man vänder "
+        "sig med brister.",
+        "lag (2018:1937)",
+        (E,),
+        "decisions.notice_board.routes",
+    ),
+    Rule(
+        "O1",
+        "Handlingar registreras utan dröjsmål. Efter en arbetsdag visas det som inte är "
+        "registrerat som försenat.",
+        "offentlighets- och sekretesslagen 5 kap. 1 §",
+        (W,),
+        "association.register.domain",
+    ),
+    Rule(
+        "O2",
+        "Varje handling har datum, nummer, avsändare eller mottagare och kort innehåll. Den som "
+        "saknar behörighet ser inte sekretessmarkerade uppgifter.",
+        "offentlighets- och sekretesslagen 5 kap. 2 §",
+        (E,),
+        "association.register.domain",
+    ),
+    Rule(
+        "O3",
+        "En sekretessmarkering anger bestämmelse, datum och vem som gjort den. Den är en "
+        "påminnelse: frågan prövas varje gång en handling begärs ut.",
+        "offentlighets- och sekretesslagen 5 kap.",
+        (E,),
+        "association.register.domain",
+    ),
+    Rule(
+        "O4",
+        "Allt som läggs till eller ändras står i en logg som varken kan ändras eller tömmas.",
+        "offentlighets- och sekretesslagen 4 kap.",
+        (E,),
+        "kernel.database.audit_log",
+    ),
+    Rule(
+        "O5",
+        "Protokollet blir allmän handling när det är justerat. Dessförinnan är det arbetsmaterial "
+        "och syns inte utåt. Kallelsen blir det när den skickas.",
+        "tryckfrihetsförordningen 2 kap.",
+        (E,),
+        "meetings.minutes.routes",
+    ),
+    Rule(
+        "GDPR",
+        "Publicerade protokoll är en egen version. Ingenting publiceras medan ett personnummer "
+        "eller en sekretessmarkering står kvar, varje maskning beslutas av en människa, och "
+        "underskrifter och metadata är inte med.",
+        "EU:s dataskyddsförordning, lag (2018:218)",
+        (E,),
+        "decisions.public_minutes.domain",
+    ),
+    Rule(
+        "O7",
+        "Ingenting gallras utan hänvisning till ett gallringsbeslut.",
+        "arkivlagen (1990:782)",
+        (E,),
+        "association.register.services",
+    ),
+    Rule(
+        "O9",
+        "Diarienummer följer förbundets eget mönster och tas ur en låst räknare.",
+        "god ordning",
+        (S,),
+        "association.register.domain",
+    ),
+    *APPLICATIONS,
+    *MEETINGS,
+)
+
+_INTRODUCTION = (
+    "Tabellen skapas ur `app/kernel/core/rules.py` med `make docs`. "
+    "Varje regel står med sitt id där "
+    "koden följer den och i det prov som faller om den bryts. Tabellen är ingen juridisk "
+    "rådgivning."
+)
+_RULE_ID = r"[A-Z]{1,5}\d*\b"
+_CITATION = re.compile(rf"\brules? (({_RULE_ID})(?:(?:[,/–-]| and |, )\s*{_RULE_ID})*)")
+_STATUTES = frozenset({"FL", "KL", "OSL", "TF"})
+
+
+def find_cited_ids(text: str) -> frozenset[str]:
+    """The ids that a text cites: "rule K7", "rules F13/K11, K14", "rules K18–K20"."""
+    rule_ids: set[str] = set()
+    for match in _CITATION.finditer(text):
+        for part in re.split(r",\s*|/| and ", match[1]):
+            rule_ids.update(_expand_range(part.strip()))
+    return frozenset(rule_ids - _STATUTES)
+
+
+def _expand_range(part: str) -> Iterable[str]:
+    id_range = re.fullmatch(r"([A-Z]+)(\d+)[–-]\1(\d+)", part)
+    if id_range is None:
+        return [part]
+    return [f"{id_range[1]}{number}" for number in range(int(id_range[2]), int(id_range[3]) + 1)]
+
+
+def known_ids() -> frozenset[str]:
+    return frozenset(id_ for rule in RULES for id_ in rule.ids)
+
+
+def render_markdown() -> str:
+    """Render the contents of docs/rules.md."""
+    lines = [
+        "# Regler som Klubba håller reda på",
+        "",
+        _INTRODUCTION,
+        "",
+        "| Id | Regel | Källa | Om den inte följs | Finns i |",
+        "|---|---|---|---|---|",
+    ]
+    lines += [
+        f"| {rule.id} | {rule.text} | {rule.source} | {', '.join(rule.levels)} "
+        f"| `app.{rule.kept_in}` |"
+        for rule in RULES
+    ]
+    return "\n".join(lines) + "\n"

@@ -1,0 +1,1 @@
+"""Sessions, transactions, file storage and the audit log."""

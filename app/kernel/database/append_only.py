@@ -1,0 +1,209 @@
+"""Database triggers that forbid changing or deleting rows. They are off only during migrations.
+
+Each migration lists in ``TRIGGERS`` the statements for the triggers and functions it adds or
+changes, and ``DROP TRIGGER name`` or ``DROP FUNCTION name`` for those it removes. A revision's
+triggers are defined by the migrations up to it, not by the current models.
+"""
+
+import re
+from collections.abc import Iterable, Mapping
+
+from sqlalchemy import DDL, Connection, Executable, MetaData, Table, create_mock_engine, event, text
+
+from app.kernel.database.db import Base, get_table
+
+DRIVERS = {"sqlite": "sqlite", "postgresql": "postgresql+psycopg"}
+_CALL_REFUSE_FUNCTION = "EXECUTE FUNCTION klubba_refuse()"
+_REFUSE_FUNCTION = """
+CREATE OR REPLACE FUNCTION klubba_refuse() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN RAISE EXCEPTION 'append-only: %', TG_TABLE_NAME USING ERRCODE = 'restrict_violation'; END $$
+"""
+
+
+TRIGGER_NAMES: dict[str, set[str]] = {"sqlite": set(), "postgresql": set()}
+"""The names of the triggers that the models declare, by dialect."""
+
+SEALED_TABLES: dict[str, tuple[Table, tuple[str, ...]]] = {}
+"""The tables that ``audit_chain`` seals, by name, each with its immutable columns."""
+
+
+def append_only(model: type[Base], *, mutable: Iterable[str] = (), sealed: bool = True) -> None:
+    """Forbid deleting a model's rows, and updating any column that is not ``mutable``.
+
+    The immutable columns are also sealed, so that a change that bypasses the triggers is detected
+    (ADR 30). That requires an increasing ``id``. ``sealed`` is False for the seals themselves.
+    """
+    table, mutable_columns = get_table(model), set(mutable)
+    frozen = [column.name for column in table.columns if column.name not in mutable_columns]
+    if sealed:
+        SEALED_TABLES[table.name] = (table, tuple(frozen))
+    message = f"append-only: {table.name}"
+    for dialect in DRIVERS:
+        _add_rejecting_trigger(table, dialect, "no_delete", "DELETE", message=message)
+        _add_rejecting_trigger(
+            table, dialect, "no_update", f"UPDATE OF {', '.join(frozen)}", message=message
+        )
+    _register_ddl(
+        table,
+        "postgresql",
+        f"{_trigger_header(table, 'no_truncate', 'TRUNCATE')} {_CALL_REFUSE_FUNCTION}",
+    )
+
+
+def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "") -> None:
+    """Once ``key`` is set, forbid deleting the row or changing ``key`` or ``others`` (rule NUM).
+
+    ``unless`` names a boolean column that exempts a row. It cannot be set on a frozen row.
+    """
+    table, columns, is_set = get_table(model), [key, *others], f"OLD.{key} IS NOT NULL"
+    if unless:
+        is_set, columns = f"{is_set} AND NOT OLD.{unless}", [*columns, unless]
+    update, message = f"UPDATE OF {', '.join(columns)}", f"stays once set: {table.name}"
+    for dialect, differs in (("sqlite", "IS NOT"), ("postgresql", "IS DISTINCT FROM")):
+        changed = " OR ".join(f"NEW.{name} {differs} OLD.{name}" for name in columns)
+        _add_rejecting_trigger(
+            table, dialect, f"{key}_kept", update, f"{is_set} AND ({changed})", message=message
+        )
+        _add_rejecting_trigger(table, dialect, f"{key}_stays", "DELETE", is_set, message=message)
+
+
+def reject_unless(
+    model: type[Base], name: str, condition: str, *, operation: str = "INSERT"
+) -> None:
+    """Reject an INSERT, or another trigger event, unless a SQL condition on NEW and OLD holds."""
+    table = get_table(model)
+    _add_rejecting_trigger(table, "sqlite", name, operation, f"NOT ({condition})")
+    # PostgreSQL allows no subquery in a trigger's WHEN clause, so the check needs a function.
+    function = f"klubba_{table.name}_{name}()"
+    body = f"""
+CREATE OR REPLACE FUNCTION {function} RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN IF NOT ({condition}) THEN RAISE EXCEPTION 'refused: %', TG_NAME
+USING ERRCODE = 'restrict_violation'; END IF; RETURN NEW; END $$
+"""
+    trigger = f"{_trigger_header(table, name, operation)} FOR EACH ROW EXECUTE FUNCTION {function}"
+    _register_ddl(table, "postgresql", body, trigger)
+
+
+def reject_when(
+    model: type[Base], name: str, operation: str, conditions: Mapping[str, str]
+) -> None:
+    """Reject an ``operation`` ("INSERT", "UPDATE OF last_day") on rows that match a condition.
+
+    ``conditions`` gives the same SQL condition on NEW and OLD for each dialect.
+    """
+    for dialect, condition in conditions.items():
+        _add_rejecting_trigger(get_table(model), dialect, name, operation, condition)
+
+
+def _add_rejecting_trigger(
+    table: Table, dialect: str, name: str, operation: str, condition: str = "", *, message: str = ""
+) -> None:
+    """Declare a rejecting trigger for one dialect. Only SQLite uses ``message``."""
+    head = _trigger_header(table, name, operation)
+    if dialect == "postgresql":
+        when = f" WHEN ({condition})" if condition else ""
+        _register_ddl(
+            table, dialect, _REFUSE_FUNCTION, f"{head} FOR EACH ROW{when} {_CALL_REFUSE_FUNCTION}"
+        )
+    else:
+        when = f" WHEN {condition}" if condition else ""
+        message = message or f"refused: {table.name}_{name}"
+        _register_ddl(table, dialect, f"{head}{when} BEGIN SELECT RAISE(ABORT, '{message}'); END")
+
+
+def _trigger_header(table: Table, name: str, operation: str) -> str:
+    return f"CREATE TRIGGER {table.name}_{name} BEFORE {operation} ON {table.name}"
+
+
+def _register_ddl(table: Table, dialect: str, *statements: str) -> None:
+    """Run the statements after the table is created in that dialect; record the trigger names."""
+    for statement in statements:
+        TRIGGER_NAMES[dialect].update(re.findall(r"CREATE TRIGGER (\w+)", statement))
+        ddl = DDL(statement.replace("%", "%%"))  # type: ignore[no-untyped-call]
+        event.listen(table, "after_create", ddl.execute_if(dialect=dialect))
+
+
+_DDL_NAME = re.compile(r"\s*(CREATE|DROP)(?: OR REPLACE)? (TRIGGER|FUNCTION) (\w+)")
+LIST_TRIGGERS_SQL = {  # selects each trigger's name and table
+    "sqlite": "SELECT name, tbl_name FROM sqlite_master WHERE type = 'trigger'",
+    "postgresql": (
+        "SELECT t.tgname, t.tgrelid::regclass::text FROM pg_trigger AS t "
+        "JOIN pg_class AS c ON c.oid = t.tgrelid "
+        "WHERE NOT t.tgisinternal AND c.relnamespace = current_schema()::regnamespace"
+    ),
+}
+
+MigrationTriggers = Mapping[str, Iterable[str]]
+"""The type of a migration's ``TRIGGERS``: SQL statements by dialect."""
+
+
+def ddl_from_models(metadata: MetaData, dialect: str) -> dict[str, str]:
+    """Return the trigger and function DDL that the models declare, by name, in creation order."""
+    ddl_by_name: dict[str, str] = {}
+
+    def collect(statement: Executable, *_: object) -> None:
+        if isinstance(statement, DDL):
+            sql = str(statement.compile(dialect=engine.dialect)).replace("%%", "%").strip()
+            ddl_by_name[_parse_name(sql)] = sql
+
+    engine = create_mock_engine(f"{DRIVERS[dialect]}://", collect)
+    metadata.create_all(engine, checkfirst=False)
+    return ddl_by_name
+
+
+def ddl_from_migrations(migrations: Iterable[MigrationTriggers], dialect: str) -> dict[str, str]:
+    """Return the trigger and function DDL in effect after these migrations, given oldest first."""
+    ddl_by_name: dict[str, str] = {}
+    for triggers in migrations:
+        for statement in triggers.get(dialect, ()):
+            if statement.lstrip().startswith("DROP"):
+                ddl_by_name.pop(_parse_name(statement), None)
+            else:
+                ddl_by_name[_parse_name(statement)] = statement
+    return ddl_by_name
+
+
+def list_names(migrations: Iterable[MigrationTriggers], dialect: str) -> set[str]:
+    """Return the name of every trigger and function that any migration creates or drops."""
+    return {
+        _parse_name(statement) for triggers in migrations for statement in triggers.get(dialect, ())
+    }
+
+
+def diff_ddl(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
+    """Return the ``TRIGGERS`` statements that turn ``before`` into ``after``."""
+    drops = [
+        f"DROP {'FUNCTION' if 'FUNCTION' in before[name].split('(')[0] else 'TRIGGER'} {name}"
+        for name in before
+        if name not in after
+    ]
+    return drops + [sql for name, sql in after.items() if before.get(name) != sql]
+
+
+def drop_triggers(connection: Connection, trigger_names: Iterable[str]) -> None:
+    """Drop the named triggers, which would block rebuilding tables and moving rows."""
+    to_drop = set(trigger_names)
+    needs_table = connection.dialect.name == "postgresql"
+    for name, table in connection.execute(text(LIST_TRIGGERS_SQL[connection.dialect.name])).all():
+        if name in to_drop:
+            where = f" ON {table}" if needs_table else ""
+            connection.execute(text(f"DROP TRIGGER {name}{where}"))
+
+
+def create_triggers(
+    connection: Connection, wanted: Mapping[str, str], known_names: Iterable[str]
+) -> None:
+    """Create the ``wanted`` triggers, which must not exist, and drop functions no longer used."""
+    for statement in wanted.values():
+        connection.execute(text(statement))
+    if connection.dialect.name == "postgresql":
+        for name in known_names:
+            if name not in wanted and name.startswith("klubba_"):
+                connection.execute(text(f"DROP FUNCTION IF EXISTS {name}()"))
+
+
+def _parse_name(statement: str) -> str:
+    match = _DDL_NAME.match(statement)
+    if match is None:
+        raise ValueError(f"neither a trigger nor a function: {statement}")
+    return match[3]

@@ -1,0 +1,429 @@
+"""Tamper detection: a hash chain over append-only rows, and the packages' own checks (O4).
+
+A seal covers the rows added to one table since that table's previous seal. It holds each row's
+SHA-256, and a hash of them all together with the preceding seal. The worker creates seals a few
+minutes after the rows, so that writers never wait for each other. ADR 30 describes what this
+does and does not guarantee.
+"""
+
+import hashlib
+import json
+import logging
+import struct
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, time, timedelta
+from itertools import groupby
+from time import monotonic
+from typing import Any
+
+from sqlalchemy import JSON, Table, Text, func, select, text, type_coerce
+from sqlalchemy import cast as in_sql
+from sqlalchemy.exc import OperationalError
+from sqlalchemy.orm import Mapped, Session, defer, mapped_column
+from sqlalchemy.sql.elements import ColumnElement
+
+from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db
+from app.kernel.database.append_only import SEALED_TABLES, append_only
+from app.kernel.database.db import Base
+from app.kernel.database.encryption import EmailBody
+from app.kernel.text.swedish import format_datetime, pluralize
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """Something that has been altered: where, and what is wrong, in Swedish."""
+
+    place: str  # "minutes_version 3"
+    sentence: str
+
+
+@dataclass(frozen=True, slots=True)
+class Verification:
+    """What one verification covered, such as "12 underskrifter", and what it found wrong."""
+
+    what: str
+    findings: tuple[Finding, ...] = ()
+
+
+verifications: Hook[[Session], Iterable[Verification]] = Hook("audit.verifications")
+"""Called by ``flask audit verify``; subscribers must not write."""
+
+
+SEAL_INTERVAL = timedelta(minutes=5)
+MAX_ROWS_PER_SEAL = 20_000  # 40 bytes each
+_ROW = struct.Struct(">q32s")
+
+
+class AuditSeal(Base):
+    """One link in the chain: the rows of one table that it covers, and their hashes."""
+
+    __tablename__ = "audit_seal"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    covers: Mapped[str]  # the name of the table
+    columns: Mapped[list[Any]]  # the immutable ones, in the order they are hashed
+    first_id: Mapped[int]
+    last_id: Mapped[int]
+    count: Mapped[int]
+    row_hashes: Mapped[bytes]  # (id, SHA-256) of each row, 40 bytes
+    sealed_at: Mapped[datetime]
+    previous_sha256: Mapped[str] = mapped_column(unique=True)  # so the chain cannot fork
+    sha256: Mapped[str]
+
+
+append_only(AuditSeal, sealed=False)
+
+
+@dataclass(frozen=True, slots=True)
+class ChainHead:
+    """The newest seal. Worth recording somewhere that the database's owner cannot reach."""
+
+    number: int
+    sha256: str
+    sealed_at: datetime
+
+
+def get_head(session: Session) -> ChainHead | None:
+    """Return the newest seal, or None before the first."""
+    newest = select(AuditSeal.id.label("number"), AuditSeal.sha256, AuditSeal.sealed_at)
+    return db.fetch_first(session, ChainHead, newest.order_by(AuditSeal.id.desc()))
+
+
+def list_seals(session: Session) -> list[AuditSeal]:
+    """Return the whole chain, oldest first. The row hashes are loaded lazily."""
+    statement = select(AuditSeal).order_by(AuditSeal.id).options(defer(AuditSeal.row_hashes))
+    return list(session.scalars(statement))
+
+
+def seal_if_due(session: Session) -> None:
+    """Seal new rows if ``SEAL_INTERVAL`` has passed since the last seal. Run by the worker."""
+    newest = get_head(session)
+    if newest is None or clock.now() - newest.sealed_at >= SEAL_INTERVAL:
+        seal_new_rows(session)
+
+
+def seal_new_rows(session: Session) -> int:
+    """Seal all unsealed rows and return their number, or 0 if another transaction is writing.
+
+    No row with a lower id may be committed afterwards. SQLite has one writer at a time, and on
+    PostgreSQL the tables are locked against writes meanwhile.
+    """
+    total = 0
+    if _try_lock_tables(session):
+        for name in sorted(SEALED_TABLES):
+            while count := _seal_table(session, name):
+                total += count
+    return total
+
+
+def _try_lock_tables(session: Session) -> bool:
+    """Lock out writers until the commit (PostgreSQL). Return False rather than wait for one."""
+    if session.get_bind().dialect.name != "postgresql":
+        return True
+    names = ", ".join(sorted(SEALED_TABLES))
+    try:
+        with session.begin_nested():
+            session.execute(text("LOCK TABLE audit_seal IN EXCLUSIVE MODE NOWAIT"))
+            session.execute(text(f"LOCK TABLE {names} IN SHARE MODE NOWAIT"))
+    except OperationalError:
+        return False
+    return True
+
+
+def _seal_table(session: Session, name: str) -> int:
+    table, columns = SEALED_TABLES[name]
+    rows = list(
+        hash_rows(
+            session, table, columns, after=last_sealed_id(session, name), limit=MAX_ROWS_PER_SEAL
+        )
+    )
+    if not rows:
+        return 0
+    previous = get_head(session)
+    new_seal = AuditSeal(
+        covers=name,
+        columns=list(columns),
+        first_id=rows[0][0],
+        last_id=rows[-1][0],
+        count=len(rows),
+        row_hashes=b"".join(_ROW.pack(*row) for row in rows),
+        sealed_at=clock.now(),
+        previous_sha256=previous.sha256 if previous else "",
+    )
+    new_seal.sha256 = hash_seal(new_seal)
+    session.add(new_seal)
+    session.flush()
+    return len(rows)
+
+
+def last_sealed_id(session: Session, name: str) -> int:
+    """Return the id of a table's last sealed row, or 0."""
+    newest = select(func.max(AuditSeal.last_id)).where(AuditSeal.covers == name)
+    return session.scalar(newest) or 0
+
+
+def count_unsealed(session: Session) -> int:
+    total = 0
+    for name, (table, _) in sorted(SEALED_TABLES.items()):
+        statement = select(func.count()).select_from(table)
+        total += session.scalar(statement.where(table.c.id > last_sealed_id(session, name))) or 0
+    return total
+
+
+def unpack_row_hashes(seal: AuditSeal) -> dict[int, bytes]:
+    """Return a seal's {row id: SHA-256}, ignoring a truncated last entry."""
+    length = len(seal.row_hashes) // _ROW.size * _ROW.size
+    return dict(_ROW.iter_unpack(seal.row_hashes[:length]))
+
+
+def hash_seal(seal: AuditSeal) -> str:
+    """Compute the SHA-256, in hex, that the seal should have."""
+    values = [
+        seal.previous_sha256,
+        seal.covers,
+        list(seal.columns),
+        seal.first_id,
+        seal.last_id,
+        seal.count,
+        normalize_value(seal.sealed_at),
+        hashlib.sha256(seal.row_hashes).hexdigest(),
+    ]
+    return hash_values(values).hex()
+
+
+def hash_rows(
+    session: Session,
+    table: Table,
+    columns: Sequence[str],
+    *,
+    after: int = 0,
+    limit: int | None = None,
+) -> Iterator[tuple[int, bytes]]:
+    """Yield (id, SHA-256) for the rows after an id, in order. The same on both databases."""
+    dialect = session.get_bind().dialect.name
+    raw_columns = [raw_column(table.c[name], dialect) for name in columns]
+    statement = (
+        select(table.c.id, *raw_columns).where(table.c.id > after).order_by(table.c.id).limit(limit)
+    )
+    for row_id, *values in session.connection().execute(statement):
+        yield row_id, hash_values([normalize_value(value) for value in values])
+
+
+def raw_column(column: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
+    """Select a column without type conversion, so that an invalid value cannot stop a check."""
+    if isinstance(column.type, JSON):
+        return in_sql(column, Text)
+    column_type = column.type
+    if (
+        dialect == "sqlite"
+        or getattr(column_type, "enums", None)
+        or isinstance(column_type, EmailBody)
+    ):
+        return type_coerce(column, Text)
+    return column
+
+
+def normalize_value(value: Any) -> Any:
+    """Convert a value to the form SQLite stores, so that both databases give the same hash."""
+    if isinstance(value, bool):
+        return int(value)
+    if isinstance(value, datetime):
+        return value.astimezone(UTC).strftime("%Y-%m-%d %H:%M:%S.%f")
+    if isinstance(value, time):
+        return value.strftime("%H:%M:%S.%f")
+    return value.isoformat() if isinstance(value, date) else value
+
+
+def hash_values(values: list[Any]) -> bytes:
+    """Return the SHA-256 of a list of normalized values."""
+    serialized = json.dumps(values, ensure_ascii=False, separators=(",", ":"), default=repr)
+    return hashlib.sha256(serialized.encode("utf-8", "surrogatepass")).digest()
+
+
+log = logging.getLogger(__name__)
+
+NIGHTLY_CHECK_HOUR = 2  # Swedish time; the check runs at or after this hour
+MAX_FINDINGS_PER_TABLE = 20  # the rest are only counted
+
+
+class AuditCheck(Base):
+    """A saved verification: when it ran, what it covered and found, and the newest seal then."""
+
+    __tablename__ = "audit_check"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    checked_at: Mapped[datetime] = mapped_column(index=True)
+    milliseconds: Mapped[int]
+    looked: Mapped[list[Any]]  # ["2 340 rader i loggen", …]
+    findings: Mapped[list[Any]]  # [[place, sentence], …]
+    seal_number: Mapped[int | None]
+    seal_sha256: Mapped[str]
+
+
+append_only(AuditCheck)
+
+
+@dataclass(frozen=True, slots=True)
+class AuditReport:
+    """What a verification covered and found, and the newest seal."""
+
+    looked: tuple[str, ...]
+    findings: tuple[Finding, ...]
+    head: ChainHead | None
+    milliseconds: int
+
+
+def verify(session: Session) -> AuditReport:
+    """Verify the chain and run every package's verifications. Read-only."""
+    started = monotonic()
+    verified = [*verify_chain(session), *_run_package_verifications(session)]
+    return AuditReport(
+        looked=tuple(check.what for check in verified),
+        findings=tuple(finding for check in verified for finding in check.findings),
+        head=get_head(session),
+        milliseconds=round((monotonic() - started) * 1000),
+    )
+
+
+def _run_package_verifications(session: Session) -> Iterator[Verification]:
+    """Run every subscriber. One that fails to read its data counts as a finding."""
+    for subscriber in verifications:
+        try:
+            with session.begin_nested():
+                verified = list(subscriber(session))
+        except Exception as error:  # tampered data may raise anything
+            place = subscriber.__module__.removeprefix("app.")
+            log.warning("%s gick inte att kontrollera.", place, exc_info=error)
+            sentence = f"Uppgifterna går inte att läsa: {type(error).__name__}."
+            verified = [
+                Verification("en kontroll som inte gick att göra", (Finding(place, sentence),))
+            ]
+        yield from verified
+
+
+def verify_chain(session: Session) -> list[Verification]:
+    """Recompute every seal and every sealed row."""
+    chain = list_seals(session)
+    links = Verification(f"{len(chain)} förseglingar", tuple(_find_broken_links(chain)))
+    seals_by_table: dict[str, list[AuditSeal]] = {}
+    for seal in sorted(chain, key=lambda seal: seal.covers):
+        seals_by_table.setdefault(seal.covers, []).append(seal)
+    tables = pluralize(len(seals_by_table), "1 tabell", "tabeller")
+    count = sum(seal.count for seal in chain)
+    findings = [
+        finding
+        for name, table_seals in seals_by_table.items()
+        for finding in _verify_table(session, name, table_seals)
+    ]
+    return [
+        links,
+        Verification(f"{count} förseglade rader i {tables}", tuple(findings)),
+        Verification(f"{count_unsealed(session)} rader som ännu inte är förseglade"),
+    ]
+
+
+def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
+    previous_sha256 = ""
+    for seal in chain:
+        place = f"audit_seal {seal.id}"
+        if seal.sha256 != hash_seal(seal):
+            yield Finding(place, "Förseglingen är ändrad: den stämmer inte med sin kontrollsumma.")
+        if seal.previous_sha256 != previous_sha256:
+            yield Finding(
+                place, "Kedjan är bruten: förseglingen före den här är borttagen eller ändrad."
+            )
+        previous_sha256 = seal.sha256
+
+
+def _verify_table(session: Session, name: str, chain: list[AuditSeal]) -> list[Finding]:
+    if name not in SEALED_TABLES:
+        return [Finding(name, "Tabellen är förseglad men finns inte längre.")]
+    findings = list(_find_changed_rows(session, SEALED_TABLES[name][0], chain))
+    omitted = len(findings) - MAX_FINDINGS_PER_TABLE
+    if omitted > 0:
+        summary = Finding(name, f"Ytterligare {omitted} rader i tabellen är ändrade.")
+        findings = [*findings[:MAX_FINDINGS_PER_TABLE], summary]
+    return findings
+
+
+def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -> Iterator[Finding]:
+    """Report every row that was changed, deleted or inserted among the sealed ones."""
+    last_id = 0
+    # A table may have gained or lost a column between two seals.
+    for columns, group in groupby(chain, key=lambda seal: seal.columns):
+        group_seals = list(group)
+        sealed_rows = {
+            row: (row_hash, seal)
+            for seal in group_seals
+            for row, row_hash in unpack_row_hashes(seal).items()
+        }
+        current_hashes = hash_rows(session, table, columns, after=last_id)
+        last_id = max(last_id, *(seal.last_id for seal in group_seals))
+        for row_id, row_hash in current_hashes:
+            if row_id > last_id:
+                break
+            expected = sealed_rows.pop(row_id, None)
+            if expected is None:
+                yield _row_finding(table, row_id, "är inlagd bland rader som redan var förseglade.")
+            elif expected[0] != row_hash:
+                yield _row_finding(
+                    table,
+                    row_id,
+                    f"är ändrad sedan den förseglades {_format_sealed_at(expected[1])}.",
+                )
+        for row_id, (_, seal) in sealed_rows.items():
+            yield _row_finding(
+                table, row_id, f"är borttagen sedan den förseglades {_format_sealed_at(seal)}."
+            )
+
+
+def _row_finding(table: Table, row_id: int, problem: str) -> Finding:
+    return Finding(f"{table.name} {row_id}", f"Raden {problem}")
+
+
+def _format_sealed_at(seal: AuditSeal) -> str:
+    return format_datetime(seal.sealed_at)
+
+
+def save_report(session: Session, report: AuditReport) -> AuditCheck:
+    """Save a verification's result, for the status page and the office's task list."""
+    check = AuditCheck(
+        checked_at=clock.now(),
+        milliseconds=report.milliseconds,
+        looked=list(report.looked),
+        findings=[[finding.place, finding.sentence] for finding in report.findings],
+        seal_number=report.head.number if report.head else None,
+        seal_sha256=report.head.sha256 if report.head else "",
+    )
+    session.add(check)
+    session.flush()
+    return check
+
+
+def get_last_check(session: Session) -> AuditCheck | None:
+    """Return the most recently saved verification, or None."""
+    return session.scalar(select(AuditCheck).order_by(AuditCheck.id.desc()).limit(1))
+
+
+def run_nightly_check() -> None:
+    """Verify everything once a night and save the result. Run by the worker."""
+    with db.new_session(read_only=True) as read_session:
+        if not _is_check_due(get_last_check(read_session)):
+            return
+        report = verify(read_session)
+    for finding in report.findings:
+        log.error("Kontrollen av loggen: %s: %s", finding.place, finding.sentence)
+    with db.new_transaction() as session:
+        save_report(session, report)
+
+
+def _is_check_due(previous_check: AuditCheck | None) -> bool:
+    if previous_check is None:
+        return True
+    now = clock.local_now()
+    return (
+        clock.local_date(previous_check.checked_at) < now.date() and now.hour >= NIGHTLY_CHECK_HOUR
+    )

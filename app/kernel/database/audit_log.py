@@ -1,0 +1,224 @@
+"""The append-only audit log, and the history of every state machine (rule O4)."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from enum import StrEnum
+from itertools import takewhile
+from typing import Any, Generic, Protocol, TypeVar, cast
+
+from sqlalchemy import ColumnElement, Index, select
+from sqlalchemy.orm import Mapped, Session, mapped_column
+
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.state_machine import StateMachine
+from app.kernel.database.append_only import append_only
+from app.kernel.database.db import Base
+
+
+class AuditEntry(Base):
+    """One action, described by a Swedish sentence and by machine-readable details."""
+
+    __tablename__ = "audit_entry"
+    __table_args__ = (Index(None, "subject_type", "subject_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    at: Mapped[datetime] = mapped_column(index=True)
+    user_id: Mapped[int | None]
+    actor_name: Mapped[str]
+    action: Mapped[str]
+    subject_type: Mapped[str]
+    subject_id: Mapped[int]
+    sentence: Mapped[str]
+    details: Mapped[dict[str, Any]]
+
+
+class StateChange(Base):
+    """One state machine transition: the object, its old and new state, when and by whom."""
+
+    __tablename__ = "state_change"
+    __table_args__ = (Index(None, "subject_type", "subject_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    at: Mapped[datetime]
+    user_id: Mapped[int | None]
+    subject_type: Mapped[str]
+    subject_id: Mapped[int]
+    source: Mapped[str]
+    event: Mapped[str]
+    target: Mapped[str]
+    note: Mapped[str]
+
+
+append_only(AuditEntry)
+append_only(StateChange)
+
+SYSTEM_NAME = "Klubba"
+
+
+class HasIdentity(Protocol):
+    """Any mapped object with a table and an id."""
+
+    __tablename__: str
+    id: Any
+
+
+class HasState(HasIdentity, Protocol):
+    """Any mapped object whose ``state`` is governed by a state machine."""
+
+    state: Any
+
+
+def record(
+    session: Session,
+    *,
+    actor: Actor | None,
+    action: str,
+    subject: HasIdentity,
+    sentence: str,
+    **details: Any,
+) -> None:
+    """Add an audit log entry. ``actor`` is None for the system's own actions (rule O4).
+
+    The detail ``replaced`` holds [label, previous text] pairs, which event lists display.
+    """
+    session.flush()
+    session.add(
+        AuditEntry(
+            at=clock.now(),
+            user_id=actor.user_id if actor else None,
+            actor_name=actor.name if actor else SYSTEM_NAME,
+            action=action,
+            subject_type=subject.__tablename__,
+            subject_id=subject.id,
+            sentence=sentence,
+            details=details,
+        )
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Recorder:
+    """A shorthand for :func:`record` that prefixes every action with ``part``."""
+
+    part: str
+
+    def __call__(
+        self,
+        session: Session,
+        actor: Actor | None,
+        subject: HasIdentity,
+        action: str,
+        sentence: str,
+        **details: Any,
+    ) -> None:
+        """Record an entry; with the part "agenda", the action "edited" is "agenda.edited"."""
+        action = f"{self.part}.{action}"
+        record(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
+
+
+S = TypeVar("S", bound=StrEnum)
+E = TypeVar("E", bound=StrEnum)
+F = TypeVar("F")
+
+
+def transition(
+    session: Session,
+    *,
+    actor: Actor | None,
+    subject: HasState,
+    machine: StateMachine[S, E, F],
+    event: E,
+    facts: F,
+    sentence: str,
+    note_text: str = "",
+    **details: Any,
+) -> S:
+    """Apply an event: set the new state, and add a ``StateChange`` and an audit log entry.
+
+    ``details`` go in the audit log entry, as in :func:`record`.
+
+    Raises:
+        DomainError: if there is no such transition or a guard rejects it. Nothing is changed.
+    """
+    source = cast("S", subject.state)
+    target = machine.next_state(source, event, facts)
+    subject.state = target
+    session.flush()
+    session.add(
+        StateChange(
+            at=clock.now(),
+            user_id=actor.user_id if actor else None,
+            subject_type=subject.__tablename__,
+            subject_id=subject.id,
+            source=source,
+            event=event,
+            target=target,
+            note=note_text,
+        )
+    )
+    action = f"{machine.name}.{event}"
+    record(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
+    return target
+
+
+@dataclass(frozen=True, slots=True)
+class Transitioner(Generic[S, E, F]):
+    """A shorthand for :func:`transition` on one machine. Pass ``facts`` if it has guards."""
+
+    machine: StateMachine[S, E, F]
+
+    def __call__(
+        self,
+        session: Session,
+        actor: Actor | None,
+        subject: HasState,
+        event: E,
+        sentence: str,
+        facts: F | None = None,
+        **details: Any,
+    ) -> None:
+        arguments = {"machine": self.machine, "event": event, "facts": facts, **details}
+        transition(session, actor=actor, subject=subject, sentence=sentence, **arguments)
+
+
+def list_entries(
+    session: Session, subject: HasIdentity, *, limit: int = 100
+) -> Sequence[AuditEntry]:
+    """Return the subject's audit log entries, newest first."""
+    return list_entries_for_row(session, subject.__tablename__, subject.id, limit=limit)
+
+
+def list_entries_for_row(
+    session: Session, table: str, row_id: int, *, limit: int = 100
+) -> Sequence[AuditEntry]:
+    """Return the audit log entries for a table row, newest first.
+
+    SQLite may reuse a deleted row's id, so an entry with the detail ``gone=True`` marks where the
+    previous row's entries end.
+    """
+    entries = session.scalars(
+        select(AuditEntry)
+        .where(AuditEntry.subject_type == table, AuditEntry.subject_id == row_id)
+        .order_by(AuditEntry.id.desc())
+        .limit(limit)
+    ).all()
+    return list(takewhile(lambda entry: not entry.details.get("gone"), entries)) or entries
+
+
+def in_year(year: int) -> tuple[ColumnElement[bool], ...]:
+    """Return the conditions that select a calendar year's entries, in Swedish time."""
+    start, end = (datetime(number, 1, 1, tzinfo=clock.STOCKHOLM) for number in (year, year + 1))
+    return AuditEntry.at >= start, AuditEntry.at < end
+
+
+def list_state_changes(session: Session, subject: HasIdentity) -> Sequence[StateChange]:
+    """Return the subject's state changes, oldest first."""
+    return session.scalars(
+        select(StateChange)
+        .where(
+            StateChange.subject_type == subject.__tablename__, StateChange.subject_id == subject.id
+        )
+        .order_by(StateChange.id)
+    ).all()

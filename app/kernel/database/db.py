@@ -1,0 +1,429 @@
+"""Engines, sessions, transactions and query helpers for SQLite and PostgreSQL.
+
+SQLite has one writer at a time, so the second of two concurrent edits reads what the first wrote
+and responds with the edit conflict page. On PostgreSQL both read first, and the second fails at
+commit. ``RetryingFlask`` then runs that request again, and it responds as on SQLite.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager
+from datetime import UTC, date, datetime
+from enum import Enum, StrEnum
+from functools import lru_cache, wraps
+from pathlib import Path
+from typing import Any, NamedTuple, ParamSpec, TypeVar, cast
+
+import sqlalchemy as sa
+from flask import Flask, current_app, g, has_request_context, request
+from flask.typing import ResponseReturnValue
+from sqlalchemy import (
+    ColumnElement,
+    Connection,
+    Dialect,
+    Engine,
+    Result,
+    Select,
+    Table,
+    event,
+    select,
+)
+from sqlalchemy.engine import make_url
+from sqlalchemy.exc import DBAPIError, IntegrityError, OperationalError
+from sqlalchemy.orm import DeclarativeBase, InstrumentedAttribute, Session
+from sqlalchemy.orm.exc import StaleDataError
+from sqlalchemy.types import TypeDecorator
+
+from app.kernel.core.days import MeetingDate, date_slug
+from app.kernel.core.errors import NotFound
+from app.kernel.database import storage
+
+P = ParamSpec("P")
+
+Statement = Select[*tuple[Any, ...]] | sa.CompoundSelect[*tuple[Any, ...]]
+
+
+class BoundStatement(NamedTuple):
+    """A reusable statement with the bind parameter values for one execution."""
+
+    statement: Statement
+    values: dict[str, Any]
+
+    def where(self, *conditions: ColumnElement[bool]) -> BoundStatement:
+        """Return a copy with extra conditions, leaving the cached statement unchanged."""
+        if not conditions or not isinstance(self.statement, Select):
+            return self
+        return BoundStatement(self.statement.where(*conditions), self.values)
+
+
+def prepared(build: Callable[P, Statement]) -> Callable[P, BoundStatement]:
+    """Decorate a statement builder so that it builds its statement only once.
+
+    Keyword arguments become bind parameters: the builder can compare them with columns, but cannot
+    compute with them or branch on them. Positional arguments determine the statement's shape, and
+    one statement is cached for each combination of them.
+    """
+
+    @lru_cache(maxsize=128)
+    def cached_statement(names: tuple[str, ...], *shape: Any) -> Statement:
+        values: dict[str, Any] = {name: sa.bindparam(name) for name in names}
+        return build(*shape, **values)
+
+    @wraps(build)
+    def bind(*shape: P.args, **values: P.kwargs) -> BoundStatement:
+        return BoundStatement(cached_statement(tuple(values), *shape), values)
+
+    return bind
+
+
+def execute(
+    executor: Session | Connection, statement: Statement | BoundStatement
+) -> Result[*tuple[Any, ...]]:
+    if isinstance(statement, BoundStatement):
+        return executor.execute(statement.statement, statement.values)
+    return executor.execute(statement)
+
+
+R = TypeVar("R")
+
+PRAGMAS = (
+    "journal_mode=WAL",
+    "synchronous=FULL",  # a commit survives a power cut
+    "foreign_keys=ON",
+    "busy_timeout=10000",
+    "temp_store=MEMORY",
+)
+QUERY_CACHE_SIZE = 500  # enough for the busiest pages, and uses little memory
+_CONNECT_TIMEOUT_SECONDS = "5"  # after this, startup goes on without checking the database
+SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
+
+
+class UTCDateTime(TypeDecorator[datetime]):
+    """A timezone-aware datetime, stored as UTC because SQLite drops the offset."""
+
+    impl = sa.DateTime(timezone=True)
+    cache_ok = True
+
+    def process_bind_param(self, value: datetime | None, dialect: Dialect) -> datetime | None:
+        if value is None:
+            return None
+        if value.tzinfo is None:
+            raise ValueError("a moment without a time zone cannot be stored")
+        value = value.astimezone(UTC)
+        return value if dialect.name == "postgresql" else value.replace(tzinfo=None)
+
+    def process_result_value(self, value: datetime | None, dialect: Dialect) -> datetime | None:  # noqa: ARG002
+        if value is None:
+            return None
+        return value.replace(tzinfo=UTC) if value.tzinfo is None else value.astimezone(UTC)
+
+
+class OccasionType(TypeDecorator[MeetingDate]):
+    """Stores an occasion as the text that identifies it in URLs."""
+
+    impl = sa.String
+    cache_ok = True
+
+    def process_bind_param(self, value: date | None, dialect: Dialect) -> str | None:  # noqa: ARG002
+        return None if value is None else date_slug(value)
+
+    def process_result_value(self, value: str | None, dialect: Dialect) -> MeetingDate | None:  # noqa: ARG002
+        return None if value is None else MeetingDate.from_slug(value)
+
+
+# Enums are stored as text and validated by a CHECK (``enum_check``), not by a native enum type.
+_ENUM = sa.Enum(
+    Enum, native_enum=False, length=40, values_callable=lambda enum: [str(v.value) for v in enum]
+)
+
+
+class Base(DeclarativeBase):
+    """Base of all models. Constraints are named so that migrations can refer to them."""
+
+    metadata = sa.MetaData(
+        naming_convention={
+            "ix": "ix_%(table_name)s_%(column_0_N_name)s",
+            "uq": "uq_%(table_name)s_%(column_0_N_name)s",
+            "ck": "ck_%(table_name)s_%(constraint_name)s",
+            "fk": "fk_%(table_name)s_%(column_0_N_name)s_%(referred_table_name)s",
+            "pk": "pk_%(table_name)s",
+        }
+    )
+    type_annotation_map = {  # noqa: RUF012 -- SQLAlchemy reads it from the class
+        datetime: UTCDateTime(),
+        str: sa.Text(),
+        dict[str, Any]: sa.JSON(),
+        list[Any]: sa.JSON(),
+        Enum: _ENUM,
+    }
+
+
+def get_table(model: type[Base]) -> Table:
+    return cast("Table", model.__table__)
+
+
+def make_engine(url: str) -> Engine:
+    """Create an engine. On SQLite it emits its own BEGIN and applies ``PRAGMAS``."""
+    is_sqlite = make_url(url).get_backend_name() == "sqlite"
+    engine = sa.create_engine(
+        url, pool_pre_ping=not is_sqlite, hide_parameters=True, query_cache_size=QUERY_CACHE_SIZE
+    )
+    event.listen(engine, "handle_error", _strip_error_detail)
+    if is_sqlite:
+        event.listen(engine, "connect", _configure_sqlite)
+        event.listen(engine, "begin", _begin_sqlite)
+    else:
+        # Before the first query.
+        event.listen(engine, "connect", _check_encoding, insert=True)
+    return engine
+
+
+def _check_encoding(dbapi: Any, _record: object) -> None:
+    """Reject a database whose encoding lacks characters used in Swedish minutes."""
+    try:
+        "–”".encode(dbapi.info.encoding)
+    except UnicodeEncodeError:
+        import psycopg  # noqa: PLC0415 -- SQLite does without it
+
+        encoding = dbapi.info.parameter_status("server_encoding")
+        raise psycopg.OperationalError(f"server_encoding={encoding}") from None
+
+
+def _strip_error_detail(context: sa.ExceptionContext) -> None:
+    """Keep user data out of logs: PostgreSQL puts the whole row in an error's DETAIL."""
+    for error in filter(None, (context.original_exception, context.sqlalchemy_exception)):
+        error.args = tuple(
+            arg.partition("\nDETAIL:")[0] if isinstance(arg, str) else arg for arg in error.args
+        )
+
+
+def _configure_sqlite(dbapi: Any, _record: object) -> None:
+    # The driver's own transaction handling hides foreign keys and leaks savepoints.
+    dbapi.isolation_level = None
+    file = Path(dbapi.execute("PRAGMA database_list").fetchone()[2])
+    if file.is_file() and not file.stat().st_size:
+        storage.restrict_permissions(file)  # the journal files inherit its permissions
+    for pragma in PRAGMAS:
+        dbapi.execute(f"PRAGMA {pragma}").fetchall()
+
+
+def _begin_sqlite(connection: Any) -> None:
+    read_only = connection.get_execution_options().get("readonly")
+    connection.exec_driver_sql("BEGIN" if read_only else "BEGIN IMMEDIATE")
+
+
+def init_app(app: Flask, url: str) -> None:
+    """Create the application's engines, and close the session at the end of each app context."""
+    app.extensions["engine"] = make_engine(url)
+    app.extensions["reading_engine"] = app.extensions["engine"].execution_options(readonly=True)
+    app.teardown_appcontext(lambda _error: close_session())
+
+
+def close_session() -> None:
+    """Close the request's session. The next call to ``session()`` opens a new one."""
+    db_session = g.pop("db_session", None)
+    if db_session is not None:
+        db_session.close()
+
+
+def engine() -> Engine:
+    return cast("Engine", current_app.extensions["engine"])
+
+
+def sqlite_path(database: Engine | str) -> Path | None:
+    """Return the file of a SQLite database, given its engine or URL; None for other databases."""
+    url = make_url(database) if isinstance(database, str) else database.url
+    return Path(url.database) if url.get_backend_name() == "sqlite" and url.database else None
+
+
+def missing_sqlite_path(database: Engine | str) -> Path | None:
+    """Return the SQLite path if no file exists there. Connecting would create an empty one."""
+    file = sqlite_path(database)
+    return file if file and not file.exists() else None
+
+
+@contextmanager
+def startup_engine(database_url: str) -> Iterator[Engine]:
+    """Yield a read-only engine with a short connect timeout, for checks at startup.
+
+    It is disposed of afterwards, so that forked workers do not inherit its connections.
+    """
+    url = make_url(database_url)
+    if url.get_backend_name() == "postgresql":
+        url = url.set(query={"connect_timeout": _CONNECT_TIMEOUT_SECONDS, **url.query})
+    temporary_engine = make_engine(url.render_as_string(hide_password=False))
+    try:
+        yield temporary_engine.execution_options(readonly=True)
+    finally:
+        temporary_engine.dispose()
+
+
+def truncate_wal() -> None:
+    """Empty SQLite's write-ahead log, which still holds old versions of rows. Commit first."""
+    if sqlite_path(engine()):
+        with closing(engine().raw_connection()) as connection:
+            connection.cursor().execute("PRAGMA wal_checkpoint(TRUNCATE)")
+
+
+def new_session(*, read_only: bool = False) -> Session:
+    """Open a session that is independent of the request's, for workers and short side writes."""
+    engine_key = "reading_engine" if read_only else "engine"
+    bind = current_app.extensions[engine_key]
+    return Session(bind, expire_on_commit=False, info={"remembered": {}} if read_only else None)
+
+
+def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
+    """Call ``load`` once per read-only session and cache its result under ``key``.
+
+    A writable session calls it every time, because its own writes may have changed the result.
+    """
+    cache = session.info.get("remembered")
+    if cache is None:
+        return load()
+    if key not in cache:
+        cache[key] = load()
+    return cast("R", cache[key])
+
+
+def session() -> Session:
+    """Return the request's session. Safe methods take no write lock; closing it rolls back."""
+    if "db_session" not in g:
+        g.db_session = new_session(read_only=_is_safe_request())
+    return cast("Session", g.db_session)
+
+
+def _is_safe_request() -> bool:
+    return has_request_context() and request.method in SAFE_METHODS
+
+
+@contextmanager
+def transaction() -> Iterator[Session]:
+    """Yield the request's session and commit it at the end of the block.
+
+    Raises:
+        RuntimeError: in a GET, HEAD or OPTIONS request, which must not write.
+    """
+    if _is_safe_request():
+        raise RuntimeError("a safe request never writes")
+    with committing(session()) as db_session:
+        yield db_session
+
+
+@contextmanager
+def new_transaction() -> Iterator[Session]:
+    """Yield a new session, independent of the request's, and commit it at the end of the block."""
+    with new_session() as session, committing(session):
+        yield session
+
+
+@contextmanager
+def committing(session: Session) -> Iterator[Session]:
+    """Commit the session at the end of the block, or roll back if the block raises."""
+    try:
+        yield session
+        session.commit()
+    except BaseException:
+        session.rollback()
+        for callback in session.info.pop("after_rollback", []):
+            callback()
+        raise
+    session.info.pop("after_rollback", None)
+
+
+def fetch_rows(session: Session, statement: Statement | BoundStatement) -> Result[*tuple[Any, ...]]:
+    """Execute a statement. A ``BoundStatement`` given here must select columns, not entities.
+
+    A read-only session has nothing to flush, so it then bypasses the ORM, which is faster.
+    """
+    bypass_orm = isinstance(statement, BoundStatement) and "remembered" in session.info
+    return execute(session.connection() if bypass_orm else session, statement)
+
+
+def fetch_all(
+    session: Session, row_type: type[R], statement: Statement | BoundStatement
+) -> list[R]:
+    """Build a ``row_type`` from each row, matching its fields to the column names."""
+    records = fetch_rows(session, statement)
+    columns = tuple(records.keys())
+    if columns == getattr(row_type, "__match_args__", None):  # same order: pass by position
+        return [row_type(*row) for row in records]
+    return [row_type(**dict(zip(columns, row, strict=True))) for row in records]
+
+
+def fetch_first(
+    session: Session, row_type: type[R], statement: Statement | BoundStatement
+) -> R | None:
+    """Like ``fetch_all``, but return only the first row, or None."""
+    limited = statement.limit(1) if isinstance(statement, Select) else statement
+    return next(iter(fetch_all(session, row_type, limited)), None)
+
+
+def or_404(value: R | None) -> R:
+    """Return the result of a lookup, or raise ``NotFound`` if it is None."""
+    if value is None:
+        raise NotFound
+    return value
+
+
+def from_row(row_type: type[R], row: Any, **overrides: Any) -> R:
+    """Build a dataclass from the same-named attributes of ``row``; ``overrides`` take priority."""
+    fields = [name for name in getattr(row_type, "__match_args__", ()) if name not in overrides]
+    return row_type(
+        **{name: getattr(row, name) for name in fields if hasattr(row, name)}, **overrides
+    )
+
+
+def list_years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[int, ...]:
+    """Return every year from the column's latest date down to its earliest."""
+    first, last = execute(session, _select_min_max(column)).one()
+    return tuple(range(last.year, first.year - 1, -1)) if first else ()
+
+
+@prepared
+def _select_min_max(column: InstrumentedAttribute[Any]) -> Statement:
+    # Separate subqueries: with min and max in one SELECT, SQLite scans instead of using the index.
+    return select(
+        *(select(aggregate(column)).scalar_subquery() for aggregate in (sa.func.min, sa.func.max))
+    )
+
+
+def after_rollback(session: Session, callback: Callable[[], None]) -> None:
+    """Run ``callback`` if the transaction rolls back, to save what must survive the failure.
+
+    The callback opens its own session. All locks have been released by the time it runs.
+    """
+    session.info.setdefault("after_rollback", []).append(callback)
+
+
+def enum_check(column: str, enum: type[StrEnum]) -> sa.CheckConstraint:
+    """Return a CHECK constraint that limits the column to the enum's values."""
+    allowed = ", ".join(f"'{value}'" for value in enum)
+    return sa.CheckConstraint(f"{column} IN ({allowed})", name=f"{column}_known")
+
+
+MAX_ATTEMPTS = 3
+_RETRYABLE_SQLSTATES = {"40001", "40P01"}  # PostgreSQL: serialization failure, deadlock
+
+
+class RetryingFlask(Flask):
+    """Retries a request that lost a race with a concurrent transaction."""
+
+    def dispatch_request(self) -> ResponseReturnValue:
+        """Dispatch the request. Each retry starts after a full rollback."""
+        for _ in range(MAX_ATTEMPTS - 1):
+            try:
+                return super().dispatch_request()
+            except (StaleDataError, IntegrityError, OperationalError) as error:
+                if not _is_retryable(error):
+                    raise
+            close_session()
+            for file in request.files.values():
+                file.seek(0)
+        return super().dispatch_request()
+
+
+def _is_retryable(error: StaleDataError | DBAPIError) -> bool:
+    if isinstance(error, OperationalError):
+        return getattr(error.orig, "sqlstate", None) in _RETRYABLE_SQLSTATES
+    return True

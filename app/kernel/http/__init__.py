@@ -1,0 +1,1 @@
+"""Authorisation, forms, error pages, menus and template helpers."""

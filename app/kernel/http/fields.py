@@ -1,0 +1,267 @@
+"""WTForms fields that parse values the way people type them and format them for display."""
+
+import datetime as dt
+import re
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from wtforms import (
+    BooleanField,
+    Field,
+    FieldList,
+    FormField,
+    PasswordField,
+    RadioField,
+    SelectField,
+    SelectFieldBase,
+    SelectMultipleField,
+    StringField,
+    TextAreaField,
+)
+from wtforms.validators import DataRequired, Email, InputRequired, Length, Optional, StopValidation
+from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget, TextInput
+
+from app.kernel.core import money
+from app.kernel.text import cleaning, parsing
+
+_CONTROL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff\ud800-\udfff]")
+_CONTROL_PICTURES = re.compile("[\u2400-\u2421]")
+MAX_TEXT_LENGTH = 100_000
+MAX_PASSWORD_LENGTH = 200  # characters; hashing more would only cost time
+_INVALID_EMAIL = "Mejl kan inte skickas till den adressen. Kontrollera den."
+
+
+def clean_text(text: str | None) -> str | None:
+    """Normalize text for storage; None (the field was not submitted) stays None."""
+    return None if text is None else cleaning.clean_text(text)
+
+
+def no_control_characters(_form: Any, field: Field) -> None:
+    """Reject control characters, replacing them with visible symbols that can be deleted."""
+    text = field.data or ""
+    visible = _CONTROL.sub(lambda m: chr(0x2400 + ord(m[0])) if ord(m[0]) < 0x20 else "␡", text)  # noqa: PLR2004
+    if visible != text or _CONTROL_PICTURES.search(text):
+        field.data = visible
+        raise StopValidation(
+            "Texten innehåller osynliga styrtecken. De visas nu som små tecken, till exempel ␇. "
+            "Radera dem och spara igen."
+        )
+
+
+class _CleanedTextField(StringField):
+    """Text that is normalized on input. Whitespace alone counts as empty."""
+
+    default_limit: int  # characters; ``limit`` overrides it
+    normalize: Callable[[str], str]
+
+    def __init__(
+        self,
+        label: str,
+        required: str | None = None,
+        *,
+        limit: int | None = None,
+        validators: Sequence[Any] = (),
+        **kwargs: Any,
+    ) -> None:
+        limit = limit or self.default_limit
+        presence = DataRequired(required) if required else Optional(strip_whitespace=True)
+        max_length = Length(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
+        chain = [no_control_characters, presence, max_length, *validators]
+        super().__init__(
+            label, chain, filters=[lambda text: text and self.normalize(text)], **kwargs
+        )
+
+
+class TextField(_CleanedTextField):
+    """One line of text."""
+
+    default_limit, normalize = 300, staticmethod(cleaning.clean_line)
+
+
+class LongTextField(_CleanedTextField, TextAreaField):
+    """Text of several lines."""
+
+    default_limit, normalize = MAX_TEXT_LENGTH, staticmethod(cleaning.clean_text)
+
+
+class ApprovalReasonField(LongTextField):
+    """The reason for sending out something that ``sensitive`` has flagged."""
+
+    def __init__(self, **kwargs: Any) -> None:
+        help_text = "Gäller allt som räknas upp här, och står i loggen. Lämna tomt annars."
+        super().__init__("Varför det får gå ut ändå", limit=500, description=help_text, **kwargs)
+
+
+class RichTextField(LongTextField):
+    """Text with lists, tables, links and emphasis, written or pasted."""
+
+
+class MultiCheckboxField(SelectMultipleField):
+    """Multiple choice, rendered as checkboxes."""
+
+    widget = ListWidget(prefix_label=False)
+    option_widget = CheckboxInput()
+
+
+class EnumRadioField(RadioField):
+    """Radio buttons for the enum members in ``labels``."""
+
+    def __init__(
+        self, label: str, labels: Mapping[Any, str], required: str | None = None, **kwargs: Any
+    ) -> None:
+        validators = [InputRequired(required)] if required else []
+        choices = {str(value): text for value, text in labels.items()}
+        super().__init__(
+            label, validators, choices=choices, coerce=type(next(iter(labels))), **kwargs
+        )
+
+
+class EmailField(TextField):
+    """A deliverable e-mail address. Also accepts a pasted "Name <address>"."""
+
+    widget = TextInput()  # type="email" would discard the text around the address
+
+    def __init__(self, label: str, required: str | None = None, **kwargs: Any) -> None:
+        check = Email(message=_INVALID_EMAIL, allow_smtputf8=True)
+        super().__init__(label, required, validators=[_parse_email, check], **kwargs)
+
+
+def _parse_email(_form: Any, field: Field) -> None:
+    try:
+        field.data = parsing.parse_email(field.data)
+    except parsing.ParseError as error:
+        raise StopValidation(str(error)) from None
+
+
+class RequiredPasswordField(PasswordField):
+    """A required password. It is never rendered back or normalized."""
+
+    def __init__(self, label: str, required: str, **kwargs: Any) -> None:
+        too_long = f"Lösenordet är för långt. Skriv högst {MAX_PASSWORD_LENGTH} tecken."
+        validators = [InputRequired(required), Length(max=MAX_PASSWORD_LENGTH, message=too_long)]
+        super().__init__(label, validators, **kwargs)
+
+
+class _ParsedField(Field):
+    """A text input that is parsed into a value. Invalid input is shown again as typed."""
+
+    widget = TextInput()  # native date and number inputs submit nothing when half filled
+
+    def parse(self, text: str) -> Any:
+        """Parse the input, or raise the parser's error with a message for the user."""
+        raise NotImplementedError
+
+    def format_value(self, value: Any) -> str:
+        """Format a value the way a user would type it."""
+        return str(value)
+
+    def process_formdata(self, valuelist: list[Any]) -> None:
+        """Parse the input; blank input gives None."""
+        text = str(valuelist[0]).strip() if valuelist else ""
+        self.data = None
+        if text:
+            self.data = self.parse(text)
+        else:
+            self.raw_data = [""] * len(valuelist)  # or whitespace would satisfy InputRequired
+
+    def _value(self) -> str:
+        if self.raw_data:
+            return " ".join(self.raw_data)
+        return "" if self.data is None else self.format_value(self.data)
+
+
+class _SimpleParsedField(_ParsedField):
+    """A parsed field that is required if ``required`` gives the error message."""
+
+    def __init__(self, label: str, required: str | None = None, **kwargs: Any) -> None:
+        super().__init__(label, [InputRequired(required) if required else Optional()], **kwargs)
+
+
+class DateField(_SimpleParsedField):
+    """A date."""
+
+    def parse(self, text: str) -> dt.date:
+        return parsing.parse_date(text)
+
+
+class TimeField(_SimpleParsedField):
+    """A time of day."""
+
+    def parse(self, text: str) -> dt.time:
+        return parsing.parse_time(text)
+
+    def format_value(self, value: dt.time) -> str:
+        return value.strftime("%H.%M")
+
+
+class MoneyField(_ParsedField):
+    """An amount in kronor; ``data`` is whole öre."""
+
+    data: int | None
+
+    def parse(self, text: str) -> int:
+        return parsing.parse_ore(text)
+
+    def format_value(self, value: int) -> str:
+        return money.format_kronor(value, unit=False)
+
+
+class WholeNumberField(_ParsedField):
+    """A whole number."""
+
+    data: int | None
+
+    def parse(self, text: str) -> int:
+        return parsing.parse_integer(text)
+
+
+class VersionField(Field):
+    """The version of the row that the form was filled from, for optimistic locking."""
+
+    widget = HiddenInput()
+    data: int | None
+
+    def process_formdata(self, valuelist: list[Any]) -> None:
+        """Parse the number. A missing or malformed one becomes 0, which is always stale."""
+        number = str(valuelist[0] if valuelist else "").partition(" ")[0]
+        self.data = int(number) if re.fullmatch(r"[0-9]{1,18}", number) else 0
+
+    def _value(self) -> str:
+        return str(self.data or 0)
+
+
+def coerce_id(value: Any) -> int:
+    """Coerce a select value to an id. A malformed one becomes 0, meaning no choice."""
+    return int(value) if re.fullmatch(r"[0-9]{1,9}", str(value)) else 0
+
+
+def format_field_value(field: Field, value: Any) -> str:
+    """Format a value as the field would display it; a list gets one line per row."""
+    if isinstance(field, FieldList):
+        rows = (
+            format_field_value(first, row) for first in field.entries[:1] for row in value or ()
+        )
+        return "\n".join(filter(None, rows))
+    if isinstance(field, FormField):
+        return _format_row(field, value)
+    if isinstance(field, BooleanField):
+        return "Ja" if value else "Nej"
+    if isinstance(field, SelectFieldBase) and value:
+        chosen = set(map(str, value if isinstance(value, list | tuple) else [value]))
+        return ", ".join(
+            str(choice[1]) for choice in field.iter_choices() if str(choice[0]) in chosen
+        )
+    if isinstance(field, _ParsedField) and value is not None:
+        return field.format_value(value)
+    return str(value or "")
+
+
+def _format_row(row: Any, values: Mapping[str, Any]) -> str:
+    """Join the non-empty cells. A row with values only in its selects counts as empty."""
+    cells = [(cell, values[cell.short_name]) for cell in row if values.get(cell.short_name)]
+    if all(isinstance(cell, SelectField) for cell, _ in cells):
+        return ""
+    return ", ".join(
+        cell.label.text if value is True else format_field_value(cell, value)
+        for cell, value in cells
+    )

@@ -1,0 +1,563 @@
+"""Base forms: Swedish messages, service calls with inline errors, and concurrent editing."""
+
+from collections.abc import Callable, Collection, Iterable, Iterator
+from contextlib import contextmanager
+from typing import Any, Concatenate, ParamSpec, Self, TypeVar
+
+from flask import flash, render_template, request
+from flask import session as cookie
+from flask_wtf import FlaskForm
+from sqlalchemy.orm import Session
+from wtforms import (
+    BooleanField,
+    Field,
+    FieldList,
+    FormField,
+    SelectFieldBase,
+    StringField,
+)
+from wtforms.i18n import get_builtin_gnu_translations
+from wtforms.validators import Length, Optional
+from wtforms.validators import ValidationError as ValidationError  # noqa: PLC0414 -- re-exported
+from wtforms.widgets import HiddenInput
+
+from app.kernel.core.errors import DomainError, EditConflict, format_reasons
+from app.kernel.database import db, editing
+from app.kernel.http import merging
+from app.kernel.http.authz import require_actor
+from app.kernel.http.autosave import (
+    InvalidField,
+    list_invalid_fields,
+    reset_invalid_fields,
+    walk_fields,
+)
+from app.kernel.http.fields import *  # noqa: F403 -- re-exported, so that one import is enough
+from app.kernel.http.fields import (
+    LongTextField,
+    RequiredPasswordField,
+    VersionField,
+    clean_text,
+    format_field_value,
+    no_control_characters,
+)
+from app.kernel.http.web import ViewResponse, wants_json
+from app.kernel.text.swedish import join_words
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+_MESSAGE_OVERRIDES = {
+    "Not a valid choice.": "Välj ett av alternativen i listan.",
+    "Invalid Choice: could not coerce.": "Välj ett av alternativen i listan.",
+}
+_ROW_ACTIONS = ("remove:", "up:", "down:")  # prefixes of the row buttons' values
+_MAX_LABELS = 4  # labels listed in one message
+_MAX_CLAUSE_LENGTH = 4000  # characters of one att-sats
+_MAX_CODE_LENGTH = 60  # characters
+_STALE_MESSAGE = (
+    "Inget är gjort, eftersom uppgifterna har ändrats sedan du öppnade sidan. Här står det som "
+    "gäller nu. Läs det och försök igen."
+)
+_DOUBLE_SUBMIT_MESSAGE = (
+    "Du har nyss sparat samma uppgifter, och de finns kvar. Spara igen bara om de ska finnas två "
+    "gånger."
+)
+
+
+class _SwedishTranslations:
+    """WTForms' Swedish translations, overridden where they do not say what to do."""
+
+    _builtin = get_builtin_gnu_translations(["sv"])
+
+    def gettext(self, text: str) -> str:
+        return _MESSAGE_OVERRIDES.get(text) or str(self._builtin.gettext(text))
+
+    def ngettext(self, singular: str, plural: str, number: int) -> str:
+        return str(self._builtin.ngettext(singular, plural, number))
+
+
+class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
+    """Base of all forms; labels, help and messages are Swedish."""
+
+    # Whether autosave may store the valid fields and skip the invalid ones. Such a form must be
+    # given the stored values on POST too.
+    autosaved = False
+    prevent_double_submit = False  # set when submitting twice would create a duplicate
+    service_lists_conflicts = False  # set when the service's EditConflict lists every difference
+
+    class Meta(FlaskForm.Meta):  # type: ignore[misc]  # Flask-WTF is not typed
+        """Use Swedish for the built-in messages of WTForms."""
+
+        def get_translations(self, _form: Any) -> _SwedishTranslations:
+            """Use Swedish; without Flask-Babel, Flask-WTF would use English."""
+            return _SwedishTranslations()
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.general_errors: list[str] = []
+        self.skipped_fields: list[InvalidField] = []  # invalid fields that autosave did not store
+        obj, data = kwargs.get("obj"), kwargs.get("data") or {}
+        self._prefilled_names = [
+            name for name in self._fields if name in data or hasattr(obj, name)
+        ]
+
+    @classmethod
+    def with_fields(cls, fields: dict[str, Any], /, *args: Any, **kwargs: Any) -> Self:
+        """Instantiate a subclass that has these extra fields."""
+        subclass: type[Self] = type(cls.__name__, (cls,), fields)
+        return subclass(*args, **kwargs)
+
+    @classmethod
+    def submitted_or_blank(cls, submitted: "Form | None", prefix: str = "") -> Self:
+        """Return ``submitted`` if it is of this class, else a blank form.
+
+        For pages with several forms.
+        """
+        return submitted if isinstance(submitted, cls) else cls(formdata=None, prefix=prefix)
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """The field values as keyword arguments for a service; override where names differ."""
+        return self.service_kwargs_except()
+
+    def service_kwargs_except(self, *names: str) -> dict[str, Any]:
+        """Return the field values by name, except for the named fields."""
+        excluded = {*names, "csrf_token"}
+        return {
+            field.short_name: _field_value(field)
+            for field in self
+            if field.short_name not in excluded
+        }
+
+    def to_dataclass(self, dataclass_type: type[T], **overrides: Any) -> T:
+        """Build a dataclass from the fields that it shares with the form, plus ``overrides``."""
+        fields = getattr(dataclass_type, "__match_args__", ())
+        return dataclass_type(
+            **{name: value for name, value in self.service_kwargs.items() if name in fields}
+            | overrides
+        )
+
+    def validate_on_submit(self, extra_validators: Any = None) -> bool:
+        """Also reject a double submit, and let autosave go on without its invalid fields."""
+        if not super().validate_on_submit(extra_validators):
+            return bool(self.is_submitted()) and self.skip_invalid_fields()
+        if self.prevent_double_submit and cookie.pop("made", None) == _hash_post():
+            self.general_errors.append(_DOUBLE_SUBMIT_MESSAGE)
+            return False
+        return True
+
+    def save_attempts(self) -> Iterator[None]:
+        """Yield once per attempt to save: once, then for autosave again without rejected fields."""
+        yield
+        while self.summary_errors and self.skip_invalid_fields():
+            yield
+
+    def skip_invalid_fields(self) -> bool:
+        """For autosave, reset invalid fields to their stored values; False if that cannot help."""
+        invalid = list_invalid_fields(self)
+        unskippable = {field["name"] for field in self.skipped_fields} | {"csrf_token"}
+        is_blocked = self.general_errors or unskippable & {field["name"] for field in invalid}
+        if is_blocked or not (self.autosaved and wants_json()):
+            return False
+        self.skipped_fields += invalid
+        reset_invalid_fields(self)
+        return True
+
+    @property
+    def summary_errors(self) -> list[tuple[str | None, str]]:
+        """(field anchor or None, message) pairs for the error summary at the top of the page."""
+        rows: list[tuple[str | None, str]] = [(None, message) for message in self.general_errors]
+        for field in self:
+            rows += [(f"#{field.id}", text) for text in _flatten_errors(field.errors)]
+        return rows
+
+    @contextmanager
+    def catch_domain_errors(self) -> Iterator[None]:
+        """Turn a ``DomainError`` in the block into form errors and continue after the block.
+
+        An ``EditConflict`` is re-raised for the conflict page, extended with the other stored
+        values that this form would overwrite.
+        """
+        try:
+            yield
+        except EditConflict as conflict:
+            self._extend_conflict(conflict)
+            if not self.service_lists_conflicts:
+                conflict.fields = tuple(self._filter_differences(conflict.fields))
+            raise
+        except DomainError as error:
+            self.add_domain_error(error)
+        else:
+            self._on_success()
+
+    def _on_success(self) -> None:
+        if self.prevent_double_submit:
+            cookie["made"] = _hash_post()
+
+    def _extend_conflict(self, conflict: EditConflict) -> None:
+        self._add_differences(
+            conflict, (self[name] for name in self._prefilled_names if name in self)
+        )
+
+    def _add_differences(self, conflict: EditConflict, fields: Iterable[Field]) -> None:
+        for field in () if self.service_lists_conflicts else fields:
+            is_listed = any(_belongs_to(name, field) for name, *_ in conflict.fields)
+            if not is_listed and not isinstance(field.widget, HiddenInput):
+                mine, theirs = (
+                    format_field_value(field, field.data),
+                    format_field_value(field, field.object_data),
+                )
+                if mine != theirs:
+                    conflict.fields += (("", self._full_label(field), mine, theirs),)
+
+    def _filter_differences(
+        self, differences: Iterable[editing.ConflictField]
+    ) -> Iterator[editing.ConflictField]:
+        """Drop differences without a field here, and make choices read-only (no name)."""
+        choices = {
+            field.name for field in self if isinstance(field, SelectFieldBase | BooleanField)
+        }
+        for name, label, mine, theirs in differences:
+            if not name or any(_belongs_to(name, field) for field in self):
+                yield "" if name in choices else name, label, mine, theirs
+
+    def _full_label(self, field: Field) -> str:
+        """Return the field's label, prefixed with its list and row if it is a cell."""
+        return next(
+            f"{prefix}{other.label.text}" for prefix, other in walk_fields(self) if other is field
+        )
+
+    def run_service(
+        self, service: Callable[Concatenate[Session, P], Any], *args: P.args, **kwargs: P.kwargs
+    ) -> bool:
+        """Call ``service(session, ...)`` in a transaction; True if the form has no errors after.
+
+        Does not validate. A ``DomainError`` rolls back and becomes a form error.
+        """
+        with self.catch_domain_errors(), db.transaction() as session:
+            service(session, *args, **kwargs)
+        return not self.summary_errors
+
+    def run_on_submit(self, service: Callable[..., Any], /, **overrides: Any) -> bool:
+        """If submitted and valid, ``run_service`` with the current actor and the field values."""
+        return self.validate_on_submit() and self.run_service(
+            service, actor=require_actor(), **self.service_kwargs | overrides
+        )
+
+    def run_for_result(
+        self, service: Callable[Concatenate[Session, P], T], *args: P.args, **kwargs: P.kwargs
+    ) -> T | None:
+        """Like ``run_service``, but return the service's result, or None on errors."""
+        returned = None
+        with self.catch_domain_errors(), db.transaction() as session:
+            returned = service(session, *args, **kwargs)
+        return None if self.summary_errors else returned
+
+    def render(self, template: str, **context: Any) -> ViewResponse:
+        """Render the template with this form as ``form``; a POST with errors gets status 422."""
+        has_errors = request.method == "POST" and self.summary_errors
+        return render_template(template, form=self, **context), 422 if has_errors else 200
+
+    def next_version(self, stored: int) -> int | str:
+        """Return the version field's next value after autosave has stored this version."""
+        return stored
+
+    def flash_errors(self) -> None:
+        """Flash the errors, for a form that has no page of its own."""
+        for _, text in self.summary_errors:
+            flash(text, "error")
+
+    def add_domain_error(self, error: DomainError) -> None:
+        """Attach the error's messages to its field, or to the summary if there is no such field."""
+        field = self[error.field] if error.field and error.field in self else None
+        if field is None:
+            self.general_errors += format_reasons(error)
+        else:
+            field.errors = [*field.errors, *format_reasons(error)]
+
+
+def _hash_post() -> int:
+    """Hash the POST to detect a double submit. The CSRF token varies, so skip it."""
+    posted = [pair for pair in request.form.items(multi=True) if pair[0] != "csrf_token"]
+    files = [upload.filename for _, upload in request.files.items(multi=True)]
+    return editing.content_version([request.path, posted, files])
+
+
+def _belongs_to(name: str, field: Field) -> bool:
+    """Tell whether an input name is that of the field, or of one of its rows or cells."""
+    has_parts = isinstance(field, FieldList | FormField)
+    return name == field.name or (has_parts and name.startswith(f"{field.name}-"))
+
+
+def _field_value(field: Field) -> Any:
+    """Return the field's data; missing text becomes "" and a missing version 0."""
+    if isinstance(field, VersionField):
+        return field.data or 0
+    return field.data or "" if isinstance(field, StringField) else field.data
+
+
+def _flatten_errors(errors: Any) -> list[str]:
+    """Flatten the nested errors of field lists."""
+    if isinstance(errors, dict):
+        return [text for nested in errors.values() for text in _flatten_errors(nested)]
+    if isinstance(errors, (list, tuple)):
+        return [text for nested in errors for text in _flatten_errors(nested)]
+    return [str(errors)]
+
+
+class ReauthForm(Form):
+    """Re-authentication before a binding action. Render it with the ``strong_fields`` macro."""
+
+    password = RequiredPasswordField("Ditt lösenord", "Fyll i ditt lösenord.")
+    code = StringField(
+        "Kod från kodappen",
+        [no_control_characters, Optional(strip_whitespace=True), Length(max=_MAX_CODE_LENGTH)],
+        description="De sex siffror som kodappen visar just nu.",
+        filters=[clean_text],
+    )
+    assertion = StringField(validators=[Optional()], widget=HiddenInput())  # from a passkey
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.code.flags.optional = False  # required unless a passkey is used
+
+    @property
+    def credentials(self) -> dict[str, str]:
+        """The password, code and passkey assertion, as keyword arguments for re-authentication."""
+        fields = {"password": self.password, "code": self.code, "assertion": self.assertion}
+        return {name: field.data or "" for name, field in fields.items()}
+
+
+class _VersionTokenField(VersionField):
+    """The version number followed by an ``EditForm``'s field hashes, so they travel together."""
+
+    token = ""
+
+    def _value(self) -> str:
+        return self.token or super()._value()
+
+
+class VersionForm(Form):
+    """A form, or just a button, that acts on the version that its page showed."""
+
+    version = VersionField()
+
+    @property
+    def expected_version(self) -> int:
+        """The version that the page showed; 0 if it is missing."""
+        return self.version.data or 0
+
+    def is_stale(self) -> bool:
+        """Tell whether the posted version is not the stored one, and if so flash a warning."""
+        posted = request.form.get(self.version.name, "").partition(" ")[0]
+        if posted in {"", str(self.version.object_data)}:
+            return False
+        flash(_STALE_MESSAGE, "warning")
+        return True
+
+
+class EditForm(VersionForm):
+    """Edits stored data, keeping other users' changes to fields that this user left alone.
+
+    Construct it with all stored values and their version (``obj``, ``data`` or defaults), on POST
+    too. Only a field that both users changed is a conflict.
+    """
+
+    version = _VersionTokenField()
+    has_unversioned_data = False  # its data can change without a new version
+    linked_prefixes: tuple[str, ...] = ()  # name prefixes of fields that merge as one value
+    _three_way: merging.ThreeWayMerge | None = None  # set when the POST carried field hashes
+    _base_version = 0  # the version that was posted
+    _is_behind = False  # whether the stored data may be newer than the page
+
+    def process(
+        self, formdata: Any = None, obj: Any = None, data: Any = None, **kwargs: Any
+    ) -> None:
+        """Load the stored values, then the submitted ones, and merge them."""
+        if hasattr(obj, "version_id"):
+            kwargs.setdefault("version", obj.version_id)
+        super().process(None, obj, data, **kwargs)
+        stored, self._base_version = merging.FormSnapshot(self), self.expected_version
+        if (posted := self.meta.wrap_formdata(self, formdata)) is None:
+            self.version.token = self._version_token(stored.hashes)
+            return
+        super().process(posted, obj, data, **kwargs)
+        self._base_version, token = self.expected_version, str(posted.get(self.version.name, ""))
+        if base := merging.deserialize(token.partition(" ")[2], stored.hashes):
+            self._three_way = merging.ThreeWayMerge(
+                base, merging.FormSnapshot(self), stored, self.linked_prefixes
+            )
+            self.version.token = token
+            is_row_action = str(posted.get("do", "")).startswith(
+                _ROW_ACTIONS
+            )  # uses the page's row order
+            if self._may_be_behind(filled=bool(obj or data)) and not is_row_action:
+                self._merge(self._three_way)
+
+    def _may_be_behind(self, *, filled: bool) -> bool:
+        # A form without stored data or a version holds only suggested defaults.
+        return (filled and self.has_unversioned_data) or self.version.object_data not in {
+            None,
+            self.expected_version,
+        }
+
+    def _merge(self, merge: merging.ThreeWayMerge) -> None:
+        self._is_behind = True
+        merge.take_theirs()
+        self.version.token = self._version_token(merge.base_after_seeing(merge.theirs))
+        if not merge.conflicts:
+            self.version.data = self.version.object_data
+
+    def _fields_named(self, names: Collection[str]) -> list[Field]:
+        """Return the named fields and cells in page order."""
+        return [field for _, field in walk_fields(self) if field.name in names]
+
+    def _version_token(self, hashes: merging.Hashes, version: int | None = None) -> str:
+        return f"{version or self._base_version} {merging.serialize(hashes)}"
+
+    def _extend_conflict(self, conflict: EditConflict) -> None:
+        """Show only what both users changed; the rest is resubmitted and merged again."""
+        if not (self._three_way and self._is_behind):
+            return super()._extend_conflict(conflict)
+        if conflicts := self._three_way.conflicts:
+            agreed = [
+                field for name, field in self._three_way.parts.items() if name not in conflicts
+            ]
+            conflict.fields = tuple(
+                diff
+                for diff in conflict.fields
+                if not any(_belongs_to(diff[0], field) for field in agreed)
+            )
+            self._add_differences(conflict, self._fields_named(conflicts))
+            if self._three_way.mine:
+                conflict.keep_theirs_version = self._version_token(
+                    self._three_way.base_preferring_theirs()
+                )
+        if self.autosaved and conflict.other_person == require_actor().name:
+            conflict.other_person, conflict.other_time = "", None  # own save may be of other fields
+        conflict.version = self._version_token(self._three_way.base_after_seeing(conflicts))
+        return None
+
+    def _on_success(self) -> None:
+        """Tell the user which fields kept a value that was saved after the page was opened."""
+        super()._on_success()
+        theirs = self._three_way.theirs if self._is_behind and self._three_way else ()
+        kept = [
+            field.label.text for field in self if any(_belongs_to(name, field) for name in theirs)
+        ]
+        if kept and not wants_json():
+            names = (
+                join_words(f"”{label}”" for label in kept)
+                if len(kept) <= _MAX_LABELS
+                else f"{len(kept)} fält"
+            )
+            flash(f"Det som hade sparats sedan du öppnade sidan står kvar: {names}.", "info")
+
+    def rebase_on(self, stored: int) -> None:
+        """After a save, make the current values and this version the base of the rendered page."""
+        self.version.token = self._version_token(merging.FormSnapshot(self).hashes, stored)
+
+    @property
+    def is_page_outdated(self) -> bool:
+        """Whether the page that autosaved may be missing another user's changes."""
+        return bool(
+            self._is_behind and self._three_way and (self._three_way.theirs or self.skipped_fields)
+        )
+
+    def next_version(self, stored: int) -> int | str:
+        """Return the next version token. It keeps the old number while the page is outdated."""
+        if self._three_way is None:
+            return stored
+        merge, skipped = self._three_way, [invalid["name"] for invalid in self.skipped_fields]
+        names = [
+            name
+            for name, field in merge.parts.items()
+            if any(_belongs_to(path, field) for path in skipped)
+        ]
+        hashes = merge.join_cells(merge.submitted | {name: merge.base[name] for name in names})
+        return self._version_token(hashes, None if self.is_page_outdated else stored)
+
+
+class InlineConflictForm(EditForm):
+    """An ``EditForm`` that reports conflicts once, as form errors, instead of on a 409 page.
+
+    The edited object need not be versioned. If it is, pass ``expected_version`` to the service.
+    """
+
+    has_unversioned_data = True
+
+    def _merge(self, merge: merging.ThreeWayMerge) -> None:
+        super()._merge(merge)
+        merge.take_stored_rows()
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Also add an error for each conflicting field, quoting the stored value."""
+        is_valid = bool(super().validate(extra_validators))
+        if not (self._is_behind and (merge := self._three_way)):
+            return is_valid
+        for field in self._fields_named(merge.conflicts):
+            is_list = isinstance(field, FieldList)
+            stored_text = f" till ”{format_field_value(field, field.object_data) or '(tomt)'}”"
+            if is_list and merging.has_row_ids(field):
+                stored_text = ""
+            message = (
+                f"”{self._full_label(field)}” har ändrats{stored_text} sedan du öppnade sidan. "
+                "Ange det som ska gälla och spara igen."
+            )
+            if is_list or field not in self._fields.values():
+                self.general_errors.append(message)
+            else:
+                field.errors = [*field.errors, message]
+        self.version.token = self._version_token(
+            merge.base_after_seeing(merge.theirs | merge.conflicts)
+        )
+        return is_valid and not merge.conflicts
+
+    def service_kwargs_except(self, *names: str) -> dict[str, Any]:
+        """Also leave out ``version``, which these forms' services do not take."""
+        return super().service_kwargs_except("version", *names)
+
+
+def clauses_field() -> Any:
+    """Create the ``clauses`` field of a ``ClauseForm``, so each form can choose its position."""
+    return FieldList(LongTextField("Att-sats", limit=_MAX_CLAUSE_LENGTH), "Beslut", min_entries=1)
+
+
+class ClauseForm(Form):
+    """A form with a list of decision clauses ("att-satser") in the field ``clauses``."""
+
+    clauses: Any  # a FieldList; subclasses declare it with clauses_field()
+
+    @property
+    def clause_texts(self) -> list[str]:
+        """The clauses in order, including empty rows."""
+        return [text or "" for text in self.clauses.data]
+
+    def edit_rows_or_validate(self) -> bool:
+        """Apply a posted row action and return False; otherwise ``validate_on_submit``."""
+        rows_changed = self.is_submitted() and self.apply_row_action(request.form.get("do", ""))
+        return not rows_changed and self.validate_on_submit()
+
+    def apply_row_action(self, action: str) -> bool:
+        """Add, remove or move a clause ("add", "remove:3", "up:3"); False for any other action."""
+        verb, _, number = action.partition(":")
+        texts = self.clause_texts
+        index = int(number) if number.isdigit() else -1
+        if verb == "add":
+            texts.append("")
+        elif verb in {"remove", "up", "down"} and 0 <= index < len(texts):
+            text = texts.pop(index)
+            step = {"up": -1, "down": 1}.get(verb)
+            if step is not None:
+                texts.insert(max(0, index + step), text)
+        else:
+            return False
+        self._set_clauses(texts or [""])
+        return True
+
+    def _set_clauses(self, texts: Iterable[str]) -> None:
+        """Replace the rows, numbering them from 0 again."""
+        while self.clauses.entries:
+            self.clauses.pop_entry()
+        for text in texts:
+            self.clauses.append_entry(text)

@@ -1,0 +1,122 @@
+"""The navigation menu: top-level sections ("doors") and their pages ("places")."""
+
+from dataclasses import dataclass
+from functools import cache, lru_cache
+from typing import NamedTuple
+
+from flask import Flask, request, url_for
+
+from app.kernel.core.actor import Actor, Permission
+from app.kernel.http.authz import current_actor
+
+
+@dataclass(frozen=True, slots=True)
+class MenuItem:
+    """A page in a menu section, shown to those who have its permission."""
+
+    door: str
+    order: int
+    label: str
+    endpoint: str
+    permission: Permission
+    lists: tuple[str, ...]  # endpoints that show the section's submenu
+    covers: tuple[str, ...]  # endpoints, or endpoint prefixes, that highlight this item
+
+    def match_length(self, endpoint: str) -> int:
+        """Return the length of the longest prefix that matches the endpoint, or 0."""
+        return max(
+            (len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0
+        )
+
+
+class MenuLink(NamedTuple):
+    """A section or an item, ready to render."""
+
+    label: str
+    href: str
+    current: bool
+
+
+class Menu(NamedTuple):
+    """One user's menu: the sections, the current section's submenu and the user menu."""
+
+    doors: tuple[MenuLink, ...]
+    places: tuple[MenuLink, ...]  # empty except on an item's own list pages
+    own: tuple[MenuLink, ...]
+
+
+SECTIONS = ("Översikt", "Möten", "Insatser", "Ekonomi", "Året", "Diarium")
+USER_MENU = "Under namnet"  # opened from the user's initials
+PUBLIC_PAGES = "Publika sidor"
+
+
+def add_item(
+    app: Flask,
+    section: str,
+    label: str,
+    endpoint: str,
+    *,
+    order: int,
+    permission: Permission,
+    lists: tuple[str, ...] = (),
+    covers: tuple[str, ...] = (),
+) -> None:
+    """Add a page to a menu section. The section links to the first page that the user may see.
+
+    ``lists`` are further endpoints of the same page, such as for other years. ``covers`` are the
+    endpoints, or endpoint prefixes, below it.
+    """
+    lists = (endpoint, *lists)
+    item = MenuItem(section, order, label, endpoint, permission, lists, (*lists, *covers))
+    items: list[MenuItem] = app.extensions.setdefault("menu", [])
+    items.append(item)
+    items.sort(key=lambda entry: entry.order)
+
+
+def init_app(app: Flask) -> None:
+    """Register the template globals ``menu`` and ``public_menu``."""
+
+    @cache
+    def href(endpoint: str) -> str:
+        return url_for(endpoint)
+
+    @lru_cache(maxsize=1024)
+    def build_menu(actor: Actor | None, endpoint: str) -> Menu:
+        visible = [
+            entry for entry in app.extensions.get("menu", []) if entry.permission.allows(actor)
+        ]
+        best_match = max(visible, key=lambda entry: entry.match_length(endpoint), default=None)
+        current = best_match if best_match and best_match.match_length(endpoint) else None
+        by_section = {
+            section: tuple(
+                MenuLink(entry.label, href(entry.endpoint), entry is current)
+                for entry in visible
+                if entry.door == section
+            )
+            for section in (*SECTIONS, USER_MENU)
+        }
+        user_links = by_section.pop(USER_MENU)
+        sections = tuple(
+            MenuLink(section, links[0].href, any(entry.current for entry in links))
+            for section, links in by_section.items()
+            if links
+        )
+        links = by_section.get(current.door, ()) if current and endpoint in current.lists else ()
+        return Menu(sections, links if len(links) > 1 else (), user_links)
+
+    def menu() -> Menu:
+        return build_menu(current_actor(), request.endpoint or "")
+
+    @lru_cache(maxsize=1024)
+    def build_public_menu(endpoint: str) -> Menu:
+        entries = [entry for entry in app.extensions.get("menu", []) if entry.door == PUBLIC_PAGES]
+        links = (
+            MenuLink(entry.label, href(entry.endpoint), entry.match_length(endpoint) > 0)
+            for entry in entries
+        )
+        return Menu(tuple(links), (), ())
+
+    def public_menu() -> Menu:
+        return build_public_menu(request.endpoint or "")
+
+    app.jinja_env.globals.update(menu=menu, public_menu=public_menu)

@@ -1,0 +1,226 @@
+"""Jinja setup: Swedish date and money filters, template globals and versioned static assets."""
+
+import hashlib
+import re
+from collections.abc import Callable, Iterable, Mapping
+from datetime import date, datetime, time
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from flask import Flask, Response, current_app, request, url_for
+from markupsafe import Markup, escape
+
+from app.kernel.core import clock, days, money
+from app.kernel.core.hooks import Hook
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
+from app.kernel.http.components import ComponentsExtension
+from app.kernel.text.swedish import capfirst, format_day
+
+# Skips tags and the contents of textarea and select; group 1 is a date in running text.
+_DATE = re.compile(
+    r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL
+)
+
+
+association_of_page: Hook[[], Any] = Hook("ui.association")
+"""Returns the association shown in the page header; ``association`` subscribes."""
+
+
+def _format_day(value: date | datetime, pattern: str) -> str:
+    """Format a date, adding the meeting's number if it is not the first of that day."""
+    return format_day(_to_date(value), pattern) + days.format_meeting_number(value)
+
+
+def full_date(value: date | datetime | None) -> str:
+    """Format as "fredag 24 februari 2017"."""
+    return _format_day(value, "EEEE d MMMM y") if value else "—"
+
+
+def long_date(value: date | datetime | None) -> str:
+    """Format as "24 februari 2017", for running text."""
+    return _format_day(value, "d MMMM y") if value else "—"
+
+
+def short_date(value: date | datetime | None) -> str:
+    """Format as "fre 24 feb 2017"."""
+    return _format_day(value, "EEE d MMM y").replace(".", "") if value else "—"
+
+
+def day_and_month(value: date | None) -> str:
+    """Format as "24 feb", for steppers. None gives "", not a dash."""
+    return format_day(value, "d MMM").replace(".", "") if value else ""
+
+
+def iso_date(value: date | datetime | None) -> str:
+    """Format as "2017-02-24"."""
+    return _to_date(value).isoformat() if value else "—"
+
+
+def clock_time(value: time | datetime | None) -> str:
+    """Format as "09.00"; a datetime is converted to Stockholm time."""
+    if value is None:
+        return "—"
+    local = value.astimezone(clock.STOCKHOLM).time() if isinstance(value, datetime) else value
+    return local.strftime("%H.%M")
+
+
+def date_and_time(value: datetime | None) -> str:
+    """Format as "fre 24 feb 2017 kl. 14.02"."""
+    return f"{short_date(value)} kl. {clock_time(value)}" if value else "—"
+
+
+def join_lines(text: str | None) -> Markup:
+    """Escape plain text, such as an address, and join its lines with ``<br>``."""
+    return Markup("<br>").join((text or "").splitlines())
+
+
+def nowrap_dates(text: object) -> Markup:
+    """Keep each "2017-02-24" on one line; browsers otherwise break at the hyphens."""
+    if "-" not in (escaped := escape(text)):
+        return escaped
+    html = _DATE.sub(lambda m: f'<span class="nowrap">{m[1]}</span>' if m[1] else m[0], escaped)
+    return Markup(html)  # noqa: S704 -- escaped above
+
+
+def event_rows(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
+    """Convert audit log entries for the ``event_list`` macro, with the texts they replaced."""
+    return [
+        {
+            "when": date_and_time(entry.at),
+            "iso": entry.at.isoformat(),
+            "who": entry.actor_name,
+            "text": entry.sentence,
+            "replaced": entry.details.get("replaced", ()),
+        }
+        for entry in entries
+    ]
+
+
+def _to_date(value: date | datetime) -> date:
+    return clock.local_date(value) if isinstance(value, datetime) else value
+
+
+def short_name(association: str) -> str:
+    """Shorten an association's name: "Samordningsförbundet Älvbygden" becomes "Älvbygden"."""
+    return re.sub(r"^Samordningsförbundet (i )?(?=\S)", "", association)
+
+
+FILTERS: dict[str, Callable[..., Any]] = {
+    "date": full_date,
+    "long_date": long_date,
+    "short_date": short_date,
+    "day_and_month": day_and_month,
+    "iso": iso_date,
+    "clock": clock_time,
+    "moment": date_and_time,
+    "kronor": money.format_kronor,
+    "capfirst": capfirst,
+    "events": event_rows,
+    "lines": join_lines,
+    "whole_dates": nowrap_dates,
+    "short_name": short_name,
+}
+
+
+def render_partial(template: str, /, **context: Any) -> Markup:
+    """Render a template fragment from ``context`` alone, without context processors."""
+    return Markup(current_app.jinja_env.get_template(template).render(context))  # noqa: S704 -- it escapes
+
+
+def init_app(app: Flask) -> None:
+    """Register filters, extensions, template globals and the static file view."""
+    app.jinja_env.filters.update(FILTERS)
+    app.jinja_env.add_extension(ComponentsExtension)
+    app.jinja_env.add_extension("jinja2.ext.do")
+    app.jinja_env.trim_blocks = True
+    app.jinja_env.lstrip_blocks = True
+    # Jinja iterates its ChainMap of globals at every macro import: a tenth of the render time.
+    shared = app.jinja_env.globals
+    app.jinja_env.make_globals = lambda d: {**shared, **d} if d else shared  # type: ignore[method-assign]
+    _serve_assets(app)
+
+    @app.context_processor
+    def inject_page_context() -> dict[str, Any]:
+        return {
+            "actor": current_actor(),
+            "association": next(iter(association_of_page()), None),
+            "csrf_token": csrf_token,
+        }
+
+    app.jinja_env.globals.update(csrf_token=csrf_token, way=url_if_allowed)
+
+
+_CACHE_FOREVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"
+_SCRIPT_DIR = re.compile(r"^js(-\w+)?/")
+_CSS_BUNDLE = "css/klubba.css"
+# In cascade order.
+_STYLESHEETS = (
+    "tokens",
+    "base",
+    "layout",
+    "forms",
+    "components",
+    "workspace",
+    "editor",
+    "room",
+    "application",
+    "charts",
+    "public",
+    "search",
+    "document",
+)
+
+
+def _serve_assets(app: Flask) -> None:
+    """Add the template global ``asset(name)`` and serve the URLs that it returns.
+
+    The URLs carry a content hash, so browsers may cache them forever. Scripts import each other by
+    relative URLs, which drop a query string, so they share one hash in the directory name. The
+    common stylesheets are served as one bundle, since rendering waits for the last of them.
+    """
+    folder = Path(app.static_folder or "")
+    scripts_dir = f"js-{_fingerprint(*sorted(folder.glob('js/*.js')))}/"
+    sheets = [folder / f"css/{sheet}.css" for sheet in _STYLESHEETS]
+
+    # Safe to cache: an installation has a single base URL.
+    @cache
+    def asset(name: str) -> str:
+        if _SCRIPT_DIR.match(name):
+            return url_for("static", filename=_SCRIPT_DIR.sub(scripts_dir, name))
+        files = sheets if name == _CSS_BUNDLE else [folder / name]
+        return url_for("static", filename=name, v=_fingerprint(*files))
+
+    def static(filename: str) -> Response:
+        if filename == _CSS_BUNDLE:
+            response = Response(_concatenate(*sheets), mimetype="text/css")
+        else:
+            # Accept any hash: a page opened before an upgrade still requests the old directory.
+            response = app.send_static_file(_SCRIPT_DIR.sub("js/", filename))
+        if "v" in request.args or filename.startswith(scripts_dir):
+            response.headers["Cache-Control"] = _CACHE_FOREVER
+        return response
+
+    app.view_functions["static"] = static
+    app.jinja_env.globals.update(asset=asset)
+
+
+def _concatenate(*files: Path) -> bytes:
+    return b"".join(file.read_bytes() for file in files)
+
+
+def _fingerprint(*files: Path) -> str:
+    return hashlib.sha256(_concatenate(*files)).hexdigest()[:10]
+
+
+def stepper(dates: Mapping[str, str], now: int) -> list[dict[str, str]]:
+    """Build the steps of a progress indicator from {label: date}; ``now`` is the current index."""
+    return [
+        {
+            "label": label,
+            "date": day,
+            "state": "done" if index < now else "current" if index == now else "coming",
+        }
+        for index, (label, day) in enumerate(dates.items())
+    ]

@@ -1,0 +1,139 @@
+"""The background worker: sends e-mail and runs the work that packages subscribe.
+
+E-mail, the periodic tasks and each kind of long job have their own thread, so none blocks another.
+"""
+
+import logging
+import signal
+import threading
+import time
+from collections.abc import Callable, Iterable
+from functools import cache, partial
+
+from flask import Flask, current_app
+from sqlalchemy.orm import Session
+
+from app.config import Settings
+from app.kernel.core.hooks import Hook
+from app.kernel.core.settings import settings as current_settings
+from app.kernel.database import db, outages
+from app.kernel.mail import outbox
+from app.kernel.mail.delivery import deliver_next
+from app.kernel.mail.message import Mailer
+from app.kernel.mail.transport import create_mailer
+
+log = logging.getLogger(__name__)
+
+OUTAGE_LOG_INTERVAL = 600.0  # seconds between log lines about the same outage
+SHUTDOWN_GRACE = 5.0  # seconds that running work gets to finish when the worker stops
+
+periodic_tasks: Hook[[Session], None] = Hook("worker.now_and_then")
+"""Called every round. The worker runs each subscriber in a separate transaction."""
+
+long_jobs: Hook[[], None] = Hook("worker.long_work")
+"""Called every round outside any transaction, for slow work that commits as it goes.
+
+Each subscriber has its own thread and runs at most one job per call. It must claim the job in a
+transaction of its own, so that two workers never run the same job. The job must be claimable again
+if the worker is killed: on shutdown it gets a few seconds and is then cut off.
+"""
+
+
+@cache  # return the same wrapper each time, so that subscribing stays idempotent
+def throttle(work: Callable[[Session], None], seconds: float = 60) -> Callable[[Session], None]:
+    """Wrap a periodic task that is too expensive for every round, to run once per ``seconds``."""
+
+    def throttled(session: Session) -> None:
+        last_run = current_app.extensions.setdefault("worked_at", {})
+        if time.monotonic() - last_run.get(work, -seconds) >= seconds:
+            last_run[work] = time.monotonic()
+            work(session)
+
+    return throttled
+
+
+def run_round(settings: Settings, mailer: Mailer) -> None:
+    """Run everything that is due once, sequentially in this thread."""
+    for work in (partial(_deliver_due_mail, settings, mailer), _run_periodic_tasks, *long_jobs):
+        _run_logging_errors(work)
+
+
+def _deliver_due_mail(
+    settings: Settings, mailer: Mailer, stop: threading.Event | None = None
+) -> None:
+    while deliver_next(settings, mailer) and not (stop and stop.is_set()):
+        pass
+
+
+def _run_periodic_tasks() -> None:
+    for subscriber in periodic_tasks:
+        _run_logging_errors(partial(_run_in_transaction, subscriber))
+
+
+def _run_in_transaction(subscriber: Callable[[Session], None]) -> None:
+    with db.new_transaction() as session:
+        subscriber(session)
+
+
+def _run_logging_errors(work: Callable[[], None]) -> None:
+    """Run ``work`` and log any failure. It is retried next round and stops nothing else."""
+    try:
+        work()
+    except Exception as error:
+        if reason := outages.explain_error(error, current_settings()):
+            _log_outage(reason)
+        else:
+            log.exception("En del av bakgrundsarbetet misslyckades och görs om.")
+
+
+_outage_logged_at: dict[str, float] = {}
+
+
+def _log_outage(reason: str) -> None:
+    """Log an outage only occasionally: every thread hits it in every round until it is fixed."""
+    now = time.monotonic()
+    if now - _outage_logged_at.get(reason, -OUTAGE_LOG_INTERVAL) >= OUTAGE_LOG_INTERVAL:
+        _outage_logged_at[reason] = now
+        log.warning("Worker väntar och försöker igen. %s", reason)
+
+
+def run(app: Flask, settings: Settings, *, pause: float = 5.0) -> None:
+    """Run until SIGTERM or SIGINT, then stop within seconds."""
+    stop = threading.Event()
+    for signum in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(signum, lambda *_: stop.set())
+    run_until(stop, app, settings, pause=pause)
+
+
+def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: float) -> None:
+    """Run each kind of work in a loop in its own thread, until ``stop`` is set.
+
+    Work that has not finished :data:`SHUTDOWN_GRACE` seconds later is cut off as if the worker had
+    been killed, and the next worker picks it up. An e-mail that is still waiting for the server's
+    reply is marked as uncertain.
+    """
+    mailer = create_mailer(settings)
+
+    def loop(work: Callable[[], None]) -> None:
+        while not stop.is_set():
+            with app.app_context():
+                _run_logging_errors(work)
+            stop.wait(pause)
+
+    tasks = [partial(_deliver_due_mail, settings, mailer, stop), _run_periodic_tasks, *long_jobs]
+    threads = [threading.Thread(target=loop, args=(work,), daemon=True) for work in tasks]
+    with app.app_context():
+        _run_logging_errors(partial(_run_in_transaction, outbox.resume_postponed))
+    for thread in threads:
+        thread.start()
+    stop.wait()
+    _join_all(threads, SHUTDOWN_GRACE)
+    mailer.stop()
+    _join_all(threads[:1], SHUTDOWN_GRACE)
+
+
+def _join_all(threads: Iterable[threading.Thread], seconds: float) -> None:
+    """Wait for the threads, at most ``seconds`` in total."""
+    deadline = time.monotonic() + seconds
+    for thread in threads:
+        thread.join(max(0.0, deadline - time.monotonic()))

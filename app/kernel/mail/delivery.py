@@ -1,0 +1,115 @@
+"""Deliver e-mail from the outbox to the mail server. An accepted message is not sent again."""
+
+import logging
+import time
+
+from sqlalchemy.exc import DBAPIError
+from sqlalchemy.orm import Session
+
+from app.config import Settings
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.database.storage import get_storage
+from app.kernel.mail import outbox
+from app.kernel.mail.message import Mailer, build_message
+from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.mail.smtp_errors import HaltedError, RefusedError, TemporaryError, UncertainError
+from app.kernel.mail.statuses import OUTAGE_PREFIX, UNCERTAIN_NOTE
+
+log = logging.getLogger(__name__)
+
+_COMMIT_RETRY_DELAYS = (0.1, 1, 5, 15, 60, 120, 300, 600)  # seconds; total < the lease
+
+
+def deliver_next(settings: Settings, mailer: Mailer) -> bool:
+    """Send one due message. Returns False if there is nothing more to do right now.
+
+    The claim is committed before sending and the outcome afterwards, so a killed worker causes at
+    most one duplicate, with the same Message-ID. The connection is opened before any message is
+    claimed: if that fails, all messages are postponed and none uses up an attempt.
+    """
+    with db.new_session(read_only=True) as read_session:
+        due, outage = outbox.has_due_messages(read_session), outbox.get_outage(read_session)
+    if not due:
+        mailer.close()
+        return False
+    with db.new_session() as session:
+        if outage:
+            with db.committing(session):
+                outbox.postpone(session, outage[0], until=outage[1])
+            return False
+        try:
+            mailer.open()
+        except HaltedError as halted:
+            _postpone_all(session, halted)
+            return False
+        with db.committing(session):
+            message = outbox.claim_next(session)
+        return message is not None and _send(session, settings, mailer, message)
+
+
+def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxMessage) -> bool:
+    """Send a claimed message and record the outcome. Returns whether to go on with others."""
+    try:
+        mailer.send(build_message(message, sender=settings.mail_from, storage=get_storage()))
+    except HaltedError as halted:
+        log.warning("Brevet %s väntar. %s", message.message_id, halted)
+        with db.committing(session):
+            reason = (
+                str(halted)
+                if halted.only_this_message or not str(halted)
+                else f"{OUTAGE_PREFIX}{halted}"
+            )
+            outbox.release(message, reason, retry_after=halted.retry_after)
+        if not halted.only_this_message:
+            mailer.close()
+            _postpone_all(session, halted)
+        return halted.only_this_message
+    except RefusedError as error:
+        return _record_failure(session, message, str(error), final=True)
+    except UncertainError as error:
+        # Retry exactly once: a missed summons is worse than a duplicate.
+        return _record_failure(
+            session, message, str(error), final=message.last_error == UNCERTAIN_NOTE
+        )
+    except TemporaryError as error:
+        return _record_failure(session, message, str(error))
+    except (OSError, ValueError) as error:
+        return _record_failure(session, message, f"Brevet gick inte att sätta ihop: {error}")
+    _record_sent(session, message, kept=mailer.saves_to_file)
+    return True
+
+
+def _record_sent(session: Session, message: OutboxMessage, *, kept: bool) -> None:
+    """Record the delivery, retrying while the database is busy; otherwise it is sent again."""
+    for delay in (*_COMMIT_RETRY_DELAYS, None):
+        try:
+            with db.committing(session):
+                outbox.mark_sent(message, saved_as_file=kept)
+        except DBAPIError:
+            if delay is None:
+                raise
+            log.exception("Brevet %s har skickats, och det noteras strax.", message.message_id)
+            time.sleep(delay)
+        else:
+            return
+
+
+def _record_failure(
+    session: Session, message: OutboxMessage, error: str, *, final: bool = False
+) -> bool:
+    log.warning("Brevet %s skickades inte. %s", message.message_id, error)
+    with db.committing(session):
+        if final:
+            outbox.mark_refused(message, error)
+        else:
+            outbox.mark_failed(message, error)
+    return True
+
+
+def _postpone_all(session: Session, halted: HaltedError) -> None:
+    if not halted.retry_after:
+        return  # shutting down: the next worker can continue at once
+    log.warning("Inga brev kan skickas. %s", halted)
+    with db.committing(session):
+        outbox.postpone(session, str(halted), until=clock.now() + halted.retry_after)

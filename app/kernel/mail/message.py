@@ -1,0 +1,148 @@
+"""Build the MIME message and SMTP envelope for an outbox row, and define the mailer interface."""
+
+from dataclasses import dataclass
+from email.header import Header
+from email.message import EmailMessage
+from email.policy import EmailPolicy
+from email.utils import format_datetime
+from typing import Any
+
+from app.kernel.core.days import fold_calendar_lines
+from app.kernel.database.storage import Storage
+from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.mail.smtp_errors import HaltedError, RefusedError
+
+
+@dataclass(frozen=True, slots=True)
+class Envelope:
+    """SMTP sender and recipients. ``utf8`` is set if an address has a non-ASCII local part."""
+
+    sender: str
+    recipients: tuple[str, ...]
+    utf8: bool
+
+
+def build_envelope(message: EmailMessage, *, utf8: bool, host: str) -> Envelope:
+    """Extract and validate the addresses. ``utf8`` says whether the server supports SMTPUTF8.
+
+    Raises:
+        RefusedError: if a recipient is invalid, or an address needs SMTPUTF8 and the server
+            lacks it.
+        HaltedError: if the sender address is invalid.
+    """
+    senders = _parse_addresses(message["From"])
+    if len(senders) != 1 or not _is_valid_address(senders[0]):
+        raise HaltedError("MAIL_FROM är ingen e-postadress. Skriv den som klubba@forbundet.se.")
+    recipients = _parse_addresses(message["To"])
+    for address in recipients or ("",):
+        if not _is_valid_address(address):
+            raise RefusedError(f"{address or 'Den'} är ingen e-postadress.")
+    non_ascii = [address for address in (*senders, *recipients) if not address.isascii()]
+    if non_ascii and not utf8:
+        raise RefusedError(
+            f"Adressen {non_ascii[0]} har å, ä, ö eller något annat tecken före @ som {host} "
+            "inte kan skicka till."
+        )
+    return Envelope(senders[0], recipients, bool(non_ascii))
+
+
+def _parse_addresses(header: Any) -> tuple[str, ...]:
+    return tuple(address.addr_spec for address in getattr(header, "addresses", ()))
+
+
+def _is_valid_address(address: str) -> bool:
+    local_part, _, domain = address.rpartition("@")
+    return bool(local_part and domain) and not any(char.isspace() for char in address)
+
+
+def format_addresses(addresses: str) -> str:
+    """Format addresses for a header, with IDNA-encoded domains, which every server accepts.
+
+    The input may be separated by commas or, as people often write it, by semicolons.
+    """
+    return ", ".join(
+        encode_domain(address.strip()) for address in addresses.replace(";", ",").split(",")
+    )
+
+
+def encode_domain(address: str) -> str:
+    """IDNA-encode the domain of an address, which may have a display name.
+
+    The address is returned unchanged if its domain cannot be encoded.
+    """
+    prefix, at, domain = address.rpartition("@")
+    closing_bracket = ">" if domain.endswith(">") else ""
+    try:
+        return f"{prefix}{at}{domain.removesuffix('>').encode('idna').decode()}{closing_bracket}"
+    except UnicodeError:
+        return address
+
+
+# An event is sent both as a calendar part and as a file: some mail clients act on the part without
+# showing it, and others show only attachments.
+_CALENDAR_FILENAME = "kalender.ics"
+
+
+class SubjectFoldingPolicy(EmailPolicy):
+    """Encode a non-ASCII Subject as a single string.
+
+    Python's default policy drops the space when it folds a line between two words with å, ä or ö.
+    """
+
+    def fold(self, name: str, value: Any) -> str:
+        if name.lower() != "subject" or self.utf8 or value.isascii():
+            return str(super().fold(name, value))
+        subject = Header(value, "utf-8", header_name=name).encode(linesep=self.linesep)
+        return f"{name}: {subject}{self.linesep}"
+
+    def fold_binary(self, name: str, value: Any) -> bytes:
+        """Delegate to ``fold``. This is the method that is used when a message is sent."""
+        return self.fold(name, value).encode("utf-8" if self.utf8 else "ascii", "surrogateescape")
+
+
+def build_message(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessage:
+    """Build the message for an outbox row: text body, calendar part and attachments."""
+    message = EmailMessage(policy=SubjectFoldingPolicy())
+    message["From"] = encode_domain(sender)
+    message["To"] = format_addresses(row.recipient)
+    message["Subject"] = row.heading
+    message["Date"] = format_datetime(row.created_at)
+    message["Message-ID"] = row.message_id
+    message.set_content(row.body)
+    if row.calendar:
+        message.add_alternative(fold_calendar_lines(row.calendar), subtype="calendar")
+        calendar_part = list(message.iter_parts())[-1]
+        calendar_part.set_param("method", row.calendar_method or "REQUEST")
+    for attachment in row.attachments:
+        maintype, _, subtype = attachment["media_type"].partition("/")
+        message.add_attachment(
+            storage.get(attachment["sha256"]),
+            maintype=maintype,
+            subtype=subtype,
+            filename=attachment["filename"],
+        )
+    if row.calendar:
+        ics_bytes = fold_calendar_lines(row.calendar).encode()
+        message.add_attachment(
+            ics_bytes, maintype="application", subtype="ics", filename=_CALENDAR_FILENAME
+        )
+    return message
+
+
+class Mailer:
+    """Base class of mail transports. Failures are raised as ``MailError``."""
+
+    saves_to_file = False  # true if messages are written to disk instead of being sent
+
+    def open(self) -> None:
+        """Prepare to send. Raises HaltedError if no message can be sent."""
+
+    def send(self, message: EmailMessage) -> None:
+        """Send one message. A normal return means that it was accepted."""
+        raise NotImplementedError
+
+    def close(self) -> None:
+        """Release whatever ``open`` acquired."""
+
+    def stop(self) -> None:
+        """Abort immediately. May be called from another thread."""

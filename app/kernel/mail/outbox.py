@@ -1,0 +1,264 @@
+"""The transactional outbox: an e-mail is saved as a row and sent only after the commit."""
+
+import uuid
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy import CheckConstraint, ColumnElement, Index, Select, func, select, update
+from sqlalchemy.orm import Mapped, Session, mapped_column
+
+from app.kernel.core import clock
+from app.kernel.database import storage
+from app.kernel.database.db import Base
+from app.kernel.database.encryption import EmailBody
+from app.kernel.mail import statuses
+
+LEASE_DURATION = timedelta(minutes=45)  # longer than the slowest server may take for one e-mail
+UNDELIVERED_MAX_AGE = timedelta(days=60)  # older failures no longer need attention
+RETRY_DELAYS = (1, 5, 15, 60, 240, 720, 1440)  # minutes
+
+
+class OutboxMessage(Base):
+    """An e-mail to one recipient. Its Message-ID is fixed, so a duplicate can be recognised."""
+
+    __tablename__ = "outbox_message"
+    __table_args__ = (
+        CheckConstraint("sent_at IS NULL OR failed_at IS NULL", name="sent_or_failed"),
+        Index("ix_outbox_message_waiting", "next_try_at"),
+        Index(None, "subject_type", "subject_id"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    message_id: Mapped[str] = mapped_column(unique=True)
+    recipient: Mapped[str]
+    heading: Mapped[str]
+    body: Mapped[str] = mapped_column(EmailBody)
+    attachments: Mapped[list[Any]] = mapped_column(  # [{"sha256", "filename", "media_type"}]
+        info={storage.FILE_REFERENCE: True}
+    )
+    # An iCalendar object, sent as text/calendar.
+    calendar: Mapped[str | None] = mapped_column(EmailBody)
+    calendar_method: Mapped[str | None]
+    subject_type: Mapped[str]
+    subject_id: Mapped[int]
+    created_at: Mapped[datetime]
+    next_try_at: Mapped[datetime]
+    attempts: Mapped[int] = mapped_column(default=0)
+    last_error: Mapped[str | None]
+    sent_at: Mapped[datetime | None]
+    failed_at: Mapped[datetime | None]
+
+
+def to_attachment(file: Any) -> dict[str, str]:
+    """Describe a stored file as an entry of ``OutboxMessage.attachments``."""
+    return {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
+
+
+def queue_mail(
+    session: Session,
+    *,
+    recipient: str,
+    heading: str,
+    body: str,
+    subject_type: str,
+    subject_id: int,
+    attachments: Sequence[dict[str, str]] = (),
+    calendar: str | None = None,
+    calendar_method: str | None = None,
+) -> OutboxMessage:
+    """Queue an e-mail. Attachments refer to stored files by sha256, filename and media_type."""
+    now = clock.now()
+    message = OutboxMessage(
+        message_id=f"<{uuid.uuid4()}@klubba>",
+        recipient=recipient,
+        heading=heading,
+        body=body,
+        attachments=list(attachments),
+        calendar=calendar,
+        calendar_method=calendar_method,
+        subject_type=subject_type,
+        subject_id=subject_id,
+        created_at=now,
+        next_try_at=now,
+    )
+    session.add(message)
+    return message
+
+
+def get_status(message: OutboxMessage) -> statuses.DeliveryStatus:
+    return statuses.derive_status(message.sent_at, message.failed_at, message.last_error)
+
+
+def _is_pending() -> tuple[ColumnElement[bool], ...]:
+    return OutboxMessage.sent_at.is_(None), OutboxMessage.failed_at.is_(None)
+
+
+def _is_due(now: datetime) -> tuple[ColumnElement[bool], ...]:
+    return *_is_pending(), OutboxMessage.next_try_at <= now
+
+
+def has_due_messages(session: Session) -> bool:
+    return (
+        session.scalar(select(OutboxMessage.id).where(*_is_due(clock.now())).limit(1)) is not None
+    )
+
+
+def claim_next(session: Session) -> OutboxMessage | None:
+    """Lease one due message. If the worker dies, the lease expires and another one takes it.
+
+    Two workers never get the same row, because the UPDATE repeats the condition that it is due.
+    """
+    now = clock.now()
+    next_id = session.scalar(
+        select(OutboxMessage.id)
+        .where(*_is_due(now))
+        .order_by(OutboxMessage.next_try_at, OutboxMessage.id)
+        .limit(1)
+        .with_for_update(skip_locked=True)
+    )
+    if next_id is None:
+        return None
+    return session.scalar(
+        update(OutboxMessage)
+        .where(OutboxMessage.id == next_id, *_is_due(now))
+        .values(next_try_at=now + LEASE_DURATION, attempts=OutboxMessage.attempts + 1)
+        .returning(OutboxMessage)
+    )
+
+
+def mark_sent(message: OutboxMessage, *, saved_as_file: bool = False) -> None:
+    """Mark the message as sent. If ``saved_as_file``, it has reached no one."""
+    message.sent_at = clock.now()
+    message.last_error = statuses.SAVED_AS_FILE_NOTE if saved_as_file else None
+
+
+def mark_refused(message: OutboxMessage, error: str) -> None:
+    """Give up on the message: it will not be delivered unless a user intervenes."""
+    message.last_error = error
+    message.failed_at = clock.now()
+
+
+def mark_failed(message: OutboxMessage, error: str) -> None:
+    """Schedule a retry, or give up after the last attempt."""
+    if message.attempts > len(RETRY_DELAYS):
+        mark_refused(message, error)
+        return
+    message.last_error = _error_to_store(message, error)
+    message.next_try_at = clock.now() + timedelta(minutes=RETRY_DELAYS[message.attempts - 1])
+
+
+def release(message: OutboxMessage, error: str, *, retry_after: timedelta) -> None:
+    """Release the lease without counting the attempt: the message was not at fault."""
+    message.attempts -= 1
+    message.last_error = _error_to_store(message, error or None)
+    message.next_try_at = clock.now() + retry_after
+
+
+def _error_to_store(message: OutboxMessage, error: str | None) -> str | None:
+    """Choose the error to store. "May have been delivered" is never overwritten."""
+    return statuses.UNCERTAIN_NOTE if message.last_error == statuses.UNCERTAIN_NOTE else error
+
+
+def postpone(session: Session, error: str, *, until: datetime) -> None:
+    """Postpone all due messages during a mail outage, without counting an attempt."""
+    session.execute(
+        update(OutboxMessage)
+        .where(*_is_due(clock.now()))
+        .values(
+            last_error=sa.case(
+                (
+                    OutboxMessage.last_error == statuses.UNCERTAIN_NOTE,
+                    statuses.UNCERTAIN_NOTE,
+                ),
+                else_=statuses.OUTAGE_PREFIX + error,
+            ),
+            next_try_at=until,
+        )
+    )
+
+
+def get_outage(session: Session) -> tuple[str, datetime] | None:
+    """The reason for the current mail outage and when to retry, or None if there is none."""
+    row = session.execute(
+        select(OutboxMessage.last_error, OutboxMessage.next_try_at)
+        .where(*_is_postponed(), OutboxMessage.next_try_at > clock.now())
+        .order_by(OutboxMessage.next_try_at)
+        .limit(1)
+    ).first()
+    return (
+        (str(row.last_error).removeprefix(statuses.OUTAGE_PREFIX), row.next_try_at) if row else None
+    )
+
+
+def _is_postponed() -> tuple[ColumnElement[bool], ...]:
+    return *_is_pending(), OutboxMessage.last_error.startswith(statuses.OUTAGE_PREFIX)
+
+
+def resume_postponed(session: Session) -> None:
+    """Make the messages that an outage postponed due now, in case it has been fixed."""
+    session.execute(update(OutboxMessage).where(*_is_postponed()).values(next_try_at=clock.now()))
+
+
+def resend(message: OutboxMessage) -> None:
+    """Make the message due now, with its attempts reset."""
+    message.attempts, message.last_error, message.failed_at = 0, None, None
+    message.next_try_at = clock.now()
+
+
+def dismiss(message: OutboxMessage) -> bool:
+    """Mark a refused message as no longer needed. Returns whether anything changed."""
+    last_error = message.last_error or ""
+    if message.failed_at is None or last_error.startswith(statuses.DISMISSED_PREFIX):
+        return False
+    message.last_error = statuses.DISMISSED_PREFIX + last_error
+    return True
+
+
+def undelivered_filters() -> tuple[ColumnElement[bool], ...]:
+    """Build filters for recently refused messages that a user still has to resend or dismiss."""
+    is_dismissed = func.coalesce(OutboxMessage.last_error, "").startswith(statuses.DISMISSED_PREFIX)
+    return OutboxMessage.failed_at > clock.now() - UNDELIVERED_MAX_AGE, sa.not_(is_dismissed)
+
+
+def change_recipient(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage]:
+    """Move pending and refused messages to a corrected address, and return them.
+
+    This does not resend the refused ones.
+    """
+    has_old_address = func.lower(OutboxMessage.recipient) == func.lower(old)
+    return session.scalars(
+        update(OutboxMessage)
+        .where(sa.and_(*undelivered_filters()) | sa.and_(*_is_pending()), has_old_address)
+        .values(recipient=new)
+        .returning(OutboxMessage)
+    ).all()
+
+
+def messages_about(
+    session: Session, *, subject_type: str, subject_id: int
+) -> Sequence[OutboxMessage]:
+    """The messages about one object, oldest first."""
+    return session.scalars(
+        select(OutboxMessage)
+        .where(OutboxMessage.subject_type == subject_type, OutboxMessage.subject_id == subject_id)
+        .order_by(OutboxMessage.id)
+    ).all()
+
+
+def delete_orphans(
+    session: Session, *, subject_type: str, existing_ids: Select[*tuple[int]]
+) -> None:
+    """Delete messages whose subject no longer exists, given a query for the ids that still do.
+
+    A message that is being delivered is left until the next call.
+    """
+    in_progress = sa.and_(*_is_pending(), OutboxMessage.attempts > 0)
+    session.execute(
+        sa.delete(OutboxMessage).where(
+            OutboxMessage.subject_type == subject_type,
+            OutboxMessage.subject_id.not_in(existing_ids),
+            sa.not_(in_progress),
+        )
+    )

@@ -1,0 +1,1 @@
+"""Schema checks, upgrades, backup and restore."""

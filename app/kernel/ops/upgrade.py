@@ -1,0 +1,133 @@
+"""Migrate an installation's database, with a copy to roll back to when it is SQLite.
+
+``db upgrade``, ``prepare`` and ``run`` all come here. ``restore`` and ``db copy`` do not: they fill
+an empty database, and their source is left as it is.
+"""
+
+import filecmp
+import os
+import shutil
+import sqlite3
+from collections.abc import Callable
+from contextlib import closing
+from itertools import chain, count
+from pathlib import Path
+
+import click
+from sqlalchemy import Engine
+from sqlalchemy.exc import DatabaseError
+
+from app.config import COMMAND
+from app.kernel.core import clock
+from app.kernel.database import db, outages, storage
+from app.kernel.ops import backup_database, schema
+
+_POSTGRESQL_ADVICE = (
+    "PostgreSQL-databaser kopieras inte automatiskt. För att kunna återgå till den tidigare "
+    f"versionen krävs en säkerhetskopia som togs med den versionen ({COMMAND} backup). "
+    "Se docs/production.md."
+)
+
+
+def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None]) -> None:
+    """Migrate to ``revision``, reporting each step in Swedish as it happens.
+
+    Raises:
+        ClickException: the schema is newer or foreign, the revision is unknown, or the copy or
+            the migration failed.
+    """
+    fault = schema.find_problem(engine)
+    if fault and fault.advice != outages.UPGRADE_ADVICE:
+        raise click.ClickException(str(fault))
+    before = _read_revision(engine)
+    if not fault or (before and not _has_pending_migrations(before, revision)):
+        report(f"Databasen har redan schema {before}. Ingen uppgradering behövs.")
+        return
+    if before:
+        if file := db.sqlite_path(engine):
+            report(f"En kopia av databasen före uppgraderingen finns i {_copy(engine, file)}")
+        else:
+            report(_POSTGRESQL_ADVICE)
+    _migrate(engine, revision)
+    if revision == "head" and (fault := schema.find_problem(engine)):
+        raise click.ClickException(str(fault))
+    after = _read_revision(engine)
+    if before:
+        report(f"Databasen har uppgraderats från schema {before} till {after}.")
+    else:
+        report(f"Databasen har skapats med schema {after}.")
+
+
+def _read_revision(engine: Engine) -> str:
+    if db.missing_sqlite_path(engine):
+        return ""
+    with engine.execution_options(readonly=True).connect() as connection:
+        return schema.current_revision(connection)
+
+
+def _has_pending_migrations(current: str, target: str) -> bool:
+    from alembic.script import ScriptDirectory  # noqa: PLC0415 -- 11 MB that no server needs
+    from alembic.script.revision import RevisionError  # noqa: PLC0415
+
+    scripts = ScriptDirectory.from_config(schema.alembic_config("sqlite://"))
+    try:
+        return bool(list(scripts.iterate_revisions(target, current, implicit_base=True)))
+    except RevisionError:
+        raise click.ClickException(
+            f"Databasen kan inte uppgraderas från schema {current} till {target}. "
+            f"Det senaste schemat är {schema.head_revision()}."
+        ) from None
+
+
+def _copy(engine: Engine, file: Path) -> Path:
+    """Copy the database, with what is still in its WAL, to one new file beside it."""
+    # A directory, so that the journal of a failed or killed copy is removed together with it.
+    partial = file.with_name(f".{file.name}.partial")
+    refusal = "Databasen har inte uppgraderats, eftersom den inte gick att kopiera"
+    # The write lock keeps a second upgrade away from that directory and from the chosen name.
+    with backup_database.translate_errors(refusal, file.parent), engine.begin() as connection:
+        shutil.rmtree(partial, ignore_errors=True)
+        storage.make_directory(partial)
+        try:
+            snapshot = partial / file.name
+            _write_snapshot(file, snapshot)
+            prefix = f"{file.name}.schema-{schema.current_revision(connection)}-"
+            copy = _keep_snapshot(snapshot, file.parent, prefix)
+        finally:
+            shutil.rmtree(partial, ignore_errors=True)
+        storage.fsync_directory(file.parent)
+    return copy
+
+
+def _write_snapshot(file: Path, target: Path) -> None:
+    with target.open("xb") as snapshot:
+        storage.restrict_permissions(target)
+        with closing(sqlite3.connect(file)) as source:
+            source.execute("VACUUM INTO ?", (str(target),))
+        os.fsync(snapshot.fileno())
+
+
+def _keep_snapshot(snapshot: Path, folder: Path, prefix: str) -> Path:
+    """Give the snapshot an unused name, or return an earlier copy with the same bytes.
+
+    systemd retries a failed upgrade every five seconds, and a copy each time would fill the disk.
+    """
+    for path in sorted(folder.iterdir()):
+        if path.name.startswith(prefix) and filecmp.cmp(path, snapshot, shallow=False):
+            return path
+    name = f"{prefix}{clock.local_now():%Y%m%d-%H%M%S}"
+    names = chain([name], (f"{name}-{number}" for number in count(2)))
+    paths = map(folder.joinpath, names)
+    return snapshot.rename(next(path for path in paths if not os.path.lexists(path)))
+
+
+def _migrate(engine: Engine, revision: str) -> None:
+    from alembic.util import CommandError  # noqa: PLC0415 -- as above
+
+    try:
+        schema.migrate(engine, revision)
+    except CommandError as error:
+        raise click.ClickException(str(error)) from None
+    except DatabaseError as error:
+        message = "Databasen gick inte att uppgradera och är som den var"
+        raise click.ClickException(f"{message}: {outages.first_line(error)}") from error

@@ -1,0 +1,1 @@
+"""Parsing, cleaning and formatting of text, tables and JSON."""

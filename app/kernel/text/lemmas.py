@@ -1,0 +1,147 @@
+"""Tokenize Swedish text into search keys: words, amounts, dates, §§ and case numbers. Pure.
+
+A word is indexed as written, as its dictionary lemma, and as a stem, because the dictionary lacks
+many compounds and takes "beslutet" for an adjective. The last part of a compound is indexed too.
+"""
+
+import re
+from collections.abc import Iterator
+from functools import cache, lru_cache
+from typing import NamedTuple
+
+from simplemma.strategies import DefaultStrategy
+
+from app.kernel.text.cleaning import SEARCH_FOLDING
+from app.kernel.text.parsing import MONTHS
+from app.kernel.text.search_terms import (
+    AMOUNT_WITH_UNIT_PATTERN,
+    DATE_PATTERN,
+    MONTH_PATTERN,
+    spellings,
+    try_parse_date,
+)
+
+_TOKEN = re.compile(
+    rf"(?P<day>(?<!\d)(?:{DATE_PATTERN})(?!\d))"
+    rf"|(?P<yearly>(?<!\d)\d{{1,2}} (?:{MONTH_PATTERN})[a-z]*\b(?! \d{{4}}))"
+    rf"|(?P<month>(?<!\d )\b(?:{MONTH_PATTERN})[a-z]* \d{{4}}\b)"
+    rf"|(?P<sum>(?<![\d.,/-])(?:{AMOUNT_WITH_UNIT_PATTERN}|\d{{1,3}}(?:[ .]\d{{3}})+(?![\d.])))"
+    r"|(?P<case>(?<!\d)(?<!\d-)(?:19|20)\d\d[-:/](?!20\d\d)\d+)"  # but not a range of years
+    r"|(?P<paragraph>§ ?\d+)"
+    r"|(?P<number>\d+)"
+    r"|(?P<word>[^\W\d_]+)",
+    re.IGNORECASE,
+)
+_ENDING = re.compile(r"(?:[aeo]r(?:na)?|na|en|et|ade|ad|at|a|e)$")
+_GENITIVE = re.compile(r"(?<=[^s])s$")
+_MIN_STEM_LENGTH, _MIN_PART_LENGTH = 4, 4
+_MAX_TOKEN_LENGTH = 60  # characters; anything longer is not a word
+_SYNONYMS = {  # different lemmas that mean the same to a user who searches
+    "ansökning": "ansökan",
+    "avslag": "avslå",
+    "bordläggning": "bordlägga",
+    "återremissa": "återremittera",
+    "överklagan": "överklaga",
+}
+_STOP_WORDS = re.compile(
+    "att|av|de[nmt]?|denna|dessa|detta|där|då|efter|eller|en|ett|från|för|ha[rd]?e?|i|inom|inte|kan|"
+    "man|med|mellan|men|mot|när|och|om|på|samt|sig|sina?|ska|skall|som|till|under|upp|ut|var|vara|"
+    "vid|är"
+)
+
+
+class WordToken(NamedTuple):
+    """A token, its position in the text and its search keys. The first key is the token itself."""
+
+    start: int
+    end: int
+    keys: tuple[str, ...]
+    parts: tuple[str, ...] = ()  # weaker keys, such as the last part of a compound
+    begins: bool = False  # whether it may also match as a prefix
+
+
+def tokenize(text: str) -> Iterator[WordToken]:
+    """Yield the tokens of a text in order, without stop words."""
+    # The translation is one to one, so the spans are valid in the original text.
+    for match in _TOKEN.finditer(text.translate(SEARCH_FOLDING)):
+        kind, token = str(match.lastgroup), match[0].lower()
+        if kind == "word":
+            if (
+                len(token) > 1
+                and not _STOP_WORDS.fullmatch(token)
+                and len(token) <= _MAX_TOKEN_LENGTH
+            ):
+                yield WordToken(
+                    *match.span(), _word_forms(token), _last_part_forms(token), begins=True
+                )
+        else:
+            keys = _numeric_keys(kind, token)
+            yield WordToken(*match.span(), keys[:1], keys[1:])
+
+
+def _numeric_keys(kind: str, token: str) -> tuple[str, ...]:
+    """The search keys of a numeric token, the most exact one first."""
+    match kind:
+        case "day" if day := try_parse_date(token):
+            return day.isoformat(), f"{day:%Y-%m}", str(day.year), f"{day:%m-%d}"
+        case "month" | "yearly":
+            return _month_keys(token)
+        case "sum":
+            return (next(filter(str.isdecimal, spellings(token)), re.sub(r"\D", "", token)),)
+        case "case":
+            year, serial = token[:4], token[5:]
+            return f"{year}/{int(serial)}", year, str(int(serial))
+        case "paragraph":
+            number = str(int(token.lstrip("§ ")))
+            return f"§{number}", number
+    return (str(int(token)) if len(token) <= _MAX_TOKEN_LENGTH else token[:_MAX_TOKEN_LENGTH],)
+
+
+def _month_keys(token: str) -> tuple[str, ...]:
+    """The search keys of "december 2026", or of "18 december" without a year."""
+    first, last = token.split(" ")
+    if first.isdecimal():
+        return (f"{MONTHS.index(last[:3]) + 1:02d}-{int(first):02d}",)
+    return f"{last}-{MONTHS.index(first[:3]) + 1:02d}", last
+
+
+@lru_cache(maxsize=1 << 16)
+def _word_forms(word: str) -> tuple[str, ...]:
+    """The word, its lemma and its stem, without duplicates."""
+    lemma = (_dictionary().get_lemma(word, "sv") or word).lower()
+    return tuple(dict.fromkeys((word, _SYNONYMS.get(lemma, lemma), _strip_ending(word))))
+
+
+def stem(word: str) -> str:
+    """The prefix that a word's inflections share. Short or non-alphabetic words are unchanged."""
+    return (
+        _strip_ending(word.lower()) if word.isalpha() and len(word) > _MIN_STEM_LENGTH + 2 else word
+    )
+
+
+def _strip_ending(word: str) -> str:
+    """Strip the inflectional ending, unless too little would be left to be distinctive."""
+    bare = _GENITIVE.sub("", word)
+    root = _ENDING.sub("", bare)
+    return root if len(root) >= _MIN_STEM_LENGTH else bare
+
+
+@lru_cache(maxsize=1 << 16)
+def _last_part_forms(word: str) -> tuple[str, ...]:
+    """The forms of the last part of a compound: for "ungdomsinsatser", those of "insats"."""
+    is_word = _dictionary().is_dictionary_member
+    for start in range(_MIN_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1):
+        first, last = word[:start], word[start:]
+        if is_word(last, "sv") and (is_word(first, "sv") or is_word(first.removesuffix("s"), "sv")):
+            return _word_forms(last)
+    return ()
+
+
+@cache
+def _dictionary() -> DefaultStrategy:
+    return DefaultStrategy(greedy=True, low_memory=True)
+
+
+def load_dictionary() -> None:
+    """Load the dictionary, which takes a second or two, so that no request has to wait for it."""
+    _word_forms("insatserna")

@@ -1,0 +1,138 @@
+"""Write XLSX and CSV for Swedish Excel, with no formulas, lost leading zeros or false dates.
+
+No person reviews an export before it is passed on, so every personnummer is masked (rule GDPR).
+"""
+
+import csv
+import io
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+
+import xlsxwriter
+
+from app.kernel.core import money
+from app.kernel.text import sensitive
+
+XLSX_MIMETYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+CSV_MIMETYPE = "text/csv; charset=utf-8"
+
+
+@dataclass(frozen=True, slots=True)
+class Ore:
+    """A cell with an amount in öre. It is written as kronor."""
+
+    ore: int
+
+
+Cell = str | int | date | Ore | None
+Row = Sequence[Cell]
+
+_FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")
+# Identifiers that Excel would convert to a number or a date: 0046, 2017/0003, 894701-8480.
+_LOOKS_NUMERIC = re.compile(r"0\d+|\d+(?:[/-]\d+)+")
+_MAX_COLUMN_WIDTH = 48  # characters
+
+
+def to_csv(header: Sequence[str], rows: Iterable[Row]) -> bytes:
+    """Write CSV that Swedish Excel opens on a double click: semicolons and a UTF-8 BOM."""
+    buffer = io.StringIO()
+    writer = csv.writer(buffer, delimiter=";", lineterminator="\r\n")
+    writer.writerow(header)
+    for row in rows:
+        writer.writerow([_format_csv_cell(cell) for cell in row])
+    return buffer.getvalue().encode("utf-8-sig")
+
+
+def _format_csv_cell(cell: Cell) -> str:
+    if isinstance(cell, Ore):
+        return f"{money.to_kronor(cell.ore).normalize():f}".replace(".", ",")
+    if isinstance(cell, str):
+        return escape_text(sensitive.mask_personal_numbers(cell))
+    return "" if cell is None else str(cell)
+
+
+def escape_text(text: str) -> str:
+    """Escape text so that a spreadsheet does not read it as a formula, a number or a date."""
+    if _LOOKS_NUMERIC.fullmatch(text):
+        return f'="{text}"'  # only digits, slashes and hyphens, so it cannot inject a formula
+    return f"'{text}" if text.startswith(_FORMULA_PREFIXES) else text
+
+
+def new_workbook(buffer: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Workbook:
+    """Create a workbook that never converts strings to formulas, URLs or numbers.
+
+    ``made_on`` is used as the creation date, so that the same data gives the same bytes.
+    """
+    options = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
+    book = xlsxwriter.Workbook(buffer, {**options, "strings_to_numbers": False})
+    book.set_properties(
+        {
+            "title": title,
+            "created": datetime(made_on.year, made_on.month, made_on.day),  # noqa: DTZ001 -- a date has no time zone
+        }
+    )
+    return book
+
+
+def to_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
+    """Write a one-sheet workbook with a frozen header, filters, and typed numbers and dates."""
+    buffer = io.BytesIO()
+    book = new_workbook(buffer, title, made_on)
+    sheet = book.add_worksheet(title[:31])
+    header_style = {"bold": True, "bottom": 1, "text_wrap": True, "valign": "top"}
+    right_aligned = {"align": "right", "indent": 1}  # clear of the next column's text
+    formats = {
+        "head": book.add_format(header_style),
+        "head of numbers": book.add_format(header_style | right_aligned),
+        "number": book.add_format(right_aligned),
+        "day": book.add_format({"num_format": "yyyy-mm-dd", "align": "left"}),
+        "money": book.add_format({"num_format": "#,##0", **right_aligned}),
+        "ore": book.add_format({"num_format": "#,##0.00", **right_aligned}),
+    }
+    sheet.write_row(0, 0, header, formats["head"])
+    widths = [len(label) for label in header]
+    row_number = 0
+    for row_number, row in enumerate(rows, start=1):
+        for column, cell in enumerate(row):
+            widths[column] = max(
+                widths[column], _write_cell(sheet, row_number, column, cell, formats)
+            )
+            if isinstance(cell, Ore | int):
+                sheet.write_string(0, column, header[column], formats["head of numbers"])
+    for column, width in enumerate(widths):
+        sheet.set_column(column, column, min(width, _MAX_COLUMN_WIDTH) + 3)
+    sheet.freeze_panes(1, 0)
+    sheet.set_paper(9)  # A4
+    sheet.set_landscape()
+    sheet.fit_to_pages(1, 0)  # as wide as the paper, however many pages
+    sheet.repeat_rows(0)
+    sheet.autofilter(0, 0, max(row_number, 1), len(header) - 1)
+    book.close()
+    return buffer.getvalue()
+
+
+def _write_cell(
+    sheet: xlsxwriter.worksheet.Worksheet,
+    row: int,
+    column: int,
+    cell: Cell,
+    formats: dict[str, xlsxwriter.format.Format],
+) -> int:
+    """Write a cell according to its type and return its width in characters."""
+    if cell is None:
+        return 0
+    if isinstance(cell, Ore):
+        cell_format = formats["ore" if cell.ore % 100 else "money"]
+        sheet.write_number(row, column, money.to_kronor(cell.ore), cell_format)
+        return len(money.format_kronor(cell.ore, unit=False))
+    if isinstance(cell, date):
+        sheet.write_datetime(row, column, datetime(cell.year, cell.month, cell.day), formats["day"])  # noqa: DTZ001 -- Excel has no time zones
+        return len("2017-02-24")
+    if isinstance(cell, int):
+        sheet.write_number(row, column, cell, formats["number"])
+        return len(str(cell))
+    text = sensitive.mask_personal_numbers(cell)
+    sheet.write_string(row, column, text)
+    return max(map(len, text.splitlines()), default=0)

@@ -1,0 +1,185 @@
+"""The summons as a document: its context from rows, its properties, its name."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from datetime import time
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association_queries
+from app.association.organisation.domain import BodyKind, in_text, letterhead, whose
+from app.kernel.core import clock
+from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
+from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
+from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries.meetings import Convened, Convenee
+from app.meetings.agenda.queries.sent import sent_data, time_and_place
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import Association
+
+Context = dict[str, Any]
+_AFTER = {"Nytt": "Tillagt efter kallelsen", "Ändrat": "Ändrat efter kallelsen"}
+HELD_AFTER_ALL = "Sammanträdet hålls. Beskedet om att det är inställt gäller inte längre."
+
+
+def summons_context(session: Session, meeting: Meeting, before: Summons | None) -> Context:
+    """Return the data of the summons as the meeting stands now, in the vocabulary of KALLELSE.
+
+    With a summons ``before`` it is a revised one: what differs is marked.
+    Every item also carries its ``id``, by which the next one is compared, and what those who read
+    the summons in the tool see of it besides.
+    """
+    association = association_queries.get_association(session)
+    charter = association_queries.charter(session)
+    body = meeting.body
+    if body.kind is not BodyKind.BOARD:
+        charter = charter.spoken_by(body.name)
+    papers = agenda_queries.annexes(session, meeting.id)
+    today = clock.today().isoformat()
+    context: Context = {
+        "forbund": letterhead(association),
+        "dokumenttyp": "Kallelse/underrättelse",
+        "organ": body.name,
+        "datum": today,
+        "dnr": meeting.case.number,
+        "rubrik": f"Kallelse till {whose(in_text(body.name))} sammanträde",
+        "reviderad": "",
+        "andringar": [],
+        "tid": time_and_place(meeting),
+        "sammankallande": _convener(session, meeting, association),
+        **_called(sending.convened(session, meeting)),
+        "arenden": _items(
+            agenda_queries.agenda(session, meeting.id, papers),
+            charter.proposal_words.strip().rstrip(":"),
+            meeting.starts_at,
+        ),
+        "ovriga_bilagor": [_annex(paper) for paper in papers if paper.item_id is None],
+    }
+    earlier = before.data if before else {}
+    if earlier:
+        marks = changes.mark_changes(earlier, context)
+        for item in context["arenden"]:
+            item["andrad"] = marks.get(item["id"], "")
+        context["reviderad"] = f"Reviderad {today}"
+        context["andringar"] = changes.change_sentences(earlier, context)
+        if meeting.state is MeetingState.DRAFTING:  # it was cancelled after the earlier summons
+            context["andringar"].insert(0, HELD_AFTER_ALL)
+    return context
+
+
+def _convener(session: Session, meeting: Meeting, association: Association) -> str:
+    """Return who calls: name and role in the body, not at home; the association without anybody."""
+    person = meeting.convener
+    if person is None:
+        return association.name
+    seats = association_queries.every_seat_of(session, person.id)
+    day = meeting.held_on
+    held = [
+        seat
+        for seat in seats
+        if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
+    ]
+    here = [seat.role_word for seat in held if seat.body_id == meeting.body_id]
+    role = next(iter([*here, person.title, *(seat.role_word for seat in held)]), "")
+    return f"{person.name}, {role}" if role else person.name
+
+
+def _called(convened: Convened) -> dict[str, list[dict[str, str]]]:
+    columns = zip(changes.COLUMNS, convened, strict=True)
+    return {column: [_person(one) for one in people] for column, people in columns}
+
+
+def _person(person: Convenee) -> dict[str, str]:
+    return {
+        "namn": person.name,
+        "roll": person.role,
+        "organisation": person.organisation,
+        "text": person.text,
+    }
+
+
+class SinceSent(NamedTuple):
+    """Where the agenda that is being written is other than the summons that was sent."""
+
+    marks: Mapping[int, str]  # by item id: "Tillagt efter kallelsen", "Ändrat efter kallelsen"
+    gone: tuple[str, ...]  # headings of items that have been taken off
+
+    def __bool__(self) -> bool:
+        """Say whether anything differs."""
+        return bool(self.marks or self.gone)
+
+
+def since_sent(
+    session: Session, meeting: Meeting, items: Sequence[ItemRow], data: str | None = None
+) -> SinceSent:
+    """Return what differs between the agenda and the summons that others read.
+
+    ``data`` is what the summons was made from, when that is known already.
+    """
+    if meeting.state is not MeetingState.SUMMONED:
+        return SinceSent({}, ())
+    data = data or sent_data(session, meeting.id)
+    if not data:
+        return SinceSent({}, ())
+    sent, now = json.loads(data), {"arenden": _items(items, "", meeting.starts_at)}
+    left = {item.id for item in items}
+    gone = tuple(item["rubrik"] for item in sent["arenden"] if item["id"] not in left)
+    marks = {item_id: _AFTER[mark] for item_id, mark in changes.mark_changes(sent, now).items()}
+    return SinceSent(marks, gone)
+
+
+def _items(items: Sequence[ItemRow], lead: str, starts_at: time) -> list[Context]:
+    times = agenda.starting_times(starts_at, [item.details.planned_minutes for item in items])
+    return [_item(item, lead, at) for item, at in zip(items, times, strict=True)]
+
+
+def _item(item: ItemRow, lead: str, at: str) -> Context:
+    blocks = item.blocks
+    points = _points(item, blocks)
+    return {
+        "id": item.id,
+        "slag": item.kind.value,
+        "fast": item.standing.value,
+        "sekretess": item.secrecy,
+        "nr": item.label,
+        "rubrik": item.heading,
+        "dnr": item.case_number,
+        "andrad": "",
+        "tid": at,
+        "val": item.election,
+        "foredragande": f"Föredragande: {item.presenter}" if item.presenter else "",
+        "bakgrund": [] if points else blocks,
+        "foreslas_inledning": lead if item.clauses else "",
+        "att": list(item.clauses),
+        "punkter": points,
+        "bilagor": [_annex(paper) for paper in item.annexes],
+    }
+
+
+def _annex(paper: AnnexRow) -> dict[str, str]:
+    return {
+        "nr": str(paper.number),
+        "titel": paper.title,
+        "text": f"Bilaga {paper.number}, {paper.title}",
+        "sha256": paper.sha256,
+        "sekretess": paper.secrecy,
+    }
+
+
+def _points(item: ItemRow, blocks: Sequence[Any]) -> list[str]:
+    """Return an information item's bullets, when its text is nothing but bullets."""
+    if item.kind is not ItemKind.INFORMATION:
+        return []
+    points = [block.get("punkt") if len(block) == 1 else None for block in blocks]
+    return [] if None in points else [str(point) for point in points]
+
+
+def summons_filename(meeting: Meeting, version: int) -> str:
+    """Return "Kallelse 2017-02-24.docx": one of its own for each meeting and revision."""
+    revision = f" reviderad {version - 1}" if version > 1 else ""
+    return f"Kallelse {meeting.day.slug}{revision}.docx"

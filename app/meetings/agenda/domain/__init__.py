@@ -1,0 +1,393 @@
+"""A meeting's life: its states, when and where it is held, and what the rules say no to. Pure."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import date, datetime, time, timedelta
+from enum import StrEnum
+
+from app.kernel.core.clock import STOCKHOLM
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import PanelLink
+from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, WaitingReason
+
+
+class MeetingState(StrEnum):
+    """Where a meeting is in its life; the stepper shows the same order."""
+
+    PLANNED = "planned"
+    DRAFTING = "drafting"
+    SUMMONED = "summoned"
+    IN_SESSION = "in_session"
+    MINUTES_DRAFTING = "minutes_drafting"
+    FROZEN = "frozen"
+    ATTESTED = "attested"
+    POSTED = "posted"
+    FINAL = "final"
+    CANCELLED = "cancelled"
+
+
+class MeetingEvent(StrEnum):
+    """What can happen to a meeting."""
+
+    BEGIN_AGENDA = "begin_agenda"
+    SUMMON = "summon"
+    OPEN = "open"
+    CLOSE = "close"
+    FREEZE = "freeze"
+    UNLOCK = "unlock"
+    ATTEST = "attest"
+    POST = "post"
+    FINISH = "finish"
+    CANCEL = "cancel"
+    REINSTATE = "reinstate"
+
+
+class InviteePart(StrEnum):
+    """In which column of the summons somebody outside the body stands."""
+
+    OTHER = "other"
+    FOR_INFORMATION = "for_information"
+
+
+class ReplyAnswer(StrEnum):
+    """What somebody answers to a summons."""
+
+    ATTENDS = "attends"
+    DISTANCE = "distance"
+    ABSENT = "absent"
+
+
+ANSWER_WORDS = {
+    ReplyAnswer.ATTENDS: "Kommer",
+    ReplyAnswer.DISTANCE: "Deltar på distans",
+    ReplyAnswer.ABSENT: "Kan inte komma",
+}
+
+
+class SummonsKind(StrEnum):
+    """A first sending, a later one that shows what changed, or a cancellation."""
+
+    FIRST = "first"
+    REVISED = "revised"
+    CANCELLATION = "cancellation"
+
+
+STATE_WORDS = {
+    MeetingState.PLANNED: "Planerat",
+    MeetingState.DRAFTING: "Dagordning skrivs",
+    MeetingState.SUMMONED: "Kallelse skickad",
+    MeetingState.IN_SESSION: "Sammanträdet pågår",
+    MeetingState.MINUTES_DRAFTING: "Protokoll skrivs",
+    MeetingState.FROZEN: "Justering pågår",
+    MeetingState.ATTESTED: "Justerat",
+    MeetingState.POSTED: "Anslaget",
+    MeetingState.FINAL: "Klart",
+    MeetingState.CANCELLED: "Inställt",
+}
+
+
+SUMMONS_WORDS = {
+    SummonsKind.FIRST: "Kallelse",
+    SummonsKind.REVISED: "Reviderad kallelse",
+    SummonsKind.CANCELLATION: "Besked om inställt sammanträde",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class MeetingFacts:
+    """What the guards of the meeting's machine look at."""
+
+    items: int = 0
+    recipients: int = 0
+
+
+def _has_items(facts: MeetingFacts) -> str | None:
+    return None if facts.items else "meeting.no_items"
+
+
+def _has_recipients(facts: MeetingFacts) -> str | None:
+    return None if facts.recipients else "meeting.no_recipients"
+
+
+_S, _E = MeetingState, MeetingEvent
+_SUMMON = (_has_items, _has_recipients)
+
+MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateMachine(
+    "meeting",
+    _S.PLANNED,
+    [
+        Transition(_S.PLANNED, _E.BEGIN_AGENDA, _S.DRAFTING),
+        Transition(_S.DRAFTING, _E.SUMMON, _S.SUMMONED, _SUMMON),
+        Transition(_S.SUMMONED, _E.SUMMON, _S.SUMMONED, _SUMMON),
+        Transition(_S.SUMMONED, _E.OPEN, _S.IN_SESSION),
+        Transition(_S.IN_SESSION, _E.CLOSE, _S.MINUTES_DRAFTING),
+        Transition(_S.MINUTES_DRAFTING, _E.FREEZE, _S.FROZEN),
+        Transition(_S.FROZEN, _E.UNLOCK, _S.MINUTES_DRAFTING),
+        Transition(_S.FROZEN, _E.ATTEST, _S.ATTESTED),
+        Transition(_S.ATTESTED, _E.POST, _S.POSTED),
+        Transition(_S.POSTED, _E.FINISH, _S.FINAL),
+        Transition(_S.PLANNED, _E.CANCEL, _S.CANCELLED),
+        Transition(_S.DRAFTING, _E.CANCEL, _S.CANCELLED),
+        Transition(_S.SUMMONED, _E.CANCEL, _S.CANCELLED),
+        Transition(_S.CANCELLED, _E.REINSTATE, _S.DRAFTING),
+    ],
+)
+
+UNSENT = frozenset({_S.PLANNED, _S.DRAFTING})
+AGENDA_OPEN = UNSENT | {_S.SUMMONED}
+NOT_OVER = AGENDA_OPEN | {_S.IN_SESSION}
+
+SENTENCES = {
+    "meeting.ends_before_start": (
+        "Sluttiden ligger före starttiden. Ange en senare sluttid. Slutar sammanträdet en annan "
+        "dag, fyll i den dagen."
+    ),
+    "meeting.ends_another_time": (
+        "Ange en dag efter den då sammanträdet börjar, högst två veckor senare."
+    ),
+    "meeting.same_day": (
+        "Det finns redan ett sammanträde den dagen. Välj en annan dag eller andra klockslag."
+    ),
+    "meeting.no_items": "Dagordningen är tom. Lägg till minst ett ärende.",
+    "meeting.no_recipients": "Ingen är sammankallad. Lägg in ledamöter under Förbundet.",
+    "meeting.agenda_closed": "Sammanträdet har börjat. Nya ärenden läggs till i protokollet.",
+    "meeting.no_place": "Fyll i var sammanträdet hålls.",
+    "meeting.link_unreadable": (
+        "Länken går inte att öppna. Klistra in hela adressen, den börjar med https."
+    ),
+    "meeting.no_reason": "Skriv varför sammanträdet ställs in. Skälet står i brevet till alla.",
+    "meeting.started": "Sammanträdet har börjat, och uppgifterna rättas i protokollet.",
+    "agenda.no_heading": "Fyll i ärendets rubrik.",
+    "agenda.author_without_login": (
+        "Någon av dem saknar inloggning. Bjud in personen först, under Personer."
+    ),
+    "agenda.minutes": "Skriv hur många minuter ärendet tar, högst 1440.",
+    "agenda.election_count": "Skriv hur många som ska väljas, minst 1.",
+    "agenda.item_unknown": "Ärendet finns inte längre på dagordningen. Ladda om sidan.",
+    "agenda.order_unknown": "Dagordningen har ändrats av någon annan. Ladda om sidan.",
+    "waiting.no_heading": "Skriv vad ärendet gäller.",
+    "waiting.gone": "Ärendet är redan upptaget eller struket. Ladda om sidan.",
+    "waiting.no_reason": "Skriv varför ärendet stryks.",
+    "waiting.must_notify": (
+        "Beslutet ska anmälas för styrelsen och kan inte strykas. Ta upp det på dagordningen."
+    ),
+    "reply.closed": "Det går inte längre att svara på kallelsen. Kontakta kansliet i stället.",
+    "reply.moved": (
+        "Sammanträdet flyttas till en annan dag. Vänta på den nya kallelsen och svara på den."
+    ),
+    "reply.not_called": (
+        "Du är inte längre kallad till sammanträdet. Hör av dig till kansliet om det är fel."
+    ),
+    "reply.unknown": (
+        "Länken gäller inte. Öppna den i det senaste brevet om sammanträdet, eller logga in och "
+        "svara där."
+    ),
+    "reply.too_many": "Det har blivit för många försök. Vänta en kvart och öppna länken igen.",
+    "summons.packet_secret": (
+        "Handlingspaketet kan inte bifogas, eftersom något i handlingarna är sekretessmarkerat "
+        "eller behöver prövas innan det går med vanlig e-post."
+    ),
+    "summons.packet_large": (
+        "Handlingspaketet kan inte bifogas. Bilagorna är {size}, och gränsen är 10 MB."
+    ),
+    "summons.late": (
+        "Kallelsen skulle ha skickats senast den {last_day}, {days} dagar före sammanträdet. "
+        "Kryssa för att den ändå ska skickas. Att den är sen antecknas i händelserna."
+    ),
+    "summons.nothing_changed": (
+        "Inget har ändrats sedan kallelsen skickades. Ändra något först, "
+        "eller ladda ned den kallelse som gäller."
+    ),
+}
+
+
+def last_summons_day(meeting_day: date, summons_days: int) -> date:
+    """Return the last day on which the summons is in time (rule SUM)."""
+    return meeting_day - timedelta(days=summons_days)
+
+
+def agenda_is_shared(state: MeetingState, calendar_sequence: int) -> bool:
+    """Say whether the agenda has left the office: a draft is nobody else's (rule O5)."""
+    if state in UNSENT | {MeetingState.CANCELLED}:
+        return calendar_sequence > 0  # a cancellation followed a summons, which is still read
+    return True
+
+
+def check_link(link: str) -> str:
+    """Return the link; raises DomainError on ``digital_link`` unless it is a web address."""
+    if link and not re.fullmatch(r"https?://[^\s<>\"]+", link):
+        raise DomainError("meeting.link_unreadable", field="digital_link")
+    return link
+
+
+def summons_is_late(meeting_day: date, sent_day: date, summons_days: int) -> bool:
+    """Say whether a summons sent that day comes later than the rules of procedure ask (SUM)."""
+    return sent_day > last_summons_day(meeting_day, summons_days)
+
+
+_DAY = 24 * 60
+# An ending earlier on the clock than the beginning lies in the night after, if that is near.
+_NIGHT = 12 * 60
+_LONGEST = timedelta(days=14)
+
+
+def minutes_after(first: time, later: time) -> int | None:
+    """Return how long after one time another comes, past midnight when that is near; else None."""
+    minutes = (later.hour - first.hour) * 60 + later.minute - first.minute
+    if minutes >= 0:
+        return minutes
+    return minutes + _DAY if minutes + _DAY <= _NIGHT else None
+
+
+@dataclass(frozen=True, slots=True)
+class Hours:
+    """From when to when; ``ends_on`` is None when it ends on the day that it begins."""
+
+    held_on: date
+    starts_at: time
+    ends_at: time
+    ends_on: date | None = None
+
+    @classmethod
+    def of(
+        cls, held_on: date, starts_at: time, ends_at: time, ends_on: date | None = None
+    ) -> Hours:
+        """Return the hours that somebody means; "18.00–01.30" ends the day after.
+
+        Raises:
+            DomainError: on ``ends_at`` or ``ends_on`` when they end before they begin.
+        """
+        if ends_on is not None and not held_on <= ends_on <= held_on + _LONGEST:
+            raise DomainError("meeting.ends_another_time", field="ends_on")
+        if ends_on in {None, held_on}:
+            if ends_at == starts_at or minutes_after(starts_at, ends_at) is None:
+                raise DomainError("meeting.ends_before_start", field="ends_at")
+            ends_on = held_on + timedelta(days=1) if ends_at < starts_at else None
+        return cls(held_on, starts_at, ends_at, ends_on)
+
+    def as_it_was(
+        self, opened_at: time | None, closed_at: time | None, closed_on: date | None
+    ) -> Hours:
+        """Return when the meeting really was held, and as planned for what has not been yet."""
+        starts_at = opened_at or self.starts_at
+        if closed_at is None:
+            return Hours(self.held_on, starts_at, self.ends_at, self.ends_on)
+        return Hours(self.held_on, starts_at, closed_at, closed_on)
+
+    @property
+    def last_day(self) -> date:
+        """Return the day that it ends."""
+        return self.ends_on or self.held_on
+
+    @property
+    def several_days(self) -> bool:
+        """Say whether it goes on for days, and not only past midnight."""
+        if self.ends_on is None:
+            return False
+        night = self.ends_at < self.starts_at and minutes_after(self.starts_at, self.ends_at)
+        return not night or self.ends_on != self.held_on + timedelta(days=1)
+
+    @property
+    def other_day(self) -> date | None:
+        """Return the day that has to be told for it to be understood, if any."""
+        return self.ends_on if self.several_days else None
+
+    @property
+    def dates(self) -> str:
+        """Return "2017-02-24", or "2017-02-24–2017-02-25" when it goes on for days."""
+        first, last = self.held_on.isoformat(), self.last_day.isoformat()
+        return f"{first}–{last}" if self.several_days else first
+
+    @property
+    def dates_in_words(self) -> str:
+        """Return "24 februari 2017", or "24–25 februari 2017" when it goes on for days."""
+        last = format_day(self.last_day)
+        if not self.several_days:
+            return format_day(self.held_on)
+        same = self.held_on.year == self.last_day.year, self.held_on.month == self.last_day.month
+        pattern = "d" if all(same) else "d MMMM" if same[0] else "d MMMM y"
+        return f"{format_day(self.held_on, pattern)}–{last}"
+
+    @property
+    def minutes(self) -> int:
+        """Return how long it is."""
+        return int((self.ends - self.begins).total_seconds() // 60)
+
+    def ahead(self, now: datetime) -> bool:
+        """Say whether it ends later than a moment, which is told as clocks in Sweden show it."""
+        return self.ends > now
+
+    def until(self, now: datetime) -> Hours:
+        """Return the hours as they are if it ends at a moment before the planned end."""
+        moment = now.replace(second=0, microsecond=0)
+        if moment <= self.begins or self.begins < self.ends <= moment:
+            return self
+        ends_on = moment.date() if moment.date() != self.held_on else None
+        return Hours(self.held_on, self.starts_at, moment.time(), ends_on)
+
+    def overlaps(self, other: Hours) -> bool:
+        """Say whether both go on at the same moment."""
+        return self.begins < other.ends and other.begins < self.ends
+
+    @property
+    def begins(self) -> datetime:
+        """Return the moment that it begins."""
+        return datetime.combine(self.held_on, self.starts_at, STOCKHOLM)
+
+    @property
+    def ends(self) -> datetime:
+        """Return the moment that it ends."""
+        return datetime.combine(self.last_day, self.ends_at, STOCKHOLM)
+
+    @property
+    def text(self) -> str:
+        """Return "kl. 09.00–15.00", with the day when it ends on another."""
+        if self.several_days:
+            day = format_day(self.last_day, "EEEE 'den' d MMMM")
+            return f"kl. {self.starts_at:%H.%M} till {day} kl. {self.ends_at:%H.%M}"
+        span = f"kl. {self.starts_at:%H.%M}–{self.ends_at:%H.%M}"
+        return f"{span} nästa dag" if self.ends_on else span
+
+
+def day_in_words(day: date) -> str:
+    """Return "fredag den 24 februari 2017"."""
+    return format_day(day, "EEEE 'den' d MMMM y")
+
+
+@dataclass(frozen=True, slots=True)
+class PanelLack:
+    """One thing that another capability misses; ``kind`` is missing, warning or late."""
+
+    text: str
+    href: str
+    kind: str = "missing"
+
+
+@dataclass(frozen=True, slots=True)
+class Panel:
+    """What another capability shows on the meeting's page.
+
+    ``next_label`` and ``next_text`` take the place of what the button of the next step says, and
+    of the sentence beside it, when they are not empty.
+    """
+
+    heading: str = ""
+    links: tuple[PanelLink, ...] = ()
+    lacks: tuple[PanelLack, ...] = ()
+    next_text: str = ""
+    next_label: str = ""
+    own: tuple[PanelLink, ...] = ()  # what the reader still has to do when her seat has ended
+
+
+@dataclass(frozen=True, slots=True)
+class PaperPanel:
+    """What another capability shows beside the summons: links, and one thing that can be done."""
+
+    heading: str
+    links: tuple[PanelLink, ...] = ()
+    act_label: str = ""
+    act_href: str = ""  # where the act is posted

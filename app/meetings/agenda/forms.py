@@ -1,0 +1,327 @@
+"""Forms of meetings, agenda items, annexes and the summons."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterable, Mapping, Sequence
+from functools import partial
+from typing import TYPE_CHECKING, Any, Self
+
+from flask_wtf.file import MultipleFileField
+from wtforms import BooleanField, RadioField, SelectField, SelectMultipleField
+from wtforms.validators import InputRequired, Optional
+from wtforms.widgets import HiddenInput, URLInput
+
+from app.association.accounts.queries import PersonRow
+from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
+from app.kernel.http import forms
+from app.meetings.agenda.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
+from app.meetings.agenda.domain.agenda import KIND_WORDS
+from app.meetings.agenda.models import AgendaItem, Meeting
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import Body
+    from app.association.register.models import Case
+
+_NOBODY = 0
+
+
+def _secrecy(what: str) -> forms.TextField:
+    return forms.TextField(
+        "Sekretess",
+        limit=200,
+        description=(
+            f"Bestämmelsen, till exempel 26 kap. 1 § OSL, om {what} kan omfattas av sekretess. "
+            "Kallelsen läses då efter inloggning i stället för att bifogas."
+        ),
+    )
+
+
+class MeetingForm(forms.EditForm):
+    """When and where, and who calls."""
+
+    body_id = SelectField("Vilka som sammanträder", coerce=forms.coerce_id)
+    held_on = forms.DateField("Dag", "Fyll i vilken dag sammanträdet hålls.")
+    starts_at = forms.TimeField("Börjar", "Fyll i när sammanträdet börjar.")
+    ends_at = forms.TimeField("Slutar", "Fyll i när sammanträdet slutar.")
+    ends_on = forms.DateField(
+        "Slutar en annan dag",
+        description="Fyll i när sammanträdet hålls under flera dagar. Efter midnatt räcker "
+        "klockslaget.",
+    )
+    place = forms.TextField(
+        "Plats",
+        "Fyll i var sammanträdet hålls.",
+        description="Lokal, gatuadress och ort, som det ska stå i kallelsen.",
+    )
+    details = forms.LongTextField(
+        "Detaljer",
+        limit=2000,
+        description="Till exempel lunch, hur man hittar dit, hur förhinder anmäls.",
+    )
+    digital_link = forms.TextField(
+        "Länk för den som deltar på distans",
+        limit=1000,
+        widget=URLInput(),
+        description="Hela adressen. Den börjar med https.",
+    )
+    convener_id = SelectField("Sammankallande", [Optional()], coerce=forms.coerce_id)
+
+    @classmethod
+    def for_meeting(
+        cls, meeting: Meeting | None, people: Iterable[PersonRow], bodies: Sequence[Body] = ()
+    ) -> MeetingForm:
+        """Return the form filled from a meeting, or from nothing.
+
+        It asks who meets only when there are several ``bodies`` to choose among.
+        """
+        form = cls(data=_planned(meeting) if meeting else None)
+        if len(bodies) > 1:
+            form.body_id.choices = {str(body.id): body.name for body in bodies}
+        else:
+            del form.body_id
+        form.convener_id.choices = {"0": "Förbundet, ingen särskild person"} | {
+            str(person.id): person.name for person in people
+        }
+        return form
+
+    def suggest(self, person_id: int, latest: Meeting | None) -> None:
+        """Begin with oneself as the one who calls, at the latest meeting's hours and place."""
+        self.convener_id.data = person_id
+        if latest is not None:
+            self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at
+            self.place.data = latest.place
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return super().service_kwargs | {"convener_id": self.convener_id.data or None}
+
+
+def _planned(meeting: Meeting) -> dict[str, Any]:
+    same = ("held_on", "starts_at", "ends_at", "place", "details", "digital_link")
+    return {name: getattr(meeting, name) for name in same} | {
+        "ends_on": meeting.hours.other_day,
+        "convener_id": meeting.convener_id or _NOBODY,
+        "version": meeting.version_id,
+    }
+
+
+class ItemForm(forms.ClauseForm, forms.EditForm):
+    """One agenda item with its proposal."""
+
+    autosaved = True
+    heading = forms.TextField("Rubrik", "Fyll i ärendets rubrik.")
+    kind = RadioField(
+        "Vad ärendet gäller",
+        [InputRequired("Välj vad ärendet gäller.")],
+        choices={str(kind): word for kind, word in KIND_WORDS.items()},
+        coerce=ItemKind,
+        default=ItemKind.DECISION,
+    )
+    background = forms.RichTextField("Bakgrund", description="Det som ledamöterna behöver veta.")
+    clauses = forms.clauses_field()
+    election_of = forms.TextField(
+        "Vad valet gäller",
+        limit=200,
+        description="Det som väljs, till exempel justerare eller ersättare i styrelsen.",
+    )
+    election_count = forms.WholeNumberField("Hur många som väljs", [Optional()])
+    election_term = forms.TextField(
+        "För vilken tid", limit=200, description="Till exempel: för mandatperioden 2019–2022."
+    )
+    presenter = forms.TextField(
+        "Föredragande", limit=200, description="Namn och roll, om någon föredrar."
+    )
+    planned_minutes = forms.WholeNumberField(
+        "Beräknad tid i minuter",
+        [Optional()],
+        description="Starttiderna räknas ut från när sammanträdet börjar.",
+    )
+    secrecy = _secrecy("ärendet")
+    case_id = SelectField(
+        "Ärende i diariet",
+        [Optional()],
+        coerce=forms.coerce_id,
+        description="Beslutet registreras i ärendet när protokollet är justerat.",
+    )
+    subordinate = BooleanField(
+        "Underpunkt till ärendet före",
+        description="Får bokstav i stället för eget nummer, till exempel 13 a under Övriga frågor.",
+    )
+    # One form makes one item, also when it is sent again because the answer never came.
+    once = forms.TextField("", widget=HiddenInput(), default=partial(secrets.token_hex, 8))
+
+    @classmethod
+    def for_item(
+        cls, item: AgendaItem | None, cases: Sequence[Case], *, subordinate: bool = False
+    ) -> ItemForm:
+        """Return the form filled from an item, or empty for a new one."""
+        form = cls(data={"subordinate": subordinate, "version": 1} if item is None else typed(item))
+        form.case_id.choices = {"0": "Inget ärende i diariet"} | {
+            str(case.id): f"{case.number}  {case.heading}" for case in cases
+        }
+        return form
+
+    def to_values(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        details = ((name, self[name].data) for name in ItemDetails.__slots__)
+        same, given = (
+            ("heading", "kind", "background", "presenter", "subordinate"),
+            self.service_kwargs,
+        )
+        return {
+            **{name: given[name] for name in same},
+            "clauses": self.clause_texts,
+            "case_id": self.case_id.data or None,
+            "details": ItemDetails(**{name: one for name, one in details if one is not None}),
+        }
+
+    @property
+    def has_proposal(self) -> bool:
+        """Say whether any att-sats is written, whatever the item is."""
+        return any(text.strip() for text in self.clause_texts)
+
+
+def typed(item: AgendaItem) -> dict[str, Any]:
+    """Return what the form would have held when the item was saved."""
+    same = ("heading", "kind", "background", "presenter", "subordinate", *ItemDetails.__slots__)
+    return {
+        **{name: getattr(item, name) for name in same},
+        "clauses": [clause.text for clause in item.clauses],
+        "case_id": item.case_id or _NOBODY,
+        "version": item.version_id,
+    }
+
+
+class WishForm(forms.Form):
+    """A matter that somebody wants a meeting to take up."""
+
+    heading = forms.TextField("Ärende", "Skriv vad ärendet gäller.")
+    background = forms.RichTextField("Varför ärendet behöver tas upp", limit=4000)
+
+
+class DropForm(forms.Form):
+    """Why a waiting matter is struck."""
+
+    reason = forms.LongTextField("Skäl", "Skriv varför ärendet stryks.", limit=2000)
+
+
+class CopyForm(forms.Form):
+    """Which item of another meeting is copied, and whether its annexes go along."""
+
+    item_id = RadioField(
+        "Ärende", [InputRequired("Välj ett ärende.")], coerce=forms.coerce_id, choices={}
+    )
+    with_annexes = BooleanField("Kopiera även bilagorna")
+
+
+class CopyAgendaForm(forms.Form):
+    """Which items of the last meeting the agenda begins with."""
+
+    items = SelectMultipleField(
+        "Ärenden", [InputRequired("Välj minst ett ärende.")], coerce=forms.coerce_id, choices={}
+    )
+    with_texts = BooleanField("Kopiera även bakgrund och förslag")
+
+
+class AuthorsForm(forms.InlineConflictForm):
+    """Who may write an item with the office."""
+
+    people = SelectMultipleField("Medförfattare", [Optional()], coerce=forms.coerce_id, choices={})
+
+
+class AuthorForm(forms.ClauseForm, forms.EditForm):
+    """What a co-author may write: background and proposal."""
+
+    autosaved = True
+    background = forms.RichTextField("Bakgrund", description="Det som ledamöterna behöver veta.")
+    clauses = forms.clauses_field()
+
+
+class AnnexForm(forms.Form):
+    """Files that become annexes; a title of one's own is for a single file."""
+
+    file = MultipleFileField(
+        "Filer",
+        [InputRequired("Välj minst en fil.")],
+        description=f"{ALLOWED_TYPES_TEXT}. Högst 25 MB åt gången.",
+        render_kw={"accept": ACCEPT, "multiple": True},
+    )
+    title = forms.TextField(
+        "Titel",
+        limit=200,
+        description="Som det ska stå i kallelsen. Lämnas den tom används filens namn.",
+    )
+
+
+class RenameForm(forms.InlineConflictForm):
+    """A new title for an annex, and whether it may be secret."""
+
+    title = forms.TextField("Titel", "Fyll i bilagans titel.", limit=200)
+    secrecy = _secrecy("bilagan")
+
+
+class InviteesForm(forms.InlineConflictForm):
+    """Who outside the body gets the summons, and in which column."""
+
+    @classmethod
+    def of(cls, people: Sequence[PersonRow], chosen: Mapping[int, InviteePart]) -> Self:
+        """Return the form with a choice for each person."""
+        parts = {"": "Nej"} | {str(part): words for part, words in PART_WORDS.items()}
+        fields = {
+            f"person-{one.id}": SelectField(one.name, choices=parts, validate_choice=False)
+            for one in people
+        }
+        stored = {f"person-{one.id}": chosen.get(one.id, "") for one in people}
+        return cls.with_fields(fields, data=stored)
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return who is called, as the service wants it; unknown parts are left out."""
+        chosen = [(name.partition("-")[2], part) for name, part in super().service_kwargs.items()]
+        invited = [(int(at), InviteePart(part)) for at, part in chosen if part in PART_WORDS]
+        return {"invited": invited}
+
+
+class SendForm(forms.Form):
+    """What the sender confirms; ``after_version`` makes a second click harmless."""
+
+    after_version = forms.VersionField()
+    late_accepted = BooleanField("Skicka kallelsen trots att den är sen")
+    with_packet = BooleanField(
+        "Bifoga hela handlingspaketet som PDF",
+        description=(
+            "Högst 10 MB. Breven går till alla när paketet är klart, oftast inom några minuter. "
+            "Blir det större, eller tar det mer än en kvart, går de utan."
+        ),
+    )
+    release_reason = forms.ApprovalReasonField()
+
+
+class CancelForm(forms.Form):
+    """Why the meeting is cancelled."""
+
+    reason = forms.LongTextField("Skäl", "Skriv varför sammanträdet ställs in.", limit=2000)
+
+
+PART_WORDS = {
+    InviteePart.OTHER: "Kallas (Övriga)",
+    InviteePart.FOR_INFORMATION: "För kännedom",
+}
+
+
+class ReplyForm(forms.InlineConflictForm):
+    """Whether somebody comes."""
+
+    answer = RadioField(
+        "Svar",
+        [InputRequired("Välj ett svar.")],
+        choices={str(answer): word for answer, word in ANSWER_WORDS.items()},
+        coerce=ReplyAnswer,
+    )
+    comment = forms.LongTextField(
+        "Meddelande till kansliet",
+        limit=500,
+        description="Till exempel att du kommer senare. Bara kansliet läser det.",
+    )

@@ -1,0 +1,68 @@
+"""Who may do what with meetings: each permission is an OR of ANDs."""
+
+from app.kernel.core.actor import (
+    Actor,
+    Role,
+    has_role,
+    is_auditor,
+    is_board,
+    is_office,
+    is_signed_in,
+    permission,
+)
+from app.meetings.agenda.domain import agenda_is_shared
+from app.meetings.agenda.domain.agenda import ItemAccess
+from app.meetings.agenda.models import Meeting
+
+chair = has_role(Role.CHAIR)
+
+
+def in_its_body(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a person with a seat in the body that meets; also asked of rows in lists."""
+    body = getattr(obj, "body_id", None)
+    if actor is None or body is None:
+        return actor is not None
+    return any(body_id == body for _, body_id in actor.seats)
+
+
+def chairs_its_body(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for the chair of the body that meets."""
+    if actor is None or not isinstance(obj, Meeting):
+        return actor is not None and Role.CHAIR in actor.roles
+    return (Role.CHAIR, obj.body_id) in actor.seats
+
+
+def is_shared(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a meeting whose agenda has been sent (rule O5)."""
+    if not isinstance(obj, Meeting):
+        return True
+    return agenda_is_shared(obj.state, obj.calendar_sequence)
+
+
+def writes_item(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for somebody whom the office has named as a co-author of the item."""
+    if actor is None or not isinstance(obj, ItemAccess):
+        return actor is not None
+    return actor.person_id in obj.authors
+
+
+# That there is a meeting, when and where.
+READ_MEETINGS = permission("meetings.read", is_office, (is_board, in_its_body), is_auditor)
+# Follow the link in a summons; without a seat one is told why the papers are not there.
+FOLLOW_SUMMONS = permission("meetings.follow_summons", is_signed_in)
+# What is on the agenda: a draft is the office's and the chair's until the summons is sent.
+READ_AGENDA = permission(
+    "meetings.read_agenda",
+    is_office,
+    chairs_its_body,
+    (is_board, in_its_body, is_shared),
+    (is_auditor, is_shared),
+)
+# Open an annex: those who may read the agenda, and those whom ``may_read_annex`` lets in.
+READ_ANNEX = permission("meetings.read_annex", is_signed_in)
+# Plan, change and cancel meetings, write the agenda, send the summons.
+PLAN_MEETINGS = permission("meetings.plan", is_office)
+# Ask for a matter to be taken up; the office decides when.
+WISH_MATTER = permission("meetings.wish", is_office, (is_board, in_its_body))
+# Write the text, proposal and annexes of one item, and nothing else.
+WRITE_ITEM = permission("meetings.write_item", is_office, writes_item)

@@ -1,0 +1,28 @@
+"""What other capabilities may ask about meetings, agendas and summonses."""
+
+from app.meetings.agenda.queries.agenda import (
+    annex_of_document,
+    cases_for_items,
+    item_about,
+    matter_from,
+    matters_of_item,
+    meetings_about,
+    meetings_with_open_agenda,
+    taken_up_at,
+    waiting,
+)
+from app.meetings.agenda.queries.meetings import (
+    AnnexRow,
+    ItemRow,
+    Papers,
+    free_occasion,
+    lock_meeting,
+    meeting,
+    meeting_on,
+    meeting_that_day,
+    meetings,
+    meetings_that_day,
+)
+from app.meetings.agenda.queries.replies import ReplyRow, replies
+from app.meetings.agenda.queries.sending import last_document
+from app.meetings.agenda.queries.sent import annex_read, papers

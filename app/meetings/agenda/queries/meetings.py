@@ -1,0 +1,430 @@
+"""Questions about meetings, and the frozen rows that all questions here answer with."""
+
+import json
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime, time
+from itertools import chain, count
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, Select, and_, or_, select
+from sqlalchemy.orm import Session, contains_eager, joinedload
+
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.models import Body
+from app.documents.files.domain import format_size
+from app.documents.word import parse_prose
+from app.kernel.core.days import MeetingDate, date_slug
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.db import Statement, execute, prepared
+from app.kernel.mail.statuses import DeliveryStatus, derive_status
+from app.kernel.text import json_notation, sensitive
+from app.meetings.agenda import domain
+from app.meetings.agenda.domain.agenda import election_words
+from app.meetings.agenda.models import Meeting
+
+
+class MeetingRow(NamedTuple):
+    """One meeting in a list."""
+
+    id: int
+    held_on: date
+    starts_at: time
+    ends_at: time
+    place: str
+    state: domain.MeetingState
+    body_name: str
+    calendar_sequence: int
+    ends_on: date | None = None
+    body_id: int | None = None
+
+    @property
+    def hours(self) -> domain.Hours:
+        """Return from when to when it is planned to be held."""
+        return domain.Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+
+
+class AnnexRow(NamedTuple):
+    """One annex with the file behind it; ``size`` in bytes."""
+
+    id: int
+    number: int
+    title: str
+    item_id: int | None
+    file_version_id: int
+    filename: str
+    media_type: str
+    size: int
+    sha256: str
+    secrecy: str = ""  # the provision that may apply, else empty
+
+    @property
+    def size_words(self) -> str:
+        """Return the size in words: "1,2 MB"."""
+        return format_size(self.size)
+
+
+class ItemRow(NamedTuple):
+    """One agenda item with its number, proposal and annexes."""
+
+    label: str  # "6" or "6 a"
+    clauses: tuple[str, ...]
+    annexes: tuple[AnnexRow, ...]
+    id: int
+    position: int
+    kind: domain.ItemKind
+    standing: domain.StandingPart
+    heading: str
+    background: str
+    presenter: str
+    case_number: str
+    sent_as: str  # the number in the summons, empty for an item that is not in it
+    details: domain.ItemDetails
+    subordinate: bool = False
+    added_late: bool = False
+    case_id: int | None = None
+    version: int = 0
+    secrecy: str = ""  # the provision that may apply to it or its case, else empty
+    marked_up: bool = False  # signs in the background mean something
+    frozen: bool = False  # read from a summons: the background is blocks as JSON, see `blocks`
+    at: str = ""  # "ca kl. 10.15", as a summons says it
+
+    @property
+    def blocks(self) -> list[Any]:
+        """Return the background as the blocks that a template lays out."""
+        if not self.frozen:
+            return parse_prose(self.background, marked=self.marked_up)
+        return json.loads(self.background) if self.background else []
+
+    @property
+    def numbers(self) -> tuple[str, ...]:
+        """Return what looks like a personnummer in the heading, which goes into open lists."""
+        return sensitive.truncated_personal_numbers(self.heading)
+
+    @property
+    def secret(self) -> tuple[str, ...]:
+        """Return the provisions on secrecy that may apply to the item or its annexes, each once."""
+        every = (self.secrecy, *(paper.secrecy for paper in self.annexes))
+        return tuple(dict.fromkeys(filter(None, every)))
+
+    @property
+    def election(self) -> str:
+        """Return what an election is to, in words, or nothing."""
+        if self.frozen:
+            return self.details.election_of
+        if self.kind is not domain.ItemKind.ELECTION:
+            return ""
+        return election_words(self.details)
+
+
+class Convenee(NamedTuple):
+    """Somebody who is called to the meeting, or gets the summons for information."""
+
+    person_id: int
+    name: str
+    role: str
+    organisation: str
+    email: str
+    required: bool  # a regular, or an invited person whose part is not only information
+
+    @property
+    def text(self) -> str:
+        """Return name and role on one line."""
+        return f"{self.name}, {self.role}" if self.role else self.name
+
+
+class Convened(NamedTuple):
+    """Everybody who gets the summons, in the columns of the document."""
+
+    regulars: tuple[Convenee, ...]
+    substitutes: tuple[Convenee, ...]
+    others: tuple[Convenee, ...]
+    for_information: tuple[Convenee, ...]
+
+    @property
+    def everybody(self) -> tuple[Convenee, ...]:
+        """Return all of them, each once."""
+        return (*self.regulars, *self.substitutes, *self.others, *self.for_information)
+
+
+class RecipientRow(NamedTuple):
+    """One who got a sending: how the mail has gone, and when it was first opened in the tool."""
+
+    person_id: int
+    name: str
+    email: str  # empty for those who get it on paper
+    message_id: int | None  # in the outbox
+    gone_at: datetime | None
+    failed_at: datetime | None
+    last_error: str | None
+    opened_at: datetime | None = None
+    opened_earlier: bool = False  # has opened an earlier sending, but maybe not this one
+
+    @property
+    def letter(self) -> DeliveryStatus:
+        """Return how far the mail has come."""
+        return derive_status(self.gone_at, self.failed_at, self.last_error)
+
+
+class SummonsRow(NamedTuple):
+    """One sending with its recipients."""
+
+    id: int
+    version: int
+    kind: domain.SummonsKind
+    sent_at: datetime
+    sent_by: str
+    late: bool
+    file_version_id: int | None
+    data: str  # what the newest was made from, as JSON; empty for those before it
+    recipients: tuple[RecipientRow, ...]
+
+
+class StoryRow(NamedTuple):
+    """One thing that happened to the meeting or to an item on its agenda."""
+
+    at: datetime
+    who: str
+    action: str
+    sentence: str
+
+
+@dataclass(frozen=True, slots=True)
+class Story:
+    """What happened, newest first, and the last moment of every event of the machine."""
+
+    events: tuple[StoryRow, ...]
+    taken: dict[domain.MeetingEvent, datetime]
+
+
+class SentPapers(NamedTuple):
+    """One sending as pages show it."""
+
+    version: int
+    time: Mapping[str, str]  # dag, klockslag, plats, detaljer, lank
+    convener: str
+    convened: Convened
+    items: tuple[ItemRow, ...]
+    annexes: tuple[AnnexRow, ...]  # also those that belong to no item
+
+
+class Papers(NamedTuple):
+    """What somebody reads of a meeting, and the sending that it comes from, if any."""
+
+    items: tuple[ItemRow, ...]
+    annexes: tuple[AnnexRow, ...]
+    time: Mapping[str, str]
+    sent: SentPapers | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class MeetingWhole:
+    """Everything that the meeting's page needs."""
+
+    meeting: Meeting
+    items: tuple[ItemRow, ...]
+    annexes: tuple[AnnexRow, ...]
+    time: Mapping[str, str]  # dag, klockslag, plats, detaljer, lank
+    sent: SentPapers | None  # what the rest of it is read from, unless it is being written
+    convened: Convened
+    summonses: tuple[SummonsRow, ...]  # newest first
+    story: Story
+
+
+def meeting(session: Session, meeting_id: int) -> Meeting:
+    """Return one meeting with its body, case and convener; raises NotFound."""
+    options = (joinedload(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener))
+    return db.or_404(session.get(Meeting, meeting_id, options=options))
+
+
+def meetings(session: Session, *wanted: ColumnElement[bool]) -> Sequence[Meeting]:
+    """Return the meetings that are wanted with their bodies, in the order of their hours."""
+    return session.scalars(
+        select(Meeting)
+        .where(*wanted)
+        .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)
+        .options(joinedload(Meeting.body))
+    ).all()
+
+
+class MovedMeeting(NotFound):
+    """The meeting that was to be held that day is held on another."""
+
+    def __init__(self, meeting: Meeting) -> None:
+        super().__init__()
+        self.meeting = meeting
+
+
+def meeting_on(session: Session, day: date, body_id: int | None = None) -> Meeting:
+    """Return the meeting that an address names: of a plain day, the board's first.
+
+    With a body it is that body's first meeting of the day.
+
+    Raises:
+        MovedMeeting: when one was to be held that day, and has been moved.
+        NotFound: when there never was any.
+    """
+    asked = _first_on(day=day) if body_id is None else _first_of(day=day, body_id=body_id)
+    found: Meeting | None = execute(session, asked).scalar()
+    if found is None:
+        for number, was in moves(session):
+            if date_slug(was) == date_slug(day):
+                other = meeting(session, number)
+                if body_id in {None, other.body_id}:
+                    raise MovedMeeting(other)
+        raise NotFound
+    return found
+
+
+@prepared
+def _first_on(*, day: date) -> Statement:
+    return _first().where(Meeting.day == day)
+
+
+@prepared
+def _first_of(*, day: date, body_id: int) -> Statement:
+    return _first().where(Meeting.held_on == day, Meeting.body_id == body_id)
+
+
+def _first() -> Select[Meeting]:
+    return (
+        select(Meeting)
+        .join(Meeting.body)
+        .order_by(Meeting.starts_at, Meeting.id)
+        .limit(1)
+        .options(
+            contains_eager(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener)
+        )
+    )
+
+
+def moves(session: Session, *, told: bool = False) -> list[tuple[int, MeetingDate]]:
+    """Return each meeting (id) that has been moved with the day that it had, the latest first.
+
+    With ``told`` only those whose summons had been sent, so that letters have the old address.
+    """
+    rows = session.execute(
+        select(AuditEntry.subject_id, AuditEntry.details)
+        .where(AuditEntry.action == "meeting.edited")
+        .order_by(AuditEntry.id.desc())
+    )
+    return [
+        (number, MeetingDate.from_slug(details.get("address", details["before"]["held_on"])))
+        for number, details in rows
+        if "held_on" in details.get("before", {}) and (details.get("told", True) or not told)
+    ]
+
+
+def free_occasion(
+    session: Session, body: Body, held_on: date, own_id: int | None = None
+) -> MeetingDate:
+    """Return how addresses name a meeting of a body that day; the board's first has the plain day.
+
+    What stands in letters about another meeting is not free, also when that has been moved.
+    """
+    others = session.scalars(
+        select(Meeting.day).where(Meeting.held_on == held_on, Meeting.id != (own_id or 0))
+    )
+    taken = {one.slug for one in others}
+    taken |= {was.slug for number, was in moves(session, told=True) if number != own_id}
+    name = (
+        ""
+        if body.kind is BodyKind.BOARD
+        else re.sub(r"-(?=\d+$)", "", json_notation.unique_slugs([body.name])[0])
+    )
+    stem = "-".join(filter(None, (held_on.isoformat(), name)))
+    numbered = (f"{stem}-{number}" for number in count(2))
+    return MeetingDate.from_slug(next(one for one in chain([stem], numbered) if one not in taken))
+
+
+def own_cases() -> Select[int]:
+    """Ask for the cases in which meetings have their own records."""
+    return select(Meeting.case_id)
+
+
+def meeting_of_case(session: Session, case_id: int) -> Meeting | None:
+    """Return the meeting whose own records lie in a case, with its body, or None."""
+    return next(iter(meetings(session, Meeting.case_id == case_id)), None)
+
+
+def lock_meeting(session: Session, meeting_id: int) -> None:
+    """Hold the meeting for this transaction, so that two people do not number or send at once."""
+    session.execute(select(Meeting.id).where(Meeting.id == meeting_id).with_for_update())
+
+
+def meeting_that_day(session: Session, *, body_id: int, day: date) -> int | None:
+    """Return the id of the body's first meeting on a day, if there is one."""
+    return next((one.id for one in meetings_that_day(session, body_id=body_id, day=day)), None)
+
+
+def meetings_that_day(session: Session, *, body_id: int, day: date) -> Sequence[Meeting]:
+    """Return the body's meetings on a day in the order of their hours, cancelled ones too."""
+    return meetings(session, Meeting.body_id == body_id, Meeting.held_on == day)
+
+
+def latest_meeting(session: Session, *, body_id: int) -> Meeting | None:
+    """Return the body's latest meeting by day, whose hours and place the next one often has."""
+    return session.scalar(
+        select(Meeting).where(Meeting.body_id == body_id).order_by(Meeting.held_on.desc()).limit(1)
+    )
+
+
+def meetings_of_body(session: Session, body_id: int) -> Sequence[Meeting]:
+    """Return the meetings of a body in the order of their days, cancelled ones left out."""
+    return meetings(
+        session, Meeting.body_id == body_id, Meeting.state != domain.MeetingState.CANCELLED
+    )
+
+
+def _rows() -> Select[*tuple[Any, ...]]:
+    return (
+        select(
+            Meeting.id,
+            Meeting.day.label("held_on"),
+            Meeting.starts_at,
+            Meeting.ends_at,
+            Meeting.place,
+            Meeting.state,
+            Body.name.label("body_name"),
+            Meeting.calendar_sequence,
+            Meeting.ends_on,
+            Meeting.body_id,
+        )
+        .join(Body, Body.id == Meeting.body_id)
+        .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)
+    )
+
+
+def year_and_next(
+    session: Session, year: int, today: date
+) -> tuple[list[MeetingRow], MeetingRow | None]:
+    """Return a year's meetings and the next one, which may be of another year; one statement."""
+    asked = _between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
+    rows = db.fetch_all(session, MeetingRow, asked)
+    coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
+    return [row for row in rows if row.held_on.year == year], next(coming, None)
+
+
+@prepared
+def _between_or_coming(*, first: date, last: date, today: date) -> Statement:
+    coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(
+        domain.NOT_OVER
+    )
+    return _rows().where(or_(Meeting.held_on.between(first, last), coming))
+
+
+def years(session: Session) -> tuple[int, ...]:
+    """Return the years that hold meetings, the latest first."""
+    return db.list_years(session, Meeting.held_on)
+
+
+def meetings_to_summon(session: Session, today: date, until: date) -> list[MeetingRow]:
+    """Return the meetings up to a day whose summons is not sent, and those ahead that have one."""
+    unsent = and_(Meeting.state.in_(domain.UNSENT), Meeting.held_on <= until)
+    wanted = or_(
+        unsent, and_(Meeting.state == domain.MeetingState.SUMMONED, Meeting.held_on >= today)
+    )
+    return db.fetch_all(session, MeetingRow, _rows().where(wanted))

@@ -1,0 +1,206 @@
+"""Questions about who has answered the summons, and with what."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import date, datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, ColumnExpressionArgument, exists, or_, select
+from sqlalchemy.orm import Session, aliased, joinedload
+
+from app.association.accounts.models import Person
+from app.association.organisation.domain import REGULAR_SEATS, BodyKind
+from app.association.organisation.models import Body, Seat
+from app.association.organisation.queries import SeatRow
+from app.kernel.core.actor import Role
+from app.kernel.database import db
+from app.meetings.agenda.domain import InviteePart, MeetingState, ReplyAnswer
+from app.meetings.agenda.domain.replying import Called
+from app.meetings.agenda.models import Invitee, Meeting, Reply
+from app.meetings.agenda.queries.meetings import Convened
+
+
+class ReplyRow(NamedTuple):
+    """One who has been asked; ``answer`` is None until there is one."""
+
+    person_id: int
+    name: str
+    telephone: str
+    answer: ReplyAnswer | None
+    comment: str
+    answered_at: datetime | None
+    answered_by: str
+    serves_for_id: int | None
+    serves_for: str | None  # the regular that this substitute is asked to serve for
+    asked_for: date
+
+
+def _still_called(
+    person_id: ColumnExpressionArgument[Any] = Reply.person_id,
+) -> ColumnElement[bool]:
+    """Hold for those whom the meeting still calls: a seat may end after the letter."""
+    seated = exists().where(
+        Seat.person_id == person_id,
+        Seat.body_id == Meeting.body_id,
+        Seat.valid_from <= Meeting.held_on,
+        or_(Seat.valid_to.is_(None), Seat.valid_to >= Meeting.held_on),
+    )
+    invited = exists().where(
+        Invitee.person_id == person_id,
+        Invitee.meeting_id == Meeting.id,
+        Invitee.part == InviteePart.OTHER,
+    )
+    return or_(seated.correlate_except(Seat), invited.correlate_except(Invitee))
+
+
+def replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
+    """Return everybody who is asked about the meeting, by name, with the answers."""
+    regular = aliased(Person)
+    statement = (
+        select(
+            Reply.person_id,
+            Person.name,
+            Person.telephone,
+            Reply.answer,
+            Reply.comment,
+            Reply.answered_at,
+            Reply.answered_by,
+            Reply.serves_for_id,
+            regular.name.label("serves_for"),
+            Reply.asked_for,
+        )
+        .join(Person, Person.id == Reply.person_id)
+        .join(Meeting, Meeting.id == Reply.meeting_id)
+        .outerjoin(regular, regular.id == Reply.serves_for_id)
+        .where(Reply.meeting_id == meeting_id, _still_called())
+        .order_by(Person.sort_key, Person.id)
+    )
+    return tuple(db.fetch_all(session, ReplyRow, statement))
+
+
+def reply_rows(session: Session, meeting_id: int) -> Sequence[Reply]:
+    """Return the replies as rows that can be changed, as the database has them now."""
+    return session.scalars(
+        select(Reply)
+        .where(Reply.meeting_id == meeting_id)
+        .order_by(Reply.id)
+        .options(joinedload(Reply.person))
+        .execution_options(populate_existing=True)
+    ).all()
+
+
+def reply_with(session: Session, **wanted: object) -> Reply | None:
+    """Return the reply with these values as it is now, with its person and the one served for."""
+    return session.scalar(
+        select(Reply)
+        .filter_by(**wanted)
+        .options(joinedload(Reply.person), joinedload(Reply.serves_for))
+        .execution_options(populate_existing=True)
+    )
+
+
+def reply_of(session: Session, *, meeting_id: int, person_id: int) -> Reply:
+    """Return one person's reply; raises NotFound for somebody not asked."""
+    return db.or_404(reply_with(session, meeting_id=meeting_id, person_id=person_id))
+
+
+def is_called(session: Session, row: Reply) -> bool:
+    """Say whether the meeting still calls the person who was asked."""
+    query = select(Reply.id).join(Meeting, Meeting.id == Reply.meeting_id)
+    return session.scalar(query.where(Reply.id == row.id, _still_called())) is not None
+
+
+def left_by_substitutes(session: Session, today: date) -> Sequence[Meeting]:
+    """Return the coming meetings where an asked substitute, or the regular, has lost the seat."""
+    gone = exists().where(
+        Reply.meeting_id == Meeting.id,
+        Reply.asked_for == Meeting.held_on,
+        Reply.serves_for_id.is_not(None),
+        or_(~_still_called(), ~_still_called(Reply.serves_for_id)),
+    )
+    coming = Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today
+    return session.scalars(select(Meeting).where(*coming, gone).order_by(Meeting.id)).all()
+
+
+def called_by_seats(seats: Iterable[SeatRow], rows: Iterable[Reply | AheadRow]) -> list[Called]:
+    """Return everybody who has been asked, with the seat of the meeting's day and the answer."""
+    held: dict[int, tuple[int, SeatRow]] = {}
+    for order, seat in enumerate(seats):
+        held.setdefault(seat.person_id, (order, seat))
+    return [_seated(row, *held.get(row.person_id, (len(held), None))) for row in rows]
+
+
+def _seated(row: Reply | AheadRow, order: int, seat: SeatRow | None) -> Called:
+    role = seat.role if seat else None
+    return Called(
+        person_id=row.person_id,
+        regular=role in REGULAR_SEATS or role is Role.MEMBER,
+        substitute=role is Role.SUBSTITUTE,
+        member_id=seat.member_organisation_id if seat else None,
+        order=order,
+        answer=row.answer,
+        serves_for=row.serves_for_id,
+    )
+
+
+def called_by_column(convened: Convened, rows: Iterable[ReplyRow]) -> list[Called]:
+    """Return the same from who is called, for a page that has asked for them already."""
+    by_person = {row.person_id: row for row in rows}
+    columns = ((convened.regulars, True), (convened.substitutes, False))
+    return [
+        Called(
+            person_id=one.person_id,
+            regular=regular,
+            substitute=not regular,
+            order=order,
+            answer=row.answer if (row := by_person.get(one.person_id)) else None,
+            serves_for=row.serves_for_id if row else None,
+        )
+        for people, regular in columns
+        for order, one in enumerate(people)
+    ]
+
+
+class AheadRow(NamedTuple):
+    """One reply to a summons of a meeting that is still to come."""
+
+    meeting_id: int
+    held_on: date
+    body_id: int
+    person_id: int
+    answer: ReplyAnswer | None
+    moved: bool  # to a day that nobody has been called to yet
+    serves_for_id: int | None
+    serves_for: str | None
+    body_name: str
+    body_kind: BodyKind
+
+
+def replies_ahead(session: Session, today: date) -> list[AheadRow]:
+    """Return the replies about meetings that have been summoned to and not been held."""
+    regular = aliased(Person)
+    statement = (
+        select(
+            Meeting.id.label("meeting_id"),
+            Meeting.day.label("held_on"),
+            Meeting.body_id,
+            Reply.person_id,
+            Reply.answer,
+            (Reply.asked_for != Meeting.held_on).label("moved"),
+            Reply.serves_for_id,
+            regular.name.label("serves_for"),
+            Body.name.label("body_name"),
+            Body.kind.label("body_kind"),
+        )
+        .join(Reply, Reply.meeting_id == Meeting.id)
+        .join(Body, Body.id == Meeting.body_id)
+        .outerjoin(regular, regular.id == Reply.serves_for_id)
+        .where(
+            Meeting.state == MeetingState.SUMMONED,
+            Meeting.held_on >= today,
+            _still_called(),
+        )
+        .order_by(Meeting.held_on, Meeting.id, Reply.id)
+    )
+    return db.fetch_all(session, AheadRow, statement)

@@ -1,0 +1,152 @@
+"""Pages of meetings. They share a day in an address, its meeting, and its row of tabs."""
+
+from datetime import date
+from http import HTTPStatus
+from typing import NamedTuple, cast
+
+from flask import Blueprint, Response, current_app, redirect, request, url_for
+from werkzeug.routing import BaseConverter, ValidationError
+
+from app.kernel.core.actor import Actor, Permission
+from app.kernel.core.days import MeetingDate, date_slug
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import authorize, current_actor, require_actor
+from app.kernel.http.web import ViewResponse
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import NOT_OVER, UNSENT, MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.meetings import MovedMeeting
+
+pages = Blueprint("meetings", __name__, url_prefix="/sammantraden")
+
+
+class DayConverter(BaseConverter):
+    """``<day:day>``: 2017-02-24, and 2017-02-24-2 for another meeting of the same day.
+
+    A day that does not exist is a page that does not exist.
+    """
+
+    regex = r"\d{4}-\d{2}-\d{2}(?:-[a-z0-9-]+)?"
+
+    def to_python(self, value: str) -> MeetingDate:
+        """Read the day."""
+        try:
+            return MeetingDate.from_slug(value)
+        except ValueError:
+            raise ValidationError from None
+
+    def to_url(self, value: date | str) -> str:
+        """Write the day."""
+        return value if isinstance(value, str) else date_slug(value)
+
+
+def meeting_for(day: date, needed: Permission) -> Meeting:
+    """Return the meeting of a day when the person may do this to it, or 403; 404 without one."""
+    meeting = queries.meeting_on(db.session(), day)
+    authorize(READ_MEETINGS, meeting)
+    if needed is READ_AGENDA and not needed.allows(current_actor(), meeting):
+        raise NotFound  # a draft is not there for those who may not read it (rule O5)
+    authorize(needed, meeting)
+    return meeting
+
+
+def may_open(endpoint: str, meeting: Meeting | None = None) -> bool:
+    """Say whether there is such a page, maybe of a capability above, and the person may open it."""
+    needed = getattr(current_app.view_functions.get(endpoint), "permission", None)
+    return needed is not None and require_actor().may(needed, meeting)
+
+
+def lead_on(moved: MovedMeeting) -> ViewResponse:
+    """Lead an address with the day that a meeting had to the same page of the day that it has."""
+    if request.endpoint is None or not _finds(current_actor(), moved.meeting):
+        return current_app.make_response(current_app.handle_user_exception(NotFound()))
+    values = {**request.args.to_dict(flat=False), **(request.view_args or {})}
+    target = url_for(request.endpoint, **{**values, "day": moved.meeting.day})
+    whole = request.method not in {"GET", "HEAD"}
+    code = HTTPStatus.TEMPORARY_REDIRECT if whole else HTTPStatus.FOUND
+    return cast("Response", redirect(target, code))
+
+
+def _finds(actor: Actor | None, meeting: Meeting) -> bool:
+    """Say whether somebody may know where a meeting has gone: its readers, and those called."""
+    return READ_MEETINGS.allows(actor, meeting) or (
+        actor is not None and sending.was_called(db.session(), meeting.id, actor.person_id)
+    )
+
+
+_S = MeetingState
+_EVERY = frozenset(_S)
+_WRITING = frozenset({_S.IN_SESSION, _S.MINUTES_DRAFTING})
+_AFTER = _EVERY - NOT_OVER - {_S.CANCELLED}
+
+
+class Tab(NamedTuple):
+    """A tab: the pages that it may lead to, each in its states, and those that lie behind it."""
+
+    label: str
+    leads: tuple[tuple[str, frozenset[MeetingState]], ...]
+    covers: tuple[str, ...]
+
+    def covered(self, endpoint: str) -> int:
+        """Return how closely it covers an endpoint: the longest beginning, 0 for none."""
+        return max((len(one) for one in self.covers if endpoint.startswith(one)), default=0)
+
+
+TABS = (
+    Tab("Dagordning", (("meetings.workspace", _EVERY),), ("meetings.", "reading.")),
+    Tab(
+        "Deltagare",
+        (
+            ("meetings.invitees", UNSENT),
+            ("meetings.replies", frozenset({_S.SUMMONED})),
+            ("minutes.attendance", _WRITING),
+        ),
+        (
+            *("meetings.invitees", "meetings.repl", "minutes.attendance", "minutes.add_person"),
+            *("minutes.duties", "minutes.distance", "minutes.exceptions", "minutes.details"),
+            *("minutes.roll_call", "minutes.call", "minutes.recusal", "minutes.open_meeting"),
+        ),
+    ),
+    Tab(
+        "Kallelse",
+        (("meetings.summons", _EVERY),),
+        ("meetings.summons", "meetings.sen", "packets."),
+    ),
+    Tab(
+        "Protokoll",
+        (("minutes.edit", _WRITING), ("minutes.read", _AFTER)),
+        ("minutes.", "review.", "commissions."),
+    ),
+    Tab(
+        "Efter mötet",
+        (("meetings.after", _AFTER),),
+        (
+            *("meetings.after", "minutes.extract", "minutes.make_extract", "signing."),
+            *("publication.", "dispatch.", "correction.", "disclosure."),
+        ),
+    ),
+    Tab("Händelser", (("meetings.events", _EVERY),), ("meetings.events",)),
+)
+
+
+def tabs_of(meeting: Meeting) -> list[dict[str, str | bool]]:
+    """Return the pages of a meeting that this person may open, and which of them one is on."""
+    if not READ_MEETINGS.allows(current_actor(), meeting):
+        return []
+    here = request.endpoint or ""
+    current = max(TABS, key=lambda tab: tab.covered(here))
+    leads = ((tab, _lead(tab, meeting)) for tab in TABS)
+    return [
+        {"label": tab.label, "href": url_for(to, day=meeting.day), "current": tab is current}
+        for tab, to in leads
+        if to
+    ]
+
+
+def _lead(tab: Tab, meeting: Meeting) -> str | None:
+    """Return the page that a tab leads to as the meeting is, or None."""
+    there = (one for one, states in tab.leads if meeting.state in states)
+    return next((one for one in there if may_open(one, meeting)), None)

@@ -1,0 +1,503 @@
+"""Writing the agenda: the list in order, one item at a time, its annexes and who else writes it."""
+
+from collections.abc import Iterator, Sequence
+from datetime import date
+from typing import Any
+
+from flask import flash, jsonify, render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association_queries
+from app.association.register import services as register
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import NotFound
+from app.kernel.core.hooks import Task
+from app.kernel.database import db
+from app.kernel.http import ui, web
+from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.forms import VersionForm
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.text.swedish import pluralize
+from app.meetings.agenda import domain, forms, queries, routes, services
+from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, planned_beyond, starting_times
+from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.agenda.policies import (
+    PLAN_MEETINGS,
+    READ_AGENDA,
+    READ_ANNEX,
+    WISH_MATTER,
+    WRITE_ITEM,
+)
+from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.routes import parts, planning
+from app.meetings.agenda.services import agenda as agenda_services
+from app.meetings.agenda.services import annexes, waiting
+
+_AGENDA = "/<day:day>/dagordning"
+_ITEM = f"{_AGENDA}/<int:item_id>"
+_COPIED = "Ärendena är inlagda. Läs igenom dem."
+_ANNEX = "/<day:day>/bilaga/<int:number>"
+
+
+def _notes(meeting: Meeting, items: Sequence[queries.ItemRow]) -> dict[int, str]:
+    """Return by item id when it comes up, if that is planned, and what it holds."""
+    times = starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
+    return {row.id: ", ".join(_note(row, at)) for row, at in zip(items, times, strict=True)}
+
+
+def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
+    """Yield "ca kl. 10.15", "Beslut", "2 att-satser", "bilaga 5", as far as there is any."""
+    if at:
+        yield at
+    if item.standing is domain.StandingPart.NONE:
+        yield KIND_WORDS[item.kind]
+    if item.clauses:
+        yield pluralize(len(item.clauses), "1 att-sats", "att-satser")
+    if item.annexes:
+        yield "bilaga " + ", ".join(str(annex.number) for annex in item.annexes)
+    if item.case_number:
+        yield f"dnr {item.case_number}"
+    if item.details.planned_minutes:
+        yield f"{item.details.planned_minutes}\N{NO-BREAK SPACE}min"
+
+
+@routes.pages.get(_AGENDA)
+@requires(READ_AGENDA)
+def agenda(day: date) -> ViewResponse:
+    """Show the agenda in order, to be read and, by the office, to be changed."""
+    meeting = routes.meeting_for(day, READ_AGENDA)
+    session = db.session()
+    office = require_actor().may(PLAN_MEETINGS, meeting)
+    items = queries.papers(session, meeting, written=office).items
+    minutes = [row.details.planned_minutes for row in items]
+    may_write = office and meeting.state in domain.AGENDA_OPEN
+    since = services.since_sent(session, meeting, items) if office else None
+    return render_template(
+        "meetings/agenda/agenda.html",
+        meeting=meeting,
+        items=items,
+        times=parts.times_of(items, meeting.starts_at),
+        beyond=planned_beyond(meeting.hours.minutes, minutes),
+        marks=since.marks if since else {},
+        gone=since.gone if since else (),
+        waiting=planning.waiting_part(session, meeting) if may_write else [],
+        may_wish=meeting.state in domain.AGENDA_OPEN and require_actor().may(WISH_MATTER, meeting),
+        kinds=KIND_WORDS,
+        item_notes=_notes(meeting, items),
+        lead="Förslag till beslut",
+        may_write=may_write,
+        may_plan=office,
+    )
+
+
+@routes.pages.post(_AGENDA)
+@requires(PLAN_MEETINGS)
+def order(day: date) -> ViewResponse:
+    """Move one item ("up:5", "down:5"), or put all in the order that was dragged."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    dragged = request.form.get("order", "")
+    act, _, number = request.form.get("do", "").partition(":")
+    shown = [int(part) for part in dragged.split(",") if part.isdigit()]
+    with db.transaction() as session:
+        if dragged:
+            wanted = _with_one_moved(meeting, shown, request.form.get("moved", 0, type=int))
+            agenda_services.order_items(
+                session, actor=require_actor(), meeting=meeting, order=wanted
+            )
+        elif act in {"up", "down"} and number.isdigit():
+            step = -1 if act == "up" else 1
+            agenda_services.move_item(
+                session, actor=require_actor(), meeting=meeting, item_id=int(number), step=step
+            )
+    if web.wants_json():
+        rows = agenda_queries.agenda(db.session(), meeting.id)
+        if dragged and [row.id for row in rows] != shown:
+            return jsonify(error=409), 409  # the page is loaded anew
+        notes = _notes(meeting, rows)
+        return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
+    return web.redirect_to(
+        "meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None
+    )
+
+
+def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]:
+    """Return the stored order with one item after the one that it follows on a page."""
+    stored = [item.id for item in agenda_queries.items(db.session(), meeting.id)]
+    if moved not in shown or sorted(shown) != sorted(stored):
+        return shown
+    stored.remove(moved)
+    at = shown.index(moved)
+    stored.insert(stored.index(shown[at - 1]) + 1 if at else 0, moved)
+    return stored
+
+
+@routes.pages.route(f"{_AGENDA}/nytt", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def new_item(day: date) -> ViewResponse:
+    """Add an item; "Lägg till under Övriga frågor" comes with ?under=ovriga."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    once = request.form.get("once", "")
+    # Sent before when it is there already, but the answer never came.
+    return _edit(meeting, agenda_queries.item_of_form(db.session(), meeting, once))
+
+
+def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) -> ViewResponse:
+    session = db.session()
+    items = agenda_queries.agenda(session, meeting.id)
+    at = next((n for n, row in enumerate(items) if item and row.id == item.id), None)
+    ids = agenda_queries.author_ids(session, item.id) if item else ()
+    known = agenda_queries.possible_authors(session) if ids else {}
+    return form.render(
+        "meetings/agenda/item.html",
+        meeting=meeting,
+        item=items[at] if at is not None else None,
+        previous=items[at - 1] if at else None,
+        following=items[at + 1] if at is not None and at + 1 < len(items) else None,
+        lead=association_queries.charter(session).proposal_words,
+        authors=[name for person_id, name in known.items() if person_id in ids],
+        notified=queries.matters_of_item(session, item.id) if item else (),
+        entries=agenda_queries.item_events(session, item) if item else (),
+        beside=register.beside(session, item.case_id if item else None, require_actor()),
+    )
+
+
+@routes.pages.route(_ITEM, methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def item(day: date, item_id: int) -> ViewResponse:
+    """Change one item; answers autosave with the version that the next save builds on."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    found = agenda_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
+    if meeting.state not in domain.AGENDA_OPEN and request.method == "GET":
+        raise NotFound
+    return _edit(meeting, found)
+
+
+def _edit(meeting: Meeting, found: AgendaItem | None) -> ViewResponse:
+    under = request.args.get("under") == "ovriga"
+    cases = queries.cases_for_items(db.session(), found)
+    form = forms.ItemForm.for_item(found, cases, subordinate=under)
+    rows_changed = form.is_submitted() and form.apply_row_action(request.form.get("do", ""))
+    if not rows_changed and form.validate_on_submit():
+        stored = None
+        for _ in form.save_attempts():
+            stored = form.run_for_result(_store, meeting, found, form)
+        if stored:
+            return _stored(meeting.day, form, stored, new=found is None)
+    if form.summary_errors and web.wants_json():
+        return web.autosave_failed(form)
+    return _item_page(meeting, form, found)
+
+
+def _store(
+    session: Session, meeting: Meeting, found: AgendaItem | None, form: forms.ItemForm
+) -> AgendaItem:
+    at: dict[str, Any] = {"actor": require_actor(), "meeting": meeting}
+    if found is None:
+        return agenda_services.add_item(
+            session, **at, once=form.once.data or "", **form.to_values()
+        )
+    version, by_itself = form.version.data or 0, web.wants_json()
+    return agenda_services.edit_item(
+        session, **at, item_id=found.id, version=version, autosaved=by_itself, **form.to_values()
+    )
+
+
+def _stored(day: date, form: forms.ItemForm, item: AgendaItem, *, new: bool) -> ViewResponse:
+    if web.wants_json():
+        address = url_for("meetings.item", day=day, item_id=item.id)
+        return web.autosave_ok(form, version=item.version_id, address=address)
+    now = "finns nu på dagordningen" if new else "är sparat"
+    flash(f"Ärendet ”{item.heading}” {now}.", "success")
+    if request.form.get("do") == "annexes":
+        return web.redirect_to("meetings.item_annexes", day=day, item_id=item.id)
+    return web.redirect_to("meetings.agenda", day=day, _anchor=f"arende-{item.id}")
+
+
+@routes.pages.route(f"{_ITEM}/ta-bort", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def remove_item(day: date, item_id: int) -> ViewResponse:
+    """Ask, then take an item off the agenda."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    found = _row(meeting, item_id)
+    if request.method == "POST":
+        with db.transaction() as session:
+            agenda_services.remove_item(
+                session, actor=require_actor(), meeting=meeting, item_id=item_id
+            )
+        return web.flash_and_redirect(
+            f"Ärendet ”{found.heading}” är borttaget från dagordningen.", "meetings.agenda", day=day
+        )
+    back = url_for("meetings.item", day=day, item_id=item_id)
+    return render_template(
+        "meetings/agenda/remove_item.html", meeting=meeting, item=found, back=back
+    )
+
+
+def _row(meeting: Meeting, item_id: int) -> queries.ItemRow:
+    rows = agenda_queries.agenda(db.session(), meeting.id)
+    return db.or_404(next((row for row in rows if row.id == item_id), None))
+
+
+@routes.pages.route(f"{_ITEM}/bilagor", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def item_annexes(day: date, item_id: int) -> ViewResponse:
+    """Show an item's annexes and take new ones; several files at once are all kept or none."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    item = _row(meeting, item_id)
+    if meeting.state not in domain.AGENDA_OPEN:
+        raise NotFound
+    form = forms.AnnexForm()
+    if _takes_files(form, meeting, item_id):
+        one = len(form.file.data) == 1
+        words = "Bilagan är tillagd." if one else "Bilagorna är tillagda."
+        return web.flash_and_redirect(words, "meetings.item_annexes", day=day, item_id=item_id)
+    return form.render("meetings/agenda/annexes.html", meeting=meeting, item=item)
+
+
+def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
+    """Keep all files that were sent, or none; say whether any were kept."""
+    if not form.validate_on_submit():
+        return False
+    title = (form.title.data or "") if len(form.file.data) == 1 else ""
+    with form.catch_domain_errors(), db.transaction() as session:
+        for file in form.file.data:
+            annexes.add_annex(
+                session,
+                actor=require_actor(),
+                meeting=meeting,
+                item_id=item_id,
+                filename=file.filename or "",
+                content=file.read(),
+                title=title,
+            )
+    return not form.summary_errors
+
+
+@routes.pages.get(_ANNEX)
+@requires(READ_ANNEX)
+def annex(day: date, number: int) -> ViewResponse:
+    """Give the file of one annex: the one that was sent, to others than the office.
+
+    ``?kallelse=2`` asks for the one that went with that sending.
+    """
+    return web.download_stored(_readable(day, number, request.args.get("kallelse", type=int)))
+
+
+def _numbered(meeting: Meeting, number: int) -> queries.AnnexRow:
+    return db.or_404(
+        agenda_queries.numbered(agenda_queries.annexes(db.session(), meeting.id), number)
+    )
+
+
+def _readable(day: date, number: int, version: int | None) -> queries.AnnexRow:
+    """Return an annex; whoever signs the minutes reads it although the seat has ended since."""
+    session = db.session()
+    meeting = queries.meeting_on(session, day)
+    found = agenda_queries.numbered(agenda_queries.annexes(session, meeting.id), number)
+    if (
+        version
+        or found is None
+        or not any(services.may_read_annex(session, require_actor(), found))
+    ):
+        written = require_actor().may(PLAN_MEETINGS, routes.meeting_for(day, READ_AGENDA))
+        found = queries.annex_read(session, meeting, number, written=written, version=version)
+    authorize(READ_ANNEX, found)
+    return found
+
+
+@routes.pages.route(f"{_ANNEX}/andra", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def edit_annex(day: date, number: int) -> ViewResponse:
+    """Give an annex another title, or mark it as one that may be secret."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    found = _numbered(meeting, number)
+    form = forms.RenameForm(obj=found, version=found.id)
+    if form.is_stale():  # numbers move
+        return web.redirect_to("meetings.agenda", day=day)
+    back: dict[str, Any] = {"day": day, "item_id": found.item_id}
+    if form.run_on_submit(annexes.edit_annex, meeting=meeting, number=number):
+        return web.flash_and_redirect("Bilagan är ändrad.", "meetings.item_annexes", **back)
+    href = url_for("meetings.item_annexes", **back)
+    return form.render("meetings/agenda/rename_annex.html", meeting=meeting, annex=found, back=href)
+
+
+@routes.pages.route(f"{_ANNEX}/ta-bort", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def remove_annex(day: date, number: int) -> ViewResponse:
+    """Ask, then take an annex away."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    found = _numbered(meeting, number)
+    form = VersionForm(version=found.id)
+    if form.is_stale():
+        return web.redirect_to("meetings.agenda", day=day)
+    if request.method == "POST":
+        with db.transaction() as session:
+            annexes.remove_annex(session, actor=require_actor(), meeting=meeting, number=number)
+        words = f"Bilagan ”{found.title}” är borttagen."
+        return web.flash_and_redirect(
+            words, "meetings.item_annexes", day=day, item_id=found.item_id
+        )
+    back = url_for("meetings.item_annexes", day=day, item_id=found.item_id)
+    return form.render("meetings/agenda/remove_annex.html", meeting=meeting, annex=found, back=back)
+
+
+@routes.pages.route(f"{_ITEM}/medforfattare", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def authors(day: date, item_id: int) -> ViewResponse:
+    """Name those who may write the item with the office."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    session = db.session()
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    form = forms.AuthorsForm(data={"people": agenda_queries.author_ids(session, item.id)})
+    known = agenda_queries.possible_authors(session)
+    form.people.choices = {str(person_id): name for person_id, name in known.items()}
+    if form.validate_on_submit() and form.run_service(
+        waiting.set_authors,
+        actor=require_actor(),
+        meeting=meeting,
+        item_id=item_id,
+        person_ids=form.people.data or (),
+    ):
+        return web.flash_and_redirect(
+            "Medförfattarna är sparade.", "meetings.item", day=day, item_id=item_id
+        )
+    return form.render("meetings/agenda/authors.html", meeting=meeting, item=item)
+
+
+def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
+    """Return an item for one who may write it; for everybody else it does not exist."""
+    session = db.session()
+    meeting = queries.meeting_on(session, day)
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    access = ItemAccess(frozenset(agenda_queries.author_ids(session, item.id)))
+    if meeting.state not in domain.AGENDA_OPEN or not require_actor().may(WRITE_ITEM, access):
+        raise NotFound
+    return meeting, item
+
+
+@routes.pages.route(f"{_ITEM}/skriv", methods=GET_POST)
+@requires(WRITE_ITEM)
+def write_item(day: date, item_id: int) -> ViewResponse:
+    """Write the background and the proposal of an item, and nothing else of it."""
+    meeting, item = _item_to_write(day, item_id)
+    form = forms.AuthorForm(data=forms.typed(item))
+    rows_changed = form.is_submitted() and form.apply_row_action(request.form.get("do", ""))
+    if not rows_changed and form.run_on_submit(
+        agenda_services.edit_item,
+        meeting=meeting,
+        item_id=item_id,
+        clauses=form.clause_texts,
+        autosaved=web.wants_json(),
+    ):
+        if web.wants_json():
+            return web.autosave_ok(form, version=item.version_id)
+        words = f"Ärendet ”{item.heading}” är sparat."
+        return web.flash_and_redirect(words, "meetings.write_item", day=day, item_id=item_id)
+    if form.summary_errors and web.wants_json():
+        return web.autosave_failed(form)
+    session = db.session()
+    return form.render(
+        "meetings/agenda/write_item.html",
+        meeting=meeting,
+        item=item,
+        lead=association_queries.charter(session).proposal_words,
+        annexes=[p for p in agenda_queries.annexes(session, meeting.id) if p.item_id == item.id],
+        entries=agenda_queries.item_events(session, item),
+    )
+
+
+@routes.pages.route(f"{_ITEM}/skriv/bilagor", methods=GET_POST)
+@requires(WRITE_ITEM)
+def written_annexes(day: date, item_id: int) -> ViewResponse:
+    """Show the item's annexes to one who writes it, and take new ones."""
+    meeting, item = _item_to_write(day, item_id)
+    form = forms.AnnexForm()
+    if _takes_files(form, meeting, item_id):
+        words = "Bilagorna är tillagda."
+        return web.flash_and_redirect(words, "meetings.write_item", day=day, item_id=item_id)
+    return form.render("meetings/agenda/written_annexes.html", meeting=meeting, item=item)
+
+
+@routes.pages.get(f"{_ITEM}/skriv/bilagor/<int:number>")
+@requires(WRITE_ITEM)
+def written_annex(day: date, item_id: int, number: int) -> ViewResponse:
+    """Give one annex of the item to one who writes it."""
+    meeting, item = _item_to_write(day, item_id)
+    found = _numbered(meeting, number)
+    if found.item_id != item.id:
+        raise NotFound
+    return web.download_stored(found)
+
+
+@routes.pages.route(f"{_AGENDA}/kopiera", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def copy_item(day: date) -> ViewResponse:
+    """Choose another meeting, and one of its items to copy to this agenda."""
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    session = db.session()
+    others = agenda_queries.meetings_to_copy_from(session, meeting)
+    wanted = request.args.get("fran", "")
+    source = next((one for one in others if one.day.slug == wanted), None)
+    source = source or next((one for one in others if one.held_on < day), None)
+    source = source or next(iter(others), None)
+    form = forms.CopyForm()
+    rows = agenda_queries.agenda(session, source.id) if source else ()
+    form.item_id.choices = {str(row.id): f"{row.label}. {row.heading}" for row in rows}
+    if form.validate_on_submit() and (
+        made := form.run_for_result(
+            waiting.copy_item, actor=require_actor(), meeting=meeting, **form.service_kwargs
+        )
+    ):
+        words = f"Ärendet ”{made.heading}” är kopierat. Läs igenom det."
+        return web.flash_and_redirect(words, "meetings.item", day=day, item_id=made.id)
+    return form.render(
+        "meetings/agenda/copy_item.html", meeting=meeting, others=others, source=source
+    )
+
+
+@routes.pages.route("/<day:day>/dagordning/som-forra", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def copy_agenda(day: date) -> ViewResponse:
+    """Begin the agenda with that of the last meeting; every item is ticked."""
+    meeting, session = routes.meeting_for(day, PLAN_MEETINGS), db.session()
+    others = agenda_queries.meetings_to_copy_from(session, meeting)
+    held = (one for one in others if one.state is not domain.MeetingState.CANCELLED)
+    source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
+    if source is None:
+        return _from_earlier_minutes(meeting)
+    rows = waiting.missing(session, meeting, source)
+    form = forms.CopyAgendaForm(data={"items": [row.id for row in rows]})
+    form.items.choices = {str(row.id): row.heading for row in rows}
+    if form.run_on_submit(waiting.copy_agenda, meeting=meeting, source=source):
+        return web.flash_and_redirect(_COPIED, "meetings.agenda", day=day)
+    return form.render("meetings/agenda/copy_agenda.html", meeting=meeting, held_on=source.held_on)
+
+
+def _from_earlier_minutes(meeting: Meeting) -> ViewResponse:
+    """Offer the headings of the last minutes that were moved in."""
+    held_on, headings = waiting.missing_from_earlier(db.session(), meeting)
+    form = forms.CopyAgendaForm(data={"items": list(headings)})
+    form.items.choices = {str(number): heading for number, heading in headings.items()}
+    if form.validate_on_submit() and form.run_service(
+        waiting.copy_earlier, actor=require_actor(), meeting=meeting, numbers=form.items.data or ()
+    ):
+        return web.flash_and_redirect(_COPIED, "meetings.agenda", day=meeting.day)
+    return form.render(
+        "meetings/agenda/copy_agenda.html", meeting=meeting, held_on=held_on, bare=True
+    )
+
+
+def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Return the items that the person has been asked to write."""
+    return [
+        Task(
+            text=f"Skriv underlaget till ”{item.heading}”, sammanträdet "
+            f"{ui.short_date(item.meeting.day)}",
+            href=url_for("meetings.write_item", day=item.meeting.day, item_id=item.id),
+            due=domain.last_summons_day(
+                item.meeting.day, association_queries.charter(session).summons_days + 1
+            ),
+            mine=True,
+        )
+        for item in agenda_queries.items_written_by(session, actor.person_id, today)
+    ]

@@ -1,0 +1,93 @@
+"""What meetings put on the list "Att göra"."""
+
+from collections.abc import Iterator
+from datetime import date, timedelta
+from itertools import groupby
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association_queries
+from app.association.organisation.domain import BodyKind, in_text
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Task
+from app.kernel.http import ui
+from app.meetings.agenda import queries, services
+from app.meetings.agenda.domain import MeetingState, last_summons_day, replying
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries.meetings import meetings_to_summon
+from app.meetings.agenda.queries.replies import AheadRow, called_by_seats, replies_ahead
+
+AHEAD = timedelta(days=30)  # how long before its last day a summons is something to do
+
+
+def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Return the summonses that the office has to send soon, late ones too, or anew (rule SUM)."""
+    if not actor.may(PLAN_MEETINGS):
+        return []
+    days = association_queries.charter(session).summons_days
+    until = today + AHEAD + timedelta(days=days)
+    found = []
+    for row in meetings_to_summon(session, today, until):
+        day = ui.short_date(row.held_on)
+        text, due = f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, days)
+        rule = f"{days} dagar före sammanträdet enligt arbetsordningen"
+        if row.state is MeetingState.SUMMONED:
+            if not services.summons_data(session, queries.meeting(session, row.id))["andringar"]:
+                continue  # it still says what the agenda does, and whom the meeting calls
+            text, due = f"Skicka en reviderad kallelse till sammanträdet {day}", row.held_on
+            rule = "Något har ändrats sedan kallelsen skickades"
+        href = url_for("meetings.summons", day=row.held_on)
+        found.append(Task(text=text, href=href, due=due, rule=rule))
+    return found
+
+
+def reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Return the summonses that the person has not answered, and meetings short of a quorum."""
+    rows = replies_ahead(session, today)
+    office = actor.may(PLAN_MEETINGS)
+    short = _short(session, rows, today) if office else ()
+    return [*_own(rows, actor), *_fetched(rows, actor, today), *short]
+
+
+def _own(rows: list[AheadRow], actor: Actor) -> Iterator[Task]:
+    for row in rows:
+        if row.person_id != actor.person_id or row.answer is not None or row.moved:
+            continue
+        day = ui.short_date(row.held_on)
+        text = f"Svara på kallelsen till sammanträdet {day}"
+        if row.serves_for_id is not None:
+            text = f"Svara om du kan tjänstgöra för {row.serves_for} {day}"
+        href = url_for("meetings.workspace", day=row.held_on, _anchor="svar")
+        yield Task(text=text, href=href, due=row.held_on, mine=True)
+
+
+def _fetched(rows: list[AheadRow], actor: Actor, today: date) -> Iterator[Task]:
+    """Yield tomorrow's meeting: its papers are fetched to the device while there is a network."""
+    for row in rows:
+        if row.person_id == actor.person_id and row.held_on == today + timedelta(days=1):
+            text = (
+                f"Öppna handlingarna till sammanträdet {ui.short_date(row.held_on)} på den enhet "
+                "som du tar med, så kan de läsas utan nät"
+            )
+            href = url_for("reading.papers", day=row.held_on)
+            yield Task(text=text, href=href, due=row.held_on, mine=True)
+
+
+def _short(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task]:
+    """Yield the meetings whose quorum is in danger (rule F13/K11)."""
+    for _, found in groupby(rows, key=lambda row: row.meeting_id):
+        asked = list(found)
+        held_on, body_id = asked[0].held_on, asked[0].body_id
+        seats = association_queries.seats_at(session, body_id=body_id, day=held_on)
+        own = asked[0].body_kind is BodyKind.BOARD
+        least = association_queries.charter(session).board_seats if own else 0
+        foreseen = replying.forecast(called_by_seats(seats, asked), least)
+        if replying.worries(foreseen, held_on, today):
+            body = in_text(asked[0].body_name)
+            yield Task(
+                text=f"Se till att {body} blir beslutsför {ui.short_date(held_on)}",
+                href=url_for("meetings.replies", day=held_on),
+                due=held_on,
+                rule=foreseen.text,
+            )

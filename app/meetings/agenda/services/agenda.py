@@ -1,0 +1,435 @@
+"""Writing the agenda: items with proposals, in order; nobody's text is lost (rule O4)."""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import asdict
+from functools import partial
+from typing import Any, TypedDict, Unpack
+
+from sqlalchemy import delete, update
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
+
+from app.association.organisation import queries as association_queries
+from app.association.organisation.domain import BodyKind
+from app.association.register import services as register
+from app.documents.word import has_markup
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.kernel.database import audit_log, db, editing
+from app.kernel.text.cleaning import split_att_clauses
+from app.meetings.agenda import domain, models, queries
+from app.meetings.agenda.domain import agenda
+from app.meetings.agenda.domain.agenda import StandingItem
+from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries.meetings import meetings_of_body
+
+previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook(
+    "meetings.previous_changed"
+)
+
+
+_WRITTEN = frozenset({domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTES_DRAFTING})
+
+
+@contextmanager
+def following(session: Session, *, actor: Actor | None, body_id: int) -> Iterator[None]:
+    """Change the meetings of a body inside the block; what follows from it is put right after."""
+    names = {meeting.id: name for meeting, name in previous(session, body_id).items()}
+    yield
+    session.flush()
+    after = previous(session, body_id)
+    held = frozenset(filter(None, after.values()))
+    for meeting, now in after.items():
+        before = names.get(meeting.id, now)
+        anew = partial(agenda.follow_previous, before=before, now=now, held=held)
+        if meeting.state in _WRITTEN:
+            previous_changed(session, meeting.id, anew)
+        if meeting.state in domain.AGENDA_OPEN:
+            if now and not before and meeting.body.kind is not BodyKind.BOARD:
+                _add_previous(session, actor, meeting, now)
+            _follow(session, actor, meeting, anew)
+
+
+def previous(session: Session, body_id: int) -> dict[models.Meeting, str]:
+    """Return the body's meetings in order, each with the name of the one before ("" for none)."""
+    meetings = meetings_of_body(session, body_id)
+    names = agenda.named([(one.held_on, one.starts_at) for one in meetings])
+    return dict(zip(meetings, ("", *names), strict=False))
+
+
+def _follow(
+    session: Session, actor: Actor | None, meeting: models.Meeting, anew: Callable[[str], str]
+) -> None:
+    for item in agenda_queries.items(session, meeting.id):
+        wrong = [one for one in item.clauses if anew(one.text) != one.text]
+        if item.standing is not domain.StandingPart.PREVIOUS_MINUTES or not wrong:
+            continue
+        for clause in wrong:
+            clause.text = anew(clause.text)
+        flag_modified(item, "heading")  # a new version for whoever has the item open
+        why = "eftersom ett annat sammanträde nu är det föregående"
+        _note_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”, {why}")
+    session.flush()
+
+
+def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting, now: str) -> None:
+    """Lay the previous minutes to the files at what was planned as a committee's first meeting."""
+    items = agenda_queries.items(session, meeting.id)
+    charter = association_queries.charter(session)
+    fixed = agenda.standing_items(charter.fixed_items, now)
+    place = next(
+        (n for n, x in enumerate(fixed) if x.standing is domain.StandingPart.PREVIOUS_MINUTES), None
+    )
+    if place is None or any(
+        item.standing is domain.StandingPart.PREVIOUS_MINUTES for item in items
+    ):
+        return
+    earlier = {one.heading for one in fixed[:place]}
+    at = max((n for n, item in enumerate(items, start=1) if item.heading in earlier), default=0)
+    for position, item in enumerate(items, start=1):
+        item.position = position if position <= at else position + 1
+    added = standing_row(meeting, at + 1, fixed[place])
+    session.add(added)
+    sentence = f"lade till ärendet ”{added.heading}”, eftersom ett sammanträde nu kommer före"
+    _note_item(session, actor, added, "added", sentence)
+
+
+def standing_row(meeting: models.Meeting, position: int, fixed: StandingItem) -> models.AgendaItem:
+    """Return a fixed item of the rules of procedure, with its usual proposal, as it is stored."""
+    return models.AgendaItem(
+        meeting_id=meeting.id,
+        position=position,
+        kind=fixed.kind,
+        standing=fixed.standing,
+        heading=fixed.heading,
+        clauses=_clauses(fixed.clauses),
+    )
+
+
+def renumber(session: Session, meeting: models.Meeting) -> None:
+    """Number the annexes 1, 2, 3 in the order of the agenda; a sent number stays as it is."""
+    if meeting.state not in domain.UNSENT:
+        return
+    session.flush()
+    papers = agenda_queries.annex_entities(session, meeting.id)
+    wanted = {paper.id: number for number, paper in enumerate(papers, start=1)}
+    wrong = [paper for paper in papers if paper.number != wanted[paper.id]]
+    for sign in (-1, 1):  # by way of negative numbers, since each number is taken only once
+        for paper in wrong:
+            session.execute(
+                update(models.Annex)
+                .where(models.Annex.id == paper.id)
+                .values(number=sign * wanted[paper.id])
+            )
+
+
+def next_number(session: Session, meeting: models.Meeting) -> int:
+    """Return the number of an annex that is added now; a number that was sent is not used again."""
+    queries.lock_meeting(session, meeting.id)
+    present = [paper.number for paper in agenda_queries.annex_entities(session, meeting.id)]
+    sent = queries.last_document(session, meeting.id)
+    items = sent.data.get("arenden", ()) if sent else ()
+    frozen = [int(paper["nr"]) for item in items for paper in item["bilagor"]]
+    return max([0, *present, *frozen]) + 1
+
+
+_MAY_DECIDE = domain.AGENDA_OPEN | _WRITTEN | {domain.MeetingState.FROZEN}
+
+
+def case_left(
+    session: Session, *, actor: Actor | None, case_id: int | None, but_for: int | None = None
+) -> None:
+    """Say that a case has left its agenda, unless a meeting that may decide still has it.
+
+    ``but_for`` is a meeting (its id) whose items no longer count, since its § is gone.
+    """
+    session.flush()
+    if case_id is not None and not any(
+        item.meeting.state in _MAY_DECIDE and item.meeting_id != but_for
+        for item in agenda_queries.items_about(session, case_id)
+    ):
+        register.matter_lost(session, actor, case_id)
+
+
+def wait_again(session: Session, matters: Iterable[models.WaitingMatter]) -> None:
+    """Put matters back in the queue whose item has left the agenda or whose meeting is off."""
+    for matter in matters:
+        matter.agenda_item_id = None
+    session.flush()
+
+
+_step = audit_log.Transitioner(domain.MEETING_MACHINE)
+_note = audit_log.Recorder("agenda")
+_note_item = audit_log.Recorder("agenda_item")
+LONGEST = 24 * 60  # minutes
+_FIELDS = ("heading", "kind", "background", "presenter", "case_id", "subordinate")
+_LABELS = {"heading": "Rubrik", "background": "Bakgrund", "presenter": "Föredragande"}
+
+
+class ItemValues(TypedDict, total=False):
+    """What people write of an item besides its proposal."""
+
+    heading: str
+    kind: domain.ItemKind
+    background: str
+    presenter: str
+    case_id: int | None
+    subordinate: bool
+    details: domain.ItemDetails
+
+
+def add_standing_items(session: Session, meeting: models.Meeting) -> None:
+    """Give a new meeting the fixed items of the rules of procedure with their usual proposals.
+
+    The board met before it had Klubba; a committee without an earlier meeting has no minutes.
+    """
+    charter = association_queries.charter(session)
+    before = previous(session, meeting.body_id)[meeting]
+    fixed_items = agenda.standing_items(charter.fixed_items, before)
+    if not before and meeting.body.kind is not BodyKind.BOARD:
+        fixed_items = tuple(
+            x for x in fixed_items if x.standing is not domain.StandingPart.PREVIOUS_MINUTES
+        )
+    session.add_all(standing_row(meeting, at, one) for at, one in enumerate(fixed_items, start=1))
+    session.flush()
+
+
+def add_item(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: models.Meeting,
+    clauses: Iterable[str] = (),
+    standing: domain.StandingPart = domain.StandingPart.NONE,
+    added_late: bool = False,
+    marked_up: bool | None = None,
+    once: str = "",
+    former_id: int | None = None,
+    **values: Unpack[ItemValues],
+) -> models.AgendaItem:
+    """Add an item ahead of the fixed ones at the end; a subordinate one goes last ("13 a").
+
+    A background that is copied is read as it was: ``marked_up`` comes along. ``once`` names the
+    form that the item came from, for ``queries.item_of_form``. One that is put back has its
+    ``former_id``, by which a summons knows it.
+
+    Raises:
+        DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
+            ``meeting.agenda_closed`` once the meeting has begun, unless ``added_late``.
+    """
+    wanted = _kept({"heading": "", "kind": domain.ItemKind.DECISION, "background": "", **values})
+    if added_late:
+        begin_agenda(session, actor=actor, meeting=meeting)
+    else:
+        open_agenda(session, actor, meeting)
+    item = models.AgendaItem(
+        meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **wanted
+    )
+    if former_id is not None and session.get(models.AgendaItem, former_id) is None:
+        item.id = former_id
+    item.marked_up = has_markup(item.background) if marked_up is None else marked_up
+    item.clauses = _clauses(clauses)
+    _place(session, meeting, item, last=wanted.get("subordinate", False))
+    origin = {"item": item.id, "form": once} if once else {}
+    _note(session, actor, meeting, "item_added", f"lade till ärendet ”{item.heading}”", **origin)
+    return item
+
+
+def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
+    """Return what somebody has written as the columns keep it, or refuse it."""
+    found = dict(values)
+    if not found["heading"].strip():
+        raise DomainError("agenda.no_heading", field="heading")
+    details = found.pop("details", domain.ItemDetails())
+    if details.planned_minutes is not None and not 0 < details.planned_minutes <= LONGEST:
+        raise DomainError("agenda.minutes", field="planned_minutes")
+    if details.election_count is not None and details.election_count < 1:
+        raise DomainError("agenda.election_count", field="election_count")
+    if "details" in values:
+        found |= asdict(details)
+    for name, value in found.items():
+        if type(value) is str:  # and not a kind
+            found[name] = value.strip()
+    return found | {"heading": agenda.clean_heading(found["heading"])}
+
+
+def details_of(item: models.AgendaItem) -> domain.ItemDetails:
+    """Return how long an item is thought to take, and whom it elects."""
+    return db.from_row(domain.ItemDetails, item)
+
+
+def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
+    return [
+        models.ProposalClause(position=position, text=text)
+        for position, text in enumerate(split_att_clauses(texts), start=1)
+    ]
+
+
+def _place(
+    session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool
+) -> None:
+    present = list(agenda_queries.items(session, meeting.id))
+    charter = association_queries.charter(session)
+    closing = [line.strip() for line in charter.closing_items.splitlines()]
+    at = len(present) if last else agenda.place_of_new([i.heading for i in present], closing)
+    session.add(item)
+    session.flush()
+    order = [other.id for other in present]
+    _write_order(session, meeting, [*order[:at], item.id, *order[at:]])
+
+
+def open_agenda(session: Session, actor: Actor | None, meeting: models.Meeting) -> None:
+    """Refuse when the meeting has begun; the first act on the agenda takes the meeting's step."""
+    if meeting.state not in domain.AGENDA_OPEN:
+        raise DomainError("meeting.agenda_closed")
+    begin_agenda(session, actor=actor, meeting=meeting)
+
+
+def begin_agenda(session: Session, *, actor: Actor | None, meeting: models.Meeting) -> None:
+    """Take a planned meeting to the writing of its agenda; does nothing later on."""
+    if meeting.state is domain.MeetingState.PLANNED:
+        event, sentence = domain.MeetingEvent.BEGIN_AGENDA, "började skriva dagordningen"
+        step(session, actor=actor, meeting=meeting, event=event, sentence=sentence)
+
+
+def step(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: models.Meeting,
+    event: domain.MeetingEvent,
+    sentence: str,
+    facts: domain.MeetingFacts | None = None,
+    **noted: Any,
+) -> None:
+    """Take the meeting one step on; minutes and publication use it for their events.
+
+    Raises:
+        DomainError: when the event is not allowed in the present state.
+    """
+    _step(session, actor, meeting, event, sentence, facts or domain.MeetingFacts(), **noted)
+
+
+def edit_item(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: models.Meeting,
+    item_id: int,
+    version: int,
+    clauses: Iterable[str] | None = None,
+    autosaved: bool = False,
+    **values: Unpack[ItemValues],
+) -> models.AgendaItem:
+    """Save what is given of an item; the rest stays, and its earlier wording is in the log.
+
+    Raises:
+        NotFound: when the item is not on this meeting's agenda.
+        DomainError: ``agenda.no_heading``, ``meeting.agenda_closed``; what is wrong with the
+            details.
+        EditConflict: with both texts, when somebody else saved other ones since ``version``.
+    """
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    wanted = _kept({**{name: getattr(item, name) for name in _FIELDS}, **values})
+    open_agenda(session, actor, meeting)
+    before = {name: getattr(item, name) for name in wanted}
+    earlier = tuple(clause.text for clause in item.clauses)
+    proposal = earlier if clauses is None else split_att_clauses(clauses)
+    texts = editing.pair_clauses(proposal, earlier)
+    saved = editing.save(session, item, wanted, version=version, labels=_LABELS, texts=texts)
+    if not saved:
+        return item
+    if before["background"] != item.background:
+        item.marked_up = has_markup(item.background)
+    if earlier != proposal:
+        _write_clauses(session, item, proposal)
+    was = {
+        "before": {name: None if value is None else str(value) for name, value in before.items()},
+        "clauses": list(earlier),
+        "replaced": saved["replaced"],
+    }
+    action = "autosaved" if autosaved else "edited"
+    _note_item(session, actor, item, action, f"ändrade ärendet ”{item.heading}”", **was)
+    if before["case_id"] != item.case_id:
+        case_left(session, actor=actor, case_id=before["case_id"])
+    return item
+
+
+def _write_clauses(session: Session, item: models.AgendaItem, proposal: Sequence[str]) -> None:
+    item.clauses = []
+    session.flush()  # the old rows leave before the new ones take their places
+    item.clauses = _clauses(proposal)
+
+
+def move_item(
+    session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int, step: int
+) -> None:
+    """Move an item ``step`` places (-1 up, 1 down); at the end it stays where it is."""
+    order = [item.id for item in agenda_queries.items(session, meeting.id)]
+    if item_id not in order:
+        raise DomainError("agenda.item_unknown")
+    order_items(session, actor=actor, meeting=meeting, order=agenda.moved(order, item_id, step))
+
+
+def order_items(
+    session: Session, *, actor: Actor | None, meeting: models.Meeting, order: Sequence[int]
+) -> None:
+    """Put the items in this order.
+
+    Raises:
+        DomainError: ``agenda.order_unknown`` unless ``order`` names every item exactly once.
+    """
+    open_agenda(session, actor, meeting)
+    present = [item.id for item in agenda_queries.items(session, meeting.id)]
+    if sorted(order) != sorted(present):
+        raise DomainError("agenda.order_unknown")
+    if list(order) == present:
+        return
+    _write_order(session, meeting, order)
+    _note(session, actor, meeting, "reordered", "ändrade ordningen på dagordningen", order=present)
+
+
+def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]) -> None:
+    """Give positions beside the version count: moving is no conflict for one who writes."""
+    for position, item_id in enumerate(order, start=1):
+        session.execute(
+            update(models.AgendaItem)
+            .where(models.AgendaItem.id == item_id, models.AgendaItem.position != position)
+            .values(position=position)
+        )
+    renumber(session, meeting)
+
+
+def remove_item(
+    session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int
+) -> None:
+    """Take an item with its proposal and annexes off the agenda; its words stay in the log."""
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    open_agenda(session, actor, meeting)
+    papers = agenda_queries.papers_of(session, item)
+    matters = queries.matters_of_item(session, item.id)
+    _note(
+        session,
+        actor,
+        meeting,
+        "item_removed",
+        f"tog bort ärendet ”{item.heading}”",
+        **{name: getattr(item, name) for name in (*_FIELDS, "marked_up", "standing")},
+        more=asdict(details_of(item)),
+        item_id=item.id,
+        order=[one.id for one in agenda_queries.items(session, meeting.id)],
+        clauses=[clause.text for clause in item.clauses],
+        annexes=[paper.title for paper in papers],
+        matters=[matter.id for matter in matters],
+        papers=[[paper.title, paper.file_version_id, paper.secrecy] for paper in papers],
+    )
+    for paper in papers:
+        session.delete(paper)
+    wait_again(session, matters)
+    session.execute(delete(models.ItemAuthor).where(models.ItemAuthor.agenda_item_id == item.id))
+    earlier = item.case_id
+    session.delete(item)
+    renumber(session, meeting)
+    case_left(session, actor=actor, case_id=earlier)

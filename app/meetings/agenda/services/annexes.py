@@ -1,0 +1,123 @@
+"""Annexes: files that belong to the meeting, numbered per meeting."""
+
+from collections.abc import Iterable
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as documents
+from app.documents.files.domain import choose_annex_title, strip_annex_number
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log
+from app.meetings.agenda import queries
+from app.meetings.agenda.models import Annex, Meeting
+from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.services.agenda import next_number, open_agenda, renumber
+
+_note = audit_log.Recorder("agenda")
+
+
+def add_annex(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    item_id: int | None,
+    filename: str,
+    content: bytes,
+    title: str = "",
+    secrecy: str = "",
+) -> Annex:
+    """Keep an uploaded file as the next annex of the meeting; its title is the file's unless given.
+
+    Raises:
+        DomainError: on ``file`` when the file is not what it says, ``meeting.agenda_closed``.
+        NotFound: when the item is not on this meeting's agenda.
+    """
+    open_agenda(session, actor, meeting)
+    if item_id is not None:
+        agenda.item(session, meeting_id=meeting.id, item_id=item_id)
+    media_type = documents.check_upload(filename, content)
+    named = choose_annex_title(title, filename)
+    version = documents.store(
+        session,
+        actor=actor,
+        kind="bilaga",
+        title=named,
+        filename=filename,
+        media_type=media_type,
+        content=content,
+    )
+    made = Annex(title=named, file_version_id=version.id, secrecy=secrecy.strip())
+    return _add(session, actor, meeting, item_id, made)
+
+
+def _add(
+    session: Session, actor: Actor | None, meeting: Meeting, item_id: int | None, annex: Annex
+) -> Annex:
+    annex.meeting_id, annex.agenda_item_id = meeting.id, item_id
+    annex.number = next_number(session, meeting)
+    session.add(annex)
+    renumber(session, meeting)
+    _note(session, actor, meeting, "annex_added", f"lade till bilagan ”{annex.title}”")
+    return annex
+
+
+def add_stored(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    item_id: int,
+    papers: Iterable[tuple[str, int, str]],
+) -> None:
+    """Let stored files be annexes to an item; a newer version takes the place of an older.
+
+    ``papers`` holds (title, id of the file's version, provision on secrecy).
+
+    Raises:
+        DomainError: ``meeting.agenda_closed``.
+    """
+    for title, version_id, secrecy in papers:
+        open_agenda(session, actor, meeting)
+        found = queries.annex_of_document(session, item_id=item_id, file_version_id=version_id)
+        if found is None:
+            made = Annex(title=title, file_version_id=version_id, secrecy=secrecy)
+            _add(session, actor, meeting, item_id, made)
+        elif found.file_version_id != version_id:
+            found.file_version_id = version_id
+            _note(session, actor, meeting, "annex_renewed", f"bytte ut bilagan ”{found.title}”")
+
+
+def edit_annex(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    number: int,
+    title: str,
+    secrecy: str = "",
+) -> None:
+    """Give an annex another title, and note the provision on secrecy that may apply to it.
+
+    An empty title changes nothing; an empty provision takes the mark away.
+    """
+    open_agenda(session, actor, meeting)
+    annex = agenda.annex(session, meeting_id=meeting.id, number=number)
+    before = annex.title
+    if strip_annex_number(title) not in {"", before}:
+        annex.title = strip_annex_number(title)
+        sentence = f"döpte om bilagan ”{before}” till ”{annex.title}”"
+        _note(session, actor, meeting, "annex_renamed", sentence)
+    if secrecy.strip() != annex.secrecy:
+        annex.secrecy = secrecy.strip()
+        did = "sekretessmarkerade" if annex.secrecy else "tog bort sekretessmarkeringen på"
+        _note(session, actor, meeting, "annex_marked", f"{did} bilagan ”{annex.title}”")
+
+
+def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, number: int) -> None:
+    """Take an annex away from the meeting; a file that has been sent stays in the register."""
+    open_agenda(session, actor, meeting)
+    annex = agenda.annex(session, meeting_id=meeting.id, number=number)
+    session.delete(annex)
+    renumber(session, meeting)
+    _note(session, actor, meeting, "annex_removed", f"tog bort bilagan ”{annex.title}”")

@@ -1,0 +1,92 @@
+"""The papers for a board without logins: each one's own link, and the packet with the summons."""
+
+from __future__ import annotations
+
+import hmac
+from base64 import urlsafe_b64encode
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.documents.files.domain import format_size
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.kernel.core.settings import absolute_url, settings
+from app.kernel.database import audit_log
+from app.meetings.agenda import notifications, queries
+from app.meetings.agenda.domain.by_link import LARGEST_PACKET
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import agenda, by_link
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+PATH = "/handlingar/{meeting_id}/{token}"
+
+packet_wanted: Hook[[Session, Actor | None, Meeting], None] = Hook("meetings.packet_wanted")
+"""Called when letters wait for the meeting's packet, which is then given to :func:`attach`."""
+
+_note = audit_log.Recorder("meeting")
+
+
+def signed(text: str) -> str:
+    """Return what nobody can make without the installation's secret; nothing of it is kept."""
+    made = hmac.digest(settings().secret_key.encode(), text.encode(), "sha256")
+    return urlsafe_b64encode(made).rstrip(b"=").decode()
+
+
+def _token(meeting: Meeting, person_id: int) -> str:
+    return signed(f"papers:{meeting.calendar_uid}:{person_id}")
+
+
+def links(session: Session, meeting: Meeting) -> dict[int, str]:
+    """Return the whole addresses by person id: the same in every letter about the meeting."""
+    return {
+        one: absolute_url(PATH.format(meeting_id=meeting.id, token=_token(meeting, one)))
+        for one in by_link.readers(session, meeting)
+    }
+
+
+def reader(session: Session, meeting: Meeting, token: str) -> int | None:
+    """Return the person whose link it is, as long as it holds."""
+    for one in by_link.readers(session, meeting):
+        if hmac.compare_digest(_token(meeting, one).encode(), token.encode()):
+            return one
+    return None
+
+
+def obstacle(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> DomainError | None:
+    """Return why the packet cannot go with a summons that is about to be sent, or None."""
+    if by_link.withheld(session, meeting, context):
+        return DomainError("summons.packet_secret")
+    size = sum(one.size for one in agenda.annexes(session, meeting.id))
+    if size > LARGEST_PACKET:
+        return DomainError("summons.packet_large", size=format_size(size))
+    return None
+
+
+def attach(session: Session, meeting: Meeting, packet: FileVersion) -> None:
+    """Let the letters that wait go: with the packet, unless it is too large or may be secret."""
+    sent = queries.last_document(session, meeting.id)
+    if sent is None or by_link.withheld(session, meeting, sent.data):
+        let_go(session, meeting, "något i handlingarna behöver prövas först")
+    elif packet.size > LARGEST_PACKET:
+        let_go(session, meeting, f"det blev {format_size(packet.size)} och gränsen är 10 MB")
+    else:
+        for letter in by_link.waiting_for_packet(session, meeting.id):
+            notifications.enclose(letter, packet)
+            letter.next_try_at = clock.now()
+        _note(session, None, meeting, "packet_attached", "bifogade handlingspaketet till kallelsen")
+
+
+def let_go(session: Session, meeting: Meeting, why: str) -> None:
+    """Let the letters that wait for the packet go without it."""
+    letters = by_link.waiting_for_packet(session, meeting.id)
+    for letter in letters:
+        letter.next_try_at = clock.now()
+    if letters:
+        sentence = f"skickade kallelsen utan handlingspaketet, eftersom {why}"
+        _note(session, None, meeting, "packet_left_out", sentence)

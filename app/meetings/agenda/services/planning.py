@@ -1,0 +1,271 @@
+"""Planning a meeting: its day and place, who is called; moved, cancelled, held after all."""
+
+import uuid
+from collections.abc import Iterable
+from datetime import date, time
+from typing import Any, Required, TypedDict, Unpack
+
+from sqlalchemy.exc import IntegrityError
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association_queries
+from app.association.organisation.domain import whose
+from app.association.register import services as register
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.days import MeetingDate
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, editing
+from app.kernel.text.swedish import join_words
+from app.meetings.agenda import domain, queries
+from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState
+from app.meetings.agenda.models import Invitee, Meeting, WaitingMatter
+from app.meetings.agenda.queries import agenda, sending
+from app.meetings.agenda.queries.replies import reply_rows
+from app.meetings.agenda.services.agenda import add_standing_items, following, remove_item, step
+
+_note = audit_log.Recorder("meeting")
+
+
+class MeetingValues(TypedDict, total=False):
+    """When and where a meeting is held, and who calls."""
+
+    held_on: Required[date]
+    starts_at: Required[time]
+    ends_at: Required[time]
+    ends_on: date | None
+    place: Required[str]
+    details: str
+    digital_link: str
+    convener_id: int | None
+
+
+def create_meeting(
+    session: Session, *, actor: Actor | None, body_id: int, **values: Unpack[MeetingValues]
+) -> Meeting:
+    """Plan a meeting: open its case in the register, add the fixed items, call the office.
+
+    Raises:
+        DomainError: on ``held_on``, ``ends_at``, ``ends_on``, ``place`` or ``digital_link``.
+    """
+    wanted = _checked(session, body_id, values)
+    body = association_queries.body(session, body_id)
+    day = queries.free_occasion(session, body, values["held_on"])
+    heading = _case_heading(body.name, day)
+    case = register.open_case(session, actor=actor, heading=heading)
+    meeting = Meeting(
+        body_id=body_id,
+        case_id=case.id,
+        day=day,
+        state=MeetingState.PLANNED,
+        calendar_uid=f"{uuid.uuid4()}@klubba",
+        **wanted,
+    )
+    with following(session, actor=actor, body_id=body_id):
+        session.add(meeting)
+        try:
+            session.flush()
+        except IntegrityError as error:  # somebody else planned the same day at the same moment
+            raise DomainError("meeting.same_day", field="held_on") from error
+        _call_the_office(session, meeting)
+        add_standing_items(session, meeting)
+    _note(session, actor, meeting, "created", f"planerade sammanträdet {day.text}")
+    return meeting
+
+
+def _case_heading(body_name: str, day: MeetingDate) -> str:
+    """Return what the meeting's case is called: "Styrelsens sammanträde 2017-02-24"."""
+    return f"{whose(body_name)} sammanträde {day.text}"
+
+
+def _checked(
+    session: Session, body_id: int, values: MeetingValues, own_id: int | None = None
+) -> dict[str, Any]:
+    """Return the values as the columns keep them, or refuse them."""
+    held_on, starts_at, ends_at = values["held_on"], values["starts_at"], values["ends_at"]
+    hours = Hours.of(held_on, starts_at, ends_at, values.get("ends_on"))
+    domain.check_link(values.get("digital_link", ""))
+    if not values["place"].strip():
+        raise DomainError("meeting.no_place", field="place")
+    check_free(session, body_id=body_id, hours=hours, own_id=own_id)
+    return {
+        "digital_link": "",
+        "convener_id": None,
+        **values,
+        "ends_on": hours.ends_on,
+        "place": values["place"].strip(),
+        "details": values.get("details", "").strip(),
+    }
+
+
+def check_free(session: Session, *, body_id: int, hours: Hours, own_id: int | None = None) -> None:
+    """Refuse hours at which the body meets already; raises DomainError on ``held_on``."""
+    for other in queries.meetings_that_day(session, body_id=body_id, day=hours.held_on):
+        off = other.state is MeetingState.CANCELLED or other.id == own_id
+        if not off and hours.overlaps(other.hours):
+            raise DomainError("meeting.same_day", field="held_on")
+
+
+def _call_the_office(session: Session, meeting: Meeting) -> None:
+    """Invite the director, and let the administrators have the summons for information."""
+    parts: dict[int, InviteePart] = {}
+    for seat in association_queries.office_at(session, meeting.held_on):
+        part = InviteePart.OTHER if seat.role is Role.DIRECTOR else InviteePart.FOR_INFORMATION
+        parts.setdefault(seat.person_id, part)
+    session.add_all(Invitee(meeting_id=meeting.id, person_id=n, part=parts[n]) for n in parts)
+
+
+# What each is called on the page with both texts, and in the log.
+_NAMES = {
+    "held_on": ("Dag", "dagen"),
+    "starts_at": ("Börjar", "starttiden"),
+    "ends_at": ("Slutar", "sluttiden"),
+    "ends_on": ("Slutar en annan dag", "slutdagen"),
+    "place": ("Plats", "platsen"),
+    "details": ("Detaljer", "detaljerna"),
+    "digital_link": ("Länk", "länken"),
+    "convener_id": ("", "sammankallande"),
+}
+_LABELS = {name: label for name, (label, _) in _NAMES.items() if label}
+
+
+def edit_meeting(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    version: int,
+    **values: Unpack[MeetingValues],
+) -> Meeting:
+    """Change when and where the meeting is held; what differs is kept in the log (rule O4).
+
+    Raises:
+        DomainError: as in :func:`create_meeting`, or when the meeting has begun.
+        EditConflict: when somebody else saved other values since ``version``.
+    """
+    if meeting.state not in domain.AGENDA_OPEN:
+        raise DomainError("meeting.started")
+    ends_on, later = values.get("ends_on"), values["held_on"] - meeting.held_on
+    if ends_on is not None and ends_on == meeting.ends_on:
+        values["ends_on"] = ends_on + later  # it is moved as long as it was
+    wanted = _checked(session, meeting.body_id, values, meeting.id)
+    changed = {name: one for name, one in wanted.items() if one != getattr(meeting, name)}
+    if not changed:
+        return meeting
+    noted: dict[str, object] = {
+        "after": {name: editing.format_value(changed[name]) for name in changed}
+    }
+    if later:
+        told = domain.agenda_is_shared(meeting.state, meeting.calendar_sequence)
+        noted |= {"address": meeting.day.slug, "told": told}
+    with following(session, actor=actor, body_id=meeting.body_id):
+        noted |= editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
+        if later:
+            day = queries.free_occasion(session, meeting.body, meeting.held_on, meeting.id)
+            _rename_case(session, actor, meeting, day)
+            meeting.day = day
+        if meeting.state is MeetingState.SUMMONED:  # a subscribed calendar has it before any letter
+            meeting.calendar_sequence += 1
+    if later:
+        for case_id in agenda.cases_on_agenda(session, meeting.id):
+            register.matter_moved(session, case_id, meeting.held_on)
+    what = join_words([word for name, (_, word) in _NAMES.items() if name in changed])
+    _note(session, actor, meeting, "edited", f"ändrade {what}", **noted)
+    return meeting
+
+
+def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: MeetingDate) -> None:
+    """Let the case follow the meeting's new day, unless somebody has named it otherwise."""
+    case, name = meeting.case, meeting.body.name
+    if case.heading != _case_heading(name, meeting.day):
+        return
+    register.edit_case(
+        session,
+        actor=actor,
+        case_id=case.id,
+        version=case.version_id,
+        heading=_case_heading(name, day),
+        counterpart=case.counterpart,
+        responsible_id=case.responsible_id,
+    )
+
+
+def set_invitees(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    invited: Iterable[tuple[int, InviteePart]],
+) -> None:
+    """Let exactly these people outside the body get the summons, each in one column."""
+    if meeting.state not in domain.AGENDA_OPEN:
+        raise DomainError("meeting.started")
+    wanted = dict(invited)
+    rows = {row.person_id: row for row in sending.invitee_rows(session, meeting.id)}
+    if {person_id: row.part for person_id, row in rows.items()} == wanted:
+        return
+    for person_id, row in rows.items():
+        if person_id not in wanted:
+            session.delete(row)
+        else:
+            row.part = wanted[person_id]
+    for person_id, part in wanted.items():
+        if person_id not in rows:
+            session.add(Invitee(meeting_id=meeting.id, person_id=person_id, part=part))
+    _note(session, actor, meeting, "invitees", "ändrade vilka utanför styrelsen som kallas")
+
+
+def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting) -> list[str]:
+    """Let a cancelled meeting be held; returns the headings that now come up elsewhere.
+
+    Nobody is told until the revised summons is sent, which asks everybody anew whether they come.
+
+    Raises:
+        DomainError: when the meeting is not cancelled, or the body meets at that time now.
+    """
+    queries.lock_meeting(session, meeting.id)
+    check_free(session, body_id=meeting.body_id, hours=meeting.hours, own_id=meeting.id)
+    with following(session, actor=actor, body_id=meeting.body_id):
+        sentence = "ångrade att sammanträdet var inställt"
+        step(session, actor=actor, meeting=meeting, event=MeetingEvent.REINSTATE, sentence=sentence)
+    meeting.cancelled_because = ""
+    for reply in reply_rows(session, meeting.id):
+        reply.answer = reply.answered_at = reply.serves_for_id = None
+        reply.comment = reply.answered_by = ""
+    return _take_back(session, actor, meeting)
+
+
+def _take_back(session: Session, actor: Actor | None, meeting: Meeting) -> list[str]:
+    """Take back what left when the meeting was cancelled; what has gone elsewhere is removed."""
+    gone = _matters_elsewhere(session, meeting)
+    lost = {
+        case_id
+        for case_id in agenda.cases_on_agenda(session, meeting.id)
+        if not all(register.matter_regained(session, actor, case_id, meeting.held_on))
+    }
+    elsewhere = [
+        item
+        for item in agenda.items(session, meeting.id)
+        if item.id in gone or item.case_id in lost
+    ]
+    headings = [item.heading for item in elsewhere]
+    for item in elsewhere:
+        remove_item(session, actor=actor, meeting=meeting, item_id=item.id)
+    return headings
+
+
+def _matters_elsewhere(session: Session, meeting: Meeting) -> set[int]:
+    """Return the items none of whose matters still waited; the others have theirs back."""
+    cancel = f"{domain.MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
+    cancelled = next(
+        one for one in audit_log.list_entries(session, meeting) if one.action == cancel
+    )
+    back, gone = set(), set()
+    for matter_id, item_id in cancelled.details.get("matters", ()):
+        matter = session.get_one(WaitingMatter, matter_id, with_for_update=True)
+        if matter.waits:
+            matter.agenda_item_id = item_id
+            back.add(item_id)
+        else:
+            gone.add(item_id)
+    session.flush()
+    return gone - back

@@ -1,0 +1,310 @@
+"""Answers to the summons, and substitutes asked in the order of call (rule SUB)."""
+
+import hmac
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts_queries
+from app.association.accounts.domain import FAILURE_WINDOW, FAILURES_PER_ADDRESS, hash_token
+from app.association.accounts.services import strong
+from app.association.organisation import queries as association_queries
+from app.association.organisation.domain import in_text, whose
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import absolute_url
+from app.kernel.database import audit_log
+from app.kernel.http.ui import clock_time, long_date
+from app.kernel.mail.outbox import queue_mail
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import ANSWER_WORDS, ReplyAnswer, replying
+from app.meetings.agenda.models import Meeting, Reply
+from app.meetings.agenda.queries.meetings import Convened, moves
+from app.meetings.agenda.queries.replies import (
+    called_by_seats,
+    is_called,
+    left_by_substitutes,
+    reply_of,
+    reply_rows,
+    reply_with,
+)
+from app.meetings.agenda.services.by_link import signed
+
+_ASKED = """Hej {name}
+
+{other} kan inte komma till {whose} sammanträde den {when}. Du är näst i tur bland ersättarna och \
+frågas därför om du kan tjänstgöra.
+{known}{link}
+Plats: {place}
+
+Med vänlig hälsning
+{association}
+"""
+
+_RELEASED = """Hej {name}
+
+{other} {why} {whose} sammanträde den {when}. Du behöver därför inte tjänstgöra{more}.
+
+Med vänlig hälsning
+{association}
+"""
+
+_TOLD = """Hej {name}
+
+Du har svarat att du inte kan komma till {whose} sammanträde den {when}.
+
+{found}
+{link}
+Med vänlig hälsning
+{association}
+"""
+
+_KNOWN = """
+Du har redan svarat att du kommer, och då räknar vi med dig. Ändra ditt svar om du inte kan \
+tjänstgöra.
+"""
+
+
+LinkOf = Callable[[str], str]
+"""Makes a whole address from a token; without it the letters have no link."""
+
+_note = audit_log.Recorder("reply")
+
+
+def token_for(meeting_id: int, person_id: int, day: date) -> str:
+    """Return the token of a person's link: the same in every letter about a meeting on that day.
+
+    It is made from the installation's secret, so that it can be written in a later letter although
+    only its hash is kept; a meeting that is moved gets other links.
+    """
+    return signed(f"reply:{meeting_id}:{person_id}:{day.isoformat()}")
+
+
+def reply_link(token: str) -> str:
+    """Return the whole address where the one with the token answers."""
+    return absolute_url(f"/sammantraden/svar/{token}")
+
+
+def ask(
+    session: Session, *, meeting: Meeting, called: Convened, link_of: LinkOf | None = None
+) -> dict[int, str]:
+    """Let everybody who is called be asked whether they come; return the links by person id.
+
+    Those who get the summons for information are not asked. Answers stand when the summons is
+    revised, but a meeting that has been moved to another day asks anew.
+    """
+    people = (*called.regulars, *called.substitutes, *called.others)
+    rows = {row.person_id: row for row in reply_rows(session, meeting.id)}
+    wanted = {one.person_id for one in people}
+    for person_id in rows.keys() - wanted:
+        session.delete(rows[person_id])
+    for person_id in wanted:
+        _asked(session, meeting, person_id, rows.get(person_id))
+    session.flush()
+    _settle(session, meeting, link_of=link_of)
+    if link_of is None:
+        return {}
+    return {n: link_of(token_for(meeting.id, n, meeting.held_on)) for n in wanted}
+
+
+def _asked(session: Session, meeting: Meeting, person_id: int, row: Reply | None) -> None:
+    token = token_for(meeting.id, person_id, meeting.held_on)
+    if row is None:
+        row = Reply(meeting_id=meeting.id, person_id=person_id)
+        session.add(row)
+    elif row.asked_for == meeting.held_on:
+        row.token_hash = hash_token(token)  # another when the installation's secret is another
+        return
+    row.token_hash, row.asked_for, row.asked_at = hash_token(token), meeting.held_on, clock.now()
+    row.answer = row.answered_at = row.serves_for_id = None
+    row.comment = row.answered_by = ""
+
+
+def give_answer(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    person_id: int,
+    answer: ReplyAnswer,
+    comment: str = "",
+    link_of: LinkOf | None = None,
+) -> Reply:
+    """Keep whether somebody comes; a regular's no asks the next substitute to serve (rule SUB).
+
+    ``actor`` is None when the answer came through the link in the letter. The same answer once more
+    changes nothing and mails nobody.
+
+    Raises:
+        DomainError: ``reply.closed`` once the meeting is open, over or cancelled; ``reply.moved``
+            while the moved meeting has not been summoned to; ``reply.not_called`` when the
+            person's seat has ended since.
+        NotFound: the person has not been asked.
+    """
+    queries.lock_meeting(session, meeting.id)
+    session.refresh(meeting, ["state", "held_on"])
+    row = reply_of(session, meeting_id=meeting.id, person_id=person_id)
+    if not replying.may_answer(meeting.state, meeting.held_on, clock.today()):
+        raise DomainError("reply.closed")
+    if row.asked_for != meeting.held_on:
+        raise DomainError("reply.moved")
+    if not is_called(session, row):
+        raise DomainError("reply.not_called")
+    changed = row.answer is not answer
+    if not changed and row.comment == comment.strip():
+        return row
+    row.answer, row.comment = answer, comment.strip()
+    row.answered_at, row.answered_by = clock.now(), actor.name if actor else row.person.name
+    session.flush()
+    if changed:
+        sentence = _log_sentence(actor, row, ANSWER_WORDS[answer].lower())
+        _note(session, actor, meeting, "answered", sentence)
+        _settle(session, meeting, link_of=link_of, by=row)
+    return row
+
+
+def _log_sentence(actor: Actor | None, row: Reply, word: str) -> str:
+    if actor is None:
+        return f"tog emot svar på kallelsen från {row.person.name}: {word}"
+    if actor.person_id == row.person_id:
+        return f"svarade på kallelsen: {word}"
+    return f"antecknade svar på kallelsen från {row.person.name}: {word}"
+
+
+def ask_after_lost_seats(session: Session) -> None:
+    """Ask and release substitutes when somebody has lost the seat; for the worker."""
+    for meeting in left_by_substitutes(session, clock.today()):
+        queries.lock_meeting(session, meeting.id)
+        _settle(session, meeting, link_of=reply_link)
+
+
+def _settle(
+    session: Session, meeting: Meeting, *, link_of: LinkOf | None, by: Reply | None = None
+) -> None:
+    """Ask and release substitutes as the answers stand, and tell those it concerns (rule SUB)."""
+    rows = reply_rows(session, meeting.id)
+    seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    called = called_by_seats(seats, rows)
+    found = replying.shift(called)
+    regulars = {one.person_id for one in called if one.regular}
+    substitutes = {one.person_id for one in called if one.substitute}
+    of = {row.person_id: row for row in rows}
+    post = _Post(session, meeting, link_of)
+    for substitute, regular in found.released:
+        row = of[substitute]
+        if substitute in substitutes and row.answer is not ReplyAnswer.ABSENT:
+            post.release(
+                row,
+                accounts_queries.person_entity(session, regular).name,
+                comes=regular in regulars,
+            )
+        row.serves_for_id = None
+    for substitute, regular in found.asked:
+        post.ask(of[substitute], of[regular])
+    left = {regular for _, regular in found.released} | {by.person_id if by else 0}
+    for regular in found.unserved:
+        if regular in left:  # those who have been told before are not told again
+            post.queue_to_regular(
+                of[regular], "Det finns ingen ersättare kvar att fråga. Kansliet ser det."
+            )
+    session.flush()
+
+
+@dataclass(frozen=True, slots=True)
+class _Post:
+    """Asks and releases the substitutes of one meeting, and writes the letters about it."""
+
+    session: Session
+    meeting: Meeting
+    link_of: LinkOf | None
+
+    def release(self, row: Reply, other: str, *, comes: bool) -> None:
+        """Tell a substitute that the regular comes after all, or else has lost the seat."""
+        why = "kommer till" if comes else "är inte längre ledamot vid"
+        more = "" if comes else f" för {other}, men är kallad som ersättare"
+        self._send(row, "Du behöver inte tjänstgöra.", _RELEASED, other=other, why=why, more=more)
+        self._log(f"löste {row.person.name} från att tjänstgöra för {other}")
+
+    def ask(self, row: Reply, regular: Reply) -> None:
+        """Ask a substitute to serve for a regular, who is told."""
+        row.serves_for_id = regular.person_id
+        known = _KNOWN if row.answer is not None else ""
+        link, other = self._line("Svara här", row), regular.person.name
+        self._send(row, "Kan du tjänstgöra?", _ASKED, other=other, known=known, link=link)
+        self.queue_to_regular(regular, f"{row.person.name} har frågats om att tjänstgöra för dig.")
+        self._log(f"frågade {row.person.name} om att tjänstgöra för {other}")
+
+    def queue_to_regular(self, regular: Reply, found: str) -> None:
+        """Tell a regular who has been asked instead, or that nobody is left to ask."""
+        link = self._line("Ändra ditt svar om du ändå kan komma", regular)
+        self._send(regular, "Ditt svar är mottaget.", _TOLD, found=found, link=link)
+
+    def _line(self, words: str, row: Reply) -> str:
+        """Return the person's own link after the words; nothing without links."""
+        if self.link_of is None:
+            return ""
+        token = token_for(self.meeting.id, row.person_id, self.meeting.held_on)
+        return f"\n{words}: {self.link_of(token)}\n"
+
+    def _send(self, to: Reply, heading: str, text: str, **words: str) -> None:
+        if not to.person.email:
+            return
+        meeting, body = self.meeting, self.meeting.body.name
+        facts = {
+            "name": to.person.name,
+            "whose": whose(in_text(body)),
+            "when": f"{long_date(meeting.day)} kl. {clock_time(meeting.starts_at)}",
+            "place": meeting.place,
+            "association": association_queries.get_association(self.session).name,
+        }
+        queue_mail(
+            self.session,
+            recipient=to.person.email,
+            heading=f"{heading} {whose(body)} sammanträde {meeting.day.text}",
+            body=text.format(**facts, **words),
+            subject_type=Reply.__tablename__,
+            subject_id=to.id,
+        )
+
+    def _log(self, sentence: str) -> None:
+        _note(self.session, None, self.meeting, "substitute", sentence)
+
+
+def reply_behind(session: Session, *, token: str, address: str) -> Reply:
+    """Return the reply that a link is about, with its person.
+
+    Raises:
+        DomainError: ``reply.unknown``; ``reply.too_many`` after many unknown links from the same
+            address (20 in a quarter of an hour).
+    """
+    since = clock.now() - FAILURE_WINDOW
+    if len(accounts_queries.failures(session, _key(address), since=since)) >= FAILURES_PER_ADDRESS:
+        raise DomainError("reply.too_many")
+    found = reply_with(session, token_hash=hash_token(token)) or _before_the_move(session, token)
+    if found is None:
+        raise DomainError("reply.unknown")
+    return found
+
+
+def _before_the_move(session: Session, token: str) -> Reply | None:
+    """Return the reply behind a link from before a move: it asks about the new day."""
+    for meeting_id, day in moves(session):
+        if queries.meeting(session, meeting_id).held_on < clock.today():
+            continue
+        for row in reply_rows(session, meeting_id):
+            own = token_for(meeting_id, row.person_id, day)
+            if hmac.compare_digest(own.encode(), token.encode()):
+                return row
+    return None
+
+
+def count_unknown(session: Session, address: str) -> None:
+    """Count that somebody at an address has tried a link that leads nowhere."""
+    strong.count_failure(session, {_key(address): FAILURES_PER_ADDRESS})
+
+
+def _key(address: str) -> str:
+    return f"reply:{address}"

@@ -1,0 +1,474 @@
+"""Items that come from elsewhere: what waits, is copied or put back, and who else writes."""
+
+import re
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+from datetime import date
+from typing import Any
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain import AgendaMatter, MeetingAhead
+from app.documents.word import has_markup
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.hooks import Hook
+from app.kernel.database import audit_log, db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.text import cleaning
+from app.meetings.agenda import domain, queries
+from app.meetings.agenda.domain import (
+    ItemDetails,
+    ItemKind,
+    MeetingState,
+    StandingPart,
+    WaitingReason,
+)
+from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
+from app.meetings.agenda.queries import ItemRow
+from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.services import agenda, annexes
+
+
+def ahead(session: Session, day: date) -> tuple[MeetingAhead, ...]:
+    """Return the meetings from a day on given agenda can still be written, nearest first."""
+    return _as_ahead(queries.meetings_with_open_agenda(session, day))
+
+
+def meetings_of(session: Session, case_id: int) -> tuple[MeetingAhead, ...]:
+    """Return the meetings on given agenda a case stands, the latest first."""
+    return _as_ahead(queries.meetings_about(session, case_id))
+
+
+def _as_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
+    return tuple(
+        MeetingAhead(one.id, one.day, one.body.name, one.state is MeetingState.SUMMONED)
+        for one in meetings
+    )
+
+
+def place(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter) -> None:
+    """Put a case on a meeting's agenda, or write anew the item that it has there already.
+
+    Papers are stored files: one that is an annex already is not added again, and a newer version
+    of the same document takes the place of the older.
+
+    Raises:
+        DomainError: ``meeting.agenda_closed`` when the meeting has begun.
+        NotFound: when there is no such meeting.
+    """
+    meeting = queries.meeting(session, meeting_id)
+    item = queries.item_about(session, meeting_id=meeting.id, case_id=matter.case_id)
+    words: agenda.ItemValues = {
+        "heading": matter.heading,
+        "kind": ItemKind.DECISION,
+        "background": matter.background,
+        "presenter": matter.presenter or (item.presenter if item else ""),
+        "case_id": matter.case_id,
+    }
+    given: dict[str, Any] = {"actor": actor, "meeting": meeting, "clauses": matter.clauses}
+    if item is None:
+        item = agenda.add_item(session, **given, **words)
+    else:
+        agenda.edit_item(session, **given, item_id=item.id, version=item.version_id, **words)
+    papers = [(paper.title, paper.file_version_id, "") for paper in matter.papers]
+    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+
+
+def take_off(session: Session, actor: Actor, case_id: int) -> bool:
+    """Take a case off every agenda that can still be written; say whether it stood on any."""
+    open_items = [
+        item
+        for item in agenda_queries.items_about(session, case_id)
+        if item.meeting.state in domain.AGENDA_OPEN
+    ]
+    for item in open_items:
+        agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=item.id)
+    return bool(open_items)
+
+
+def set_authors(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    item_id: int,
+    person_ids: Iterable[int],
+) -> None:
+    """Let exactly these people, who have a login, write an item's text, proposal and annexes.
+
+    Raises:
+        NotFound: when the item is not on this meeting's agenda.
+        DomainError: ``agenda.author_without_login`` on ``people``; ``meeting.agenda_closed``.
+    """
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    if meeting.state not in domain.AGENDA_OPEN:
+        raise DomainError("meeting.agenda_closed")
+    known = agenda_queries.possible_authors(session)
+    wanted = set(person_ids)
+    if wanted - known.keys():
+        raise DomainError("agenda.author_without_login", field="people")
+    present = set(agenda_queries.author_ids(session, item.id))
+    if wanted == present:
+        return
+    session.execute(delete(ItemAuthor).where(ItemAuthor.agenda_item_id == item.id))
+    for person_id in sorted(wanted):
+        session.add(ItemAuthor(agenda_item_id=item.id, person_id=person_id))
+    names = ", ".join(known[person_id] for person_id in sorted(wanted)) or "ingen"
+    sentence = f"ändrade medförfattare till ”{item.heading}”: {names}"
+    audit_log.Recorder("agenda_item")(session, actor, item, "authors", sentence)
+
+
+def copy_item(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    item_id: int,
+    with_annexes: bool = False,
+) -> AgendaItem:
+    """Copy an item of another meeting of the same body to a meeting's agenda.
+
+    Heading, kind, background, proposal, presenter, case and details go along; the annexes, which
+    stay the same stored files, only when that is asked for.
+
+    Raises:
+        NotFound: when there is no such item in the meetings of the body.
+        DomainError: ``meeting.agenda_closed``.
+    """
+    source = agenda_queries.item_of_body(session, body_id=meeting.body_id, item_id=item_id)
+    clauses = [clause.text for clause in source.clauses]
+    papers = agenda_queries.papers_of(session, source) if with_annexes else ()
+    return _made_of(session, actor, meeting, source, clauses, agenda.details_of(source), papers)
+
+
+def _made_of(
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    source: AgendaItem | WaitingMatter,
+    clauses: Iterable[str],
+    details: ItemDetails,
+    papers: Iterable[Annex],
+) -> AgendaItem:
+    item = agenda.add_item(
+        session,
+        actor=actor,
+        meeting=meeting,
+        heading=source.heading,
+        kind=source.kind,
+        background=source.background,
+        marked_up=source.marked_up,
+        presenter=source.presenter,
+        clauses=clauses,
+        case_id=source.case_id,
+        details=details,
+    )
+    kept = [(paper.title, paper.file_version_id, paper.secrecy) for paper in papers]
+    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=kept)
+    return item
+
+
+NOTIFY_HEADING = "Anmälan av beslut på delegation"
+NOTIFY_CLAUSES = ("lägga anmälan till handlingarna",)
+_note = audit_log.Recorder("waiting")
+
+
+def wait(
+    session: Session,
+    *,
+    actor: Actor | None,
+    body_id: int,
+    reason: WaitingReason,
+    kind: ItemKind,
+    heading: str,
+    background: str = "",
+    clauses: Iterable[str] = (),
+    case_id: int | None = None,
+    presenter: str = "",
+    not_before: date | None = None,
+    told: str = "",
+    source: str | None = None,
+    earlier_item_id: int | None = None,
+    marked_up: bool | None = None,
+) -> WaitingMatter:
+    """Put a matter in the queue for a meeting of a body; the same source never waits twice.
+
+    ``source`` names what it comes from ("paragraph:12"), ``told`` says the same in words
+    ("§ 63, 24 februari 2017"), ``not_before`` is the day that it was put off until. What is no text
+    of the matter, as its papers and who is to be elected, comes from ``earlier_item_id``. ``actor``
+    is None when the tool does it by itself, ``marked_up`` comes along with a copied background.
+
+    Raises:
+        DomainError: ``waiting.no_heading`` on ``heading``.
+    """
+    if not heading.strip():
+        raise DomainError("waiting.no_heading", field="heading")
+    present = queries.matter_from(session, source) if source else None
+    if present is not None:
+        return present
+    matter = WaitingMatter(
+        body_id=body_id,
+        reason=reason,
+        kind=kind,
+        heading=heading.strip(),
+        background=background.strip(),
+        marked_up=has_markup(background) if marked_up is None else marked_up,
+        clauses=list(cleaning.split_att_clauses(clauses)),
+        case_id=case_id,
+        presenter=presenter.strip(),
+        not_before=not_before,
+        told=told.strip(),
+        source=source,
+        earlier_item_id=earlier_item_id,
+        added_at=clock.now(),
+        added_by=actor.name if actor else audit_log.SYSTEM_NAME,
+    )
+    session.add(matter)
+    _note(session, actor, matter, "added", f"lade ”{matter.heading}” bland det som väntar")
+    return matter
+
+
+def take_up(
+    session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int
+) -> AgendaItem:
+    """Make an item of a waiting matter on the agenda of a meeting of its body.
+
+    Decisions to notify are gathered in one item (rules F17/K16).
+
+    Raises:
+        NotFound: when the matter waits for another body.
+        DomainError: ``waiting.gone`` when it has been taken up or struck already;
+            ``meeting.agenda_closed``.
+    """
+    matter = _still_waiting(session, waiting_id)
+    if matter.body_id != meeting.body_id:
+        raise NotFound
+    if matter.reason is WaitingReason.NOTIFICATION:
+        item = _notify_in_one(session, actor, meeting, matter)
+    else:
+        earlier = matter.earlier_item
+        details = agenda.details_of(earlier) if earlier else ItemDetails()
+        papers = agenda_queries.papers_of(session, earlier) if earlier else ()
+        item = _made_of(session, actor, meeting, matter, matter.clauses, details, papers)
+    matter.agenda_item_id = item.id
+    day = meeting.day.text
+    _note(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
+    return item
+
+
+def _notify_in_one(
+    session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter
+) -> AgendaItem:
+    """Put a decision to notify as a point of the item that has the others, or of a new one."""
+    point = f"- {matter.heading}{f', {matter.told}' if matter.told else ''}"
+    gathered = (
+        other.agenda_item_id
+        for other in queries.taken_up_at(session, meeting.id)
+        if other.reason is WaitingReason.NOTIFICATION
+    )
+    item_id = next(gathered, None)
+    if item_id is None:
+        return agenda.add_item(
+            session,
+            actor=actor,
+            meeting=meeting,
+            heading=NOTIFY_HEADING,
+            kind=ItemKind.NOTIFICATION,
+            background=point,
+            clauses=NOTIFY_CLAUSES,
+        )
+    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    return agenda.edit_item(
+        session,
+        actor=actor,
+        meeting=meeting,
+        item_id=item.id,
+        version=item.version_id,
+        background=f"{item.background}\n{point}",
+    )
+
+
+def drop(session: Session, *, actor: Actor | None, waiting_id: int, reason: str) -> WaitingMatter:
+    """Strike a waiting matter; it comes up at no meeting, and the reason is kept.
+
+    Raises:
+        DomainError: ``waiting.no_reason`` on ``reason``; ``waiting.gone``; ``waiting.must_notify``
+            for a decision that has to be notified (rules F17/K16).
+    """
+    if not reason.strip():
+        raise DomainError("waiting.no_reason", field="reason")
+    matter = _still_waiting(session, waiting_id)
+    if matter.reason is WaitingReason.NOTIFICATION:
+        raise DomainError("waiting.must_notify")
+    matter.dropped_at = clock.now()
+    matter.dropped_because = reason.strip()
+    sentence = f"strök ”{matter.heading}” från det som väntar"
+    _note(session, actor, matter, "dropped", sentence, reason=matter.dropped_because)
+    return matter
+
+
+def _still_waiting(session: Session, waiting_id: int) -> WaitingMatter:
+    matter = agenda_queries.waiting_matter(session, waiting_id)
+    if not matter.waits:
+        raise DomainError("waiting.gone")
+    return matter
+
+
+put_back_other: Hook[[Session, Actor, Meeting, AuditEntry], None] = Hook("meetings.put_back_other")
+"""Called with what somebody else has removed, who makes it anew."""
+
+
+def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int) -> str:
+    """Make anew what one row of the log says was removed; returns its heading.
+
+    Raises:
+        NotFound: it was not removed from this meeting, or has been put back.
+        DomainError: the agenda, or the minutes, can no longer be written.
+    """
+    rows = agenda_queries.removed(session, meeting.id)
+    found = db.or_404(next((row for row in rows if row.id == entry_id), None))
+    if found.action == agenda_queries.ITEM_REMOVED:
+        _item(session, actor, meeting, found)
+    else:
+        put_back_other(session, actor, meeting, found)
+    if (case_id := found.details.get("case_id")) and found.details.get("kind") == ItemKind.DECISION:
+        register.matter_regained(session, actor, case_id, meeting.held_on)
+    heading = agenda_queries.heading_of(found)
+    sentence = f"lade tillbaka ”{heading}”"
+    audit_log.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)
+    return heading
+
+
+def _item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:
+    kept = entry.details
+    item = agenda.add_item(
+        session,
+        actor=actor,
+        meeting=meeting,
+        heading=agenda_queries.heading_of(entry),
+        kind=ItemKind(kept.get("kind", ItemKind.DECISION)),
+        background=kept.get("background", ""),
+        marked_up=kept.get("marked_up", False),
+        presenter=kept.get("presenter", ""),
+        clauses=kept.get("clauses", ()),
+        case_id=kept.get("case_id"),
+        standing=StandingPart(kept.get("standing", StandingPart.NONE)),
+        subordinate=kept.get("subordinate", False),
+        details=ItemDetails(**kept.get("more", {})),
+        former_id=kept.get("item_id"),
+    )
+    for matter_id in kept.get("matters", ()):
+        matter = session.get(WaitingMatter, matter_id)
+        if matter is not None and matter.waits:
+            matter.agenda_item_id = item.id
+    papers = kept.get("papers", ())
+    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+    if "order" in kept:
+        order = [one.id for one in agenda_queries.items(session, meeting.id) if one is not item]
+        above = kept["order"][: kept["order"].index(kept["item_id"])]
+        order.insert(max((order.index(n) + 1 for n in above if n in order), default=0), item.id)
+        agenda.order_items(session, actor=actor, meeting=meeting, order=order)
+        _number_as_sent(session, meeting, item, kept["item_id"])
+
+
+def _number_as_sent(session: Session, meeting: Meeting, item: AgendaItem, former_id: int) -> None:
+    """Give an item and its annexes the numbers that the last summons has for them (rule SUM)."""
+    sent = queries.last_document(session, meeting.id)
+    for was in sent.data.get("arenden", ()) if sent else ():
+        if was["id"] == item.id == former_id:
+            item.sent_as = was["nr"]
+            numbers = {(one["titel"], one.get("sha256")): int(one["nr"]) for one in was["bilagor"]}
+            for paper in agenda_queries.papers_of(session, item):
+                paper.number = numbers.pop((paper.title, paper.file_version.sha256), paper.number)
+
+
+earlier_headings: Hook[[Session, int, date], tuple[date, dict[int, str]] | None] = Hook(
+    "meetings.earlier_headings"
+)
+"""Answers with the day and the headings by § of a body's last minutes from before Klubba."""
+
+_FIXED = re.compile(  # what every agenda has already, in whatever words
+    r"(?i)öppna|justera|dagordning|föregående|övriga frågor|mötets? avslut|^avslut|^se filen$"
+)
+
+
+def _same(row: ItemRow, present: Collection[AgendaItem]) -> int | None:
+    """Return the id of the item that is the same on another agenda, or None."""
+    alike = (one for one in present if one.heading.casefold() == row.heading.casefold())
+    return next((one.id for one in alike), None)
+
+
+def missing(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow]:
+    """Return the items of the ``source`` that the meeting's agenda does not have."""
+    present = agenda_queries.items(session, meeting.id)
+    return [row for row in agenda_queries.agenda(session, source.id) if _same(row, present) is None]
+
+
+def missing_from_earlier(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
+    """Return the day of the last moved-in minutes, and by § the headings that the agenda lacks."""
+    there = {one.heading.casefold() for one in agenda_queries.items(session, meeting.id)}
+    found = filter(None, earlier_headings(session, meeting.body_id, meeting.held_on))
+    held_on, headings = next(found, (None, {}))
+    return held_on, {
+        number: heading
+        for number, heading in headings.items()
+        if heading.casefold() not in there and not _FIXED.search(heading)
+    }
+
+
+def copy_earlier(
+    session: Session, *, actor: Actor | None, meeting: Meeting, numbers: Collection[int]
+) -> None:
+    """Add an item for each of some §§ of the last moved-in minutes."""
+    queries.lock_meeting(session, meeting.id)
+    for number, heading in missing_from_earlier(session, meeting)[1].items():
+        if number in numbers:
+            agenda.add_item(session, actor=actor, meeting=meeting, heading=heading)
+
+
+def copy_agenda(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    source: Meeting,
+    items: Collection[int],
+    with_texts: bool,
+) -> None:
+    """Copy items, each after the one that it followed; cases and annexes belong to what was.
+
+    Raises:
+        DomainError: ``meeting.agenda_closed``.
+    """
+    queries.lock_meeting(session, meeting.id)
+    present = agenda_queries.items(session, meeting.id)
+    order, at = [one.id for one in present], 0
+    for row in agenda_queries.agenda(session, source.id):
+        if same := _same(row, present):
+            at = order.index(same) + 1
+        elif row.id in items:
+            order.insert(at, _copy(session, actor, meeting, row, with_texts=with_texts).id)
+            at += 1
+    agenda.order_items(session, actor=actor, meeting=meeting, order=order)
+
+
+def _copy(
+    session: Session, actor: Actor | None, meeting: Meeting, row: ItemRow, *, with_texts: bool
+) -> AgendaItem:
+    return agenda.add_item(
+        session,
+        actor=actor,
+        meeting=meeting,
+        heading=row.heading,
+        kind=row.kind,
+        presenter=row.presenter,
+        subordinate=row.subordinate,
+        background=row.background if with_texts else "",
+        marked_up=row.marked_up and with_texts,
+        clauses=row.clauses if with_texts else (),
+        details=replace(row.details, secrecy=row.secrecy),  # its case's mark too
+    )

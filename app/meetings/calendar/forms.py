@@ -1,0 +1,47 @@
+"""Forms of a plan's days and of what the year asked for."""
+
+from datetime import date
+
+from flask import request
+
+from app.kernel.http.forms import DateField, InlineConflictForm, TextField, TimeField
+from app.kernel.text import parsing
+from app.meetings.calendar.models import PlannedMeeting
+
+
+class DayOfYear(DateField):
+    """A day of the year whose plan is written: "28 maj" is enough."""
+
+    def parse(self, text: str) -> date:
+        """Read the date, in the year of the page when none is typed."""
+        return parsing.parse_date(text, year=(request.view_args or {}).get("year"))
+
+
+class DayForm(InlineConflictForm):
+    """When and where one meeting of a plan is to be."""
+
+    held_on = DayOfYear("Dag", "Fyll i vilken dag sammanträdet hålls.")
+    starts_at = TimeField("Börjar", "Fyll i när sammanträdet börjar.")
+    ends_at = TimeField("Slutar", "Fyll i när sammanträdet slutar.")
+    ends_on = DayOfYear(
+        "Slutar en annan dag", description="Fyll i när sammanträdet hålls under flera dagar."
+    )
+    place = TextField("Plats", "Fyll i var sammanträdet hålls.")
+
+    def suggest(self, latest: PlannedMeeting | None) -> None:
+        """Begin at the hours and place of the plan's last meeting."""
+        if latest is not None:
+            self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at
+            self.place.data = latest.place
+
+
+class DutyForm(InlineConflictForm):
+    """When something the year asks for was done, and where it is written."""
+
+    done_on = DateField("Dag", "Fyll i vilken dag det gjordes.")
+    reference = TextField(
+        "Var det står",
+        "Skriv var det beslutades eller lämnades.",
+        limit=200,
+        description="Till exempel § 45, eller handlingens nummer i diariet.",
+    )

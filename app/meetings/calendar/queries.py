@@ -1,0 +1,147 @@
+"""Every question about the year, with a deterministic order."""
+
+from collections.abc import Sequence
+from dataclasses import asdict
+from datetime import date
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.association.accounts.domain import hash_token
+from app.association.accounts.models import User
+from app.association.organisation.domain import BodyKind
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.domain import UNSENT, MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.calendar.domain import Duty, DutyKind, duties
+from app.meetings.calendar.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting
+
+
+def plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | None:
+    """Return a body's plan of a year with its days and their meetings, or None."""
+    return session.scalar(
+        select(MeetingPlan)
+        .where(MeetingPlan.body_id == body_id, MeetingPlan.year == year)
+        .options(
+            joinedload(MeetingPlan.body),
+            selectinload(MeetingPlan.days).joinedload(PlannedMeeting.meeting),
+        )
+    )
+
+
+def as_planned(meeting: Meeting) -> PlannedMeeting:
+    """Return a meeting that was planned by itself as one of the year's days; nothing is kept."""
+    return PlannedMeeting(meeting=meeting, place=meeting.place, **asdict(meeting.hours))
+
+
+def days(
+    session: Session, plan: MeetingPlan | None, *, body_id: int, year: int
+) -> list[PlannedMeeting]:
+    """Return all days on which a body is to meet in a year: the plan's, and those beside it."""
+    found = list(plan.days) if plan else []
+    known = {day.meeting_id for day in found}
+    beside = meetings_in(session, body_id=body_id, year=year)
+    found += [as_planned(meeting) for meeting in beside if meeting.id not in known]
+    return sorted(found, key=lambda day: day.hours.begins)
+
+
+def planned(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
+    """Return one day of a plan; raises NotFound for another plan's."""
+    return db.or_404(next((day for day in plan.days if day.id == day_id), None))
+
+
+def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
+    """Return those of some planned days that have become meetings."""
+    made = PlannedMeeting.id.in_(day_ids) & PlannedMeeting.meeting_id.is_not(None)
+    return session.scalars(select(PlannedMeeting.held_on).where(made).order_by("held_on")).all()
+
+
+def first_waiting(session: Session, today: date) -> date | None:
+    """Return the next day in a plan that nobody has adopted: it is no meeting until then."""
+    waiting = select(func.min(PlannedMeeting.held_on)).join(MeetingPlan)
+    proposed = MeetingPlan.adopted_at.is_(None) & PlannedMeeting.meeting_id.is_(None)
+    return session.scalar(waiting.where(proposed, PlannedMeeting.held_on >= today))
+
+
+def last_planned(session: Session) -> int | None:
+    """Return the year of the plan that got a day last, or None."""
+    years = select(MeetingPlan.year).join(MeetingPlan.days)
+    return session.scalar(years.order_by(PlannedMeeting.id.desc()).limit(1))
+
+
+def meetings_in(session: Session, *, body_id: int, year: int) -> Sequence[Meeting]:
+    """Return the meetings of a body in a year, the first one first; cancelled ones left out."""
+    within = Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31))
+    not_off = Meeting.state != MeetingState.CANCELLED
+    return meetings.meetings(session, Meeting.body_id == body_id, within, not_off)
+
+
+def last_before(session: Session, *, body_id: int, year: int) -> int | None:
+    """Return the latest year before a year in which a body met, or None."""
+    day = session.scalar(
+        select(func.max(Meeting.held_on)).where(
+            Meeting.body_id == body_id, Meeting.held_on < date(year, 1, 1)
+        )
+    )
+    return day.year if day else None
+
+
+def asked(session: Session, *years: int) -> tuple[Duty, ...]:
+    """Return what some years ask for, with the day and the place of what is done."""
+    done: dict[int, dict[DutyKind, tuple[date, str]]] = {year: {} for year in years}
+    for row in session.scalars(select(DutyDone).where(DutyDone.year.in_(years))):
+        done[row.year][row.kind] = row.done_on, row.reference
+    return tuple(one for year in years for one in duties(year, done[year], began(session)))
+
+
+def began(session: Session) -> date:
+    """Return the day when the association began here."""
+    first = db.memoize(session, "began", lambda: session.scalar(select(func.min(AuditEntry.at))))
+    return clock.local_date(first) if first else date.min
+
+
+def duty_row(session: Session, year: int, kind: DutyKind) -> DutyDone | None:
+    """Return the row of one duty of a year, or None."""
+    return session.scalar(select(DutyDone).where(DutyDone.year == year, DutyDone.kind == kind))
+
+
+def feed_of(session: Session, person_id: int) -> CalendarFeed | None:
+    """Return a person's calendar feed, or None."""
+    return session.scalar(select(CalendarFeed).where(CalendarFeed.person_id == person_id))
+
+
+def feed_owner(session: Session, token: str) -> int:
+    """Return the id of the person whose secret address this is; raises NotFound.
+
+    A calendar ends with the login.
+    """
+    return db.or_404(
+        session.scalar(
+            select(CalendarFeed.person_id)
+            .join(User, User.person_id == CalendarFeed.person_id)
+            .where(CalendarFeed.token_hash == hash_token(token), User.closed_at.is_(None))
+        )
+    )
+
+
+def feed_meetings(session: Session, actor: Actor, since: date) -> Sequence[Meeting]:
+    """Return the meetings that a person may know of from a day on: the office's are all."""
+    bodies = [body_id for _, body_id in actor.seats if body_id is not None]
+    own = () if is_office(actor, None) else (Meeting.body_id.in_(bodies),)
+    return meetings.meetings(session, Meeting.held_on >= since, *own)
+
+
+def public_meetings(session: Session, since: date) -> Sequence[Meeting]:
+    """Return the board's meetings from a day on whose summons has been sent (rule O5)."""
+    return meetings.meetings(
+        session,
+        Meeting.body.has(kind=BodyKind.BOARD),
+        Meeting.held_on >= since,
+        Meeting.state.not_in(UNSENT),
+        # A meeting that was cancelled before anybody was called to it was never public.
+        (Meeting.state != MeetingState.CANCELLED) | (Meeting.calendar_sequence > 0),
+    )

@@ -1,0 +1,353 @@
+"""Pages of the year: the plan with its cycle, what the year asks for, one's own calendar."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from datetime import date, timedelta
+from typing import TYPE_CHECKING, Any
+
+from flask import Blueprint, Response, render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries as association
+from app.association.organisation.domain import Charter
+from app.documents.files.domain import DOCX
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.hooks import Task
+from app.kernel.database import audit_log, db
+from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.web import (
+    GET_POST,
+    ViewResponse,
+    download,
+    flash_and_redirect,
+    redirect_to,
+    year_tabs,
+)
+from app.kernel.text.swedish import pluralize
+from app.meetings.agenda.domain import STATE_WORDS
+from app.meetings.calendar import documents, domain, notifications, queries, services
+from app.meetings.calendar.domain import Duty, PlanState, deadlines
+from app.meetings.calendar.forms import DayForm, DutyForm
+from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+pages = Blueprint("planning", __name__)
+YEAR = "/sammantraden/plan/<int(fixed_digits=4, min=1, max=9998):year>"
+_DAY = f"{YEAR}/<int:day_id>"
+_LATENESS = {
+    "earlier": ("skipped", "Före er tid i Klubba"),
+    "done": ("done", "Gjort"),
+    "coming": ("coming", "Kommer"),
+    "due": ("warning", "Dags nu"),
+    "late": ("late", "Försenat"),
+}
+
+
+def _plan(session: Session, year: int) -> MeetingPlan | None:
+    return queries.plan(session, body_id=association.board(session).id, year=year)
+
+
+def _opened(session: Session, year: int) -> MeetingPlan:
+    return db.or_404(_plan(session, year))
+
+
+@pages.get("/sammantraden/plan")
+@requires(domain.SEE_PLAN)
+def this_year() -> ViewResponse:
+    """Go to the year that is."""
+    return redirect_to("planning.year", year=clock.today().year)
+
+
+@pages.get("/sammantraden/plan/senaste")
+@requires(domain.SEE_PLAN)
+def latest() -> ViewResponse:
+    """Go to the plan that got a day last."""
+    return redirect_to(
+        "planning.year", year=queries.last_planned(db.session()) or clock.today().year
+    )
+
+
+@pages.get(YEAR)
+@requires(domain.SEE_PLAN)
+def year(year: int) -> ViewResponse:
+    """Show a year: its meetings with the days that hang on them, the cycle, what it asks for."""
+    session, today = db.session(), clock.today()
+    charter = association.charter(session)
+    plan = _plan(session, year)
+    board = association.board(session).id
+    days = queries.days(session, plan, body_id=board, year=year)
+    asked = queries.asked(session, year)
+    planned = [day.held_on for day in days if not day.cancelled]
+    return render_template(
+        "meetings/calendar/year.html",
+        year=year,
+        years=year_tabs((year - 1, year, year + 1), year, "planning.year"),
+        plan=plan,
+        word=domain.PLAN_WORDS[plan.state] if plan else "",
+        rows=[_row(day, charter, today) for day in days],
+        lacks=domain.shortcomings(planned, year, today) if plan else [],
+        duties=[_duty(duty, today) for duty in asked],
+        wheel=domain.wheel(year, _marks(days, charter, asked), today),
+        earlier=queries.last_before(session, body_id=board, year=year),
+        may_plan=require_actor().may(domain.MAKE_PLAN),
+        adopted=plan is not None and plan.state is PlanState.ADOPTED,
+        unmade=sum(day.meeting is None for day in days),
+        events=audit_log.list_entries(session, plan) if plan else [],
+        calendar_href=url_for("planning.calendar"),
+    )
+
+
+def _row(day: PlannedMeeting, charter: Charter, today: date) -> dict[str, Any]:
+    meeting = day.meeting
+    held_on = meeting.day if meeting else day.held_on
+    return {
+        "id": day.id,
+        "day": documents.short_day(held_on, weekday=True),
+        "held_on": held_on,
+        "hours": day.hours.text,
+        "place": meeting.place if meeting else day.place,
+        "href": url_for("meetings.workspace", day=held_on) if meeting else "",
+        "state": STATE_WORDS[meeting.state] if meeting else "I planen",
+        "cancelled": day.cancelled,
+        "past": held_on < today,
+        "deadlines": {str(one.kind): one.day for one in deadlines(held_on, charter)},
+    }
+
+
+def _duty(duty: Duty, today: date) -> dict[str, Any]:
+    mark, word = _LATENESS[domain.duty_lateness(duty, today)]
+    return {"duty": duty, "mark": mark, "word": word}
+
+
+def _marks(
+    days: list[PlannedMeeting], charter: Charter, asked: tuple[Duty, ...]
+) -> Iterator[tuple[str, date, str]]:
+    for day in days:
+        if day.cancelled:
+            continue
+        for one in deadlines(day.held_on, charter):
+            kind = "meeting" if one.kind == "meeting" else "deadline"
+            yield kind, one.day, one.word
+    for duty in asked:
+        yield "duty", duty.due_on, duty.heading
+
+
+@pages.get(f"{YEAR}.docx")
+@requires(domain.SEE_PLAN)
+def word(year: int) -> ViewResponse:
+    """Answer with the plan as a Word document, as it stands now."""
+    session = db.session()
+    made = services.render_plan(session, plan=_opened(session, year))
+    name = f"Sammanträdesplan {year}.docx"
+    return download(made.content, filename=name, media_type=DOCX)
+
+
+@pages.post(f"{YEAR}/forslag")
+@requires(domain.MAKE_PLAN)
+def propose(year: int) -> ViewResponse:
+    """Make a proposal after the year before."""
+    with db.transaction() as session:
+        board = association.board(session)
+        services.propose(session, actor=require_actor(), body_id=board.id, year=year)
+    words = "Förslaget är gjort. Gå igenom dagarna och ändra det som inte passar."
+    return flash_and_redirect(words, "planning.year", year=year)
+
+
+@pages.post(f"{YEAR}/faststall")
+@requires(domain.MAKE_PLAN)
+def adopt(year: int) -> ViewResponse:
+    """Make meetings of the plan."""
+    with db.transaction() as session:
+        plan = _opened(session, year)
+        made = services.adopt(session, actor=require_actor(), plan=plan)
+    word = pluralize(made, "1 sammanträde är planerat.", "sammanträden är planerade.")
+    return flash_and_redirect(f"Planen är fastställd. {word}", "planning.year", year=year)
+
+
+@pages.route(f"{YEAR}/nytt", methods=GET_POST)
+@requires(domain.MAKE_PLAN)
+def add_day(year: int) -> ViewResponse:
+    """Add a meeting to the plan."""
+    plan, form = _opened(db.session(), year), DayForm()
+    if not form.is_submitted():
+        form.suggest(plan.days[-1] if plan.days else None)
+    if form.validate_on_submit() and form.run_service(
+        services.add_day,
+        actor=require_actor(),
+        plan=plan,
+        facts=form.to_dataclass(services.DayFacts),
+    ):
+        return flash_and_redirect("Sammanträdet är med i planen.", "planning.year", year=year)
+    heading = "Lägg till ett sammanträde"
+    return form.render("meetings/calendar/day.html", year=year, page_heading=heading, row=None)
+
+
+@pages.route(_DAY, methods=GET_POST)
+@requires(domain.MAKE_PLAN)
+def edit_day(year: int, day_id: int) -> ViewResponse:
+    """Change one meeting of the plan."""
+    plan = _opened(db.session(), year)
+    row = queries.planned(plan, day_id)
+    form = DayForm(obj=row)
+    if not form.is_submitted():
+        form.ends_on.data = row.hours.other_day
+    if form.validate_on_submit() and form.run_service(
+        services.edit_day,
+        actor=require_actor(),
+        plan=plan,
+        day_id=day_id,
+        facts=form.to_dataclass(services.DayFacts),
+    ):
+        return flash_and_redirect("Sammanträdet är ändrat i planen.", "planning.year", year=year)
+    heading = f"Ändra sammanträdet {row.held_on.isoformat()}"
+    return form.render("meetings/calendar/day.html", year=year, page_heading=heading, row=row)
+
+
+@pages.post(f"{_DAY}/ta-bort")
+@requires(domain.MAKE_PLAN)
+def remove_day(year: int, day_id: int) -> ViewResponse:
+    """Take one meeting out of the plan."""
+    with db.transaction() as session:
+        plan = _opened(session, year)
+        services.remove_day(session, actor=require_actor(), plan=plan, day_id=day_id)
+    return flash_and_redirect("Sammanträdet är borttaget ur planen.", "planning.year", year=year)
+
+
+_DUTY = f"{YEAR}/uppgift/<kind>"
+
+
+def _one_asked(year: int, kind: str) -> Duty:
+    asked = queries.asked(db.session(), year)
+    return db.or_404(next((one for one in asked if one.kind == kind), None))
+
+
+@pages.route(_DUTY, methods=GET_POST)
+@requires(domain.MAKE_PLAN)
+def duty(year: int, kind: str) -> ViewResponse:
+    """Note when something the year asks for was done, and where it is written."""
+    asked = _one_asked(year, kind)
+    form = DutyForm(obj=asked)
+    if form.run_on_submit(services.mark_duty, year=year, kind=asked.kind):
+        return flash_and_redirect("Det är noterat.", "planning.year", year=year)
+    return form.render("meetings/calendar/duty.html", year=year, duty=asked)
+
+
+@pages.post(f"{_DUTY}/galler-inte")
+@requires(domain.MAKE_PLAN)
+def not_ours(year: int, kind: str) -> ViewResponse:
+    """Note that it does not concern the association that year."""
+    duty: dict[str, Any] = {
+        "actor": require_actor(),
+        "year": year,
+        "kind": _one_asked(year, kind).kind,
+    }
+    with db.transaction() as session:
+        services.mark_duty(session, **duty, done_on=clock.today(), reference=domain.NOT_OURS)
+    return flash_and_redirect("Det är noterat.", "planning.year", year=year)
+
+
+@pages.post(f"{_DUTY}/angra")
+@requires(domain.MAKE_PLAN)
+def undo_duty(year: int, kind: str) -> ViewResponse:
+    """Take back that it is done."""
+    asked = _one_asked(year, kind)
+    with db.transaction() as session:
+        services.unmark_duty(session, actor=require_actor(), year=year, kind=asked.kind)
+    return flash_and_redirect("Noteringen är tillbakatagen.", "planning.year", year=year)
+
+
+def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Point out to the office what the year asks for, from its day until it is done (F18, F20)."""
+    if not is_office(actor, None):
+        return []
+    years = [today.year]
+    if date.min < queries.began(session) < date(today.year, 1, 1):
+        years.insert(0, today.year - 1)
+    return _waiting_plan(session, today) + [
+        Task(
+            one.heading,
+            url_for("planning.duty", year=one.due_on.year, kind=one.kind),
+            one.due_on,
+        )
+        for one in domain.outstanding(queries.asked(session, *years), today)
+    ]
+
+
+def _waiting_plan(session: Session, today: date) -> list[Task]:
+    day = queries.first_waiting(session, today)
+    if day is None or day - today > _WAITS:
+        return []
+    text = f"Fastställ årsplanen för {day.year}, så att dagarna blir sammanträden"
+    return [
+        Task(text, url_for("planning.year", year=day.year), max(day - _BEFORE_THE_SUMMONS, today))
+    ]
+
+
+_WAITS, _BEFORE_THE_SUMMONS = timedelta(days=60), timedelta(days=21)
+_PAST = timedelta(days=92)
+_NO_USER = 0
+
+
+@pages.route("/kalender", methods=GET_POST)
+@requires(domain.OWN_CALENDAR)
+def calendar() -> ViewResponse:
+    """Tell how to subscribe; making an address shows its secret this once."""
+    token = ""
+    if request.method == "POST":
+        with db.transaction() as session:
+            token = services.make_feed(session, actor=require_actor())
+    feed = queries.feed_of(db.session(), require_actor().person_id)
+    return render_template(
+        "meetings/calendar/calendar.html",
+        address=url_for("planning.own_feed", token=token, _external=True) if token else "",
+        public_address=url_for("planning.public_feed", _external=True),
+        feed=feed,
+    )
+
+
+@pages.post("/kalender/sluta")
+@requires(domain.OWN_CALENDAR)
+def stop_calendar() -> ViewResponse:
+    """Stop one's address."""
+    with db.transaction() as session:
+        services.remove_feed(session, actor=require_actor())
+    return flash_and_redirect("Kalenderadressen fungerar inte längre.", "planning.calendar")
+
+
+@pages.get("/kalender/sammantraden.ics")
+@requires(PUBLIC)
+def public_feed() -> Response:
+    """Answer with the board's meetings that have been called (rule O5)."""
+    found = queries.public_meetings(db.session(), clock.today() - _PAST)
+    return _calendar(found, None, private=False)
+
+
+@pages.get("/kalender/egen/<token>.ics")
+@requires(PUBLIC)
+def own_feed(token: str) -> Response:
+    """Answer with what the owner of the secret may know of today; nothing without a seat."""
+    session = db.session()
+    owner = _owner(session, token)
+    found = queries.feed_meetings(session, owner, clock.today() - _PAST)
+    charter = association.charter(session) if is_office(owner, None) else None
+    return _calendar(found, charter, private=True)
+
+
+def _owner(session: Session, token: str) -> Actor:
+    """Return the owner with the seats of today, which decide what the calendar holds."""
+    person = accounts.person_entity(session, queries.feed_owner(session, token))
+    seats = association.seats_of_person(session, person.id, clock.today())
+    return Actor(_NO_USER, person.id, person.name, seats)
+
+
+def _calendar(found: Iterable[Meeting], charter: Charter | None, *, private: bool) -> Response:
+    name = association.get_association(db.session()).name
+    content = notifications.feed(found, name=name, charter=charter, private=private)
+    response = Response(content, content_type="text/calendar; charset=utf-8")
+    response.headers["X-Robots-Tag"] = "noindex"
+    return response

@@ -1,0 +1,80 @@
+"""A rättelse as a document: its data, its properties, its name."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import date, datetime, time
+from typing import TYPE_CHECKING, Any
+
+from app.documents.word import Properties
+from app.kernel.core import clock
+from app.meetings.corrections.domain import (
+    APPROVED,
+    LAW,
+    UNCHANGED,
+    WantedCorrection,
+    sentence,
+    title,
+)
+
+if TYPE_CHECKING:
+    from app.meetings.minutes.models import MinutesVersion
+
+
+def correction_context(
+    version: MinutesVersion,
+    row: Mapping[str, Any],
+    wanted: WantedCorrection,
+    *,
+    number: int,
+    made_on: date,
+    name: str,
+    role: str,
+) -> dict[str, Any]:
+    """Return the data of the document, in the vocabulary of RATTELSE.
+
+    ``row`` is the § in the frozen data of the attested version.
+    """
+    frozen, held_on, label = version.data, version.meeting.held_on, row["nummer"]
+    made_by = f"{name}, {role}"
+    return {
+        "forbund": frozen["forbund"],
+        "dokumenttyp": "Rättelse",
+        "organ": frozen["organ"],
+        "datum": made_on.isoformat(),
+        "dnr": frozen["dnr"],
+        "rubrik": f"Rättelse av {label} den {held_on.isoformat()}",
+        "nummer": title(number),
+        "paragraf": label,
+        "paragraf_rubrik": row["rubrik"],
+        "arende": row["dnr"] or frozen["dnr"],
+        "sammantradesdatum": frozen["sammantradesdatum"],
+        "mening": sentence(label, held_on, wanted, made_by=made_by, made_on=made_on),
+        "star": wanted.was,
+        "ska_vara": wanted.should_be,
+        "skal": wanted.reason,
+        "lagrum": LAW,
+        "oforandrat": UNCHANGED,
+        "fingeravtryck": version.sha256,
+        "underskrift": {"namn": name, "roll": role, "dag": made_on.isoformat(), "hur": APPROVED},
+    }
+
+
+def correction_properties(context: Mapping[str, Any], made_on: date) -> Properties:
+    """Return what the document says about itself.
+
+    It knows the day alone, so that the bytes are the same when they are shown and signed.
+    """
+    return Properties(
+        title=f"{context['rubrik']}, {context['nummer'].lower()}",
+        subject=context["mening"],
+        keywords="rättelse",
+        author=context["forbund"]["namn"],
+        created=datetime.combine(made_on, time(12), clock.STOCKHOLM),
+        identifier=context["arende"],
+    )
+
+
+def correction_filename(context: Mapping[str, Any], number: int) -> str:
+    """Return "rattelse-2016-11-18-1.docx"."""
+    return f"rattelse-{context['sammantradesdatum'][:10]}-{number}.docx"

@@ -1,0 +1,220 @@
+"""Correcting obvious clerical errors in attested minutes by a signed note (rule UNL, FL 36 §)."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.services.strong import confirm_strongly
+from app.association.organisation import queries as association
+from app.association.organisation.domain import ROLE_WORDS, Charter
+from app.association.register import services as register
+from app.documents import kinds
+from app.documents.files import domain
+from app.documents.files import services as documents
+from app.documents.sealing import services as sealing
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, db
+from app.kernel.database.audit_chain import Finding, Verification
+from app.meetings.agenda import queries as meetings
+from app.meetings.corrections import queries
+from app.meetings.corrections.documents import (
+    correction_context,
+    correction_filename,
+    correction_properties,
+)
+from app.meetings.corrections.domain import WantedCorrection, check, sentence, title
+from app.meetings.corrections.models import Correction
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.presence import recused_in_part
+from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, label
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import MinutesVersion, Paragraph
+
+_note = audit_log.Recorder("correction")
+
+
+class Prepared(NamedTuple):
+    """A rättelse as it will be signed: its data and its very bytes, and the § that it is of."""
+
+    number: int
+    context: Mapping[str, Any]
+    content: bytes
+    sha256: str
+    paragraph: Paragraph
+    version: MinutesVersion
+
+
+def attested_paragraph(
+    session: Session, meeting: Meeting, number: int
+) -> tuple[Paragraph, MinutesVersion, Mapping[str, Any]]:
+    """Return a § that everybody has signed, the version that holds it, and it as it was frozen.
+
+    Raises:
+        DomainError: ``correction.not_attested``. NotFound: when there is no such §.
+    """
+    rows = minutes.paragraphs_of(session, meeting.id)
+    paragraph = db.or_404(next((row for row in rows if row.number == number), None))
+    version = minutes.current_version(session, meeting.id)
+    if version is None or meeting.state not in ATTESTED:
+        version = minutes.current_version(session, meeting.id, paragraph.id)
+    if version is None or version.waiting:
+        raise DomainError("correction.not_attested")
+    frozen = version.data["paragrafer"]
+    return paragraph, version, next(row for row in frozen if row["tal"] == number)
+
+
+def prepare(
+    session: Session, *, actor: Actor, meeting: Meeting, number: int, wanted: WantedCorrection
+) -> Prepared:
+    """Return a rättelse as it would be signed now; nothing is kept.
+
+    Raises:
+        DomainError: what :func:`attested_paragraph` and :func:`domain.check` raise;
+            ``correction.recused``.
+    """
+    paragraph, version, row = attested_paragraph(session, meeting, number)
+    facts = minutes.minutes_whole(session, meeting.id)
+    own = (one for one in facts.attendees if one.person_id == actor.person_id)
+    if any(recused_in_part(one, facts.by_id(paragraph.id).place) for one in own):
+        raise DomainError("correction.recused")
+    check(wanted, row)
+    today, following = clock.today(), queries.last_number(session, meeting.id) + 1
+    # The chair makes it where the person leads the body, else the director.
+    chairs = (Role.CHAIR, meeting.body_id) in actor.seats
+    context = correction_context(
+        version,
+        row,
+        wanted,
+        number=following,
+        made_on=today,
+        name=actor.name,
+        role=ROLE_WORDS[Role.CHAIR if chairs else Role.DIRECTOR],
+    )
+    made = documents.render_document(
+        session, kinds.RATTELSE, context, correction_properties(context, today)
+    )
+    return Prepared(following, context, made.content, made.sha256, paragraph, version)
+
+
+def correct(
+    session: Session,
+    *,
+    actor: Actor,
+    meeting: Meeting,
+    number: int,
+    wanted: WantedCorrection,
+    sha256: str,
+    strong: Mapping[str, str],
+) -> Correction:
+    """Sign and keep a rättelse of § ``number``; the attested bytes stay as they are (rule UNL).
+
+    ``sha256`` is that of the bytes that the person read, ``strong`` what
+    :func:`confirm_strongly` asks for.
+
+    Raises:
+        DomainError: what :func:`prepare` and :func:`confirm_strongly` raise;
+            ``correction.changed`` when the bytes became others.
+    """
+    meetings.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
+    made = prepare(session, actor=actor, meeting=meeting, number=number, wanted=wanted)
+    if made.sha256 != sha256:
+        raise DomainError("correction.changed")
+    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
+    file_version = documents.store(
+        session,
+        actor=actor,
+        kind=kinds.RATTELSE.name,
+        title=str(made.context["rubrik"]),
+        filename=correction_filename(made.context, made.number),
+        media_type=domain.DOCX,
+        content=made.content,
+        data=made.context,
+    )
+    signed = made.context["underskrift"]
+    kept = Correction(
+        meeting_id=meeting.id,
+        paragraph_id=made.paragraph.id,
+        minutes_version_id=made.version.id,
+        number=made.number,
+        **asdict(wanted),
+        made_by_id=actor.person_id,
+        made_by=f"{signed['namn']}, {signed['roll']}",
+        made_at=clock.now(),
+        file_version_id=file_version.id,
+        sha256=file_version.sha256,
+        assurance=assurance,
+    )
+    session.add(kept)
+    session.flush()
+    _register(session, actor, meeting, kept, made)
+    sealing.request_pdf(session, source=file_version, sealed=True)
+    return kept
+
+
+def _register(
+    session: Session, actor: Actor, meeting: Meeting, kept: Correction, made: Prepared
+) -> None:
+    """Register it on the case of the minutes and on that of the §, and write the log (rule O4)."""
+    name = made.context["paragraf"]
+    for case_id in sorted(filter(None, {meeting.case_id, made.paragraph.case_id})):
+        register.register_record(
+            session,
+            actor=actor,
+            case_id=case_id,
+            content=f"{title(kept.number)} av {name} den {meeting.day.text}",
+            file_version_ids=[kept.file_version_id],
+        )
+    said = f"rättade {name}: ”{kept.was}” ska vara ”{kept.should_be}”"
+    facts = {"sha256": kept.sha256, "assurance": kept.assurance}
+    _note(session, actor, meeting, "made", said, **facts)
+
+
+def paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[ParagraphNote]:
+    """Return the rättelser of §§ as the minutes, their extracts and lists show them."""
+    found = queries.of_paragraphs(session, paragraph_ids)
+    if not found:
+        return []
+    charter = association.charter(session)
+    return [
+        ParagraphNote(
+            paragraph_id=row.paragraph_id,
+            number=row.number,
+            title=title(row.number),
+            text=_sentence(row, paragraph_label(charter, row)),
+        )
+        for rows in found.values()
+        for row in rows
+    ]
+
+
+def _sentence(row: queries.CorrectionRow, name: str) -> str:
+    wanted, made_on = (
+        WantedCorrection(row.was, row.should_be, row.reason),
+        clock.local_date(row.made_at),
+    )
+    return sentence(name, row.held_on, wanted, made_by=row.made_by, made_on=made_on)
+
+
+def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
+    """Return what the § of a rättelse is called."""
+    year = row.held_on.year
+    return label(charter.pattern_of(row.body_id, year), row.paragraph_number, year)
+
+
+def verify_corrections(session: Session) -> list[Verification]:
+    """Look whether every rättelse still has the bytes that were signed (rules UNL, O4)."""
+    rows = queries.all_corrections(session)
+    findings = tuple(
+        Finding(f"correction {row.id}", f"{title(row.number)} har inte den fil som skrevs under.")
+        for row in rows
+        if row.file_version.sha256 != row.sha256 or documents.describe_file_damage(row.sha256)
+    )
+    return [Verification(f"{len(rows)} rättelser", findings)]

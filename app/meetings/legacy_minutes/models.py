@@ -1,0 +1,60 @@
+"""What is read out of earlier minutes. The file in the register is the record; these rows are not.
+
+So they can be removed again, and nothing here is a meeting that anybody could be reminded of.
+"""
+
+from __future__ import annotations
+
+from datetime import date, time
+from typing import Any
+
+from sqlalchemy import ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.organisation.models import Body
+from app.association.register.models import Case
+from app.kernel.database.db import Base
+
+
+class EarlierMinutes(Base):
+    """One meeting from before Klubba."""
+
+    __tablename__ = "earlier_minutes"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
+    case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), unique=True)  # has the files
+    held_on: Mapped[date] = mapped_column(index=True)
+    opened_at: Mapped[time | None]
+    closed_at: Mapped[time | None]
+    place: Mapped[str]
+    attendance: Mapped[list[Any]]  # the fields of each ``domain.EarlierAttendee``
+    attested_on: Mapped[date | None]  # as the file says; nobody has attested anything here
+    posted_on: Mapped[date | None]
+
+    body: Mapped[Body] = relationship()
+    case: Mapped[Case] = relationship()
+    paragraphs: Mapped[list[EarlierParagraph]] = relationship(
+        order_by="EarlierParagraph.number", cascade="all, delete-orphan", back_populates="minutes"
+    )
+
+
+class EarlierParagraph(Base):
+    """One of its §§; some offices have begun with § 1 at every meeting."""
+
+    __tablename__ = "earlier_paragraph"
+    __table_args__ = (UniqueConstraint("minutes_id", "number"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    minutes_id: Mapped[int] = mapped_column(ForeignKey("earlier_minutes.id"))
+    number: Mapped[int]
+    heading: Mapped[str]
+    case_number: Mapped[str] = mapped_column(index=True)  # as written: the case may come later
+    background: Mapped[str]
+    clauses: Mapped[list[Any]]
+    plain: Mapped[bool]
+    dispatch_to: Mapped[list[Any]]
+    tables: Mapped[list[Any]]
+    withheld: Mapped[bool]
+
+    minutes: Mapped[EarlierMinutes] = relationship(back_populates="paragraphs")

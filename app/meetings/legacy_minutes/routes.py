@@ -1,0 +1,146 @@
+"""The page of earlier minutes, and the ways to it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TYPE_CHECKING
+
+from flask import Blueprint, render_template, url_for
+from sqlalchemy.orm import Session
+
+from app.association.register import queries as register
+from app.association.register.domain import READ_REGISTER, CasePanel, DecisionCited
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import NotFound
+from app.kernel.core.hooks import PanelLink
+from app.kernel.database import db
+from app.kernel.http import ui
+from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.web import ViewResponse, download_stored
+from app.meetings.legacy_minutes import queries
+from app.meetings.legacy_minutes.domain import (
+    OWN_CASE,
+    EarlierAttendee,
+    EarlierParagraphFacts,
+    span,
+)
+from app.meetings.legacy_minutes.models import EarlierMinutes
+from app.meetings.legacy_minutes.policies import READ_EARLIER
+
+if TYPE_CHECKING:
+    from app.association.register.models import Case
+
+pages = Blueprint("earlier", __name__, url_prefix="/tidigare-protokoll")
+
+
+@pages.get("/<int:minutes_id>")
+@requires(READ_EARLIER)
+def read(minutes_id: int) -> ViewResponse:
+    """Show what was read out of the minutes, and their files."""
+    minutes = _minutes(minutes_id)
+    records = register.records(db.session(), minutes.case_id)
+    files = _files(minutes, records)
+    whole = require_actor().may(READ_REGISTER) or minutes.id not in set(
+        db.session().scalars(queries.marked())
+    )
+    return render_template(
+        "meetings/legacy_minutes/read.html",
+        minutes=minutes,
+        paragraphs=[
+            one
+            if whole
+            else EarlierParagraphFacts(one.number, "", one.case_number, withheld=True).kept
+            for one in minutes.paragraphs
+        ],
+        span=span(one.number for one in minutes.paragraphs),
+        attendance=[EarlierAttendee(**one) for one in minutes.attendance],
+        cases=queries.cases_named(db.session(), minutes),
+        files=[file for _, file in files],
+        marked=len(files) < sum(len(record.files) for record in records),
+    )
+
+
+@pages.get("/<int:minutes_id>/fil/<int:file_version_id>")
+@requires(READ_EARLIER)
+def file(minutes_id: int, file_version_id: int) -> ViewResponse:
+    """Hand out a file as it came."""
+    session, minutes = db.session(), _minutes(minutes_id)
+    for serial, row in _files(minutes, register.records(session, minutes.case_id)):
+        if row.id == file_version_id:
+            found = register.record_file(
+                session, case_id=minutes.case_id, serial=serial, file_version_id=row.id
+            )
+            return download_stored(found)
+    raise NotFound
+
+
+def _minutes(minutes_id: int) -> EarlierMinutes:
+    found = queries.minutes(db.session(), minutes_id)
+    authorize(READ_EARLIER, found)
+    return found
+
+
+def _files(
+    minutes: EarlierMinutes, records: list[register.RecordRow]
+) -> list[tuple[int, register.FileRow]]:
+    """Return the minutes' own files; marked ones only to those who read the register (rule O3)."""
+    return [
+        (record.serial, file)
+        for record in records
+        if require_actor().may(READ_REGISTER)
+        or (record.moved_in and not (record.provision or minutes.case.confidentiality_provision))
+        for file in record.files
+    ]
+
+
+def listed(session: Session, actor: Actor) -> list[tuple[int, PanelLink]]:
+    """Return the meetings that somebody may read of, for the list of meetings."""
+    return [
+        (row.held_on.year, _meeting_link(row))
+        for row in queries.listed(session)
+        if actor.may(READ_EARLIER, row)
+    ]
+
+
+def _meeting_link(row: queries.MinutesRow) -> PanelLink:
+    numbers = span({one for one in (row.first, row.last) if one})
+    return PanelLink(
+        f"{row.body_name} {ui.short_date(row.held_on)}",
+        url_for("earlier.read", minutes_id=row.id),
+        note=", ".join(filter(None, (numbers, row.place))),
+    )
+
+
+def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+    """Return the minutes whose files a case holds, or the earlier §§ that name it."""
+    own = queries.kept_in(session, case.id) if case.number.startswith(OWN_CASE) else None
+    if own is not None and actor.may(READ_EARLIER, own):
+        link = PanelLink("Läs protokollet", url_for("earlier.read", minutes_id=own.id))
+        return CasePanel("Protokoll från tiden före Klubba", (link,))
+    links = tuple(
+        PanelLink(
+            f"{row.body_name} {ui.short_date(row.held_on)}, § {row.number}",
+            _place(row),
+            note=row.heading,
+        )
+        for row in queries.about(session, case.number)
+        if actor.may(READ_EARLIER, row)
+    )
+    return CasePanel("Behandlat före Klubba", links)
+
+
+def decision_places(
+    session: Session, actor: Actor, cited: Collection[DecisionCited]
+) -> dict[DecisionCited, str]:
+    """Return where somebody reads §§ from before Klubba, if their minutes came along."""
+    known = queries.cited(session, {one.earlier_on for one in cited if one.earlier_on})
+    rows = {
+        one: known.get((one.earlier_on, int(number)))
+        for one in cited
+        if one.earlier_on and (number := one.paragraph_label.removeprefix("§ ")).isdecimal()
+    }
+    return {one: _place(row) for one, row in rows.items() if row and actor.may(READ_EARLIER, row)}
+
+
+def _place(row: queries.EarlierDecisionRow) -> str:
+    return url_for("earlier.read", minutes_id=row.minutes_id, _anchor=f"p{row.number}")

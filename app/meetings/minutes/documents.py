@@ -1,0 +1,286 @@
+"""The data that the Word documents of minutes are filled with, and that their pages show."""
+
+from collections.abc import Mapping, Sequence
+from datetime import date
+from typing import Any, cast
+
+from app.association.organisation.domain import Letterhead, in_text, letterhead, whose
+from app.documents.word import Value, parse_prose, parse_prose_lines
+from app.kernel.text.swedish import capfirst, format_day, join_words
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, lines_of
+from app.meetings.minutes.domain.terms import LISTS, runs, runs_label, signatures_at
+from app.meetings.minutes.models import MinutesVersion
+
+Context = dict[str, Value]
+
+
+def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
+    """Return the data of the minutes: what is frozen, and what the page of them shows."""
+    people = roster.roster(facts)
+    wanted = freezing.signers(facts)
+    meeting = f"{whose(in_text(facts.body_name))} sammanträde den {facts.hours.dates_in_words}"
+    return {
+        "forbund": letterhead(association),
+        "dokumenttyp": "Protokoll",
+        "organ": facts.body_name,
+        "datum": facts.held_on.isoformat(),
+        "sammantradesdatum": facts.hours.dates,
+        "dnr": facts.case_number,
+        "rubrik": f"Protokoll från {meeting}",
+        **_rosters(people),
+        "franvarande": _absent(people.absent),
+        "plats_och_tid": f"{facts.place}, {outcomes.sittings(facts)}",
+        "justerare": join_words(person.name for person in facts.attesters),
+        "justeringens_plats_och_tid": _attestation_words(facts),
+        "justeras_senast": dates_of(facts).last_day.isoformat(),
+        "paragrafspann": facts.span,
+        "beslut_forst": facts.charter.decision_first,
+        "underskrifter": [
+            freezing.signature_row(
+                one,
+                wrote_too=freezing.also_wrote(facts, one),
+                spans=freezing.signed_spans(facts, one),
+            )
+            for one in wanted
+        ],
+        "signatarer": [{"namn": signer.name, "initialer": ""} for signer in wanted],
+        "anslag": {
+            "organ": f"{facts.body_name} för {association.name}",
+            "sammantradesdatum": facts.hours.dates,
+            "paragrafspann": facts.span,
+            "anslaget_satts_upp": "",
+            "overklagande_sista_dag": "",
+            "anslaget_tas_ned": "",
+            "forvaras": facts.kept_at,
+            "underskrift": "",
+        },
+        "paragrafer": [_paragraph(facts, one) for one in facts.paragraphs],
+        "deltagande": _participation(facts),
+    }
+
+
+def dates_of(facts: MinutesFacts) -> freezing.AttestationDates:
+    """Return when the minutes are to be attested, by the association's rules (rule K7)."""
+    return freezing.attestation_dates(facts.hours.last_day, facts.charter)
+
+
+def signed_context(version: MinutesVersion) -> Context:
+    """Return the frozen data with the day of each signature, for the page; the bytes stay."""
+    rows = zip(version.data["underskrifter"], version.signatures, strict=True)
+    signed = [{**row, "justerat": one.attested_on.isoformat() if one else ""} for row, one in rows]
+    return {**version.data, "underskrifter": signed}
+
+
+def extract_context(
+    frozen: Mapping[str, Any],
+    *,
+    numbers: Sequence[int],
+    pattern: str,
+    year: int,
+    attested: Sequence[date],
+    posted: str,
+    certified_by: tuple[str, str],
+    town_and_day: str,
+) -> Context:
+    """Return the data of an extract: some §§ of the frozen minutes and who took part in them.
+
+    ``frozen`` is the data that the minutes were made from, ``attested`` the day of each signature
+    in the order of the signers, ``posted`` a sentence about the notice, ``certified_by`` a name
+    and what the person is.
+    """
+    chosen = [i for i, one in enumerate(frozen["paragrafer"]) if one["tal"] in set(numbers)]
+    rows = [frozen["paragrafer"][i] for i in chosen]
+    cases = {row["dnr"] for row in rows if row["dnr"]}
+    last = max(attested)
+    return {
+        **{name: frozen[name] for name in ("forbund", "organ", "datum", "sammantradesdatum")},
+        **_took_part(frozen, chosen, pattern, year),
+        "dokumenttyp": "Protokollsutdrag",
+        "dnr": cases.pop() if len(cases) == 1 else frozen["dnr"],
+        "rubrik": frozen["rubrik"].replace("Protokoll från", "Utdrag ur protokoll från", 1),
+        "plats_och_tid": frozen["plats_och_tid"],
+        "justerare": frozen["justerare"],
+        "paragrafspann": runs_label(pattern, runs(sorted(numbers)), year),
+        "beslut_forst": frozen["beslut_forst"],
+        **signatures_at(frozen, numbers, attested=attested, pattern=pattern, year=year),
+        "justerat": f"Protokollet justerades den {format_day(last)}.",
+        "anslaget": posted,
+        "bestyrkande": {
+            "text": "Utdragets överensstämmelse med protokollet intygas.",
+            "ort_datum": town_and_day,
+            "namn": certified_by[0],
+            "roll": certified_by[1],
+        },
+        "paragrafer": rows,
+    }
+
+
+def _attestation_words(facts: MinutesFacts) -> str:
+    """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", or the last day (rule K7)."""
+    place, day, at = facts.attestation_place, facts.attestation_on, facts.attestation_time
+    when = f"senast den {format_day(dates_of(facts).last_day)}"
+    if day is not None:
+        when = f"{format_day(day, 'EEEE')}en den {format_day(day)}{sentences.at_words(at)}"
+    return capfirst(f"{place}, {when}" if place else when)
+
+
+def _rosters(lists: roster.Roster) -> Context:
+    groups = (lists.deciding, lists.not_serving, lists.others)
+    return {
+        name: [_person(name, entry) for entry in group]
+        for name, group in zip(LISTS, groups, strict=True)
+    }
+
+
+def _absent(entries: Sequence[roster.RosterLine]) -> list[Value]:
+    """Return those with a seat who never came."""
+    return [
+        {name: value for name, value in _person("franvarande", one).items() if name != "paragrafer"}
+        for one in entries
+    ]
+
+
+def _person(group: str, entry: roster.RosterLine) -> Context:
+    person: Context = {
+        "namn": entry.name,
+        "roll": entry.role,
+        "organisation": entry.organisation,
+        "text": f"{entry.name}, {entry.role}",
+        "paragrafer": entry.spans,
+    }
+    if group == "beslutande":
+        person["ersatter"] = ", ".join(" ".join(filter(None, pair)) for pair in entry.replaces)
+    if group == "ovriga":
+        person |= {"roll": "", "titel": entry.role}
+    return person
+
+
+def _participation(facts: MinutesFacts) -> Context:
+    """Return who took part in each § and its quorum, for extracts from the frozen data alone."""
+    people: list[Context] = []
+    places = []
+    for one in facts.paragraphs:
+        found = _rosters(roster.roster_at(facts, one.place))
+        place: Context = {"beslutsforhet": roster.quorum_words(facts.table, one.place)}
+        for name in LISTS:
+            rows = cast("list[Context]", found[name])
+            people += [row for row in rows if row not in people]
+            place[name] = [people.index(row) for row in rows]
+        places.append(place)
+    return {"personer": people, "paragrafer": places}
+
+
+def _took_part(
+    frozen: Mapping[str, Any], chosen: Sequence[int], pattern: str, year: int
+) -> Context:
+    """Return the three lists for the chosen §§; whoever was not at all of them gets the §§."""
+    people, places = frozen["deltagande"]["personer"], frozen["deltagande"]["paragrafer"]
+    lists: dict[str, list[dict[str, Any]]] = {}
+    for name in LISTS:
+        seen: list[tuple[dict[str, Any], list[int], list[str]]] = []  # with whole §§ and parts
+        for i in chosen:
+            for person in (people[at] for at in places[i][name]):
+                known = next((one for one in seen if _alike(one[0], person)), None)
+                if known is None:
+                    known = ({**person}, [], [])
+                    seen.append(known)
+                row, whole, parts = known
+                if len(person["roll"]) > len(row["roll"]):
+                    row |= {"roll": person["roll"], "text": person["text"]}
+                if person["paragrafer"]:
+                    parts.append(person["paragrafer"])
+                else:
+                    whole.append(frozen["paragrafer"][i]["tal"])
+        lists[name] = [
+            {**row, "paragrafer": ", ".join([*_spans(whole, pattern, year), *parts])}
+            if len(whole) < len(chosen)
+            else row
+            for row, whole, parts in seen
+        ]
+    # Whoever has served stands among those who decided alone, as on the minutes' front page.
+    served = {(row["namn"], row["organisation"]) for row in lists[LISTS[0]]}
+    idle = [row for row in lists[LISTS[1]] if (row["namn"], row["organisation"]) not in served]
+    return {**lists, LISTS[1]: idle}
+
+
+def _alike(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
+    """Say whether two rows are one person, who at most did something more in a part of a §."""
+    names = ("namn", "organisation", "titel", "ersatter")
+    if any(one.get(name) != other.get(name) for name in names):
+        return False
+    short, long = sorted((one["roll"], other["roll"]), key=len)
+    return bool(short == long or (long.startswith(short) and "del av" in long))
+
+
+def _spans(numbers: Sequence[int], pattern: str, year: int) -> list[str]:
+    return [runs_label(pattern, runs(numbers), year)] if numbers else []
+
+
+def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
+    charter = facts.charter
+    proposal = _proposal(one)
+    return {
+        "tal": one.number,
+        "nummer": one.label,
+        "rubrik": one.heading,
+        "dnr": one.case_number,
+        "omedelbart_justerad": outcomes.immediate_sentence(one),
+        "narvaro": opening_sentences(facts, one.place),
+        "jav": list(roster.recusal_sentences(facts, one.place)),
+        "bakgrund": parse_prose(one.background, marked=one.marked_up),
+        "forslag_inledning": _lead(charter.proposal_words) if proposal else "",
+        "forslag": proposal,
+        **acts.deliberation_data(facts, one),
+        "beslut_inledning": _lead(charter.decision_words) if one.clauses else "",
+        "beslut": list(one.clauses),
+        "reservationer_rubrik": acts.reservation_heading(facts, one.place),
+        "reservationer": list(acts.reservation_sentences(facts, one.place)),
+        "anteckningar": [
+            *acts.statement_sentences(facts, one.place),
+            *sentences.leaving_sentences(facts, one.place),
+            *outcomes.closing_notes(one),
+            *parse_prose_lines(one.notes, marked=one.notes_marked_up),
+        ],
+        "bilagor": [
+            {
+                "nr": str(annex.number),
+                "titel": annex.title,
+                "text": f"Bilaga {annex.number}, {annex.title}",
+            }
+            for annex in one.annexes
+        ],
+        "expedieras": lines_of(one.dispatch_to),
+    }
+
+
+def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
+    """Return what is told first at a §: its order, doors, who comes and goes, adjournments."""
+    return [
+        *outcomes.course_sentences(facts, place),
+        *sentences.presence_sentences(facts, place),
+        *outcomes.break_sentences(facts, place),
+    ]
+
+
+def composed_sentences(facts: MinutesFacts, place: int) -> list[str]:
+    """Return all that the minutes say by themselves at a §, for those who write it."""
+    return [
+        *opening_sentences(facts, place),
+        *sentences.leaving_sentences(facts, place),
+        *roster.recusal_sentences(facts, place),
+    ]
+
+
+def _proposal(one: ParagraphFacts) -> list[Value]:
+    """Return the proposal where the decision became another one; standing items have none."""
+    same = one.proposal == tuple(text for text in one.clauses if text != outcomes.IMMEDIATE_CLAUSE)
+    return (
+        [] if same or not one.clauses or one.standing is not StandingPart.NONE else [*one.proposal]
+    )
+
+
+def _lead(words: str) -> str:
+    """Return the words without the colon that the layout writes."""
+    return words.strip().removesuffix(":")

@@ -1,0 +1,362 @@
+"""Everything that the minutes of one meeting say, frozen: what all arithmetic here works on. Pure.
+
+Places in the minutes are counted from 1 in the order of the paragraphs; they are not § numbers.
+
+People are told by the ids of their rows in the roster (``Attendee.id``).
+"""
+
+import re
+from collections.abc import Container, Iterable
+from dataclasses import dataclass, field
+from datetime import date, time
+from enum import StrEnum
+from functools import cached_property
+from typing import Any, ClassVar
+
+from app.association.organisation.domain import Charter
+from app.meetings.agenda.domain import Hours, ItemKind, MeetingState, StandingPart
+from app.meetings.minutes.domain import terms
+from app.meetings.minutes.domain.presence import Attendee, PresenceTable, presence_table
+from app.meetings.minutes.domain.terms import MendedAt, Problem, Weight
+
+_LEAD = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)
+
+
+def about(question: str) -> str:
+    """Return " i frågan om stödet till Vägen vidare"; nothing for a § as such."""
+    return f" i frågan om {question}" if question else ""
+
+
+def question_words(typed: str) -> str:
+    """Return what follows "frågan om", however much of it was typed."""
+    return _LEAD.sub("", " ".join(typed.split())).rstrip(".")
+
+
+def lines_of(text: str) -> list[str]:
+    """Return the lines of a text that have something on them."""
+    return [line for line in map(str.strip, text.splitlines()) if line]
+
+
+class ActKind(StrEnum):
+    """What a § can hold several of besides its text and its decision."""
+
+    MOTION = "motions"
+    PROPOSITION = "propositions"
+    BALLOT = "ballots"
+    DISSENT = "dissents"
+    STATEMENT = "statements"
+
+
+@dataclass(frozen=True, slots=True)
+class MotionFacts:
+    """What somebody moved; ``text`` follows "yrkar att" and is empty for the usual words."""
+
+    part: ClassVar = ActKind.MOTION
+    id: int
+    kind: terms.MotionKind
+    movers: tuple[int, ...]
+    text: str = ""
+    withdrawn: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class PropositionFacts:
+    """One question that the chair put, and what the chair found."""
+
+    part: ClassVar = ActKind.PROPOSITION
+    id: int
+    asked: str
+    found: str
+
+
+@dataclass(frozen=True, slots=True)
+class CandidateFacts:
+    """Somebody who got votes in an election."""
+
+    name: str
+    votes: int
+
+
+@dataclass(frozen=True, slots=True)
+class BallotFacts:
+    """One vote: by name with ``votes``, or secret with counts only."""
+
+    part: ClassVar = ActKind.BALLOT
+    id: int
+    kind: terms.BallotKind = terms.BallotKind.QUESTION
+    secret: bool = False
+    yes_means: str = ""
+    no_means: str = ""
+    majority: terms.Majority = terms.Majority.SIMPLE
+    votes: tuple[tuple[int, terms.Choice], ...] = ()
+    yes_count: int | None = None
+    no_count: int | None = None
+    abstain_count: int | None = None
+    casting: terms.Choice | None = None
+    lot_fell_on: str = ""
+    candidates: tuple[CandidateFacts, ...] = ()
+    question: str = ""  # of a § where others take part in it than in the rest
+    # How many propositions had been put when it was held; None: all of them. It is no part of what
+    # the ballot says, so nobody meets a conflict because the order changed.
+    put_before: int | None = field(default=None, compare=False, repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class DissentFacts:
+    """Somebody's dissent; ``motion_id`` is the motion that it speaks for."""
+
+    part: ClassVar = ActKind.DISSENT
+    id: int
+    attendee_id: int
+    notified_at: time
+    motion_id: int | None = None
+    motivation: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class StatementFacts:
+    """What is noted after the decision, for somebody or for the body."""
+
+    part: ClassVar = ActKind.STATEMENT
+    id: int
+    kind: terms.StatementKind
+    text: str
+    attendee_id: int | None = None
+
+
+Thing = MotionFacts | PropositionFacts | BallotFacts | DissentFacts | StatementFacts
+
+
+@dataclass(frozen=True, slots=True)
+class Deliberation:
+    """All that happened at one § besides the decision itself."""
+
+    motions: tuple[MotionFacts, ...] = ()
+    propositions: tuple[PropositionFacts, ...] = ()
+    ballots: tuple[BallotFacts, ...] = ()
+    not_taking_part: tuple[int, ...] = ()
+    dissents: tuple[DissentFacts, ...] = ()
+    statements: tuple[StatementFacts, ...] = ()
+
+    def find(self, part: ActKind, row_id: int) -> Any:
+        """Return one thing of a kind, or None."""
+        return next((thing for thing in getattr(self, part) if thing.id == row_id), None)
+
+    @property
+    def standing_motions(self) -> tuple[MotionFacts, ...]:
+        """Return the motions that were not withdrawn (rule K3)."""
+        return tuple(motion for motion in self.motions if not motion.withdrawn)
+
+    @property
+    def in_turn(self) -> tuple[PropositionFacts | BallotFacts, ...]:
+        """Return the propositions and the ballots in the order in which they came (rule K3)."""
+        put = len(self.propositions)
+        found: list[PropositionFacts | BallotFacts] = list(self.propositions)
+        for ballot in reversed(self.ballots):
+            found.insert(put if ballot.put_before is None else ballot.put_before, ballot)
+        return tuple(found)
+
+
+NOTHING = Deliberation()
+
+
+WRITING_STATES = frozenset({MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING})
+
+ASKS_FOR_DECISION = frozenset({ItemKind.DECISION, ItemKind.ELECTION})
+
+
+@dataclass(frozen=True, slots=True)
+class AnnexFacts:
+    """A paper to the meeting."""
+
+    id: int
+    number: int
+    title: str
+    file_version_id: int
+    filename: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ImmediateFacts:
+    """The frozen version of a § that is attested by itself (rule IMM)."""
+
+    version_id: int
+    attested_on: date | None = None  # the day of the last signature, when everybody has signed
+
+
+@dataclass(frozen=True, slots=True)
+class ParagraphFacts:
+    """One § as it stands, with what the agenda had for it."""
+
+    id: int
+    place: int  # 1, 2, 3 …
+    kind: ItemKind
+    heading: str
+    number: int = 0  # preliminary until the minutes are frozen (rule NUM)
+    numbered: bool = False  # the number is final
+    label: str = ""  # "§ 57"
+    standing: StandingPart = StandingPart.NONE
+    agenda_item_id: int | None = None
+    agenda_position: int | None = None  # the item's order on the agenda
+    agenda_number: str = ""  # "7", known when the §§ have another order than the agenda
+    added: bool = False  # at the meeting or late: not on the agenda that was sent
+    case_id: int | None = None
+    case_number: str = ""
+    background: str = ""
+    marked_up: bool = False  # signs in the background mean something
+    notes_marked_up: bool = False
+    clauses: tuple[str, ...] = ()  # the decision, without the word "att"
+    proposal: tuple[str, ...] = ()  # the agenda's proposed decision
+    presenter: str = ""
+    notes: str = ""
+    dispatch_to: str = ""  # lines
+    from_proposal: bool = False  # the decision has not been touched
+    annexes: tuple[AnnexFacts, ...] = ()
+    version: int = 0
+    outcome: terms.Outcome = terms.Outcome.NONE
+    outcome_reason: str = ""
+    tabled_until: date | None = None
+    behind_closed_doors: bool = False
+    at_once: bool = False  # attested at once (rule IMM)
+    immediate_version: ImmediateFacts | None = None  # it is not written while it has one
+    deliberation: Deliberation = NOTHING
+
+    def problem(
+        self,
+        code: str,
+        sentence: str,
+        place: MendedAt = MendedAt.PARAGRAPH,
+        weight: Weight = Weight.ERROR,
+    ) -> Problem:
+        """Return something about this § that stops the freezing."""
+        return Problem(f"freeze.{code}", self.place, f"{self.label}: {sentence}", place, weight)
+
+    def warning(self, code: str, sentence: str, place: MendedAt = MendedAt.PARAGRAPH) -> Problem:
+        """Return something about this § that is only pointed out."""
+        return self.problem(code, sentence, place, Weight.WARNING)
+
+
+@dataclass(frozen=True, slots=True)
+class Break:
+    """An adjournment, told at the place that it came at."""
+
+    id: int
+    place: int
+    starts_at: time
+    ends_at: time
+
+    @property
+    def over_night(self) -> bool:
+        """Say whether the meeting went on the day after."""
+        return self.ends_at < self.starts_at
+
+
+@dataclass(frozen=True)  # without slots: who was there is worked out once
+class MinutesFacts:
+    """The whole minutes of one meeting."""
+
+    meeting_id: int
+    minutes_id: int
+    version: int  # of the minutes row: place, times, attestation
+    state: MeetingState
+    body_id: int
+    body_name: str
+    held_on: date
+    starts_at: time  # as planned
+    ends_at: time
+    opened_at: time | None  # as it was
+    closed_at: time | None
+    place: str
+    case_id: int
+    case_number: str
+    charter: Charter
+    seats: int  # ordinary seats, vacant ones included (rule F13)
+    series: str  # "1:2016", the § numbers' series
+    ends_on: date | None = None  # as planned, when that is another day
+    closed_on: date | None = None  # as it was, likewise
+    attestation_place: str = ""
+    attestation_on: date | None = None
+    attestation_time: time | None = None
+    kept_at: str = ""
+    distance_basis: str = ""  # the board's decision that allows distance (rule F16)
+    breaks: tuple[Break, ...] = ()
+    attendees: tuple[Attendee, ...] = ()
+    paragraphs: tuple[ParagraphFacts, ...] = ()
+
+    @cached_property
+    def table(self) -> PresenceTable:
+        """Return who was there and who served at every §."""
+        return presence_table(self.attendees, len(self.paragraphs), self.seats)
+
+    @property
+    def planned(self) -> Hours:
+        """Return the hours as they were planned."""
+        return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+
+    @property
+    def hours(self) -> Hours:
+        """Return when the meeting really was held, as planned until it has been closed."""
+        return self.planned.as_it_was(self.opened_at, self.closed_at, self.closed_on)
+
+    @property
+    def writable(self) -> bool:
+        """Say whether the minutes may still be written: opened and not frozen."""
+        return self.state in WRITING_STATES
+
+    @property
+    def span(self) -> str:
+        """Return all §§: "§§ 57–70", or nothing when there is none."""
+        return self.span_of(1, len(self.paragraphs))
+
+    @property
+    def chair(self) -> Attendee | None:
+        """Return who leads the meeting, where nobody else is chosen."""
+        return next((person for person in self.attendees if person.chairs), None)
+
+    @property
+    def secretary(self) -> Attendee | None:
+        """Return who takes the minutes."""
+        return next((person for person in self.attendees if person.takes_minutes), None)
+
+    @property
+    def attesters(self) -> tuple[Attendee, ...]:
+        """Return the elected attesters."""
+        return tuple(person for person in self.attendees if person.attests)
+
+    def attendee(self, attendee_id: int | None) -> Attendee | None:
+        """Return one person of the roster."""
+        return next((person for person in self.attendees if person.id == attendee_id), None)
+
+    def names(self, ids: Container[int]) -> list[str]:
+        """Return the names of some people, in the order of the roster."""
+        return [person.name for person in self.attendees if person.id in ids]
+
+    def paragraph(self, paragraph_id: int) -> ParagraphFacts | None:
+        """Return one § by its id, or None when it is gone."""
+        return next((row for row in self.paragraphs if row.id == paragraph_id), None)
+
+    def by_id(self, paragraph_id: int) -> ParagraphFacts:
+        """Return a § that is known to be in these minutes."""
+        return next(row for row in self.paragraphs if row.id == paragraph_id)
+
+    def at(self, place: int) -> ParagraphFacts:
+        """Return the § at a place, counted from 1."""
+        return self.paragraphs[place - 1]
+
+    def beside(self, one: ParagraphFacts, step: int) -> ParagraphFacts | None:
+        """Return the § so many places before or after another, or None past the ends."""
+        return self.at(one.place + step) if one.place + step in self.table.every else None
+
+    @property
+    def pattern(self) -> str:
+        """Return how this body's § numbers of the year read (rule NUM)."""
+        return self.charter.pattern_of(self.body_id, self.held_on.year)
+
+    def span_of(self, first: int, last: int) -> str:
+        """Return "§§ 61–70" or "§ 63" for the places from first to last."""
+        return self.spans(range(first, last + 1))
+
+    def spans(self, places: Iterable[int]) -> str:
+        """Return "§§ 57–63, 65–70" for some places."""
+        numbers = {self.at(place).number for place in places}
+        return terms.runs_label(self.pattern, terms.runs(numbers), self.held_on.year)

@@ -1,0 +1,349 @@
+"""The words of minutes: capacities, modes, changes, signers, methods, § numbers. Pure."""
+
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from typing import Any
+
+from app.association.organisation.domain import filled
+from app.kernel.core.hooks import PanelLink
+from app.meetings.agenda.domain import MeetingState
+
+
+class Capacity(StrEnum):
+    """In which capacity somebody is at the meeting."""
+
+    CHAIR = "chair"
+    VICE_CHAIR = "vice_chair"
+    REGULAR = "regular"
+    SUBSTITUTE = "substitute"
+    OFFICIAL = "official"
+    CO_OPTED = "co_opted"
+    PRESENTER = "presenter"
+    GUEST = "guest"
+
+
+CAPACITY_WORDS = {
+    Capacity.CHAIR: "ordförande",
+    Capacity.VICE_CHAIR: "vice ordförande",
+    Capacity.REGULAR: "ledamot",
+    Capacity.SUBSTITUTE: "ersättare",
+    Capacity.OFFICIAL: "tjänsteperson",
+    Capacity.CO_OPTED: "adjungerad",
+    Capacity.PRESENTER: "föredragande",
+    Capacity.GUEST: "gäst",
+}
+
+SEATED = frozenset({Capacity.CHAIR, Capacity.VICE_CHAIR, Capacity.REGULAR})
+BOARD = SEATED | {Capacity.SUBSTITUTE}  # those who may lead and attest
+
+
+class Mode(StrEnum):
+    """How somebody takes part (rule F16)."""
+
+    IN_ROOM = "in_room"
+    VIDEO = "video"
+    AUDIO = "audio"
+
+
+class ChangeKind(StrEnum):
+    """An exception from somebody's default presence, from one § to another."""
+
+    ARRIVED = "arrived"
+    LEFT = "left"
+    PRESENT = "present"
+    ABSENT = "absent"
+    SERVING = "serving"
+    RECUSED = "recused"
+    CHAIRING = "chairing"  # leads these §§ in the ordinary chair's place
+    WRITING = "writing"  # takes the minutes of these §§
+    ASIDE = "aside"  # is there, and takes no part in the decision of one question
+
+
+class RecusalGround(StrEnum):
+    """Why somebody may be recused (KL 6:28)."""
+
+    PARTY = "party"
+    REPRESENTS = "represents"
+    SUPERVISION = "supervision"
+    ASSISTS = "assists"
+    OTHER = "other"
+
+
+class Ruling(StrEnum):
+    """How a matter of recusal ended: undisputed, or tried by the body (rules K12/K13)."""
+
+    UNDISPUTED = "undisputed"
+    RECUSED = "recused"
+    NOT_RECUSED = "not_recused"
+
+
+class Outcome(StrEnum):
+    """What became of the matter at a §."""
+
+    NONE = "none"  # nothing said yet, or nothing to say
+    DECIDED = "decided"
+    REFERRED_BACK = "referred_back"
+    TABLED = "tabled"
+    WITHDRAWN = "withdrawn"  # the matter is taken off
+    FILED = "filed"
+    NOTED = "noted"
+
+
+class MotionKind(StrEnum):
+    """What is moved (rule K3)."""
+
+    APPROVAL = "approval"
+    REJECTION = "rejection"
+    AMENDMENT = "amendment"
+    ADDITION = "addition"
+    REFERRAL_BACK = "referral_back"
+    TABLING = "tabling"
+
+
+class BallotKind(StrEnum):
+    """A vote on yes and no, or between candidates."""
+
+    QUESTION = "question"
+    ELECTION = "election"
+
+
+class Choice(StrEnum):
+    """How somebody voted; not taking part in the decision is no vote at all (rule K1)."""
+
+    YES = "yes"
+    NO = "no"
+    ABSTAINS = "abstains"
+
+
+class Majority(StrEnum):
+    """How many of the votes a yes needs (rule F15)."""
+
+    SIMPLE = "simple"
+    TWO_THIRDS = "two_thirds"
+    THREE_QUARTERS = "three_quarters"
+    UNANIMOUS = "unanimous"
+
+
+class StatementKind(StrEnum):
+    """What is noted for somebody after the decision (rule K2)."""
+
+    PARTICULAR = "particular"  # särskilt yttrande
+    NOTE = "note"  # protokollsanteckning
+
+
+class SignerRole(StrEnum):
+    """Why somebody signs the minutes (rule ATT)."""
+
+    CHAIR = "chair"
+    SECRETARY = "secretary"
+    ATTESTER = "attester"
+
+
+SIGNER_WORDS = {
+    SignerRole.CHAIR: "ordförande",
+    SignerRole.SECRETARY: "sekreterare",
+    SignerRole.ATTESTER: "justerare",
+}
+
+
+class AttestationMethod(StrEnum):
+    """How the same frozen bytes were confirmed."""
+
+    IN_TOOL = "in_tool"
+    ON_PAPER = "on_paper"
+    REMOTE = "remote"  # a signature service signed the digest
+    UPLOADED = "uploaded"  # a signing service was sent the document and returned it signed
+
+
+METHOD_WORDS = {
+    AttestationMethod.IN_TOOL: "Godkänt i Klubba",
+    AttestationMethod.ON_PAPER: "Undertecknat på papper",
+    AttestationMethod.REMOTE: "Undertecknat hos en underskriftstjänst",
+    AttestationMethod.UPLOADED: "Undertecknat hos en signeringstjänst",
+}
+
+# As the log says it.
+METHOD_SHORT = {
+    AttestationMethod.IN_TOOL: "i Klubba",
+    AttestationMethod.ON_PAPER: "på papper",
+    AttestationMethod.REMOTE: "hos en underskriftstjänst",
+    AttestationMethod.UPLOADED: "hos en signeringstjänst",
+}
+
+# Attested minutes are public records (rule O5); before that they are working material.
+ATTESTED = frozenset({MeetingState.ATTESTED, MeetingState.POSTED, MeetingState.FINAL})
+
+
+@dataclass(frozen=True, slots=True)
+class PanelAct:
+    """Something that somebody has said about the §, with one thing to do about it."""
+
+    text: str
+    note: str  # who and when
+    label: str  # what the button does
+    href: str  # where it is posted
+
+
+@dataclass(frozen=True, slots=True)
+class ParagraphPanel:
+    """A part of the § page: things that hang at the §, and links that add to them.
+
+    A panel with ``acts`` stands beside the text, the others under it.
+    """
+
+    heading: str = ""
+    rows: tuple[PanelLink, ...] = ()  # ``note`` is the word before the text
+    links: tuple[PanelLink, ...] = ()
+    acts: tuple[PanelAct, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class ParagraphNote:
+    """What was noted about a § after everybody had signed it: a rättelse (rule UNL)."""
+
+    paragraph_id: int
+    number: int  # of the note, in a series per meeting
+    title: str  # "Rättelse 1"
+    text: str
+
+
+class MendedAt(StrEnum):
+    """Where a problem is mended."""
+
+    PARAGRAPH = "paragraph"
+    ATTENDANCE = "attendance"
+    DISTANCE = "distance"  # who takes part from elsewhere, and with what support
+    DUTIES = "duties"  # who leads, takes the minutes and attests, where and when
+    CLOSING = "closing"
+    NEW_PARAGRAPH = "new_paragraph"
+    MEETING = "meeting"  # on the page of the meeting itself
+
+
+class Weight(StrEnum):
+    """Whether a problem stops the freezing or is only pointed out."""
+
+    ERROR = "error"
+    WARNING = "warning"
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """One thing that is missing: a stable code, where to mend it, and a Swedish sentence."""
+
+    code: str
+    position: int | None
+    sentence: str
+    place: MendedAt = MendedAt.DUTIES
+    weight: Weight = Weight.ERROR
+    attendee_id: int | None = None  # whom it is about, on a page of several
+    held_on: date | None = None  # when it is mended in the minutes of another meeting
+
+
+Run = tuple[int, int]
+
+_SIGN = "§"
+_RUN = re.compile(r"(\d+)(?:–(\d+))?")
+
+
+def counter_name(series: str) -> str:
+    """Return the name of the locked counter behind a series of § numbers."""
+    return f"paragraph:{series}"
+
+
+def series_of(body_id: int, year: int) -> str:
+    """Return the series of a body and a calendar year: "1:2016" (rule NUM)."""
+    return f"{body_id}:{year}"
+
+
+def label(pattern: str, number: int, year: int) -> str:
+    """Return "§ 57", "§ 57/2016" or "Nvsf 57"."""
+    return filled(pattern, str(number), year)
+
+
+def anchor(name: str) -> str:
+    """Return the id of a § on the page of the minutes: "p57"."""
+    return "p" + name.replace("§", "").strip().replace(" ", "-").replace("/", "-")
+
+
+def span_label(pattern: str, first: int, last: int, year: int) -> str:
+    """Return "§§ 57–70" (or "§§ 57–70/2016", "Nvsf 57–70"); one alone is its label."""
+    if first == last:
+        return label(pattern, first, year)
+    return _plural(filled(pattern, f"{first}–{last}", year))
+
+
+def runs(numbers: Iterable[int]) -> list[Run]:
+    """Return the numbers as runs without gaps: 1, 2, 3, 5 gives (1, 3), (5, 5)."""
+    found: list[Run] = []
+    for number in sorted(numbers):
+        if found and number == found[-1][1] + 1:
+            found[-1] = (found[-1][0], number)
+        else:
+            found.append((number, number))
+    return found
+
+
+def runs_label(pattern: str, found: Sequence[Run], year: int) -> str:
+    """Return several runs of numbers with one sign: "§§ 57–63, 65–70", "§§ 63, 65"."""
+    if not found:
+        return ""
+    if len(found) == 1:
+        return span_label(pattern, *found[0], year)
+    parts = [str(a) if a == b else f"{a}–{b}" for a, b in found]
+    return _plural(filled(pattern, ", ".join(parts), year))
+
+
+def numbers_in(pattern: str, text: str, year: int) -> set[int]:
+    """Return the numbers that :func:`runs_label` has written: 57, 58, 60 for "§§ 57–58, 60".
+
+    Also when the pattern has been changed since.
+    """
+    before, after = filled(pattern, "\n", year).split("\n")
+    singular = text[len(_SIGN) :] if text.startswith(_SIGN * 2) else text
+    found: set[int] = set()
+    for first, last in _RUN.findall(singular.removeprefix(before).removesuffix(after)):
+        found.update(range(int(first), int(last or first) + 1))
+    return found
+
+
+def _plural(text: str) -> str:
+    return f"{_SIGN}{text}" if text.startswith(_SIGN) else text
+
+
+Rows = list[dict[str, Any]]
+
+LISTS = ("beslutande", "ej_tjanstgorande", "ovriga")  # of people, in the data of a document
+
+
+def signed_for(frozen: Mapping[str, Any]) -> list[str]:
+    """Return the §§ of each signer in their order: "§§ 57–63, 65–70", or nothing for all."""
+    return [str(row.get("paragrafer", "")) for row in frozen["underskrifter"]]
+
+
+def signatures_at(
+    frozen: Mapping[str, Any],
+    numbers: Collection[int],
+    *,
+    attested: Sequence[date],
+    pattern: str,
+    year: int,
+) -> dict[str, Rows]:
+    """Return those who have signed some of these §§, and which when it is not all of them.
+
+    ``attested`` is the day of each signature in the order of the signers.
+    """
+    chosen = set(numbers)
+    rows: Rows = []
+    footer: Rows = []
+    signers = zip(frozen["underskrifter"], frozen["signatarer"], attested, strict=True)
+    for row, initials, day in signers:
+        spans = row.get("paragrafer", "")
+        own = chosen & numbers_in(pattern, spans, year) if spans else chosen
+        if own:
+            told = "" if own == chosen else runs_label(pattern, runs(own), year)
+            rows.append({**row, "paragrafer": told, "justerat": f"Justerat {day.isoformat()}"})
+            footer.append(initials)
+    return {"underskrifter": rows, "signatarer": footer}

@@ -1,0 +1,195 @@
+"""The minutes while they are written: how far each § has come, and what the big screen shows. Pure.
+
+Drafts, notes and the background that the secretary writes are not for the room; the proposal is the
+one that was sent, and a secret ballot gives its numbers alone.
+"""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.acts import deliberation_problems
+from app.meetings.minutes.domain.ballots import introduction, result
+from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.leading import overturned
+from app.meetings.minutes.domain.motions import motion_sentences
+from app.meetings.minutes.domain.presence import Quorum, recused_in_part
+from app.meetings.minutes.domain.roster import out_at
+from app.meetings.minutes.domain.terms import Outcome, Weight
+
+_MOST_MOTIONS = 2  # however short, each takes a line
+_LONG = 420  # characters that fit in large type on a screen of 1080 lines
+
+
+@dataclass(frozen=True, slots=True)
+class WallBallot:
+    """One ballot as it is read out: what was voted on, and what it came to."""
+
+    about: str
+    outcome: str
+
+
+@dataclass(frozen=True, slots=True)
+class WallLine:
+    """One § of the whole meeting, beside the one that is dealt with."""
+
+    label: str
+    heading: str
+    place: int
+    current: bool
+
+
+# What the room reads of a matter that is settled.
+_ENDED = {
+    Outcome.DECIDED: "Beslutat",
+    Outcome.TABLED: "Bordlagt",
+    Outcome.REFERRED_BACK: "Återremitterat",
+    Outcome.WITHDRAWN: "Utgår",
+    Outcome.FILED: "Lagt till handlingarna",
+    Outcome.NOTED: "Antecknat",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Wall:
+    """One § for the room to see."""
+
+    label: str
+    heading: str
+    case_number: str
+    quorum: Quorum
+    closed_doors: bool
+    chair: str
+    lead: str  # "Styrelsen föreslås besluta"
+    proposal: tuple[str, ...]
+    motions: tuple[str, ...]
+    recused: tuple[str, ...]
+    ballots: tuple[WallBallot, ...]
+    ended: str = ""  # "Beslutat", once it has been said what became of the matter
+    decision: tuple[str, ...] = ()
+    agenda: tuple[WallLine, ...] = ()
+
+    @property
+    def long(self) -> bool:
+        """Say whether there is so much to read that the letters have to be smaller."""
+        told = [text for ballot in self.ballots for text in (ballot.about, ballot.outcome)]
+        return len(self.motions) > _MOST_MOTIONS or (
+            sum(map(len, [*(self.decision if self.ended else self.proposal), *self.motions, *told]))
+            > _LONG
+        )
+
+
+def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wall:
+    """Return what the room sees of the § at a place; behind closed doors only that it is so.
+
+    The reader (a person's id) who has left the room for a recusal does not follow the deliberation
+    on a device of her own either (rule K12).
+    """
+    paragraph = facts.at(place)
+    closed = paragraph.behind_closed_doors
+    outside = any(p.person_id == reader_id and recused_in_part(p, place) for p in facts.attendees)
+    leader = facts.table.chair(place)
+    hidden = closed or outside or overturned(facts, place)
+    ended = "" if hidden else _ENDED.get(paragraph.outcome, "")
+    return Wall(
+        label=paragraph.label,
+        heading=_heading(paragraph),
+        case_number="" if closed else paragraph.case_number,
+        quorum=facts.table.quorum(place),
+        closed_doors=closed,
+        chair=leader.name if leader else "",
+        lead=facts.charter.proposal_words,
+        proposal=() if closed else paragraph.proposal,
+        motions=() if closed or outside else tuple(motion_sentences(facts, place)),
+        recused=recused_at(facts, place),
+        ballots=() if closed or outside else _ballots(facts, paragraph),
+        ended=ended,
+        decision=paragraph.clauses if ended else (),  # until then it is a draft
+        agenda=tuple(
+            WallLine(one.label, _heading(one), one.place, one is paragraph)
+            for one in facts.paragraphs
+        ),
+    )
+
+
+def _heading(paragraph: ParagraphFacts) -> str:
+    return "" if paragraph.behind_closed_doors else paragraph.heading
+
+
+def recused_at(facts: MinutesFacts, place: int) -> tuple[str, ...]:
+    """Return the names of those who are recused at a place (rule K12)."""
+    return tuple(f"{person.name}{where}" for person, where in out_at(facts, place))
+
+
+def _ballots(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[WallBallot, ...]:
+    held = paragraph.deliberation.ballots
+    found = (
+        WallBallot(introduction(one), result(facts, paragraph.place, one).sentence) for one in held
+    )
+    return tuple(ballot for ballot in found if ballot.outcome)
+
+
+# What a body without quorum may still do (rule F13): take note, adjourn, postpone.
+_WITHOUT_QUORUM = re.compile(r"(?:att )?(?:bordlägga|ajournera|anteckna informationen)\b")
+
+
+@dataclass(frozen=True, slots=True)
+class Mark:
+    """A mark in the list of §§: the kind of shape, and the word that says the same."""
+
+    state: str
+    word: str
+
+
+def mark_of(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
+    """Return what a § still needs, the most pressing thing first."""
+    if frozen := paragraph.immediate_version:  # by itself, so nothing is missing (rule IMM)
+        return Mark("done", "justerad" if frozen.attested_on else "låst")
+    return next(_lacking(facts, paragraph), _done(facts, paragraph))
+
+
+def _lacking(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Mark]:
+    if paragraph.standing is StandingPart.ATTESTERS and not facts.attesters:
+        yield Mark("missing", "justerare saknas")
+    if lacks_decision(paragraph):
+        yield Mark("missing", "beslut saknas")
+    if decides(paragraph) and not facts.table.quorum(paragraph.place).reached:
+        yield Mark("warning", "inte beslutsför")
+    if any(one.weight is Weight.ERROR for one in deliberation_problems(facts, paragraph)):
+        yield Mark("missing", "yrkande eller omröstning")
+    if paragraph.from_proposal:
+        yield Mark("draft", "från dagordningen")
+
+
+def _done(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
+    if any(recused_in_part(person, paragraph.place) for person in facts.attendees):
+        return Mark("done", "klar, med jäv")
+    return Mark("done", "klar, med omröstning" if paragraph.deliberation.ballots else "klar")
+
+
+def decides(paragraph: ParagraphFacts) -> bool:
+    """Say whether the § holds a decision that needs a quorum (rule F13)."""
+    return any(not _WITHOUT_QUORUM.match(text.strip().lower()) for text in paragraph.clauses)
+
+
+def lacks_decision(paragraph: ParagraphFacts) -> bool:
+    """Say whether a § that asks for a decision has none yet; a matter taken off needs none."""
+    withdrawn = paragraph.outcome is Outcome.WITHDRAWN
+    return paragraph.kind in ASKS_FOR_DECISION and not paragraph.clauses and not withdrawn
+
+
+def undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
+    """Return the §§ that still read as proposed with nothing found, or against their last vote."""
+    return [
+        one
+        for one in facts.paragraphs
+        if (one.from_proposal and one.outcome is Outcome.NONE and one.kind in ASKS_FOR_DECISION)
+        or overturned(facts, one.place)
+    ]
+
+
+def first_unfinished(facts: MinutesFacts) -> int:
+    """Return the place to begin writing at: the first § that is not done, else the first."""
+    undone = (p.place for p in facts.paragraphs if mark_of(facts, p).state != "done")
+    return next(undone, 1)

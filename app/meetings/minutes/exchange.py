@@ -1,0 +1,482 @@
+"""A whole meeting as one JSON file, out of one association's register and into another's.
+
+The file is described by ``docs/meeting.schema.json``, which is written from the table here. Rows
+are moved as they are: a frozen, attested meeting stays frozen and attested, with the same bytes and
+signatures. Exporting what was imported gives the same file again, byte for byte.
+"""
+
+from collections.abc import Callable, Iterator
+from datetime import date, time
+from typing import BinaryIO
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.models import Person
+from app.association.organisation.models import Body, MemberOrganisation
+from app.association.register import queries as register_queries
+from app.association.register import services as register
+from app.association.register.exchange import BODY, CASES, FILES, MEMBER, PEOPLE, twice
+from app.association.register.models import Case
+from app.documents.files.models import FileVersion
+from app.kernel.core.actor import Actor
+from app.kernel.core.days import MeetingDate
+from app.kernel.database import audit_log, counters
+from app.kernel.database.exchange import (
+    FilePart,
+    Format,
+    Json,
+    Omitted,
+    Parts,
+    RowReference,
+    transfer,
+)
+from app.kernel.text import json_notation
+from app.kernel.text.json_files import JsonProblem
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.domain import AGENDA_OPEN, Hours, MeetingState
+from app.meetings.agenda.models import (
+    AgendaItem,
+    Annex,
+    Invitee,
+    Meeting,
+    ProposalClause,
+    Summons,
+    SummonsRecipient,
+)
+from app.meetings.legacy_minutes import queries as legacy_minutes
+from app.meetings.minutes import models, queries
+from app.meetings.minutes.domain import terms
+from app.meetings.minutes.domain.facts import WRITING_STATES
+from app.meetings.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Outcome
+from app.meetings.minutes.services.attestation import note_imported
+
+_DELIBERATION: Parts = {
+    "motions": FilePart(
+        model=models.Motion,
+        parent="paragraph_id",
+        place="position",
+        parts={
+            "movers": FilePart(
+                model=models.MotionMover, parent="motion_id", order=("attendance_id",)
+            )
+        },
+    ),
+    "propositions": FilePart(model=models.Proposition, parent="paragraph_id", place="position"),
+    "ballots": FilePart(
+        model=models.Ballot,
+        parent="paragraph_id",
+        place="position",
+        parts={
+            "votes": FilePart(model=models.Vote, parent="ballot_id", order=("attendance_id",)),
+            "candidates": FilePart(model=models.Candidate, parent="ballot_id", place="position"),
+        },
+    ),
+    "not_taking_part": FilePart(
+        model=models.NonParticipation, parent="paragraph_id", order=("attendance_id",)
+    ),
+    "dissents": FilePart(model=models.Dissent, parent="paragraph_id"),
+    "statements": FilePart(model=models.Statement, parent="paragraph_id", place="position"),
+}
+
+_VERSION = FilePart(
+    model=models.MinutesVersion,
+    parent="meeting_id",
+    whole=True,
+    # As it happened: nothing is signed that has been unlocked (rule UNL).
+    late=("voided_at", "void_reason"),
+    left={"sha256": Omitted("the file's own", FILES.sha256)},
+    parts={
+        "signers": FilePart(model=models.Signer, parent="minutes_version_id", least=1),
+        "attestations": FilePart(
+            model=models.Attestation,
+            parent="minutes_version_id",
+            left={"sha256": Omitted("the version's own", lambda _, __, version: version.sha256)},
+        ),
+        "extracts": FilePart(model=models.Extract, parent="minutes_version_id"),
+    },
+)
+
+
+def _series(_file: object, given: Json, meeting: Meeting) -> str | None:
+    numbered = given["number"] is not None
+    return terms.series_of(meeting.body_id, meeting.held_on.year) if numbered else None
+
+
+def _day(file: transfer.Importer, given: Json, _: object) -> MeetingDate:
+    body = file.session.scalars(select(Body).where(Body.name == given["body"])).one()
+    return meetings.free_occasion(file.session, body, date.fromisoformat(given["held_on"]))
+
+
+MEETING = Format(
+    name="klubba-meeting",
+    what="sammanträdet",
+    title="Meeting",
+    about=(
+        "One meeting of a body with its agenda, summonses, attendance, minutes, frozen versions, "
+        "attestations and extracts, as `flask meeting export` writes it and `flask meeting import` "
+        "reads it. Postings on a notice board stay where they were made: a meeting whose notice is "
+        "up is written as attested. No identity of a database row is in the file: people are named "
+        "by a key of their own, cases by number, agenda items and paragraphs by their place in the "
+        "list (from 1), files by document and version. The file is UTF-8 with sorted keys, two "
+        "spaces of indentation and a line end."
+    ),
+    key="meeting",
+    root=FilePart(
+        model=Meeting,
+        left={"day": Omitted("named apart from the day's other meetings here", _day)},
+        # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
+        instead={MeetingState.POSTED: MeetingState.ATTESTED},
+        parts={
+            "invitees": FilePart(model=Invitee, parent="meeting_id", order=("part", "person_id")),
+        },
+    ),
+    parts={
+        "agenda": FilePart(
+            model=AgendaItem,
+            parent="meeting_id",
+            place="position",
+            parts={
+                "clauses": FilePart(
+                    model=ProposalClause, parent="agenda_item_id", place="position", only="text"
+                )
+            },
+        ),
+        "annexes": FilePart(model=Annex, parent="meeting_id", order=("number",)),
+        "summonses": FilePart(
+            model=Summons,
+            parent="meeting_id",
+            order=("version",),
+            parts={
+                "recipients": FilePart(
+                    model=SummonsRecipient,
+                    parent="summons_id",
+                    left={"outbox_message_id": Omitted("mail stays where it was sent")},
+                )
+            },
+        ),
+        "minutes": FilePart(
+            model=models.Minutes,
+            parent="meeting_id",
+            one=True,
+            parts={
+                "adjournments": FilePart(
+                    model=models.Adjournment,
+                    parent="meeting_id",
+                    through="meeting_id",
+                    order=("starts_at", "id"),
+                )
+            },
+        ),
+        "paragraphs": FilePart(
+            model=models.Paragraph,
+            parent="meeting_id",
+            place="position",
+            left={"series": Omitted("made of the body and the year", _series)},
+            parts={
+                "clauses": FilePart(
+                    model=models.DecisionClause,
+                    parent="paragraph_id",
+                    place="position",
+                    only="text",
+                ),
+                "deliberation": _DELIBERATION,
+            },
+        ),
+        "attendance": FilePart(
+            model=models.Attendance,
+            parent="meeting_id",
+            place="position",
+            late=("replaces_id",),
+            parts={"changes": FilePart(model=models.AttendanceChange, parent="attendance_id")},
+        ),
+        "versions": _VERSION,
+    },
+    links={
+        AgendaItem: RowReference(AgendaItem, "agenda"),
+        models.Attendance: RowReference(models.Attendance, "attendance", by="person"),
+        Body: BODY,
+        Case: CASES,
+        FileVersion: FILES,
+        MemberOrganisation: MEMBER,
+        models.MinutesVersion: RowReference(models.MinutesVersion, "versions"),
+        models.Motion: RowReference(models.Motion, "motions", near=True),
+        models.Paragraph: RowReference(models.Paragraph, "paragraphs"),
+        Person: PEOPLE,
+    },
+    lists=(PEOPLE, CASES, FILES),
+    names={
+        "agenda_item_id": "item",
+        "attendance_id": "person",
+        "file_version_id": "file",
+        "from_paragraph_id": "from",
+        "to_paragraph_id": "to",
+    },
+    later={
+        "minutes_version.paragraph_id": 2,
+        "agenda_item.secrecy": 2,
+        "annex.secrecy": 2,
+        "meeting.ends_on": 2,
+        "minutes.closed_on": 2,
+        "attendance_change.question": 2,
+        "ballot.put_before": 2,
+        "agenda_item.marked_up": 2,
+        "paragraph.marked_up": 2,
+        "paragraph.notes_marked_up": 2,
+        "ballot.question": 2,
+    },
+)
+
+
+_OUTSIDE = {"remote", "uploaded"}  # ways to sign that leave a file behind
+
+
+def _times(document: Json) -> Iterator[JsonProblem]:
+    """Report a meeting or a break that ends before it starts; past midnight is another day."""
+    meeting, minutes = document["meeting"], document["minutes"] or {}
+    ends_on = meeting.get("ends_on")
+    if ends_on is None:
+        yield from _backwards("$.meeting", meeting, another_day=False)
+    elif ends_on <= meeting["held_on"]:
+        expected = f"väntade en dag efter {meeting['held_on']}"
+        yield JsonProblem("$.meeting.ends_on", f"{expected}, fann {ends_on}.")
+    for place, one in enumerate(minutes.get("adjournments", ())):
+        yield from _backwards(f"$.minutes.adjournments[{place}]", one, another_day=True)
+
+
+def _backwards(path: str, one: Json, *, another_day: bool) -> Iterator[JsonProblem]:
+    starts_at, ends_at = (
+        json_notation.parse_iso_time(one["starts_at"]),
+        json_notation.parse_iso_time(one["ends_at"]),
+    )
+    if (
+        starts_at
+        and ends_at
+        and (ends_at == starts_at or (ends_at < starts_at and not another_day))
+    ):
+        expected = f"väntade ett klockslag efter {one['starts_at']}"
+        yield JsonProblem(f"{path}.ends_at", f"{expected}, fann {one['ends_at']}.")
+
+
+def _summonses(document: Json) -> Iterator[JsonProblem]:
+    for place, summons in enumerate(document["summonses"]):
+        if (summons["kind"] == "cancellation") != (summons["file"] is None):
+            expected = "väntade en fil, utom för ett inställt sammanträde."
+            yield JsonProblem(f"$.summonses[{place}].file", expected)
+
+
+def _attendance(document: Json) -> Iterator[JsonProblem]:
+    for place, one in enumerate(document["attendance"]):
+        path = f"$.attendance[{place}]"
+        if one["chairs"] and one["attests"]:
+            yield JsonProblem(
+                f"{path}.attests", "den som leder sammanträdet kan inte också justera."
+            )
+        if one["replaces"] is not None and one["capacity"] != Capacity.SUBSTITUTE:
+            yield JsonProblem(f"{path}.replaces", "bara en ersättare kan ersätta någon.")
+        for number, change in enumerate(one["changes"]):
+            inner = f"{path}.changes[{number}]"
+            yield from _recused(inner, one, change)
+            if change["to"] is not None and change["to"] < change["from"]:
+                yield JsonProblem(f"{inner}.to", f"väntade minst {change['from']}.")
+            if change["question"] and change["to"] != change["from"]:
+                yield JsonProblem(f"{inner}.question", "en fråga hör till en enda paragraf.")
+
+
+def _recused(path: str, one: Json, change: Json) -> Iterator[JsonProblem]:
+    """Report a ruling without a matter of recusal, and the other way round (rules K12, K13)."""
+    recusal = change["kind"] == ChangeKind.RECUSED
+    if recusal != (change["ruling"] is not None):
+        yield JsonProblem(f"{path}.ruling", "väntade ett utfall för en fråga om jäv, och bara då.")
+    if not recusal and (change["ground_kind"] or change["raised_by"]):
+        yield JsonProblem(
+            f"{path}.kind", "väntade recused, eftersom grund eller väckt av är ifyllt."
+        )
+    if change["raised_by"] == one["person"]:
+        yield JsonProblem(f"{path}.raised_by", "väntade någon annan som står i $.attendance.")
+
+
+def _outcomes(document: Json) -> Iterator[JsonProblem]:
+    for place, one in enumerate(document["paragraphs"]):
+        if one["tabled_until"] is not None and one["outcome"] != Outcome.TABLED:
+            path = f"$.paragraphs[{place}].tabled_until"
+            yield JsonProblem(path, "väntade null, eftersom ärendet inte är bordlagt.")
+
+
+def _ballots(document: Json) -> Iterator[JsonProblem]:
+    """Report what the database would refuse (rules F14, F15)."""
+    for place, paragraph in enumerate(document["paragraphs"]):
+        for number, ballot in enumerate(paragraph["deliberation"]["ballots"]):
+            path = f"$.paragraphs[{place}].deliberation.ballots[{number}]"
+            election = ballot["kind"] == BallotKind.ELECTION
+            counted = [ballot[f"{choice}_count"] for choice in ("yes", "no", "abstain")]
+            if not ballot["secret"] and counted != [None, None, None]:
+                words = "bara en sluten omröstning har antal i stället för röster."
+                yield JsonProblem(f"{path}.secret", words)
+            if ballot["casting"] is not None and (election or ballot["casting"] == Choice.ABSTAINS):
+                yield JsonProblem(
+                    f"{path}.casting", "väntade yes eller no, och bara i en sakfråga."
+                )
+            if ballot["lot_fell_on"] and not election:
+                yield JsonProblem(f"{path}.lot_fell_on", "lotten avgör bara val.")
+
+
+def _versions(document: Json) -> Iterator[JsonProblem]:
+    numbers = [(version["paragraph"], version["number"]) for version in document["versions"]]
+    yield from twice("$.versions[{}].number", numbers, "versionen")
+    for place, version in enumerate(document["versions"]):
+        path = f"$.versions[{place}]"
+        if (version["voided_at"] is None) != (version["void_reason"] == ""):
+            expected = "väntade ett skäl när versionen är upplåst, och bara då."
+            yield JsonProblem(f"{path}.void_reason", expected)
+        signers = [one["person"] for one in version["signers"]]
+        signed = [one["person"] for one in version["attestations"]]
+        if version["voided_at"] is not None and set(signed) >= set(signers):
+            expected = "väntade null, eftersom alla har justerat versionen."
+            yield JsonProblem(f"{path}.voided_at", expected)
+        for number, one in enumerate(version["attestations"]):
+            inner = f"{path}.attestations[{number}]"
+            if one["person"] not in signers:
+                yield JsonProblem(f"{inner}.person", f"väntade någon ur {path}.signers.")
+            if (one["method"] == "on_paper") != (one["scan"] is not None):
+                expected = "väntade en inläst sida för den som skrivit på papper, och bara då."
+                yield JsonProblem(f"{inner}.scan", expected)
+            if (one["method"] in _OUTSIDE) != (one["evidence"] is not None):
+                expected = "väntade en fil för den som skrivit under hos en tjänst, och bara då."
+                yield JsonProblem(f"{inner}.evidence", expected)
+
+
+def _state(document: Json) -> Iterator[JsonProblem]:
+    """Report a state that the minutes do not bear out."""
+    state = MeetingState(document["meeting"]["state"])
+    held = [name for name in ("attendance", "paragraphs", "versions") if document[name]]
+    if state in AGENDA_OPEN or state is MeetingState.CANCELLED:
+        if document["minutes"] is not None:
+            yield JsonProblem("$.minutes", f"väntade null, eftersom läget är {state}.")
+        for name in held:
+            yield JsonProblem(f"$.{name}", f"väntade en tom lista, eftersom läget är {state}.")
+        return
+    if document["minutes"] is None:
+        yield JsonProblem("$.minutes", f"väntade ett objekt, eftersom läget är {state}.")
+    whole = [version for version in document["versions"] if version["paragraph"] is None]
+    standing = [version for version in whole if version["voided_at"] is None]
+    if len(standing) != (0 if state in WRITING_STATES else 1):
+        expected = "ingen" if state in WRITING_STATES else "en"
+        yield JsonProblem("$.versions", f"väntade {expected} gällande version i läget {state}.")
+    elif standing:
+        yield from _standing(document, standing[0], state)
+
+
+def _standing(document: Json, version: Json, state: MeetingState) -> Iterator[JsonProblem]:
+    unsigned = len(version["signers"]) - len(version["attestations"])
+    if (unsigned == 0) == (state is MeetingState.FROZEN):
+        expected = "någon" if state is MeetingState.FROZEN else "ingen"
+        yield JsonProblem(
+            "$.meeting.state", f"läget {state} väntar att {expected} återstår att justera."
+        )
+    for place, paragraph in enumerate(document["paragraphs"]):
+        if paragraph["number"] is None:
+            path = f"$.paragraphs[{place}].number"
+            yield JsonProblem(path, "väntade ett nummer, eftersom protokollet är låst.")
+
+
+RULES: tuple[Callable[[Json], Iterator[JsonProblem]], ...] = (
+    _times,
+    _summonses,
+    _attendance,
+    _outcomes,
+    _ballots,
+    _versions,
+    _state,
+)
+
+
+def export_meeting(session: Session, day: date, *, body_id: int | None = None) -> bytes:
+    """Return the meeting of a day (the board's unless a body is named) as a file.
+
+    Raises:
+        NotFound: when there is no such meeting.
+        DomainError: when two people cannot be told apart outside this register.
+    """
+    return transfer.export_file(session, MEETING, meetings.meeting_on(session, day, body_id))
+
+
+def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:
+    """Make the meeting that a file holds, with the people and cases that are missing here.
+
+    Never commits: the caller's transaction keeps all of it or nothing.
+
+    Raises:
+        ImportRefused: with the path and what was expected, for everything that is wrong.
+    """
+    document = transfer.parse_file(
+        session, MEETING, content, rules=RULES, here=lambda found: _taken(session, found)
+    )
+    file = transfer.Importer(session, actor, MEETING, document)
+    made: Meeting = file.run()
+    numbers = [one["number"] for one in document["paragraphs"] if one["number"] is not None]
+    # The series goes on after these, so that no number is given twice (rule NUM).
+    name = terms.counter_name(terms.series_of(made.body_id, made.held_on.year))
+    counters.continue_from(session, name, max(numbers, default=0))
+    _note(file, made)
+    session.expire_all()
+    note_imported(session, actor, made)
+    return made
+
+
+def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
+    """Report what is something else here: cases, the day, and § numbers (rule NUM)."""
+    for place, case in enumerate(document["cases"]):
+        found = register_queries.find_case(session, case["number"])
+        if found is not None and found.heading != case["heading"]:
+            words = f"ärendenumret {case['number']} är redan ett annat ärende här: {found.heading}."
+            yield JsonProblem(f"$.cases[{place}].number", words)
+    meeting = document["meeting"]
+    body = session.scalar(select(Body).where(Body.name == meeting["body"]))
+    if body is None:
+        return
+    day = json_notation.parse_iso_date(meeting["held_on"])
+    hours = Hours(
+        date.fromisoformat(meeting["held_on"]),
+        time.fromisoformat(meeting["starts_at"]),
+        time.fromisoformat(meeting["ends_at"]),
+        json_notation.parse_iso_date(meeting.get("ends_on")),
+    )
+    same_day = meetings.meetings_that_day(session, body_id=body.id, day=hours.held_on)
+    if any(hours.overlaps(other.hours) for other in same_day):
+        yield JsonProblem("$.meeting.held_on", f"{body.name} har redan ett sammanträde den {day}.")
+    same_uid = select(Meeting.held_on).where(Meeting.calendar_uid == meeting["calendar_uid"])
+    if (other := session.scalar(same_uid)) is not None and other != day:
+        yield JsonProblem(
+            "$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other}."
+        )
+    series = body.id, hours.held_on.year
+    used = queries.numbers_in(session, *series) | legacy_minutes.numbers(session, *series)
+    for place, paragraph in enumerate(document["paragraphs"]):
+        if paragraph["number"] in used:
+            words = f"§ {paragraph['number']} är redan använd i {body.name} det året."
+            yield JsonProblem(f"$.paragraphs[{place}].number", words)
+
+
+def _note(file: transfer.Importer, meeting: Meeting) -> None:
+    """Register what came in, and write in the log that it did (rules O1, O4)."""
+    day, versions = meeting.day.text, list(file.cache[FILES].values())
+    register.register_record(
+        file.session,
+        actor=file.actor,
+        case_id=meeting.case_id,
+        content=f"Sammanträdet {day}, inläst från fil",
+        file_version_ids=[version.id for version in versions],
+    )
+    audit_log.record(
+        file.session,
+        actor=file.actor,
+        action="minutes.import",
+        subject=meeting,
+        sentence=f"läste in sammanträdet {day} från en fil",
+        state=meeting.state,
+        paragraphs=len(file.document["paragraphs"]),
+        signatures=sum(len(one["attestations"]) for one in file.document["versions"]),
+        sha256=[version.sha256 for version in versions],
+    )
+    file.session.flush()

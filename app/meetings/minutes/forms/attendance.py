@@ -1,0 +1,414 @@
+"""Forms of attendance: the roster, exceptions, guests, duties, distance, recusal."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
+from wtforms import Form as PlainForm
+from wtforms.validators import InputRequired, Optional, ValidationError
+from wtforms.widgets import HiddenInput
+
+from app.association.accounts.queries import PersonRow
+from app.kernel.http.forms import (
+    DateField,
+    EnumRadioField,
+    Form,
+    InlineConflictForm,
+    MultiCheckboxField,
+    TextField,
+    TimeField,
+    WholeNumberField,
+)
+from app.meetings.minutes.domain import roster, terms
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.presence import Attendee
+from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
+from app.meetings.minutes.forms import NOBODY, named
+from app.meetings.minutes.services.attendance import OUTSIDE, ModeMark, RosterMark
+
+_TO_THE_END = -1
+_VACANT = -1
+MODE_WORDS = {
+    Mode.IN_ROOM: "På plats",
+    Mode.VIDEO: "På distans med ljud och bild",
+    Mode.AUDIO: "På distans med bara ljud",
+}
+
+
+def as_id(value: Any) -> int:
+    """Read the chosen id; a broken one counts as nothing chosen."""
+    text = str(value)
+    return int(text) if text.lstrip("-").isdigit() else NOBODY
+
+
+class OpenForm(Form):
+    """When the meeting really began."""
+
+    opened_at = TimeField("Sammanträdet öppnas kl.", "Skriv när sammanträdet öppnas.")
+
+
+class CloseForm(Form):
+    """When the meeting really ended."""
+
+    closed_at = TimeField("Sammanträdet avslutas kl.", "Skriv när sammanträdet avslutas.")
+    closed_on = DateField("Dag")
+
+
+class _RowsForm(InlineConflictForm):
+    """A row for each person of the roster, in the field ``people``."""
+
+    def row_of(self, attendance_id: int) -> Any:
+        """Return the fields of one person's row."""
+        rows = (entry.form for entry in self["people"])
+        return next(row for row in rows if row.attendance_id.data == attendance_id)
+
+
+class RosterRow(PlainForm):
+    """One person of the roster."""
+
+    attendance_id = WholeNumberField("Person", widget=HiddenInput())
+    present = BooleanField("Närvarande")
+    replaces = SelectField("Tjänstgör för", [Optional()], coerce=as_id)
+
+
+class RosterForm(_RowsForm):
+    """The whole roster in one form."""
+
+    people = FieldList(FormField(RosterRow), "Närvaro")
+
+    @classmethod
+    def of(cls, facts: MinutesFacts) -> RosterForm:
+        """Return the form filled from the roster."""
+        rows = [
+            {"attendance_id": p.id, "present": p.present, "replaces": p.replaces_id or NOBODY}
+            for p in facts.attendees
+        ]
+        form = cls(data={"people": rows})
+        for entry in form.people:
+            entry.form.replaces.choices = named(
+                (p for p in facts.attendees if p.seated), "Tjänstgör inte"
+            )
+        return form
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was marked, as the services want it."""
+        marks = [
+            RosterMark(row["attendance_id"] or NOBODY, row["present"], row["replaces"] or None)
+            for row in self.people.data
+        ]
+        return {"marks": marks}
+
+
+class SpanForm(Form):
+    """From which § to which; the same § unless another one is chosen."""
+
+    from_paragraph = SelectField("Paragraf", [InputRequired("Välj en paragraf.")], coerce=as_id)
+    to_paragraph = SelectField("Till och med", [Optional()], coerce=as_id)
+
+    asked: Sequence[str] = ()  # questions of the meeting that have been written in
+
+    def choose_span(self, facts: MinutesFacts, *, everything: str | None = None) -> None:
+        """Offer the §§ of the minutes; ``everything`` is the words for the whole meeting."""
+        rows = {str(p.id): f"{p.label} {p.heading}" for p in facts.paragraphs}
+        first = {str(NOBODY): everything} if everything else {}
+        changes = [change for person in facts.attendees for change in person.changes]
+        self.asked = sorted({change.question for change in changes if change.question})
+        self.from_paragraph.choices = first | rows
+        self.to_paragraph.choices = {
+            str(NOBODY): "Bara den paragrafen",
+            str(_TO_THE_END): "Till sammanträdets slut",
+        } | rows
+
+    def with_span(self, *left_out: str) -> dict[str, Any]:
+        """Return what was typed with the §§ that were chosen; no last one is to the end."""
+        first, last = self.from_paragraph.data or None, self.to_paragraph.data
+        return {
+            **self.service_kwargs_except("from_paragraph", "to_paragraph", *left_out),
+            "from_paragraph_id": first,
+            "to_paragraph_id": last or first if first and last != _TO_THE_END else None,
+        }
+
+
+def question_field() -> TextField:
+    """Return the field for what holds in one question of a § only."""
+    return TextField(
+        "Bara i en fråga",
+        limit=200,
+        description="Lämnas tomt när det gäller hela paragrafen. Skriv annars vad frågan handlar "
+        "om, till exempel: stödet till Vägen vidare.",
+    )
+
+
+class GuestForm(SpanForm):
+    """Somebody from outside the board who is there for all or a part of the meeting."""
+
+    prevent_double_submit = True
+    person = SelectField("Person", [Optional()], coerce=as_id)
+    given_name = TextField("Förnamn", limit=100)
+    family_name = TextField("Efternamn", limit=100)
+    capacity = RadioField(
+        "Deltar som",
+        [InputRequired("Välj i vilken egenskap personen deltar.")],
+        choices={str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in OUTSIDE},
+        coerce=Capacity,
+        default=Capacity.PRESENTER,
+    )
+    title = TextField(
+        "Titel", limit=100, description="Lämna tom för att använda den i personregistret."
+    )
+    organisation = TextField("Organisation", limit=200)
+    partly = BooleanField("Bara en del av paragrafen")
+
+    @classmethod
+    def of(cls, facts: MinutesFacts, people: Sequence[PersonRow]) -> GuestForm:
+        """Return the form with everybody in the register who is not on the roster yet."""
+        form = cls()
+        there = {person.person_id for person in facts.attendees}
+        known = {str(row.id): row.name for row in people if row.id not in there}
+        form.person.choices = {str(NOBODY): "Ny person, skriv namnet nedan"} | known
+        form.choose_span(facts, everything="Hela sammanträdet")
+        form.from_paragraph.validators = [Optional()]
+        return form
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return {**self.with_span("person"), "person_id": self.person.data or None}
+
+
+KIND_CHOICES = {
+    ChangeKind.ARRIVED: "Kom före paragrafen",
+    ChangeKind.LEFT: "Gick efter paragrafen",
+    ChangeKind.ABSENT: "Var inte med vid paragrafen",
+    ChangeKind.PRESENT: "Var med bara vid paragrafen",
+    ChangeKind.SERVING: "Tjänstgjorde vid paragrafen",
+    ChangeKind.CHAIRING: "Ledde paragrafen",
+    ChangeKind.WRITING: "Förde protokollet vid paragrafen",
+    ChangeKind.ASIDE: "Deltog inte i beslutet i en fråga",
+}
+_FOR_SOME = {
+    ChangeKind.SERVING: frozenset({Capacity.SUBSTITUTE}),
+    ChangeKind.CHAIRING: terms.BOARD,
+    ChangeKind.ASIDE: terms.BOARD,
+}
+
+
+class ExceptionForm(SpanForm):
+    """An exception from somebody's presence."""
+
+    prevent_double_submit = True
+    kind = RadioField("Vad hände?", [InputRequired("Välj vad som hände.")], coerce=ChangeKind)
+    at = TimeField("Klockslag", description="När personen kom eller gick.")
+    partly = BooleanField(
+        "Bara en del av paragrafen",
+        description="Den som kom eller gick mitt i paragrafen räknas inte in i beslutsförheten.",
+    )
+    question = question_field()
+    replaces = SelectField("Tjänstgjorde för", [Optional()], coerce=as_id)
+
+    @classmethod
+    def of(
+        cls, facts: MinutesFacts, person: Attendee, *, offered: Sequence[Attendee], vacant: bool
+    ) -> ExceptionForm:
+        """Return the form with what may happen to this person; ``offered`` are regulars (SUB)."""
+        form = cls()
+        kinds = [k for k in KIND_CHOICES if person.capacity in _FOR_SOME.get(k, Capacity)]
+        form.kind.choices = {str(kind): KIND_CHOICES[kind] for kind in kinds}
+        form.choose_span(facts)
+        empty = {str(_VACANT): "En vakant plats"} if vacant else {}
+        form.replaces.choices = named(offered, "Ingen vald") | empty
+        return form
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        chosen = self.replaces.data or NOBODY
+        seat = {"replaces_id": chosen if chosen > NOBODY else None, "vacant": chosen == _VACANT}
+        return self.with_span("replaces") | seat
+
+
+class DetailsForm(InlineConflictForm):
+    """How somebody takes part, and what is printed after the name."""
+
+    capacity = RadioField("Deltar som", coerce=Capacity)
+    mode = EnumRadioField("Deltar", MODE_WORDS)
+    mode_reason = TextField("Varför bara ljud", limit=200, description="Skrivs ut i protokollet.")
+    title = TextField("Titel", limit=100)
+    organisation = TextField("Organisation", limit=200)
+
+    @classmethod
+    def of(cls, person: Attendee) -> DetailsForm:
+        """Return the form filled from the roster."""
+        form = cls(obj=person)
+        allowed = OUTSIDE if person.capacity in OUTSIDE else {person.capacity}
+        form.capacity.choices = {
+            str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in allowed
+        }
+        return form
+
+
+class DutiesForm(InlineConflictForm):
+    """Who leads, who takes the minutes, who attests and when; and the meeting's real times."""
+
+    chair = SelectField("Ordförande", [Optional()], coerce=as_id)
+    secretary = SelectField("Sekreterare", [Optional()], coerce=as_id)
+    attesters = MultiCheckboxField("Justerare", coerce=as_id)
+    attestation_place = TextField(
+        "Justeringens plats", limit=200, description="Som det ska stå i protokollet: på kansliet."
+    )
+    attestation_on = DateField("Justeringens dag")
+    attestation_time = TimeField("Justeringens tid")
+    opened_at = TimeField("Öppnades kl.", "Skriv när sammanträdet öppnades.")
+    closed_at = TimeField("Avslutades kl.")
+    closed_on = DateField("Avslutades den")
+    place = TextField("Plats för sammanträdet", "Skriv var sammanträdet hölls.", limit=300)
+
+    @classmethod
+    def of(cls, facts: MinutesFacts) -> DutiesForm:
+        """Return the form filled from the minutes."""
+        chair, secretary = facts.chair, facts.secretary
+        typed = ("attestation_place", "attestation_on", "attestation_time", "opened_at", "place")
+        form = cls(
+            data={name: getattr(facts, name) for name in (*typed, "closed_at")},
+            chair=chair.id if chair else NOBODY,
+            secretary=secretary.id if secretary else NOBODY,
+            attesters=[person.id for person in facts.attesters],
+            closed_on=facts.hours.other_day,
+        )
+        board = [p for p in facts.attendees if p.seated or p.substitute]
+        form.chair.choices = named(board, "Ingen vald")
+        form.secretary.choices = named(facts.attendees, "Ingen vald")
+        form.attesters.choices = named(p for p in board if p.present or p.attests or p.changes)
+        return form
+
+    def duties(self) -> dict[str, Any]:
+        """Return who does what, as the services want it."""
+        return {
+            "chair_id": self.chair.data or None,
+            "secretary_id": self.secretary.data or None,
+            "attester_ids": self.attesters.data or [],
+            "attestation_place": self.attestation_place.data or "",
+            "attestation_on": self.attestation_on.data,
+            "attestation_time": self.attestation_time.data,
+        }
+
+    def times(self) -> dict[str, Any]:
+        """Return when and where, as the services want it."""
+        return {
+            "opened_at": self.opened_at.data,
+            "closed_at": self.closed_at.data,
+            "closed_on": self.closed_on.data,
+            "place": self.place.data or "",
+        }
+
+
+class ModeRow(PlainForm):
+    """How one person takes part."""
+
+    attendance_id = WholeNumberField("Person", widget=HiddenInput())
+    mode = SelectField(
+        "Deltar", choices={str(mode): words for mode, words in MODE_WORDS.items()}, coerce=Mode
+    )
+    reason = TextField("Varför bara ljud", limit=200)
+
+
+class DistanceForm(_RowsForm):
+    """Everybody on the roster, and the decision."""
+
+    basis = TextField(
+        "Beslutet som tillåter distans",
+        limit=200,
+        description="Läses efter orden ”sker med stöd av”, till exempel: styrelsens beslut den "
+        "12 februari 2026, § 8. Krävs för att låsa protokollet om någon deltar på distans.",
+    )
+    people = FieldList(FormField(ModeRow), "Deltagare")
+
+    @classmethod
+    def of(cls, facts: MinutesFacts, suggestion: str) -> DistanceForm:
+        """Return the form filled from the roster; ``suggestion`` is the earlier meeting's basis."""
+        rows = [
+            {"attendance_id": p.id, "mode": p.mode, "reason": p.mode_reason}
+            for p in facts.attendees
+        ]
+        return cls(data={"basis": facts.distance_basis or suggestion, "people": rows})
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was marked, as the services want it."""
+        marks = [
+            ModeMark(row["attendance_id"] or NOBODY, row["mode"], row["reason"] or "")
+            for row in self.people.data
+        ]
+        return {"basis": self.basis.data or "", "marks": marks}
+
+
+_NO_GROUND = ""
+LONG_GROUND = 200  # characters
+
+
+def _ground(value: Any) -> RecusalGround | None:
+    """Read the chosen ground; none is none."""
+    return RecusalGround(value) if value else None
+
+
+class RecusalForm(SpanForm):
+    """A matter of recusal at one § or several."""
+
+    person = SelectField("Vem gäller det?", coerce=as_id)
+    question = question_field()
+    ground_kind = RadioField(
+        "Grund i 6 kap. 28 § kommunallagen",
+        [Optional()],
+        coerce=_ground,
+        choices={_NO_GROUND: "Anges inte"}
+        | {str(ground): words for ground, words in roster.GROUND_WORDS.items()},
+        default=_NO_GROUND,
+    )
+    ground = TextField(
+        "Grunden med egna ord",
+        limit=LONG_GROUND,
+        description="Står inom parentes i protokollet, till exempel: ordförande i föreningen.",
+    )
+    raised_by = SelectField("Vem väckte frågan?", [Optional()], coerce=as_id)
+    ruling = EnumRadioField(
+        "Ställningstagande",
+        roster.RULING_WORDS,
+        "Välj om frågan prövades.",
+        default=Ruling.UNDISPUTED,
+    )
+    substitute = SelectField("Tjänstgör i stället", [Optional()], coerce=as_id)
+
+    @classmethod
+    def of(
+        cls, facts: MinutesFacts, offered: Sequence[tuple[int, str]], **asked: Any
+    ) -> RecusalForm:
+        """Return the form with everybody on the roster; ``offered`` are substitutes in turn (SUB).
+
+        ``asked`` is what a link has filled in: person, from_paragraph, ground.
+        """
+        form = cls(data=asked)
+        form.person.choices = named(facts.attendees, "Välj en person")
+        form.raised_by.choices = named(facts.attendees, "Personen själv")
+        form.substitute.choices = {str(NOBODY): "Ingen ersättare"} | {
+            str(key): words for key, words in offered
+        }
+        form.choose_span(facts)
+        return form
+
+    def validate_person(self, field: Any) -> None:
+        """Ask for somebody."""
+        if field.data == NOBODY:
+            raise ValidationError("Välj vem frågan om jäv gäller.")
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return {
+            **self.with_span("person", "raised_by", "substitute"),
+            "attendance_id": self.person.data,
+            "raised_by_id": self.raised_by.data or None,
+            "substitute_id": self.substitute.data or None,
+        }

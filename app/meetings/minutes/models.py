@@ -1,0 +1,590 @@
+"""Rows about minutes: attendance, paragraphs, deliberations, frozen versions, signatures."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, time
+from typing import Any
+
+from sqlalchemy import (
+    CheckConstraint,
+    Column,
+    ForeignKey,
+    ForeignKeyConstraint,
+    Index,
+    Table,
+    UniqueConstraint,
+    text,
+)
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.accounts.models import Person
+from app.association.organisation.models import MemberOrganisation
+from app.association.register.models import Case
+from app.documents.files.models import FileVersion
+from app.kernel.database.append_only import append_only, freeze_once_set, reject_unless
+from app.kernel.database.db import Base, enum_check
+from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.minutes.domain import terms
+
+
+class Minutes(Base):
+    """What the minutes say about the meeting as a whole."""
+
+    __tablename__ = "minutes"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), unique=True)
+    opened_at: Mapped[time | None]  # as it really was, not as planned
+    closed_at: Mapped[time | None]
+    closed_on: Mapped[date | None]  # when that is another day than the meeting's
+    place: Mapped[str] = mapped_column(default="")
+    attestation_place: Mapped[str] = mapped_column(default="")
+    attestation_on: Mapped[date | None]
+    attestation_time: Mapped[time | None]
+    kept_at: Mapped[str] = mapped_column(default="")
+    distance_basis: Mapped[str] = mapped_column(default="")  # the board's decision on it (F16)
+    version_id: Mapped[int] = mapped_column()
+
+    meeting: Mapped[Meeting] = relationship()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class Attendance(Base):
+    """One person at one meeting: a default for the whole meeting, exceptions in the changes."""
+
+    __tablename__ = "attendance"
+    __table_args__ = (
+        enum_check("capacity", terms.Capacity),
+        enum_check("mode", terms.Mode),
+        UniqueConstraint("meeting_id", "person_id"),
+        CheckConstraint("NOT (chairs AND attests)", name="chair_is_no_attester"),  # rule ATT
+        CheckConstraint("replaces_id IS NULL OR capacity = 'substitute'", name="only_substitutes"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    position: Mapped[int]
+    capacity: Mapped[terms.Capacity]
+    title: Mapped[str] = mapped_column(default="")  # printed after the name
+    organisation: Mapped[str] = mapped_column(default="")  # printed after the title
+    member_organisation_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
+    present: Mapped[bool]  # the default for the whole meeting
+    replaces_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # serves whole
+    mode: Mapped[terms.Mode] = mapped_column(default=terms.Mode.IN_ROOM)
+    mode_reason: Mapped[str] = mapped_column(default="")  # why by sound only (rule F16)
+    chairs: Mapped[bool] = mapped_column(default=False)
+    takes_minutes: Mapped[bool] = mapped_column(default=False)
+    attests: Mapped[bool] = mapped_column(default=False)
+
+    person: Mapped[Person] = relationship()
+    member_organisation: Mapped[MemberOrganisation | None] = relationship()
+    replaces: Mapped[Attendance | None] = relationship(remote_side="Attendance.id")
+    changes: Mapped[list[AttendanceChange]] = relationship(
+        order_by="AttendanceChange.id",
+        cascade="all, delete-orphan",
+        foreign_keys="AttendanceChange.attendance_id",
+    )
+
+
+class AttendanceChange(Base):
+    """An exception from § to §: present, away, serving, leading, writing, or a matter of recusal.
+
+    A recusal that the body has ruled not to be one is kept for the minutes, and takes nobody out.
+    """
+
+    __tablename__ = "attendance_change"
+    __table_args__ = (
+        enum_check("kind", terms.ChangeKind),
+        enum_check("ground_kind", terms.RecusalGround),
+        enum_check("ruling", terms.Ruling),
+        CheckConstraint("kind = 'recused' OR ruling IS NULL", name="only_recusals_are_ruled"),
+        CheckConstraint("kind <> 'recused' OR ruling IS NOT NULL", name="recusals_have_ruling"),
+        CheckConstraint(
+            "kind = 'recused' OR (ground_kind IS NULL AND raised_by_id IS NULL)",
+            name="only_recusals_are_raised",
+        ),
+        CheckConstraint("raised_by_id <> attendance_id", name="oneself_is_nobody_else"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"), index=True)
+    kind: Mapped[terms.ChangeKind]
+    from_paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
+    to_paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))  # None: the end
+    partly: Mapped[bool] = mapped_column(default=False)  # "del av § 63"
+    clock: Mapped[time | None]
+    replaces_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # when serving
+    ground: Mapped[str] = mapped_column(default="")  # of a recusal, in words
+    ground_kind: Mapped[terms.RecusalGround | None]
+    raised_by_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # None: oneself
+    ruling: Mapped[terms.Ruling | None]
+    question: Mapped[str] = mapped_column(default="")  # of its §, when it holds only there
+
+
+class Adjournment(Base):
+    """A break in the meeting, told at the § that it came in or after.
+
+    One that ends earlier on the clock than it began goes on to the next day.
+    """
+
+    __tablename__ = "adjournment"
+    __table_args__ = (CheckConstraint("ends_at <> starts_at", name="takes_some_time"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), index=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
+    starts_at: Mapped[time]
+    ends_at: Mapped[time]
+
+
+class Room(Base):
+    """Which § is dealt with right now, and since when: what the wall and the timer show."""
+
+    __tablename__ = "room"
+
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
+    since: Mapped[datetime]
+
+
+class Paragraph(Base):
+    """A § of the minutes; its number is given at freezing and never changed (rule NUM)."""
+
+    __tablename__ = "paragraph"
+    __table_args__ = (
+        enum_check("kind", ItemKind),
+        enum_check("standing", StandingPart),
+        enum_check("outcome", terms.Outcome),
+        CheckConstraint("tabled_until IS NULL OR outcome = 'tabled'", name="only_tabled_waits"),
+        UniqueConstraint("meeting_id", "agenda_item_id"),
+        UniqueConstraint("series", "number"),
+        CheckConstraint("(series IS NULL) = (number IS NULL)", name="number_in_series"),
+        CheckConstraint("heading <> ''", name="has_heading"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), index=True)
+    agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))
+    position: Mapped[int]
+    kind: Mapped[ItemKind]
+    standing: Mapped[StandingPart] = mapped_column(default=StandingPart.NONE)
+    series: Mapped[str | None]  # "1:2016": body and year
+    number: Mapped[int | None]
+    heading: Mapped[str]
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
+    background: Mapped[str] = mapped_column(default="")
+    marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
+    notes: Mapped[str] = mapped_column(default="")  # printed after the decision
+    notes_marked_up: Mapped[bool] = mapped_column(default=False)  # signs in them mean something
+    dispatch_to: Mapped[str] = mapped_column(default="")  # lines
+    outcome: Mapped[terms.Outcome] = mapped_column(default=terms.Outcome.NONE)
+    outcome_reason: Mapped[str] = mapped_column(default="")  # what a referral back is for
+    tabled_until: Mapped[date | None]  # the meeting that a tabled matter waits for
+    behind_closed_doors: Mapped[bool] = mapped_column(default=False)
+    at_once: Mapped[bool] = mapped_column(default=False)  # attested at once (rule IMM)
+    from_proposal: Mapped[bool] = mapped_column(default=True)  # the decision is not yet touched
+    version_id: Mapped[int] = mapped_column()
+
+    case: Mapped[Case | None] = relationship()
+    agenda_item: Mapped[AgendaItem | None] = relationship()
+    clauses: Mapped[list[DecisionClause]] = relationship(
+        order_by="DecisionClause.position", cascade="all, delete-orphan"
+    )
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def texts(self) -> tuple[str, ...]:
+        """Return the att-satser of the decision."""
+        return tuple(clause.text for clause in self.clauses)
+
+
+class DecisionClause(Base):
+    """One att-sats of the decision."""
+
+    __tablename__ = "decision_clause"
+    __table_args__ = (UniqueConstraint("paragraph_id", "position"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
+    position: Mapped[int]
+    text: Mapped[str]
+
+
+class UnsavedText(Base):
+    """What somebody has written in a § and could not save: refused, or too late (rule K6)."""
+
+    __tablename__ = "unsaved_text"
+    __table_args__ = (UniqueConstraint("paragraph_id", "user_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id", ondelete="CASCADE"))
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    written_by: Mapped[str]
+    written_at: Mapped[datetime]
+    text: Mapped[str]
+
+    paragraph: Mapped[Paragraph] = relationship()
+
+
+freeze_once_set(Paragraph, "number", "series", "meeting_id")  # rule NUM
+
+
+motion_mover = Table(
+    "motion_mover",
+    Base.metadata,
+    Column("motion_id", ForeignKey("motion.id", ondelete="CASCADE"), primary_key=True),
+    Column("attendance_id", ForeignKey("attendance.id"), primary_key=True),
+)
+
+
+class Motion(Base):
+    """What one or several persons moved at a §; a withdrawn one is kept and never printed (K3)."""
+
+    __tablename__ = "motion"
+    __table_args__ = (enum_check("kind", terms.MotionKind),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
+    position: Mapped[int]
+    kind: Mapped[terms.MotionKind]
+    text: Mapped[str] = mapped_column(default="")  # what follows "yrkar att"; empty for the usual
+    withdrawn: Mapped[bool] = mapped_column(default=False)
+
+    movers: Mapped[list[Attendance]] = relationship(
+        secondary=motion_mover, order_by="Attendance.position, Attendance.id"
+    )
+
+
+class MotionMover(Base):
+    """Who moved it, as rows of their own."""
+
+    __table__ = motion_mover
+
+
+class Proposition(Base):
+    """One question as the chair put it, and what the chair found (rule K3)."""
+
+    __tablename__ = "proposition"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
+    position: Mapped[int]
+    asked: Mapped[str]  # "bifall respektive avslag"
+    found: Mapped[str]  # "styrelsen bifaller förslaget"
+
+
+class Ballot(Base):
+    """One vote at a §: by name or secret, on yes and no or between candidates (rules F14, F15)."""
+
+    __tablename__ = "ballot"
+    __table_args__ = (
+        enum_check("kind", terms.BallotKind),
+        enum_check("majority", terms.Majority),
+        enum_check("casting", terms.Choice),
+        CheckConstraint("casting IS NULL OR casting <> 'abstains'", name="casting_decides"),
+        CheckConstraint("casting IS NULL OR kind = 'question'", name="lots_in_elections"),
+        CheckConstraint("lot_fell_on = '' OR kind = 'election'", name="no_lots_in_questions"),
+        CheckConstraint(
+            "secret OR (yes_count IS NULL AND no_count IS NULL AND abstain_count IS NULL)",
+            name="only_secret_is_counted",
+        ),
+        CheckConstraint(
+            "COALESCE(yes_count, 0) >= 0 AND COALESCE(no_count, 0) >= 0"
+            " AND COALESCE(abstain_count, 0) >= 0",
+            name="counts_not_negative",
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
+    position: Mapped[int]
+    put_before: Mapped[int | None]  # propositions before it; None: all, as before this was kept
+    kind: Mapped[terms.BallotKind]
+    secret: Mapped[bool] = mapped_column(default=False)
+    yes_means: Mapped[str] = mapped_column(default="")
+    no_means: Mapped[str] = mapped_column(default="")
+    majority: Mapped[terms.Majority] = mapped_column(default=terms.Majority.SIMPLE)
+    yes_count: Mapped[int | None]  # of a secret ballot; an open one has its votes
+    no_count: Mapped[int | None]
+    abstain_count: Mapped[int | None]  # blank slips in a secret ballot
+    casting: Mapped[terms.Choice | None]  # the chair's casting vote (rule F14)
+    lot_fell_on: Mapped[str] = mapped_column(default="")  # the candidate that lots were drawn for
+    question: Mapped[str] = mapped_column(default="")  # of the §, where others take part
+
+    votes: Mapped[list[Vote]] = relationship(
+        cascade="all, delete-orphan", order_by="Vote.attendance_id"
+    )
+    candidates: Mapped[list[Candidate]] = relationship(
+        cascade="all, delete-orphan", order_by="Candidate.position"
+    )
+
+
+class Vote(Base):
+    """How one person voted in an open ballot; to abstain is a vote that counts for neither."""
+
+    __tablename__ = "vote"
+    __table_args__ = (enum_check("choice", terms.Choice),)
+
+    ballot_id: Mapped[int] = mapped_column(
+        ForeignKey("ballot.id", ondelete="CASCADE"), primary_key=True
+    )
+    attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"), primary_key=True)
+    choice: Mapped[terms.Choice]
+
+
+class Candidate(Base):
+    """Somebody who got votes in an election."""
+
+    __tablename__ = "candidate"
+    __table_args__ = (
+        UniqueConstraint("ballot_id", "position"),
+        CheckConstraint("votes >= 0", name="votes_not_negative"),
+        CheckConstraint("name <> ''", name="has_name"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    ballot_id: Mapped[int] = mapped_column(ForeignKey("ballot.id", ondelete="CASCADE"))
+    position: Mapped[int]
+    name: Mapped[str]
+    votes: Mapped[int]
+
+
+class NonParticipation(Base):
+    """Somebody who does not take part in the decision of a §: another thing than abstaining."""
+
+    __tablename__ = "non_participation"
+
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), primary_key=True)
+    attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"), primary_key=True)
+
+
+class Dissent(Base):
+    """Somebody's dissent from the decision, notified before the meeting closed (rule K2)."""
+
+    __tablename__ = "dissent"
+    __table_args__ = (UniqueConstraint("paragraph_id", "attendance_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
+    attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"))
+    motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))  # "till förmån för"
+    notified_at: Mapped[time]
+    motivation: Mapped[str] = mapped_column(default="")  # may come until attestation
+
+
+class Statement(Base):
+    """A särskilt yttrande or a note for the minutes."""
+
+    __tablename__ = "statement"
+    __table_args__ = (
+        enum_check("kind", terms.StatementKind),
+        CheckConstraint("text <> ''", name="said"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
+    attendance_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))
+    position: Mapped[int]
+    kind: Mapped[terms.StatementKind]
+    text: Mapped[str]
+
+
+def _one(name: str, *columns: str, where: str) -> Index:
+    """Return an index that lets only one such row be."""
+    condition = text(where)
+    return Index(
+        f"uq_minutes_version_{name}",
+        *columns,
+        unique=True,
+        sqlite_where=condition,
+        postgresql_where=condition,
+    )
+
+
+class MinutesVersion(Base):
+    """Frozen minutes, or one § attested at once: a file, its SHA-256, whether it is void.
+
+    ``paragraph_id`` is the § of an immediate attestation (rule IMM), None for the whole minutes.
+    Of each, one version holds at a time (rule UNL).
+    """
+
+    __tablename__ = "minutes_version"
+    __table_args__ = (
+        UniqueConstraint("id", "sha256"),
+        _one("version_of_minutes", "meeting_id", "number", where="paragraph_id IS NULL"),
+        _one("version_of_paragraph", "paragraph_id", "number", where="paragraph_id IS NOT NULL"),
+        _one("minutes_hold", "meeting_id", where="paragraph_id IS NULL AND voided_at IS NULL"),
+        _one("paragraph_holds", "paragraph_id", where="voided_at IS NULL"),
+        CheckConstraint("(voided_at IS NULL) = (void_reason = '')", name="void_has_reason"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
+    number: Mapped[int]
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    sha256: Mapped[str]
+    frozen_at: Mapped[datetime]
+    frozen_by: Mapped[str]
+    voided_at: Mapped[datetime | None]
+    void_reason: Mapped[str] = mapped_column(default="")
+
+    meeting: Mapped[Meeting] = relationship()
+    file_version: Mapped[FileVersion] = relationship()
+    signers: Mapped[list[Signer]] = relationship(order_by="Signer.id")
+    attestations: Mapped[list[Attestation]] = relationship(order_by="Attestation.id", viewonly=True)
+
+    @property
+    def data(self) -> dict[str, Any]:
+        """Return what the document was filled with."""
+        return self.file_version.data or {}
+
+    @property
+    def paragraph_number(self) -> int | None:
+        """Return the number of a § that is frozen by itself, None for the whole minutes."""
+        return self.data["paragrafer"][0]["tal"] if self.paragraph_id else None
+
+    @property
+    def signatures(self) -> list[Attestation | None]:
+        """Return what each signer has signed, in their order."""
+        return [self.signature_of(signer.person_id) for signer in self.signers]
+
+    @property
+    def waiting(self) -> list[Signer]:
+        """Return those who have not signed yet."""
+        return [one for one in self.signers if self.signature_of(one.person_id) is None]
+
+    def signature_of(self, person_id: int) -> Attestation | None:
+        """Return somebody's signature, None before there is one."""
+        return next((one for one in self.attestations if one.person_id == person_id), None)
+
+    def is_signer(self, person_id: int) -> bool:
+        """Say whether somebody is to sign, or has (rule ATT)."""
+        return any(one.person_id == person_id for one in self.signers)
+
+    def waits_for(self, person_id: int) -> bool:
+        """Say whether somebody is to sign and has not."""
+        return any(one.person_id == person_id for one in self.waiting)
+
+
+class Signer(Base):
+    """Somebody who must sign this frozen version; nobody stands twice (rule ATT)."""
+
+    __tablename__ = "signer"
+    __table_args__ = (
+        enum_check("role", terms.SignerRole),
+        UniqueConstraint("minutes_version_id", "person_id"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    role: Mapped[terms.SignerRole]
+    name: Mapped[str]
+
+    person: Mapped[Person] = relationship()
+
+
+class Attestation(Base):
+    """One signature on the same frozen bytes; the database itself holds rule ATT."""
+
+    __tablename__ = "attestation"
+    __table_args__ = (
+        enum_check("method", terms.AttestationMethod),
+        UniqueConstraint("minutes_version_id", "person_id"),
+        ForeignKeyConstraint(
+            ["minutes_version_id", "person_id"],
+            ["signer.minutes_version_id", "signer.person_id"],
+            name="fk_attestation_signer",
+        ),
+        ForeignKeyConstraint(
+            ["minutes_version_id", "sha256"],
+            ["minutes_version.id", "minutes_version.sha256"],
+            name="fk_attestation_same_bytes",
+        ),
+        CheckConstraint("(method = 'on_paper') = (scan_id IS NOT NULL)", name="paper_has_scan"),
+        CheckConstraint(
+            "(method IN ('remote', 'uploaded')) = (evidence_id IS NOT NULL)",
+            name="outside_has_evidence",
+        ),
+        CheckConstraint("method <> 'in_tool' OR assurance <> ''", name="in_tool_says_how"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    minutes_version_id: Mapped[int]
+    person_id: Mapped[int]
+    sha256: Mapped[str]
+    method: Mapped[terms.AttestationMethod]
+    attested_on: Mapped[date]
+    registered_at: Mapped[datetime]
+    registered_by: Mapped[str]
+    scan_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    assurance: Mapped[str] = mapped_column(default="")  # how the person showed who they are
+    evidence_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # a signature
+
+
+class Extract(Base):
+    """A certified extract that was taken of attested minutes."""
+
+    __tablename__ = "extract"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"), index=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    paragraphs: Mapped[str]  # "§ 62"
+    made_at: Mapped[datetime]
+    made_by: Mapped[str]
+
+    file_version: Mapped[FileVersion] = relationship()
+
+
+append_only(MinutesVersion, mutable=("voided_at", "void_reason"))
+# What everybody has signed is never voided, and what was voided never holds again (rule UNL).
+reject_unless(
+    MinutesVersion,
+    "signed_by_all_holds",
+    """OLD.voided_at IS NULL AND EXISTS (
+    SELECT 1 FROM signer AS s LEFT JOIN attestation AS a
+    ON a.minutes_version_id = s.minutes_version_id AND a.person_id = s.person_id
+    WHERE s.minutes_version_id = OLD.id AND a.id IS NULL
+)""",
+    operation="UPDATE OF voided_at, void_reason",
+)
+append_only(Signer)
+# Who signs is settled when a version is frozen: nobody joins those who have begun (rule ATT).
+reject_unless(
+    Signer,
+    "before_signatures",
+    """NOT EXISTS (
+    SELECT 1 FROM attestation AS a WHERE a.minutes_version_id = NEW.minutes_version_id
+)""",
+)
+# Nobody signs a § by itself that they were recused from (rules ATT, IMM).
+reject_unless(
+    Signer,
+    "not_recused",
+    """NOT EXISTS (
+    SELECT 1 FROM minutes_version AS v JOIN paragraph AS p ON p.id = v.paragraph_id
+    JOIN attendance AS t ON t.meeting_id = v.meeting_id AND t.person_id = NEW.person_id
+    JOIN attendance_change AS c ON c.attendance_id = t.id
+    AND c.kind = 'recused' AND c.ruling <> 'not_recused'
+    JOIN paragraph AS f ON f.id = c.from_paragraph_id
+    LEFT JOIN paragraph AS u ON u.id = c.to_paragraph_id
+    WHERE v.id = NEW.minutes_version_id AND p.position >= f.position
+    AND (u.id IS NULL OR p.position <= u.position)
+)""",
+)
+append_only(Attestation)
+# What has been unlocked is not signed (rule UNL).
+reject_unless(
+    Attestation,
+    "of_holding_version",
+    """EXISTS (
+    SELECT 1 FROM minutes_version AS v WHERE v.id = NEW.minutes_version_id AND v.voided_at IS NULL
+)""",
+)
+append_only(Extract)

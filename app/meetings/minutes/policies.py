@@ -1,0 +1,108 @@
+"""Who may do what with minutes: each permission is an OR of ANDs."""
+
+from sqlalchemy import Select, or_, select
+from sqlalchemy.orm import object_session
+
+from app.kernel.core.actor import (
+    Actor,
+    Role,
+    is_auditor,
+    is_board,
+    is_office,
+    is_signed_in,
+    permission,
+)
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.policies import chairs_its_body, in_its_body
+from app.meetings.minutes.domain.terms import ATTESTED, ChangeKind
+from app.meetings.minutes.models import Attendance, MinutesVersion
+
+
+def is_frozen(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a meeting whose minutes have been frozen."""
+    state = getattr(obj, "state", None)
+    return obj is None or state is MeetingState.FROZEN or state in ATTESTED
+
+
+def is_attested(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a meeting whose minutes have been attested, and so are a public record (O5)."""
+    return obj is None or getattr(obj, "state", None) in ATTESTED
+
+
+def takes_its_minutes(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for whom the roster names as secretary of the meeting, or of some of its §§."""
+    session = object_session(obj) if obj is not None else None
+    if actor is None or session is None:
+        return actor is not None and obj is None
+    own = taken_by(actor.person_id).where(Attendance.meeting_id == getattr(obj, "id", None))
+    return session.scalar(own) is not None
+
+
+def leads_instead(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for the vice chair whom the roster lets lead a meeting, until the freezing."""
+    session = object_session(obj) if obj is not None else None
+    if actor is None or session is None or Role.VICE_CHAIR not in actor.roles:
+        return False
+    leads = select(Attendance.id).filter_by(
+        meeting_id=getattr(obj, "id", None), person_id=actor.person_id, chairs=True
+    )
+    return not is_frozen(actor, obj) and session.scalar(leads) is not None
+
+
+def taken_by(person_id: int) -> Select[int]:
+    """Ask for the meetings whose minutes somebody takes, or some §§ of them."""
+    writes = or_(Attendance.takes_minutes, Attendance.changes.any(kind=ChangeKind.WRITING))
+    return select(Attendance.meeting_id).where(Attendance.person_id == person_id, writes)
+
+
+def signs(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for somebody who is to sign the frozen version (rule ATT)."""
+    if actor is None or obj is None:
+        return actor is not None
+    return isinstance(obj, MinutesVersion) and obj.is_signer(actor.person_id)
+
+
+def of_its_body(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a person with a seat in the body whose frozen version, or meeting, it is."""
+    return in_its_body(actor, getattr(obj, "meeting", obj))
+
+
+def signed_by_all(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a version that everybody has signed, and so is a public record (rule O5)."""
+    return not obj.waiting if isinstance(obj, MinutesVersion) else obj is None
+
+
+# Write the minutes and mark attendance while they are a draft.
+WRITE_MINUTES = permission(
+    "minutes.write", is_office, chairs_its_body, takes_its_minutes, leads_instead
+)
+# Read them: a draft is the office's, the chair's and the secretary's, a frozen version the body's.
+READ_MINUTES = permission(
+    "minutes.read",
+    is_office,
+    chairs_its_body,
+    (is_board, in_its_body, is_frozen),
+    (is_auditor, is_attested),
+    takes_its_minutes,
+    leads_instead,
+)
+# Freeze and unlock them, and register what was signed on paper.
+FREEZE_MINUTES = permission("minutes.freeze", is_office)
+# Sign the frozen version oneself.
+ATTEST_MINUTES = permission("minutes.attest", (is_signed_in, signs))
+# Read a § that was frozen by itself, before the whole minutes are (rule IMM).
+READ_IMMEDIATE = permission(
+    "minutes.read_immediate",
+    is_office,
+    (is_board, of_its_body),
+    (is_signed_in, signs),
+    (is_auditor, signed_by_all),
+)
+# Read a version that was voided when it was unlocked; it does not hold (rule UNL).
+READ_VOIDED = permission("minutes.read_voided", is_office, (is_signed_in, signs))
+# Take certified extracts.
+TAKE_EXTRACTS = permission("minutes.extract", is_office)
+# Read the list of the year's decisions.
+READ_DECISIONS = permission("minutes.decisions", is_office, is_board, is_auditor)
+# See in that list what has been frozen but not yet attested.
+READ_UNATTESTED_DECISIONS = permission("minutes.unattested_decisions", is_office)

@@ -1,0 +1,12 @@
+"""What other capabilities may ask about minutes."""
+
+from app.meetings.minutes.queries.frozen import (
+    attestation,
+    current_version,
+    immediate_versions,
+    version,
+    version_behind,
+    voided_versions,
+)
+from app.meetings.minutes.queries.whole import minutes_whole
+from app.meetings.minutes.queries.writing import numbers_in, paragraph, paragraphs_of, unsaved

@@ -1,0 +1,432 @@
+"""Questions about frozen minutes: versions, signatures, extracts, the year's decisions."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, select, true
+from sqlalchemy import extract as part_of
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.association.organisation import queries as association
+from app.association.organisation.models import Body
+from app.association.register.models import Case, RecordFile
+from app.documents.files.models import FileVersion
+from app.kernel.core.actor import Actor
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.db import Statement, prepared
+from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting
+from app.meetings.agenda.queries import AnnexRow
+from app.meetings.legacy_minutes.models import EarlierMinutes
+from app.meetings.minutes.domain.facts import ImmediateFacts
+from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
+from app.meetings.minutes.domain.terms import ATTESTED
+from app.meetings.minutes.models import (
+    Attestation,
+    DecisionClause,
+    Extract,
+    Minutes,
+    MinutesVersion,
+    Paragraph,
+    Signer,
+)
+
+
+class DecisionRow(NamedTuple):
+    """One § in the list of the year's decisions."""
+
+    paragraph_id: int
+    number: int
+    held_on: date
+    body_id: int
+    body_name: str
+    state: MeetingState
+    heading: str
+    case_id: int | None
+    case_number: str
+    immediate: bool = False  # attested by itself, while its minutes are not
+    clauses: tuple[str, ...] = ()
+
+    @property
+    def attested(self) -> bool:
+        """Say whether the § has been attested, by itself or with its minutes (rule O5)."""
+        return self.immediate or self.state in ATTESTED
+
+
+@dataclass(frozen=True, slots=True)
+class WaitingRow:
+    """Somebody who has not yet signed frozen minutes, or a § that is frozen by itself."""
+
+    held_on: date
+    over_on: date
+    person_id: int
+    name: str
+    body_id: int = 0
+    number: int | None = None  # of the § by itself (rule IMM)
+
+
+@dataclass(frozen=True, slots=True)
+class SigningRow:
+    """Somebody who signs the frozen version that holds, and whether they have."""
+
+    person_id: int
+    name: str
+    signed: bool
+    over_on: date  # when the meeting ended
+
+
+def signing(session: Session, meeting_id: int) -> list[SigningRow]:
+    """Return who signs the meeting's frozen minutes, in one statement; empty while drafting."""
+    given = Attestation.id.is_not(None).label("signed")
+    statement = (
+        of_signers(Signer.name, given).where(versions_of(meeting_id, None)).order_by(Signer.id)
+    )
+    return db.fetch_all(session, SigningRow, statement)
+
+
+def of_signers(*columns: Any) -> Select[*tuple[Any, ...]]:
+    """Ask about the signers of versions that hold: who, when the meeting ended, and more."""
+    return (
+        select(Signer.person_id, over_on().label("over_on"), *columns)
+        .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .outerjoin(Minutes, Minutes.meeting_id == Meeting.id)
+        .outerjoin(Attestation, _given())
+        .where(MinutesVersion.voided_at.is_(None))
+    )
+
+
+def over_on() -> ColumnElement[date]:
+    """Return the day that a meeting ended, or is planned to, in a statement with its minutes."""
+    held = func.coalesce(Minutes.closed_on, Meeting.held_on)
+    planned = func.coalesce(Meeting.ends_on, Meeting.held_on)
+    return case((Minutes.closed_at.is_not(None), held), else_=planned)
+
+
+def attestation(session: Session, meeting_id: int) -> AttestationDates:
+    """Return when the meeting's signers are reminded, and the last day (rule K7)."""
+    minutes = select(over_on()).outerjoin_from(Meeting, Minutes, Minutes.meeting_id == Meeting.id)
+    day = session.scalars(minutes.where(Meeting.id == meeting_id)).one()
+    return attestation_dates(day, association.charter(session))
+
+
+def _given() -> ColumnElement[bool]:
+    return and_(
+        Attestation.minutes_version_id == Signer.minutes_version_id,
+        Attestation.person_id == Signer.person_id,
+    )
+
+
+def waiting_signatures(session: Session) -> list[WaitingRow]:
+    """Return every signature that something frozen waits for, in one statement."""
+    frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
+    statement = (
+        of_signers(Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number)
+        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .where(frozen, Attestation.id.is_(None))
+        .order_by(Meeting.held_on, Signer.id)
+    )
+    return db.fetch_all(session, WaitingRow, statement)
+
+
+def with_signatures() -> Select[MinutesVersion]:
+    """Select versions with file, signers and signatures, read anew: somebody may have signed."""
+    return (
+        select(MinutesVersion)
+        .options(
+            joinedload(MinutesVersion.file_version).joinedload(FileVersion.document),
+            selectinload(MinutesVersion.signers),
+            selectinload(MinutesVersion.attestations),
+        )
+        .execution_options(populate_existing=True)
+    )
+
+
+def current_version(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> MinutesVersion | None:
+    """Return the frozen version that holds, with signers and signatures; None while drafting.
+
+    With ``paragraph_id``, that of a § attested at once (rule IMM).
+    """
+    holds = MinutesVersion.voided_at.is_(None)
+    return session.scalar(with_signatures().where(versions_of(meeting_id, paragraph_id), holds))
+
+
+def versions_of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bool]:
+    """Hold for the versions of the whole minutes, or of one § attested at once."""
+    own = MinutesVersion.paragraph_id == paragraph_id  # None: IS NULL
+    return and_(MinutesVersion.meeting_id == meeting_id, own)
+
+
+def version_behind(session: Session, record_id: int) -> int | None:
+    """Return the id of the attested version that a record in the register holds, or None."""
+    return session.scalar(
+        select(MinutesVersion.id)
+        .join(RecordFile, RecordFile.file_version_id == MinutesVersion.file_version_id)
+        .where(RecordFile.record_id == record_id)
+    )
+
+
+class VersionBehind(NamedTuple):
+    """The attested version that a record holds; ``number`` is that of a § attested at once."""
+
+    record_id: int
+    version: MinutesVersion
+    number: int | None
+
+
+def versions_behind(session: Session, records: Collection[int]) -> list[VersionBehind]:
+    """Return the attested versions that records in the register hold, with their meetings."""
+    rows = session.execute(
+        select(RecordFile.record_id, MinutesVersion, Paragraph.number)
+        .join(MinutesVersion, MinutesVersion.file_version_id == RecordFile.file_version_id)
+        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .where(RecordFile.record_id.in_(records))
+        .order_by(RecordFile.record_id)
+        .options(
+            joinedload(MinutesVersion.meeting).joinedload(Meeting.body),
+            selectinload(MinutesVersion.signers),
+            selectinload(MinutesVersion.attestations),
+        )
+    )
+    return [VersionBehind(row.record_id, row.MinutesVersion, row.number) for row in rows]
+
+
+def version(session: Session, version_id: int) -> MinutesVersion:
+    """Return one frozen version with signers and signatures; raises NotFound."""
+    found = session.scalar(with_signatures().where(MinutesVersion.id == version_id))
+    return db.or_404(found)
+
+
+def versions(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> Sequence[MinutesVersion]:
+    """Return every version that was frozen, the oldest first."""
+    return session.scalars(
+        select(MinutesVersion)
+        .where(versions_of(meeting_id, paragraph_id))
+        .order_by(MinutesVersion.number)
+        .options(joinedload(MinutesVersion.file_version))
+    ).all()
+
+
+def voided_versions(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> Sequence[MinutesVersion]:
+    """Return the versions that unlocking has voided (rule UNL), the newest first."""
+    return session.scalars(
+        select(MinutesVersion)
+        .where(versions_of(meeting_id, paragraph_id), MinutesVersion.voided_at.is_not(None))
+        .order_by(MinutesVersion.number.desc())
+    ).all()
+
+
+def unnumbered(session: Session, meeting_id: int) -> Sequence[Paragraph]:
+    """Return the §§ that have no number yet, in order."""
+    return session.scalars(
+        select(Paragraph)
+        .where(Paragraph.meeting_id == meeting_id, Paragraph.number.is_(None))
+        .order_by(Paragraph.position, Paragraph.id)
+    ).all()
+
+
+def items_left_out(session: Session, meeting_id: int) -> list[tuple[int, str]]:
+    """Return (position, heading) of the items on the agenda that no § is about."""
+    rows = session.execute(
+        select(AgendaItem.position, AgendaItem.heading)
+        .outerjoin(Paragraph, Paragraph.agenda_item_id == AgendaItem.id)
+        .where(
+            AgendaItem.meeting_id == meeting_id,
+            Paragraph.id.is_(None),
+            # Information under another item is part of that item's §.
+            or_(AgendaItem.subordinate.is_(False), AgendaItem.kind != ItemKind.INFORMATION),
+        )
+        .order_by(AgendaItem.position, AgendaItem.id)
+    )
+    return [(position, heading) for position, heading in rows]
+
+
+def extracts(session: Session, meeting_id: int) -> Sequence[Extract]:
+    """Return the extracts that have been taken of the meeting's minutes, the newest first."""
+    return session.scalars(
+        select(Extract)
+        .join(MinutesVersion, MinutesVersion.id == Extract.minutes_version_id)
+        .where(MinutesVersion.meeting_id == meeting_id)
+        .order_by(Extract.id.desc())
+        .options(joinedload(Extract.file_version))
+    ).all()
+
+
+def listed_states(*, attested_only: bool) -> list[MeetingState]:
+    """Return the states of the minutes in the list: a draft has no way into it (rule O5)."""
+    return [*sorted(ATTESTED), *([] if attested_only else [MeetingState.FROZEN])]
+
+
+def decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
+    """Return the years that have §§, the newest first, and whether some are from before Klubba."""
+    rows = db.fetch_rows(
+        session, _decision_years(states=listed_states(attested_only=attested_only))
+    )
+    found = {(int(row.year), bool(row.earlier)) for row in rows}
+    return {year: (year, True) in found for year, _ in sorted(found, reverse=True)}
+
+
+@prepared
+def _decision_years(*, states: Sequence[MeetingState]) -> Statement:
+    numbered = select(Paragraph.id).where(
+        Paragraph.meeting_id == Meeting.id, Paragraph.number.is_not(None)
+    )
+    own = select(part_of("year", Meeting.held_on).label("year"), false().label("earlier"))
+    earlier = select(part_of("year", EarlierMinutes.held_on), true())
+    return own.where(Meeting.state.in_(states), numbered.exists()).union(earlier)
+
+
+def decisions(session: Session, *, year: int, attested_only: bool) -> list[DecisionRow]:
+    """Return the year's §§ by body and number with their decisions, in two statements."""
+    states = listed_states(attested_only=attested_only)
+    first, last = date(year, 1, 1), date(year, 12, 31)
+    clauses: dict[int, tuple[str, ...]] = {}
+    for row in db.fetch_rows(session, _clauses_of(states=states, first=first, last=last)):
+        clauses[row.paragraph_id] = (*clauses.get(row.paragraph_id, ()), row.text)
+    rows = db.fetch_rows(session, _paragraphs_of(states=states, first=first, last=last)).mappings()
+    return [DecisionRow(**row, clauses=clauses.get(row["paragraph_id"], ())) for row in rows]
+
+
+def _attested_immediately() -> ColumnElement[bool]:
+    """Hold for a § that everybody has attested by itself, before the minutes are (rule IMM)."""
+    unsigned = (
+        select(Signer.id)
+        .outerjoin(Attestation, _given())
+        .where(Signer.minutes_version_id == MinutesVersion.id, Attestation.id.is_(None))
+    )
+    return Paragraph.id.in_(
+        select(MinutesVersion.paragraph_id).where(
+            MinutesVersion.paragraph_id.is_not(None),
+            MinutesVersion.voided_at.is_(None),
+            ~unsigned.correlate(MinutesVersion).exists(),
+        )
+    )
+
+
+def _numbered(states: Sequence[MeetingState], first: date, last: date) -> ColumnElement[bool]:
+    return and_(
+        or_(Meeting.state.in_(states), _attested_immediately()),
+        Meeting.held_on.between(first, last),
+        Paragraph.number.is_not(None),
+    )
+
+
+@prepared
+def _clauses_of(*, states: Sequence[MeetingState], first: date, last: date) -> Statement:
+    # By a join, SQLite would go through the clauses of every year.
+    paragraphs = (
+        select(Paragraph.id)
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .where(_numbered(states, first, last))
+    )
+    return (
+        select(DecisionClause.paragraph_id, DecisionClause.text)
+        .where(DecisionClause.paragraph_id.in_(paragraphs))
+        .order_by(DecisionClause.paragraph_id, DecisionClause.position)
+    )
+
+
+@prepared
+def _paragraphs_of(*, states: Sequence[MeetingState], first: date, last: date) -> Statement:
+    return (
+        select(
+            Paragraph.id.label("paragraph_id"),
+            func.coalesce(Paragraph.number, 0).label("number"),
+            Meeting.day.label("held_on"),
+            Meeting.body_id,
+            Body.name.label("body_name"),
+            Meeting.state,
+            Paragraph.heading,
+            Paragraph.case_id,
+            func.coalesce(Case.number, "").label("case_number"),
+            and_(Meeting.state.not_in(ATTESTED), _attested_immediately()).label("immediate"),
+        )
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .join(Body, Body.id == Meeting.body_id)
+        .outerjoin(Case, Case.id == Paragraph.case_id)
+        .where(_numbered(states, first, last))
+        .order_by(Body.id, Paragraph.number)
+    )
+
+
+def signs_with_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
+    """Say whether somebody signs, or has signed, frozen minutes or a § that an annex belongs to."""
+    its = or_(
+        MinutesVersion.paragraph_id.is_(None), Paragraph.agenda_item_id == Annex.agenda_item_id
+    )
+    found = session.scalar(
+        select(Signer.id)
+        .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
+        .join(Annex, Annex.meeting_id == MinutesVersion.meeting_id)
+        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .where(Annex.id == annex.id, Signer.person_id == actor.person_id, its)
+    )
+    return found is not None
+
+
+def immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVersion]:
+    """Return the holding versions of the §§ attested at once, in the order of the §§ (IMM)."""
+    return session.scalars(
+        with_signatures()
+        .join(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .where(MinutesVersion.meeting_id == meeting_id, MinutesVersion.voided_at.is_(None))
+        .order_by(Paragraph.position, Paragraph.id)
+    ).all()
+
+
+def has_immediate_version(session: Session, paragraph_id: int) -> bool:
+    """Say whether a § is frozen by itself right now, signed by all or not."""
+    held = select(MinutesVersion.id).where(
+        MinutesVersion.paragraph_id == paragraph_id, MinutesVersion.voided_at.is_(None)
+    )
+    return session.scalar(held.limit(1)) is not None
+
+
+def immediate_facts(session: Session, meeting_id: int) -> dict[int, ImmediateFacts]:
+    """Return the holding version of each § that is frozen by itself, in one statement."""
+    rows = session.execute(
+        select(
+            MinutesVersion.paragraph_id,
+            MinutesVersion.id,
+            (func.count(Signer.id) == func.count(Attestation.id)).label("signed"),
+            func.max(Attestation.attested_on).label("attested_on"),
+        )
+        .join(Signer, Signer.minutes_version_id == MinutesVersion.id)
+        .outerjoin(Attestation, _given())
+        .where(
+            MinutesVersion.meeting_id == meeting_id,
+            MinutesVersion.paragraph_id.is_not(None),
+            MinutesVersion.voided_at.is_(None),
+        )
+        .group_by(MinutesVersion.paragraph_id, MinutesVersion.id)
+    )
+    return {
+        row.paragraph_id: ImmediateFacts(row.id, row.attested_on if row.signed else None)
+        for row in rows
+    }
+
+
+def frozen_versions(session: Session) -> Sequence[MinutesVersion]:
+    """Return every frozen version with its meeting, the oldest first."""
+    asked = with_signatures().options(joinedload(MinutesVersion.meeting))
+    return session.scalars(asked.order_by(MinutesVersion.id)).all()
+
+
+def signatures(session: Session) -> Sequence[Attestation]:
+    """Return every signature, the oldest first; also one that no longer fits its version."""
+    return session.scalars(select(Attestation).order_by(Attestation.id)).all()
+
+
+def logged(session: Session, action: str) -> Sequence[AuditEntry]:
+    """Return what the log says of one action, the oldest first."""
+    asked = select(AuditEntry).where(AuditEntry.action == action)
+    return session.scalars(asked.order_by(AuditEntry.id)).all()

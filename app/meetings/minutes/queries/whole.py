@@ -1,0 +1,326 @@
+"""The whole minutes of a meeting as frozen facts, in few statements."""
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from sqlalchemy import literal, select, union, union_all
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.association.accounts.models import Person
+from app.association.organisation import queries as association_queries
+from app.association.organisation.domain import BodyKind, Charter
+from app.association.organisation.models import MemberOrganisation
+from app.association.register.models import Case
+from app.documents.files.models import FileVersion
+from app.kernel.database import counters, db
+from app.meetings.agenda.domain.agenda import item_labels
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause
+from app.meetings.minutes import models
+from app.meetings.minutes.domain import facts
+from app.meetings.minutes.domain.presence import Attendee, Change
+from app.meetings.minutes.domain.terms import counter_name, label, series_of
+from app.meetings.minutes.queries.frozen import immediate_facts
+from app.meetings.minutes.queries.writing import adjournments, changes_of
+
+_TABLES: dict[str, type[Any]] = {
+    "motions": models.Motion,
+    "propositions": models.Proposition,
+    "ballots": models.Ballot,
+    "not_taking_part": models.NonParticipation,
+    "dissents": models.Dissent,
+    "statements": models.Statement,
+}
+
+_WITH: dict[str, list[Any]] = {
+    "motions": [models.Motion.movers],
+    "ballots": [models.Ballot.votes, models.Ballot.candidates],
+}
+
+
+def deliberations(session: Session, meeting_id: int) -> dict[int, facts.Deliberation]:
+    """Return what happened at each § by its id; §§ where nothing did are left out.
+
+    One statement for an ordinary meeting; one to three more for each kind of thing that happened.
+    """
+    own = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
+    each = [
+        select(literal(kind)).where(table.paragraph_id.in_(own)) for kind, table in _TABLES.items()
+    ]
+    kinds = session.scalars(union(*each)).all()
+    found: dict[int, dict[str, tuple[Any, ...]]] = {}
+    for kind in kinds:
+        for paragraph_id, things in _of_kind(session, meeting_id, kind).items():
+            found.setdefault(paragraph_id, {})[kind] = tuple(things)
+    return {paragraph_id: facts.Deliberation(**parts) for paragraph_id, parts in found.items()}
+
+
+def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
+    table = _TABLES[kind]
+    order = [table.attendance_id] if table is models.NonParticipation else [table.id]
+    if hasattr(table, "position"):
+        order = [table.position, *order]
+    if table is models.Ballot:
+        order = [models.Ballot.put_before.is_(None), models.Ballot.put_before, *order]
+    rows: Iterable[Any] = session.scalars(
+        select(table)
+        .join(models.Paragraph, models.Paragraph.id == table.paragraph_id)
+        .where(models.Paragraph.meeting_id == meeting_id)
+        .order_by(*order)
+        .options(*map(selectinload, _WITH.get(kind, ())))
+    )
+    return _grouped((row.paragraph_id, _FACTS[kind](row)) for row in rows)
+
+
+def _ballot(row: models.Ballot) -> facts.BallotFacts:
+    votes = tuple((vote.attendance_id, vote.choice) for vote in row.votes)
+    candidates = tuple(facts.CandidateFacts(one.name, one.votes) for one in row.candidates)
+    return db.from_row(facts.BallotFacts, row, votes=votes, candidates=candidates)
+
+
+_FACTS: dict[str, Callable[[Any], Any]] = {
+    "motions": lambda row: db.from_row(
+        facts.MotionFacts, row, movers=tuple(one.id for one in row.movers)
+    ),
+    "propositions": lambda row: db.from_row(facts.PropositionFacts, row),
+    "ballots": _ballot,
+    "not_taking_part": lambda row: row.attendance_id,
+    "dissents": lambda row: db.from_row(facts.DissentFacts, row, attendee_id=row.attendance_id),
+    "statements": lambda row: db.from_row(facts.StatementFacts, row, attendee_id=row.attendance_id),
+}
+
+
+def happened_at(session: Session, paragraph_id: int) -> bool:
+    """Say whether anything but the decision happened at a §."""
+    each = [
+        select(table.paragraph_id).where(table.paragraph_id == paragraph_id)
+        for table in _TABLES.values()
+    ]
+    return session.scalar(select(union_all(*each).exists())) is True
+
+
+def named_in_deliberations(session: Session, attendance_id: int) -> bool:
+    """Say whether somebody on the roster moved, voted, dissented or stated something."""
+    each = [
+        select(column.label("who")).where(column == attendance_id)
+        for column in (
+            models.motion_mover.c.attendance_id,
+            models.Vote.attendance_id,
+            models.NonParticipation.attendance_id,
+            models.Dissent.attendance_id,
+            models.Statement.attendance_id,
+        )
+    ]
+    return session.scalar(select(union_all(*each).exists())) is True
+
+
+def minutes_of(session: Session, meeting_id: int) -> models.Minutes | None:
+    """Return the minutes row of a meeting, or None before the meeting has been opened."""
+    return session.scalar(select(models.Minutes).where(models.Minutes.meeting_id == meeting_id))
+
+
+def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
+    """Return everything that the minutes of a meeting say; raises NotFound before it is opened.
+
+    Ten statements, whatever the number of people and §§; one more while §§ lack numbers, one if
+    items were taken out of order, one if a § is attested at once, some if there were motions,
+    ballots, dissents or statements.
+    """
+    charter = association_queries.charter(session)
+    asked = select(models.Minutes).where(models.Minutes.meeting_id == meeting_id)
+    whole = joinedload(models.Minutes.meeting).options(
+        joinedload(Meeting.body), joinedload(Meeting.case)
+    )
+    minutes = db.or_404(session.scalar(asked.options(whole)))
+    meeting = minutes.meeting
+    body_name, body_kind = meeting.body.name, meeting.body.kind
+    if body_kind is not BodyKind.BOARD:
+        charter = charter.spoken_by(body_name)
+    series = series_of(meeting.body_id, meeting.held_on.year)
+    paragraphs = _paragraphs(session, meeting, charter, series)
+    places = {paragraph.id: paragraph.place for paragraph in paragraphs}
+    attendees = _attendees(session, meeting_id, places)
+    seated = sum(person.seated for person in attendees)
+    return db.from_row(
+        facts.MinutesFacts,
+        minutes,
+        minutes_id=minutes.id,
+        version=minutes.version_id,
+        state=meeting.state,
+        body_id=meeting.body_id,
+        body_name=body_name,
+        held_on=meeting.day,
+        starts_at=meeting.starts_at,
+        ends_at=meeting.ends_at,
+        ends_on=meeting.ends_on,
+        place=minutes.place or meeting.place,
+        case_id=meeting.case_id,
+        case_number=meeting.case.number,
+        charter=charter,
+        seats=max(charter.board_seats, seated) if body_kind is BodyKind.BOARD else seated,
+        series=series,
+        kept_at=minutes.kept_at or charter.minutes_kept_at,
+        breaks=tuple(
+            db.from_row(facts.Break, row, place=places[row.paragraph_id])
+            for row in adjournments(session, meeting_id)
+        ),
+        attendees=attendees,
+        paragraphs=paragraphs,
+    )
+
+
+def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:
+    changes = _changes(session, meeting_id, places)
+    rows = session.execute(
+        select(
+            models.Attendance,
+            Person.name.label("person_name"),
+            MemberOrganisation.name.label("member_organisation"),
+        )
+        .join(Person, Person.id == models.Attendance.person_id)
+        .outerjoin(
+            MemberOrganisation, MemberOrganisation.id == models.Attendance.member_organisation_id
+        )
+        .where(models.Attendance.meeting_id == meeting_id)
+        .order_by(models.Attendance.position, models.Attendance.id)
+    )
+    return tuple(
+        db.from_row(
+            Attendee,
+            about.Attendance,
+            name=about.person_name,
+            member_organisation=about.member_organisation or "",
+            changes=tuple(changes.get(about.Attendance.id, ())),
+        )
+        for about in rows
+    )
+
+
+def _changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[int, list[Change]]:
+    found: dict[int, list[Change]] = {}
+    for row in changes_of(session, meeting_id):
+        first, last = places[row.from_paragraph_id], places.get(row.to_paragraph_id or 0)
+        change = db.from_row(Change, row, first=first, last=last)
+        found.setdefault(row.attendance_id, []).append(change)
+    return found
+
+
+def _paragraphs(
+    session: Session, meeting: Meeting, charter: Charter, series: str
+) -> tuple[facts.ParagraphFacts, ...]:
+    rows = session.execute(
+        select(
+            models.Paragraph,
+            AgendaItem.added_late,
+            AgendaItem.presenter,
+            Case.number.label("case_number"),
+            AgendaItem.position.label("agenda_position"),
+        )
+        .outerjoin(AgendaItem, AgendaItem.id == models.Paragraph.agenda_item_id)
+        .outerjoin(Case, Case.id == models.Paragraph.case_id)
+        .where(models.Paragraph.meeting_id == meeting.id)
+        .order_by(models.Paragraph.position, models.Paragraph.id)
+    ).all()
+    paragraphs = [row.Paragraph for row in rows]
+    decisions = _texts(session, meeting.id)
+    proposals = _proposals(session, meeting.id)
+    annexes = _annexes(session, meeting.id)
+    happened = deliberations(session, meeting.id)
+    frozen = immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
+    numbers = _numbers(session, series, [row.number for row in paragraphs])
+    on_agenda = _agenda_numbers(session, meeting.id, [row.agenda_position for row in rows])
+    pattern = charter.pattern_of(meeting.body_id, meeting.held_on.year)
+    return tuple(
+        db.from_row(
+            facts.ParagraphFacts,
+            row,
+            place=place,
+            number=number,
+            numbered=row.number is not None,
+            label=label(pattern, number, meeting.held_on.year),
+            agenda_position=about.agenda_position,
+            agenda_number=on_agenda.get(row.agenda_item_id, ""),
+            added=row.agenda_item_id is None or bool(about.added_late),
+            case_number=about.case_number or "",
+            clauses=tuple(decisions.get(row.id, ())),
+            proposal=tuple(proposals.get(row.agenda_item_id, ())),
+            presenter=about.presenter or "",
+            annexes=tuple(annexes.get(row.agenda_item_id, ())),
+            version=row.version_id,
+            immediate_version=frozen.get(row.id),
+            deliberation=happened.get(row.id, facts.Deliberation()),
+        )
+        for place, (row, about, number) in enumerate(
+            zip(paragraphs, rows, numbers, strict=True), start=1
+        )
+    )
+
+
+def _numbers(session: Session, series: str, given: Iterable[int | None]) -> list[int]:
+    """Return the final numbers, and preliminary ones after the series' last where they lack."""
+    numbers = list(given)
+    missing = any(number is None for number in numbers)
+    following = counters.get_last(session, counter_name(series)) if missing else 0
+    found = []
+    for number in numbers:
+        if number is None:
+            following += 1
+        found.append(following if number is None else number)
+    return found
+
+
+def _agenda_numbers(
+    session: Session, meeting_id: int, positions: Iterable[int | None]
+) -> dict[int | None, str]:
+    """Return what each item is called on the agenda, by its id, if the §§ have another order."""
+    taken_up = [position for position in positions if position is not None]
+    if taken_up == sorted(taken_up):
+        return {}
+    items = session.execute(
+        select(AgendaItem.id, AgendaItem.subordinate, AgendaItem.sent_as)
+        .where(AgendaItem.meeting_id == meeting_id)
+        .order_by(AgendaItem.position, AgendaItem.id)
+    ).all()
+    labels = item_labels([row.subordinate for row in items], [row.sent_as for row in items])
+    return {row.id: word for row, word in zip(items, labels, strict=True)}
+
+
+def _texts(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
+    return _grouped(
+        session.execute(
+            select(models.DecisionClause.paragraph_id, models.DecisionClause.text)
+            .join(models.Paragraph, models.Paragraph.id == models.DecisionClause.paragraph_id)
+            .where(models.Paragraph.meeting_id == meeting_id)
+            .order_by(models.DecisionClause.paragraph_id, models.DecisionClause.position)
+        )
+    )
+
+
+def _proposals(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
+    return _grouped(
+        session.execute(
+            select(ProposalClause.agenda_item_id, ProposalClause.text)
+            .join(AgendaItem, AgendaItem.id == ProposalClause.agenda_item_id)
+            .where(AgendaItem.meeting_id == meeting_id)
+            .order_by(ProposalClause.agenda_item_id, ProposalClause.position)
+        )
+    )
+
+
+def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.AnnexFacts]]:
+    rows = session.execute(
+        select(Annex, FileVersion.filename)
+        .join(FileVersion, FileVersion.id == Annex.file_version_id)
+        .where(Annex.meeting_id == meeting_id)
+        .order_by(Annex.number)
+    )
+    return _grouped(
+        (row.agenda_item_id, db.from_row(facts.AnnexFacts, row, filename=name))
+        for row, name in rows
+    )
+
+
+def _grouped(rows: Iterable[Any]) -> dict[Any, list[Any]]:
+    found: dict[Any, list[Any]] = {}
+    for key, value in rows:
+        found.setdefault(key, []).append(value)
+    return found

@@ -1,0 +1,324 @@
+"""Questions while minutes are written: rows one at a time, the room, the series of § numbers."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, time
+from typing import Any
+
+from sqlalchemy import Integer, Subquery, and_, exists, func, literal, null, or_, select, union_all
+from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
+
+from app.association.accounts.models import Person
+from app.association.organisation.models import Seat
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.db import Statement, prepared
+from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, ItemKind, MeetingState
+from app.meetings.agenda.models import AgendaItem, Invitee, Meeting
+from app.meetings.minutes import models
+from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
+from app.meetings.minutes.domain.freezing import Unfinished, UnlistedNumber
+from app.meetings.minutes.domain.terms import series_of
+from app.meetings.minutes.queries.frozen import listed_states, over_on
+
+
+def agenda(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
+    """Return the agenda's items in order, with their proposals."""
+    return session.scalars(
+        select(AgendaItem)
+        .where(AgendaItem.meeting_id == meeting_id)
+        .order_by(AgendaItem.position, AgendaItem.id)
+        .options(selectinload(AgendaItem.clauses))
+    ).all()
+
+
+def unfinished(session: Session, person_id: int | None = None) -> dict[date, date]:
+    """Return the days of the meetings whose minutes are being written, with those they ended.
+
+    With a person, those that he or she is to write as their secretary.
+    """
+    statement = (
+        select(Meeting.day, over_on().label("over_on"))
+        .outerjoin(models.Minutes, models.Minutes.meeting_id == Meeting.id)
+        .where(Meeting.state.in_(WRITING_STATES))
+    )
+    if person_id is not None:
+        own = select(models.Attendance.meeting_id).where(
+            models.Attendance.person_id == person_id, models.Attendance.takes_minutes
+        )
+        statement = statement.where(Meeting.id.in_(own))
+    rows = session.execute(statement.order_by(Meeting.held_on, Meeting.id))
+    return {row.day: row.over_on for row in rows}
+
+
+def invited_guests(session: Session, meeting_id: int) -> Sequence[Person]:
+    """Return who outside the body is called to the meeting, by Swedish alphabet."""
+    return session.scalars(
+        select(Person)
+        .join(Invitee, Invitee.person_id == Person.id)
+        .where(Invitee.meeting_id == meeting_id, Invitee.part == InviteePart.OTHER)
+        .order_by(Person.sort_key, Person.id)
+    ).all()
+
+
+def earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
+    """Return the decision that the same body's latest earlier minutes named (rule F16), or ""."""
+    found = session.scalar(
+        select(models.Minutes.distance_basis)
+        .join(Meeting, Meeting.id == models.Minutes.meeting_id)
+        .where(
+            Meeting.body_id == facts.body_id,
+            Meeting.held_on < facts.held_on,
+            models.Minutes.distance_basis != "",
+        )
+        .order_by(Meeting.held_on.desc(), Meeting.id.desc())
+        .limit(1)
+    )
+    return found or ""
+
+
+def paragraphs_of(session: Session, meeting_id: int) -> Sequence[models.Paragraph]:
+    """Return the rows of the §§ in order."""
+    return session.scalars(
+        select(models.Paragraph)
+        .where(models.Paragraph.meeting_id == meeting_id)
+        .order_by(models.Paragraph.position, models.Paragraph.id)
+    ).all()
+
+
+def paragraph(session: Session, paragraph_id: int) -> models.Paragraph:
+    """Return the row of one §; raises NotFound."""
+    return db.or_404(session.get(models.Paragraph, paragraph_id))
+
+
+def open_paragraphs_about(session: Session, case_id: int) -> list[models.Paragraph]:
+    """Return the §§ about a case in minutes that are being written, one for each meeting.
+
+    The first that decides goes before one that only informs.
+    """
+    decides = models.Paragraph.kind == ItemKind.DECISION
+    rows = session.scalars(
+        select(models.Paragraph)
+        .join(Meeting, Meeting.id == models.Paragraph.meeting_id)
+        .where(models.Paragraph.case_id == case_id, Meeting.state.in_(WRITING_STATES))
+        .order_by(
+            models.Paragraph.meeting_id,
+            decides.desc(),
+            models.Paragraph.position,
+            models.Paragraph.id,
+        )
+    )
+    first: dict[int, models.Paragraph] = {}
+    for row in rows:
+        first.setdefault(row.meeting_id, row)
+    return list(first.values())
+
+
+def changes_of(session: Session, meeting_id: int) -> Sequence[models.AttendanceChange]:
+    """Return the rows of every exception in the meeting's attendance."""
+    return session.scalars(
+        select(models.AttendanceChange)
+        .join(models.Attendance, models.Attendance.id == models.AttendanceChange.attendance_id)
+        .where(models.Attendance.meeting_id == meeting_id)
+        .order_by(models.AttendanceChange.id)
+    ).all()
+
+
+def attendances_of(session: Session, meeting_id: int) -> Sequence[models.Attendance]:
+    """Return the rows of the roster in order."""
+    return session.scalars(
+        select(models.Attendance)
+        .where(models.Attendance.meeting_id == meeting_id)
+        .order_by(models.Attendance.position, models.Attendance.id)
+    ).all()
+
+
+def adjournments(session: Session, meeting_id: int) -> Sequence[models.Adjournment]:
+    """Return the rows of the meeting's adjournments by time."""
+    return session.scalars(
+        select(models.Adjournment)
+        .where(models.Adjournment.meeting_id == meeting_id)
+        .order_by(models.Adjournment.starts_at, models.Adjournment.id)
+    ).all()
+
+
+def attended_by_seat(session: Session, seat: Seat) -> bool:
+    """Say whether somebody is on the roster of a meeting of the body while the seat has held."""
+    found = (
+        select(models.Attendance.id)
+        .join(Meeting, Meeting.id == models.Attendance.meeting_id)
+        .where(
+            models.Attendance.person_id == seat.person_id,
+            Meeting.body_id == seat.body_id,
+            Meeting.held_on >= seat.valid_from,
+        )
+    )
+    if seat.valid_to is not None:
+        found = found.where(Meeting.held_on <= seat.valid_to)
+    return session.scalar(found.limit(1)) is not None
+
+
+def unsaved(session: Session, meeting_id: int) -> Sequence[models.UnsavedText]:
+    """Return what people have written in the minutes and could not save, by §."""
+    return session.scalars(
+        select(models.UnsavedText)
+        .join(models.UnsavedText.paragraph)
+        .where(models.Paragraph.meeting_id == meeting_id)
+        .order_by(models.Paragraph.position, models.UnsavedText.written_at, models.UnsavedText.id)
+        .options(contains_eager(models.UnsavedText.paragraph))
+    ).all()
+
+
+def room_of(session: Session, meeting_id: int) -> models.Room | None:
+    """Return where the room is, or None before the first § has been taken up."""
+    return session.get(models.Room, meeting_id)
+
+
+def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
+    """Return how many minutes the agenda gives each §, by the §'s id; those without are left out.
+
+    What lies under an item that became a part of the § above is not counted.
+    """
+    rows = session.execute(
+        select(models.Paragraph.id, AgendaItem.planned_minutes)
+        .join(models.Paragraph.agenda_item)
+        .where(models.Paragraph.meeting_id == meeting_id)
+    )
+    return {key: minutes for key, minutes in rows if minutes is not None}
+
+
+def wall_stamp(session: Session, meeting_id: int) -> tuple[Any, ...]:
+    """Return what changes whenever the wall may have something new to show, in one statement.
+
+    Every verb leaves a row in the log except moving the room and the saves of one sitting after
+    the first; of those only the § and its heading are seen on the wall.
+    """
+    return (
+        session.execute(
+            select(
+                Meeting.state,
+                models.Minutes.version_id,
+                models.Room.paragraph_id,
+                models.Room.since,
+                models.Paragraph.heading,
+                models.Paragraph.behind_closed_doors,
+                select(func.max(AuditEntry.id)).scalar_subquery().label("logged"),
+            )
+            .outerjoin(models.Minutes, models.Minutes.meeting_id == Meeting.id)
+            .outerjoin(models.Room, models.Room.meeting_id == Meeting.id)
+            .outerjoin(models.Paragraph, models.Paragraph.id == models.Room.paragraph_id)
+            .where(Meeting.id == meeting_id)
+        ).first()
+        or ()
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class TreatmentRow:
+    """One § or item about a case; the number is None until the minutes are frozen."""
+
+    meeting: Meeting
+    heading: str
+    number: int | None
+
+
+def treatments(session: Session, case_id: int) -> list[TreatmentRow]:
+    """Return where the case is or was on the table, the latest meeting first; one statement."""
+    found = _on_the_table(case_id)
+    rows = session.execute(
+        select(Meeting, found.c.heading, found.c.number)
+        .join(found, found.c.meeting_id == Meeting.id)
+        .order_by(Meeting.held_on.desc(), Meeting.id.desc(), found.c.of_item, found.c.position)
+        .options(joinedload(Meeting.body))
+    )
+    return [TreatmentRow(row.Meeting, row.heading, row.number) for row in rows]
+
+
+def _on_the_table(case_id: int) -> Subquery:
+    paragraphs = select(
+        models.Paragraph.meeting_id,
+        literal(0).label("of_item"),
+        models.Paragraph.position,
+        models.Paragraph.heading,
+        models.Paragraph.number,
+    ).where(models.Paragraph.case_id == case_id)
+    items = (
+        select(
+            AgendaItem.meeting_id,
+            literal(1),
+            AgendaItem.position,
+            AgendaItem.heading,
+            null().cast(Integer),
+        )
+        .outerjoin(models.Paragraph, models.Paragraph.agenda_item_id == AgendaItem.id)
+        .where(AgendaItem.case_id == case_id, models.Paragraph.id.is_(None))
+    )
+    return union_all(paragraphs, items).subquery("on_the_table")
+
+
+def numbers_given(session: Session) -> list[tuple[int, int]]:
+    """Return the (body id, year) of every series in which a § has got a number (rule NUM)."""
+    rows = session.scalars(
+        select(models.Paragraph.series).where(models.Paragraph.series.is_not(None)).distinct()
+    )
+    found = [str(series).split(":") for series in rows]
+    return sorted((int(body), int(year)) for body, year in found)
+
+
+def numbers_in(session: Session, body_id: int, year: int) -> set[int]:
+    """Return the numbers that a body's §§ of a year have (rule NUM)."""
+    asked = select(models.Paragraph.number).where(
+        models.Paragraph.series == series_of(body_id, year)
+    )
+    return {number for number in session.scalars(asked) if number}
+
+
+def unfinished_before(session: Session, body_id: int, day: date, at: time) -> list[Unfinished]:
+    """Return the year's earlier meetings that were never held, or have §§ without number (NUM)."""
+    unnumbered = exists().where(
+        models.Paragraph.meeting_id == Meeting.id, models.Paragraph.number.is_(None)
+    )
+    rows = session.execute(
+        select(Meeting.day, Meeting.state)
+        .where(
+            Meeting.body_id == body_id,
+            Meeting.held_on >= date(day.year, 1, 1),
+            or_(Meeting.held_on < day, and_(Meeting.held_on == day, Meeting.starts_at < at)),
+            Meeting.state != MeetingState.CANCELLED,
+            or_(Meeting.state.in_(AGENDA_OPEN), unnumbered),
+        )
+        .order_by(Meeting.held_on, Meeting.starts_at)
+    )
+    return [Unfinished(day, held=state not in AGENDA_OPEN) for day, state in rows]
+
+
+def unlisted_numbers(session: Session, *, year: int, attested_only: bool) -> list[UnlistedNumber]:
+    """Return the numbers given in a year to §§ that its list of decisions does not show."""
+    first, last = date(year, 1, 1), date(year, 12, 31)
+    listed = listed_states(attested_only=attested_only)
+    return db.fetch_all(session, UnlistedNumber, _unlisted(listed=listed, first=first, last=last))
+
+
+@prepared
+def _unlisted(*, listed: Sequence[MeetingState], first: date, last: date) -> Statement:
+    unlocked = exists().where(
+        models.MinutesVersion.meeting_id == Meeting.id,
+        models.MinutesVersion.paragraph_id.is_(None),
+        models.MinutesVersion.voided_at.is_not(None),
+    )
+    return (
+        select(
+            Meeting.body_id,
+            models.Paragraph.number,
+            Meeting.day.label("held_on"),
+            Meeting.state,
+            unlocked.label("unlocked"),
+        )
+        .join(Meeting, Meeting.id == models.Paragraph.meeting_id)
+        .where(
+            Meeting.state.not_in(listed),
+            Meeting.held_on.between(first, last),
+            models.Paragraph.number.is_not(None),
+        )
+        .order_by(Meeting.body_id, models.Paragraph.number)
+    )

@@ -1,0 +1,450 @@
+"""Attendance: the roster, the roll call, exceptions, guests, duties, distance."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING, Any
+
+from flask import flash, render_template, request, url_for
+
+from app.association.accounts import queries as accounts_queries
+from app.association.organisation.queries import seats_at
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.text.swedish import join_words
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.minutes import queries, routes
+from app.meetings.minutes.domain.attending import roster_problems, unseated
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.presence import (
+    Attendee,
+    Presence,
+    PresenceTable,
+    offered,
+    returned,
+)
+from app.meetings.minutes.domain.roster import quorum_runs
+from app.meetings.minutes.domain.sentences import at_distance, change_words, vacant_words
+from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
+from app.meetings.minutes.domain.wall import undecided
+from app.meetings.minutes.forms import attendance as forms
+from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.queries import writing
+from app.meetings.minutes.routes.outcomes import substitute_words
+from app.meetings.minutes.services import attendance as attendance_services
+from app.meetings.minutes.services import changes
+from app.meetings.minutes.services import session as session_services
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+_PAGE = "/<day:day>/narvaro"
+_PERSON = f"{_PAGE}/<int:attendance_id>"
+_ROLL_CALL_PAGE = "/<day:day>/narvaro/upprop"
+_ONE = f"{_ROLL_CALL_PAGE}/<int:attendance_id>"
+
+
+@routes.pages.route(_PAGE, methods=GET_POST)
+@requires(WRITE_MINUTES)
+def attendance(day: date) -> ViewResponse:
+    """Show the roster and save it; before the opening, show the button that opens the meeting."""
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    if meeting.state is MeetingState.SUMMONED:
+        return _opening(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
+    _, facts = routes.being_written(day)
+    form = forms.RosterForm.of(facts)
+    if form.run_on_submit(attendance_services.set_attendance, meeting=meeting):
+        return flash_and_redirect("Närvaron är sparad.", "minutes.attendance", day=day)
+    return _roster_page(meeting, facts, form)
+
+
+def _opening(meeting: Meeting, form: forms.OpenForm) -> ViewResponse:
+    early = clock.today() < meeting.day
+    return form.render("meetings/minutes/attendance_open.html", meeting=meeting, early=early)
+
+
+def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) -> ViewResponse:
+    table = facts.table
+    groups = (
+        ("Ledamöter", [p for p in facts.attendees if p.seated]),
+        ("Ersättare", [p for p in facts.attendees if p.substitute]),
+        ("Övriga", [p for p in facts.attendees if not p.seated and not p.substitute]),
+    )
+    seats = seats_at(db.session(), body_id=facts.body_id, day=facts.held_on)
+    duties = (("Ordförande", facts.chair), ("Sekreterare", facts.secretary))
+    return form.render(
+        "meetings/minutes/attendance.html",
+        meeting=meeting,
+        facts=facts,
+        groups=[(name, [_row(facts, form, p) for p in people]) for name, people in groups],
+        quorum=quorum_runs(facts),
+        warnings=_warnings(facts, {seat.person_id for seat in seats}),
+        other_seats=session_services.seats_differ(seats, facts),
+        vacant=vacant_words(table.vacant).capitalize() if table.vacant else "",
+        remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in at_distance(table)],
+        duties=[(word, one.name if one else "") for word, one in duties],
+        attesters=join_words(person.name for person in facts.attesters),
+    )
+
+
+def _row(facts: MinutesFacts, form: forms.RosterForm, person: Attendee) -> dict[str, Any]:
+    distance = [] if person.mode is Mode.IN_ROOM else [forms.MODE_WORDS[person.mode].lower()]
+    return {
+        "person": person,
+        "role": person.role,
+        "fields": form.row_of(person.id),
+        "changes": [*distance, *(change_words(facts, c) for c in person.changes)],
+        "serves": any(facts.table.places_served(person)),
+    }
+
+
+def _warnings(facts: MinutesFacts, seated: set[int]) -> list[str]:
+    """Return what is odd but allowed: somebody back again, a seat nobody fills (rule SUB)."""
+    found = [
+        f"{person.name} har lämnat sammanträdet och tjänstgör igen. Den som har avbrutit sin "
+        "tjänstgöring av annat skäl än jäv ska normalt inte börja tjänstgöra på nytt."
+        for person in returned(facts.table)
+    ]
+    problems = (*unseated(facts, seated), *roster_problems(facts))
+    found += [problem.sentence for problem in problems]
+    return found + [text for person in facts.table.attendees if (text := _offer(facts, person))]
+
+
+def _offer(facts: MinutesFacts, person: Attendee) -> str:
+    """Say who is next in order of call for a regular's empty seat (rule SUB)."""
+    empty = [place for place in facts.table.every if _is_empty(facts.table, person, place)]
+    free = offered(facts.table, empty[0], person) if empty else []
+    if not free:
+        return ""
+    first, spans = free[0], facts.spans(empty)
+    return (
+        f"Ingen tjänstgör för {person.name} vid {spans}. "
+        f"Närmast i tur är {first.name} ({first.where})."
+    )
+
+
+def _is_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
+    """Say whether a regular's seat is filled by nobody at a place."""
+    if not person.seated or table.of(person, place) is Presence.WHOLE:
+        return False
+    return all(s.replaces is None or s.replaces.id != person.id for s in table.serving(place))
+
+
+@routes.pages.post(f"{_PAGE}/ledamoter")
+@requires(WRITE_MINUTES)
+def follow_seats(day: date) -> ViewResponse:
+    """Take the body's people anew from the seats of the day."""
+    meeting, _ = routes.being_written(day)
+    form = Form()
+    if form.run_on_submit(session_services.follow_seats, meeting=meeting):
+        flash("Listan följer nu uppdragen. Pricka av dem som har kommit till.")
+    form.flash_errors()
+    return redirect_to("minutes.attendance", day=day)
+
+
+@routes.pages.post(f"{_PAGE}/oppna")
+@requires(WRITE_MINUTES)
+def open_meeting(day: date) -> ViewResponse:
+    """Open the meeting; a second click finds it open and changes nothing."""
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    if meeting.state is not MeetingState.SUMMONED:
+        return redirect_to("minutes.attendance", day=day)
+    form = forms.OpenForm()
+    if not form.validate_on_submit():
+        return _opening(meeting, form)
+    routes.do(session_services.open_meeting, meeting, opened_at=form.opened_at.data)
+    return flash_and_redirect(
+        "Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.attendance", day=day
+    )
+
+
+@routes.pages.route(f"{_PAGE}/avsluta", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def close_meeting(day: date) -> ViewResponse:
+    """Ask when the meeting ended, and close it."""
+    meeting, facts = routes.opened(day)
+    if meeting.state is not MeetingState.IN_SESSION:
+        return redirect_to("minutes.edit", day=day)
+    hours = facts.hours.until(clock.local_now())
+    closed_on = hours.last_day if facts.planned.several_days else None
+    form = forms.CloseForm(data={"closed_at": hours.ends_at, "closed_on": closed_on})
+    if form.validate_on_submit():
+        with form.catch_domain_errors(), db.transaction() as session:
+            session_services.close_meeting(
+                session, actor=require_actor(), meeting=meeting, **form.service_kwargs
+            )
+            session_services.refuse_ahead(session, meeting=meeting)
+        if not form.summary_errors:
+            return flash_and_redirect(
+                "Sammanträdet är avslutat. Protokollet kan skrivas klart.", "minutes.edit", day=day
+            )
+    return form.render(
+        "meetings/minutes/attendance_close.html",
+        meeting=meeting,
+        facts=facts,
+        undecided=undecided(facts),
+    )
+
+
+@routes.pages.route(f"{_PAGE}/ny", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def add_person(day: date) -> ViewResponse:
+    """Put somebody from outside the board on the roster."""
+    meeting, facts = routes.opened(day)
+    form = forms.GuestForm.of(facts, accounts_queries.people(db.session()))
+    asked = facts.paragraph(request.args.get("paragraf", type=int) or 0)
+    if asked is not None and not form.is_submitted():
+        form.from_paragraph.data = asked.id
+    if form.run_on_submit(attendance_services.add_person, meeting=meeting):
+        return flash_and_redirect("Personen är med i närvaron.", "minutes.attendance", day=day)
+    return form.render("meetings/minutes/attendance_guest.html", meeting=meeting)
+
+
+@routes.pages.route(f"{_PAGE}/uppdrag", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def duties(day: date) -> ViewResponse:
+    """Say who leads, takes the minutes and attests, and when the meeting really was."""
+    meeting, facts = routes.opened(day)
+    form = forms.DutiesForm.of(facts)
+    if form.validate_on_submit():
+        with form.catch_domain_errors(), db.transaction() as session:
+            session_services.set_duties(
+                session, actor=require_actor(), meeting=meeting, **form.duties()
+            )
+            session_services.set_times(
+                session, actor=require_actor(), meeting=meeting, **form.times()
+            )
+            session_services.refuse_ahead(session, meeting=meeting)
+        if not form.summary_errors:
+            back = (
+                "minutes.lead" if routes.origin() == routes.FROM_LEADING else "minutes.attendance"
+            )
+            return flash_and_redirect("Uppdrag och tider är sparade.", back, day=day)
+    return form.render("meetings/minutes/attendance_duties.html", meeting=meeting, facts=facts)
+
+
+@routes.pages.route(_PERSON, methods=GET_POST)
+@requires(WRITE_MINUTES)
+def exceptions(day: date, attendance_id: int) -> ViewResponse:
+    """Show one person's exceptions and add one."""
+    meeting, facts = routes.opened(day)
+    person = db.or_404(facts.attendee(attendance_id))
+    form = _exception_form(facts, person)
+    if form.run_on_submit(changes.add_change, meeting=meeting, attendance_id=attendance_id):
+        return _to_person(f"Närvaron för {person.name} är ändrad.", day, attendance_id)
+    return _person_page(meeting, facts, person, form, forms.DetailsForm.of(person))
+
+
+def _exception_form(facts: MinutesFacts, person: Attendee) -> forms.ExceptionForm:
+    table = facts.table
+    regulars = [p for p in facts.attendees if p.seated]
+    own = person.member_organisation_id
+    regulars.sort(key=lambda p: (p.member_organisation_id != own, p.position))
+    form = forms.ExceptionForm.of(facts, person, offered=regulars, vacant=table.vacant > 0)
+    asked = request.args.get("vad", "")
+    if not form.is_submitted() and asked in {str(kind) for kind in forms.KIND_CHOICES}:
+        form.kind.data = ChangeKind(asked)
+    return form
+
+
+def _person_page(
+    meeting: Meeting,
+    facts: MinutesFacts,
+    person: Attendee,
+    form: forms.ExceptionForm,
+    about: forms.DetailsForm,
+) -> ViewResponse:
+    page = render_template(
+        "meetings/minutes/attendance_person.html",
+        meeting=meeting,
+        person=person,
+        form=form,
+        about=about,
+        role=person.role,
+        removable=person.capacity in attendance_services.OUTSIDE and not person.takes_minutes,
+        changes=[(change.id, change_words(facts, change)) for change in person.changes],
+    )
+    return page, 422 if form.summary_errors or about.summary_errors else 200
+
+
+@routes.pages.post(f"{_PERSON}/uppgifter")
+@requires(WRITE_MINUTES)
+def details(day: date, attendance_id: int) -> ViewResponse:
+    """Save what is printed after a person's name."""
+    meeting, facts = routes.opened(day)
+    person = db.or_404(facts.attendee(attendance_id))
+    form = forms.DetailsForm.of(person)
+    if form.run_on_submit(
+        attendance_services.edit_person, meeting=meeting, attendance_id=attendance_id
+    ):
+        return _to_person(f"Uppgifterna om {person.name} är sparade.", day, attendance_id)
+    return _person_page(meeting, facts, person, _exception_form(facts, person), form)
+
+
+@routes.pages.post(f"{_PERSON}/ta-bort")
+@requires(WRITE_MINUTES)
+def remove_person(day: date, attendance_id: int) -> ViewResponse:
+    """Take somebody from outside off the roster."""
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    routes.do(attendance_services.remove_person, meeting, attendance_id=attendance_id)
+    return flash_and_redirect("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
+
+
+@routes.pages.post(f"{_PERSON}/<int:change_id>/ta-bort")
+@requires(WRITE_MINUTES)
+def remove_change(day: date, attendance_id: int, change_id: int) -> ViewResponse:
+    """Remove an exception."""
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    routes.do(changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
+    return _to_person("Undantaget är borttaget.", day, attendance_id)
+
+
+def _to_person(sentence: str, day: date, attendance_id: int) -> ViewResponse:
+    return flash_and_redirect(sentence, "minutes.exceptions", day=day, attendance_id=attendance_id)
+
+
+@routes.pages.route("/<day:day>/narvaro/distans", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def distance(day: date) -> ViewResponse:
+    """Show and save the decision and everybody's way of taking part."""
+    meeting, facts = routes.being_written(day)
+    suggestion = "" if facts.distance_basis else writing.earlier_distance_basis(db.session(), facts)
+    form = forms.DistanceForm.of(facts, suggestion)
+    if form.run_on_submit(attendance_services.set_distance, meeting=meeting):
+        return flash_and_redirect(
+            "Deltagandet på distans är sparat.", "minutes.attendance", day=day
+        )
+    return form.render(
+        "meetings/minutes/distance.html",
+        meeting=meeting,
+        suggested=suggestion,
+        rows=[(p, p.role, form.row_of(p.id)) for p in facts.attendees],
+    )
+
+
+_ANSWERS = {
+    "here": {"present": True},
+    "distance": {"present": True, "distance": True},
+    "away": {"present": False},
+}
+
+
+def _called(facts: MinutesFacts) -> list[Attendee]:
+    """Return who is called: the seats in order, then the substitutes in order of call."""
+    seats = [p for p in facts.attendees if p.seated]
+    return seats + sorted((p for p in facts.attendees if p.substitute), key=lambda p: p.position)
+
+
+@routes.pages.get(_ROLL_CALL_PAGE)
+@requires(WRITE_MINUTES)
+def roll_call(day: date) -> ViewResponse:
+    """Begin with the first seat."""
+    _, facts = routes.opened(day)
+    people = _called(facts)
+    if not people:
+        return redirect_to("minutes.attendance", day=day)
+    return redirect_to("minutes.call", day=day, attendance_id=people[0].id)
+
+
+@routes.pages.route(_ONE, methods=GET_POST)
+@requires(WRITE_MINUTES)
+def call(day: date, attendance_id: int) -> ViewResponse:
+    """Call one person; for a regular who is away, ask who serves."""
+    meeting, facts = routes.being_written(day)
+    people = _called(facts)
+    at = db.or_404(next((n for n, one in enumerate(people) if one.id == attendance_id), None))
+    if request.method == "POST":
+        return _answered(meeting, facts, people, at)
+    return _page(meeting, facts, people, at)
+
+
+def _answered(
+    meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int
+) -> ViewResponse:
+    """Write down the answer, then ask who serves or go on to the next."""
+    person, answer = people[at], request.form.get("do", "")
+    if answer in _ANSWERS:
+        routes.do(
+            attendance_services.answer_call, meeting, attendance_id=person.id, **_ANSWERS[answer]
+        )
+    elif answer.isdecimal():
+        routes.do(
+            attendance_services.call_in,
+            meeting,
+            absent_id=person.id,
+            substitute_id=int(answer) or None,
+        )
+    if answer == "away" and person.seated and _substitutes(facts, person):
+        return redirect_to(
+            "minutes.call", day=meeting.day, attendance_id=person.id, _anchor="ersattare"
+        )
+    if at + 1 < len(people):
+        return redirect_to("minutes.call", day=meeting.day, attendance_id=people[at + 1].id)
+    table = queries.minutes_whole(db.session(), meeting.id).table
+    return flash_and_redirect(
+        f"Uppropet är klart: {table.quorum(1).text}." if table.places else "Uppropet är klart.",
+        "minutes.attendance",
+        day=meeting.day,
+    )
+
+
+def _substitutes(facts: MinutesFacts, absent: Attendee) -> list[Attendee]:
+    """Return who may be called in for an absent regular, next in turn first (rule SUB)."""
+    if not facts.paragraphs:
+        return []
+    return offered(facts.table, 1, absent, called=True)
+
+
+def _page(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int) -> ViewResponse:
+    person, table = people[at], facts.table
+    serving = next((p for p in people if p.replaces_id == person.id and p.present), None)
+    return render_template(
+        "meetings/minutes/roll_call.html",
+        meeting=meeting,
+        person=person,
+        role=CAPACITY_WORDS[person.capacity],
+        number=at + 1,
+        total=len(people),
+        marked=_mark(facts, person),
+        changes=[change_words(facts, change) for change in person.changes],
+        serving=serving,
+        offers=_offers(facts, person) if person.seated and not person.present else [],
+        previous=_address(facts, people, at - 1),
+        following=_address(facts, people, at + 1),
+        vacant=vacant_words(table.vacant).capitalize() if table.vacant else "",
+        quorum=table.quorum(1) if table.places else None,
+    )
+
+
+def _mark(facts: MinutesFacts, person: Attendee) -> str:
+    """Return what is written down about somebody now."""
+    regular = facts.attendee(person.replaces_id)
+    if not person.present:
+        return "Frånvarande"
+    where = "Närvarande" if person.mode is Mode.IN_ROOM else "På distans"
+    return f"{where}, tjänstgör för {regular.name}" if regular else where
+
+
+def _offers(facts: MinutesFacts, absent: Attendee) -> list[dict[str, Any]]:
+    return [
+        {
+            "id": one.id,
+            "words": ", ".join(
+                [
+                    substitute_words(facts.table, one, 1, first=number == 0),
+                    *(change_words(facts, change) for change in one.changes),
+                ]
+            ),
+            "first": number == 0,
+        }
+        for number, one in enumerate(_substitutes(facts, absent))
+    ]
+
+
+def _address(facts: MinutesFacts, people: list[Attendee], at: int) -> str:
+    if not 0 <= at < len(people):
+        return ""
+    return url_for("minutes.call", day=facts.held_on, attendance_id=people[at].id)

@@ -1,0 +1,379 @@
+"""What happened at a §: pages where motions, ballots, dissents and statements are written."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from datetime import date
+from typing import TYPE_CHECKING, Any
+
+from flask import flash, request, url_for
+
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, View, ViewResponse, flash_and_redirect, redirect_to
+from app.meetings.minutes import queries, routes
+from app.meetings.minutes.domain.acts import (
+    ACT_WORDS,
+    Act,
+    act_words,
+    acts,
+    deliberation_problems,
+    tie_words,
+)
+from app.meetings.minutes.domain.ballots import entitled, result
+from app.meetings.minutes.domain.facts import (
+    WRITING_STATES,
+    ActKind,
+    BallotFacts,
+    MinutesFacts,
+    ParagraphFacts,
+    Thing,
+)
+from app.meetings.minutes.domain.motions import meanings
+from app.meetings.minutes.domain.terms import BallotKind, Weight
+from app.meetings.minutes.forms import deliberating as forms
+from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.services import deliberating
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+PATHS = {
+    ActKind.MOTION: "yrkande",
+    ActKind.PROPOSITION: "proposition",
+    ActKind.BALLOT: "omrostning",
+    ActKind.DISSENT: "reservation",
+    ActKind.STATEMENT: "yttrande",
+}
+_PARTS = {path: part for part, path in PATHS.items()}
+ROW = "<int:row_id>"
+_ACT = f"{routes.ONE}/<any({', '.join(_PARTS)}):path>/{ROW}"
+SECTION = "hande"  # the section's id on the page of the §
+
+
+def _endpoint(part: ActKind) -> str:
+    return f"minutes.{part.name.lower()}"
+
+
+def _act_page(part: ActKind) -> Callable[[View], View]:
+    """Give a view the address of something new and that of something written."""
+    rule = f"{routes.ONE}/{PATHS[part]}"
+    new = routes.pages.route(rule, methods=GET_POST, defaults={"row_id": 0})
+    stored = routes.pages.route(f"{rule}/{ROW}", methods=GET_POST)
+    return lambda view: stored(new(view))
+
+
+@dataclass(frozen=True, slots=True)
+class Here:
+    """The § that a page is about, and everything around it."""
+
+    meeting: Meeting
+    facts: MinutesFacts
+    one: ParagraphFacts
+
+    def stored(self, part: ActKind, row_id: int) -> Any:
+        """Return what is to be changed, None for something new; 404 for what is gone.
+
+        What somebody has removed while it was changed is written in anew when it is posted.
+        """
+        found = self.one.deliberation.find(part, row_id)
+        if row_id and found is None and request.method == "GET":
+            raise NotFound
+        return found
+
+    @property
+    def editor(self) -> str:
+        """Return the address of the section on the page of the §."""
+        return routes.paragraph_address(self.meeting.day, self.one.place, SECTION)
+
+    def written(self, form: forms.ActForm, save: Callable[..., Any], **thing: Thing) -> Any:
+        """Write something in; None when it was refused, and the form tells why."""
+        where = {"meeting": self.meeting, "paragraph_id": self.one.id}
+        return form.run_for_result(
+            save, actor=require_actor(), version=form.expected_version, **where, **thing
+        )
+
+
+def here(day: date, place: int) -> Here:
+    """Return the § of an address, or the one that a form says, should the order have changed.
+
+    403 and 404 as the editor; refused with a sentence when the minutes are not written.
+    """
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    if meeting.state not in WRITING_STATES:
+        raise DomainError("minutes.not_open")
+    facts = queries.minutes_whole(db.session(), meeting.id)
+    return Here(meeting, facts, routes.paragraph_sent(facts) or routes.paragraph_at(facts, place))
+
+
+def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> ViewResponse:
+    """Show the page where something is written."""
+    return form.render(
+        f"meetings/minutes/act_{part.name.lower()}.html",
+        meeting=at.meeting,
+        facts=at.facts,
+        paragraph=at.one,
+        back=at.editor,
+        kept=routes.origin(),
+        part=PATHS[part],
+        row_id=thing.id if thing else 0,
+        word=ACT_WORDS[part],
+        reads=act_words(at.facts, at.one.place, thing) if thing else "",
+        **more,
+    )
+
+
+def back_to(at: Here, part: ActKind, sentence: str) -> ViewResponse:
+    """Go back to the §, or on to one more of the same kind."""
+    day, place = at.meeting.day, at.one.place
+    if request.form.get("do") == "more":
+        return flash_and_redirect(
+            sentence, _endpoint(part), day=day, place=place, **routes.origin()
+        )
+    return routes.back_to_paragraph(sentence, day, place, SECTION)
+
+
+def _write_in(
+    at: Here, part: ActKind, row_id: int, kind: Any, save: Callable[..., Any], sentence: str
+) -> ViewResponse:
+    """Show the form, of a ``kind``, of something that happened, and save it."""
+    stored = at.stored(part, row_id)
+    form = kind.of(at.facts, at.one, stored)
+    if form.validate_on_submit() and at.written(
+        form, save, **{part.name.lower(): form.to_fact(row_id)}
+    ):
+        return back_to(at, part, sentence)
+    return act_page(at, part, stored, form)
+
+
+@_act_page(ActKind.MOTION)
+@requires(WRITE_MINUTES)
+def motion(day: date, place: int, row_id: int) -> ViewResponse:
+    """Write in who moves what."""
+    at, form, save = here(day, place), forms.MotionForm, deliberating.save_motion
+    return _write_in(at, ActKind.MOTION, row_id, form, save, "Yrkandet är sparat.")
+
+
+@_act_page(ActKind.PROPOSITION)
+@requires(WRITE_MINUTES)
+def proposition(day: date, place: int, row_id: int) -> ViewResponse:
+    """Write in how the chair put the question, and what the chair found."""
+    at, form, save = here(day, place), forms.PropositionForm, deliberating.save_proposition
+    return _write_in(at, ActKind.PROPOSITION, row_id, form, save, "Propositionen är sparad.")
+
+
+@_act_page(ActKind.DISSENT)
+@requires(WRITE_MINUTES)
+def dissent(day: date, place: int, row_id: int) -> ViewResponse:
+    """Write in who dissents from the decision, and why."""
+    at, form, save = here(day, place), forms.DissentForm, deliberating.save_dissent
+    return _write_in(at, ActKind.DISSENT, row_id, form, save, "Reservationen är sparad.")
+
+
+@_act_page(ActKind.STATEMENT)
+@requires(WRITE_MINUTES)
+def statement(day: date, place: int, row_id: int) -> ViewResponse:
+    """Write in a särskilt yttrande or a note for the minutes."""
+    at, form, save = here(day, place), forms.StatementForm, deliberating.save_statement
+    return _write_in(at, ActKind.STATEMENT, row_id, form, save, "Yttrandet är sparat.")
+
+
+@routes.pages.route(f"{routes.ONE}/deltar-inte", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def not_taking_part(day: date, place: int) -> ViewResponse:
+    """Mark who takes no part in the decision."""
+    at = here(day, place)
+    form = forms.NotTakingPartForm.of(at.facts, at.one)
+    if form.validate_on_submit() and form.run_service(
+        deliberating.set_not_taking_part,
+        actor=require_actor(),
+        meeting=at.meeting,
+        paragraph_id=at.one.id,
+        attendance_ids=form.people.data or (),
+    ):
+        return routes.back_to_paragraph("Markeringen är sparad.", day, at.one.place, SECTION)
+    return form.render(
+        "meetings/minutes/act_not_taking_part.html",
+        meeting=at.meeting,
+        paragraph=at.one,
+        back=at.editor,
+    )
+
+
+@routes.pages.post(f"{_ACT}/ta-bort")
+@requires(WRITE_MINUTES)
+def remove_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
+    """Remove something; what it said stays in the log, where it can be read."""
+    at = here(day, place)
+    routes.do(
+        deliberating.remove_from_paragraph,
+        at.meeting,
+        paragraph_id=at.one.id,
+        part=_PARTS[path],
+        row_id=row_id,
+    )
+    return routes.back_to_paragraph(
+        f"Borttaget ur paragrafen: {ACT_WORDS[_PARTS[path]].lower()}.", day, at.one.place, SECTION
+    )
+
+
+@routes.pages.post(f"{_ACT}/flytta")
+@requires(WRITE_MINUTES)
+def move_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
+    """Move something one place up or down among its kind."""
+    at = here(day, place)
+    routes.do(
+        deliberating.move_in_paragraph,
+        at.meeting,
+        paragraph_id=at.one.id,
+        part=_PARTS[path],
+        row_id=row_id,
+        step=-1 if request.form.get("do") == "up" else 1,
+    )
+    return redirect_to("minutes.edit", day=day, place=at.one.place, _anchor=SECTION)
+
+
+def deliberation_section(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
+    """Return what the page of a § shows of what happened there, and what is missing in it."""
+    at: dict[str, Any] = {"day": facts.held_on, "place": one.place}
+    problems = deliberation_problems(facts, one)
+    return {
+        "id": SECTION,
+        "acts": [_act(one, act, at) for act in acts(facts, one.place)],
+        "problems": [
+            (problem.weight is Weight.ERROR, problem.sentence.split(": ", 1)[1])
+            for problem in problems
+        ],
+        "add": [
+            (word, url_for(_endpoint(part), **at))
+            for part, word in (
+                (ActKind.MOTION, "Nytt yrkande"),
+                (ActKind.PROPOSITION, "Ny proposition"),
+                (ActKind.BALLOT, "Ny omröstning"),
+                (ActKind.DISSENT, "Ny reservation"),
+                (ActKind.STATEMENT, "Nytt yttrande eller anteckning"),
+            )
+        ]
+        + [("Deltar inte i beslutet", url_for("minutes.not_taking_part", **at))],
+    }
+
+
+def _act(one: ParagraphFacts, act: Act, at: dict[str, Any]) -> dict[str, Any]:
+    if act.part is None:
+        href = (
+            url_for("minutes.exceptions", day=at["day"], attendance_id=act.id)
+            if act.id
+            else url_for("minutes.not_taking_part", **at)
+        )
+        return {"word": act.word, "lines": [act.text], "href": href, "move": ""}
+    shared = act.part in {ActKind.PROPOSITION, ActKind.BALLOT}  # one order for both
+    alike = one.deliberation.in_turn if shared else getattr(one.deliberation, act.part)
+    several = len(alike) > 1 and act.part is not ActKind.DISSENT
+    moves = url_for("minutes.move_act", path=PATHS[act.part], row_id=act.id, **at)
+    return {
+        "word": act.word,
+        "lines": act.text.split("\n"),
+        "href": url_for(_endpoint(act.part), row_id=act.id, **at),
+        "move": moves if several else "",
+    }
+
+
+@_act_page(ActKind.BALLOT)
+@requires(WRITE_MINUTES)
+def ballot(day: date, place: int, row_id: int) -> ViewResponse:
+    """Write in a whole ballot; a tie asks for the casting vote, or for the lot (rule F14)."""
+    at = here(day, place)
+    stored = at.stored(ActKind.BALLOT, row_id)
+    shown = _shown(at, stored)
+    form = forms.BallotForm.of(at.facts, at.one, shown, stored)
+    act = request.form.get("do", "")
+    if act in {"all_yes", "add"}:
+        form.all_yes() if act == "all_yes" else form.add_candidates()
+        return _page(at, stored, form, form.to_fact(row_id))
+    if form.validate_on_submit() and (
+        made := at.written(form, deliberating.save_ballot, ballot=form.to_fact(row_id))
+    ):
+        return _saved(at, made.id)
+    return _page(at, stored, form, form.to_fact(row_id) if form.is_submitted() else shown)
+
+
+def _shown(at: Here, stored: BallotFacts | None) -> BallotFacts:
+    """Return the ballot to show: the stored one, held another way when the address says so.
+
+    The address also says which question of the § it is about, where others take part in one.
+    """
+    way = request.args.get("slag", "")
+    asked = request.args.get("fraga", stored.question if stored else "")
+    question = asked if asked in at.facts.table.asked(at.one.place) else ""
+    if stored is None:
+        means = meanings(at.facts, at.one.place, request.args.get("om", ""))
+        made = forms.new_ballot(way or forms.OPEN, *means)
+        return replace(made, question=question)
+    if way not in forms.WAY_WORDS or way == forms.way_of(stored):
+        return replace(stored, question=question)
+    other = forms.new_ballot(way, stored.yes_means, stored.no_means)
+    return replace(other, id=stored.id, question=question)
+
+
+def _saved(at: Here, row_id: int) -> ViewResponse:
+    """Go back to the §, but stay while a tie waits for the chair or the lot."""
+    now = here(at.meeting.day, at.one.place)
+    found = now.stored(ActKind.BALLOT, row_id)
+    if not result(now.facts, now.one.place, found).undecided:
+        return back_to(at, ActKind.BALLOT, "Omröstningen är sparad.")
+    flash(f"Omröstningen är sparad. Röstetalet är lika. {tie_words(found)}", "warning")
+    day, place = at.meeting.day, at.one.place
+    where: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **routes.origin()}
+    return redirect_to("minutes.ballot", _anchor="avgors", **where)
+
+
+def _page(
+    at: Here, stored: BallotFacts | None, form: forms.BallotForm, now: BallotFacts
+) -> ViewResponse:
+    people = entitled(at.facts, at.one.place, now.question)
+    found = result(at.facts, at.one.place, now)
+    form.lot_fell_on.choices = {"": "Inte lottat än"} | {name: name for name in found.tied}
+    serving = [service.person for service in at.facts.table.serving(at.one.place, now.question)]
+    chair = at.facts.table.chair(at.one.place, now.question)
+    if found.undecided and chair and not form.is_submitted():
+        form.suggest_casting(dict(now.votes).get(chair.id))
+    return act_page(
+        at,
+        ActKind.BALLOT,
+        stored,
+        form,
+        people={person.id: person for person in people},
+        chair_id=chair.id if chair else 0,
+        not_taking_part=[person.name for person in serving if person not in people],
+        number=len(people),
+        found=found,
+        election=now.kind is BallotKind.ELECTION,
+        secret=now.secret,
+        way_word=forms.WAY_WORDS[form.way],
+        ways=[
+            (words, _address(at, stored, other, now.question))
+            for other, words in forms.WAY_WORDS.items()
+            if other != form.way
+        ],
+        about=_question_words(now.question),
+        questions=[
+            (_question_words(other), _address(at, stored, form.way, other))
+            for other in at.facts.table.asked(at.one.place)
+            if other != now.question
+        ],
+    )
+
+
+def _address(at: Here, stored: BallotFacts | None, way: str, question: str) -> str:
+    """Return where the ballot is held another way, or about another question of the §."""
+    where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **routes.origin()}
+    where |= {"row_id": stored.id} if stored else {"om": request.args.get("om")}
+    where |= {"fraga": question} if len(at.facts.table.asked(at.one.place)) > 1 else {}
+    return url_for("minutes.ballot", slag=way, **where)
+
+
+def _question_words(question: str) -> str:
+    return f"Frågan om {question}" if question else "Paragrafen i övrigt"

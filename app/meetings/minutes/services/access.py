@@ -1,0 +1,217 @@
+"""What every verb on minutes begins with, and where higher capabilities join in."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from app.association.accounts.queries import former_names
+from app.association.organisation import queries as association
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.database import audit_log
+from app.meetings.agenda import queries as meetings
+from app.meetings.minutes import documents, queries
+from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.immediate import differences, named
+from app.meetings.minutes.domain.terms import ParagraphNote, ParagraphPanel
+from app.meetings.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, Room
+from app.meetings.minutes.queries import whole
+from app.meetings.minutes.queries.frozen import has_immediate_version, immediate_facts
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+    from app.meetings.agenda.models import Meeting
+
+
+note = audit_log.Recorder("minutes")
+
+
+def writable(session: Session, meeting: Meeting) -> Minutes:
+    """Return the minutes row, or refuse before the meeting is opened and after freezing.
+
+    The meeting is held against freezing until the commit, so that no text changes after the
+    bytes that everybody signs have been made; those who write do not wait for each other.
+
+    Raises:
+        DomainError: ``minutes.not_open``.
+    """
+    session.refresh(meeting, ["state", "version_id"], with_for_update={"read": True})
+    minutes = whole.minutes_of(session, meeting.id)
+    if minutes is None or meeting.state not in WRITING_STATES:
+        raise DomainError("minutes.not_open")
+    return minutes
+
+
+def locked_meeting(session: Session, meeting_id: int) -> Meeting:
+    """Return a meeting as it stands now; nobody else freezes or signs it until the commit."""
+    meetings.lock_meeting(session, meeting_id)
+    found = meetings.meeting(session, meeting_id)
+    session.refresh(found)
+    return found
+
+
+def whole_context(session: Session, facts: MinutesFacts) -> documents.Context:
+    """Return the data of the whole minutes, as they would be frozen now."""
+    return _compared(session, facts)[0]
+
+
+def _compared(
+    session: Session, facts: MinutesFacts
+) -> tuple[documents.Context, dict[int, list[str]]]:
+    """Return that data, and what differs in each § that is frozen by itself (rule IMM).
+
+    In such a § people keep the names that they had when it was frozen.
+    """
+    head, found = association.get_association(session), {}
+    now: dict[str, Any] = documents.minutes_context(facts, head)
+    immediate = any(one.immediate_version for one in facts.paragraphs)
+    for version in queries.immediate_versions(session, facts.meeting_id) if immediate else ():
+        one = facts.by_id(version.paragraph_id or 0)
+        if differences(version.data, now, one.place):
+            as_then = named(facts, former_names(session, version.frozen_at))
+            then: dict[str, Any] = documents.minutes_context(as_then, head)
+            now["paragrafer"][one.place - 1] = then["paragrafer"][one.place - 1]
+            found[one.id] = differences(version.data, then, one.place)
+    return now, found
+
+
+def own_attendance(session: Session, meeting: Meeting, attendance_id: int) -> Attendance:
+    """Return one row of this meeting's roster; raises NotFound for another meeting's."""
+    found = session.get(Attendance, attendance_id)
+    if found is None or found.meeting_id != meeting.id:
+        raise NotFound
+    return found
+
+
+def own_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Paragraph:
+    """Return one § of this meeting; raises NotFound for another meeting's."""
+    found = session.get(Paragraph, paragraph_id)
+    if found is None or found.meeting_id != meeting.id:
+        raise NotFound
+    return found
+
+
+def go_to(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int) -> Room:
+    """Let the room be at a § from now on; a § where it already is keeps its time.
+
+    Nothing is logged: who was at which § on the screen says nothing about what was done.
+
+    Raises:
+        DomainError: ``minutes.not_open``. NotFound: for a § of another meeting.
+    """
+    del actor  # may write the minutes, as the page has made sure; see above about the log
+    meetings.lock_meeting(session, meeting.id)  # two who begin at once make one row
+    writable(session, meeting)
+    paragraph = own_paragraph(session, meeting, paragraph_id)
+    room = session.get(Room, meeting.id, populate_existing=True)
+    if room is None:
+        room = Room(meeting_id=meeting.id, paragraph_id=paragraph.id, since=clock.now())
+        session.add(room)
+    elif room.paragraph_id != paragraph.id:
+        room.paragraph_id, room.since = paragraph.id, clock.now()
+    session.flush()
+    return room
+
+
+def leave(session: Session, paragraph_id: int) -> None:
+    """Let no room be at a § that is about to be removed."""
+    session.execute(delete(Room).where(Room.paragraph_id == paragraph_id))
+
+
+paragraph_panels: Hook[[Session, MinutesFacts, ParagraphFacts, Actor], ParagraphPanel] = Hook(
+    "minutes.paragraph_panels"
+)
+"""Answers with what stands at a § on the page where a person writes it."""
+
+paragraph_leaving: Hook[[Session, int], None] = Hook("minutes.paragraph_leaving")
+"""Called before a § (its id) is removed; whoever still needs it raises a DomainError."""
+
+frozen: Hook[[Session, Actor | None, MinutesVersion], None] = Hook("minutes.frozen")
+"""Called in the same transaction when a version waits for its signers, whole or one § alone."""
+
+unlocked: Hook[[Session, Actor | None, MinutesVersion], None] = Hook("minutes.unlocked")
+"""Called in the same transaction when a version is voided, with its signatures (rule UNL)."""
+
+own_comments: Hook[[Session, MinutesVersion, Actor], Sequence[PanelLink]] = Hook(
+    "minutes.own_comments"
+)
+"""Answers with what somebody who is to sign a version has said about it, and what became of it."""
+
+signer_reads: Hook[[Session, MinutesVersion, Actor], PanelLink | None] = Hook(
+    "minutes.signer_reads"
+)
+"""Called when a signer is shown a version; answers with what has changed since an earlier one."""
+
+signed_files: Hook[[Session, int], FileVersion | None] = Hook("minutes.signed_files")
+"""Answers with the document of a frozen version (its id) that has the signatures in."""
+
+
+def file_to_read(session: Session, version: MinutesVersion) -> FileVersion:
+    """Return the document with the signatures in, or the frozen one until everybody has signed."""
+    signed = signed_files(session, version.id)
+    return next((file for file in signed if file is not None), version.file_version)
+
+
+paragraph_notes: Hook[[Session, Sequence[int]], Iterable[ParagraphNote]] = Hook(
+    "minutes.paragraph_notes"
+)
+"""Answers with what has been noted about §§ (their ids) after they were attested (rule UNL)."""
+
+
+def notes_of(session: Session, ids: Sequence[int]) -> dict[int, tuple[ParagraphNote, ...]]:
+    """Return those notes by the § that they are about."""
+    found: dict[int, tuple[ParagraphNote, ...]] = {}
+    for notes in paragraph_notes(session, ids) if ids else ():
+        for note in notes:
+            found[note.paragraph_id] = (*found.get(note.paragraph_id, ()), note)
+    return found
+
+
+def open_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Paragraph:
+    """Return one § of this meeting that may be written (rule IMM).
+
+    Raises:
+        DomainError: ``immediate.frozen`` or ``immediate.attested`` while it is frozen by itself.
+        NotFound: for another meeting's §.
+    """
+    found = own_paragraph(session, meeting, paragraph_id)
+    if has_immediate_version(session, found.id):
+        facts = queries.minutes_whole(session, meeting.id)
+        raise locked(facts.by_id(found.id))
+    return found
+
+
+def locked(one: ParagraphFacts) -> DomainError:
+    """Return the refusal of a § that is frozen by itself: what may be done depends on how far."""
+    done = one.immediate_version is not None and one.immediate_version.attested_on is not None
+    return DomainError("immediate.attested" if done else "immediate.frozen", label=one.label)
+
+
+def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
+    """Return what is no longer as it was frozen, by the id of each § that is frozen by itself."""
+    immediate = any(one.immediate_version for one in facts.paragraphs)
+    return _compared(session, facts)[1] if immediate else {}
+
+
+def note_roster(
+    session: Session, actor: Actor | None, meeting: Meeting, action: str, sentence: str
+) -> None:
+    """Log a change of the attendance, unless it reaches a § that is frozen by itself (rule IMM).
+
+    Raises:
+        DomainError: ``immediate.would_change``.
+    """
+    session.flush()
+    if immediate_facts(session, meeting.id):
+        facts = queries.minutes_whole(session, meeting.id)
+        for key, words in differing(session, facts).items():
+            if words:
+                label, what = facts.by_id(key).label, " och ".join(words)
+                raise DomainError("immediate.would_change", label=label, what=what)
+    note(session, actor, meeting, action, sentence)

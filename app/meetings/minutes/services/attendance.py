@@ -1,0 +1,347 @@
+"""Attendance: the roster, the roll call, those from outside and from elsewhere (F16)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts_queries
+from app.association.accounts import services as accounts
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import pluralize
+from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.queries import ReplyRow
+from app.meetings.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
+from app.meetings.minutes.models import Attendance
+from app.meetings.minutes.queries import whole, writing
+from app.meetings.minutes.services.access import note_roster, own_attendance, writable
+from app.meetings.minutes.services.changes import new_change
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+@dataclass(frozen=True, slots=True)
+class ModeMark:
+    """How one person of the roster takes part; the reason is for sound only."""
+
+    attendance_id: int
+    mode: Mode
+    reason: str = ""
+
+
+def set_distance(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    basis: str,
+    marks: Iterable[ModeMark] = (),
+) -> None:
+    """Say which decision allows distance and how people take part; others stay as they are.
+
+    What is missing does not stop the saving: it is asked for before the minutes are frozen (F16).
+
+    Raises:
+        DomainError: ``minutes.not_open``.
+    """
+    minutes = writable(session, meeting)
+    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
+    known = [mark for mark in marks if mark.attendance_id in rows]
+    changed = [one for one in known if set_mode(rows[one.attendance_id], one.mode, one.reason)]
+    if minutes.distance_basis == basis.strip() and not changed:
+        return
+    minutes.distance_basis = basis.strip()
+    note_roster(session, actor, meeting, "distance", "ändrade vilka som deltar på distans")
+
+
+def set_mode(row: Attendance, mode: Mode, reason: str = "") -> bool:
+    """Set how somebody takes part and say whether that was a change; only sound has a reason."""
+    before = (row.mode, row.mode_reason)
+    row.mode, row.mode_reason = mode, reason.strip() if mode is Mode.AUDIO else ""
+    return before != (row.mode, row.mode_reason)
+
+
+OUTSIDE = frozenset({Capacity.OFFICIAL, Capacity.CO_OPTED, Capacity.PRESENTER, Capacity.GUEST})
+
+
+@dataclass(frozen=True, slots=True)
+class RosterMark:
+    """What the roster says of one person for the whole meeting."""
+
+    attendance_id: int
+    present: bool
+    replaces_id: int | None = None
+
+
+def set_attendance(
+    session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]
+) -> None:
+    """Mark the whole roster in one go; people without a mark stay as they are.
+
+    Raises:
+        DomainError: ``attendance.seat_taken``, ``attendance.only_substitutes``;
+            ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
+    known = [mark for mark in marks if mark.attendance_id in rows]
+    _check_seats(rows, _all_marks(rows, known))
+    changed = [mark for mark in known if _apply(rows[mark.attendance_id], mark)]
+    if changed:
+        who = pluralize(len(changed), "en person", "personer")
+        note_roster(session, actor, meeting, "attendance", f"ändrade närvaron för {who}")
+
+
+def _all_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list[RosterMark]:
+    """Return a mark for everybody: the new one, else what stands."""
+    marked = {mark.attendance_id for mark in marks}
+    rest = [
+        RosterMark(row.id, present=row.present, replaces_id=row.replaces_id)
+        for row in rows.values()
+        if row.id not in marked
+    ]
+    return [*rest, *marks]
+
+
+def _apply(row: Attendance, mark: RosterMark) -> bool:
+    before = (row.present, row.replaces_id)
+    row.present, row.replaces_id = mark.present, mark.replaces_id
+    return before != (mark.present, mark.replaces_id)
+
+
+def _check_seats(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> None:
+    """Refuse anybody but a substitute in another's seat, and two substitutes in the same."""
+    taken: dict[int, Attendance] = {}
+    for mark in marks:
+        row, regular = rows[mark.attendance_id], rows.get(mark.replaces_id or 0)
+        if mark.replaces_id is None:
+            continue
+        if (
+            row.capacity is not Capacity.SUBSTITUTE
+            or regular is None
+            or regular.capacity not in SEATED
+        ):
+            raise DomainError("attendance.only_substitutes")
+        if regular.id in taken and mark.present:
+            other = taken[regular.id].person.name
+            raise DomainError("attendance.seat_taken", other=other, regular=regular.person.name)
+        if mark.present:
+            taken[regular.id] = row
+
+
+def add_person(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    capacity: Capacity,
+    person_id: int | None = None,
+    given_name: str = "",
+    family_name: str = "",
+    title: str = "",
+    organisation: str = "",
+    from_paragraph_id: int | None = None,
+    to_paragraph_id: int | None = None,
+    partly: bool = False,
+) -> Attendance:
+    """Put a guest, presenter, co-opted person or official on the roster, known or new.
+
+    With ``from_paragraph_id`` the person is there only for those §§. They never vote or count in
+    the quorum (rule K10); seats in the board come from the mandates alone (rule F11).
+
+    Raises:
+        DomainError: on ``capacity``, ``person`` or ``family_name``; ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    if capacity not in OUTSIDE:
+        raise DomainError("attendance.only_outsiders", field="capacity")
+    if person_id is not None:
+        person = accounts_queries.person_entity(session, person_id)
+    elif family_name.strip():
+        facts = accounts.PersonFacts(
+            given_name=given_name.strip(),
+            family_name=family_name.strip(),
+            title=title.strip(),
+            organisation=organisation.strip(),
+        )
+        person = accounts.create_person(session, actor=actor, facts=facts)
+    else:
+        raise DomainError("attendance.name_missing", field="family_name")
+    rows = writing.attendances_of(session, meeting.id)
+    if any(row.person_id == person.id for row in rows):
+        raise DomainError("attendance.already_there", field="person", name=person.name)
+    made = Attendance(
+        meeting_id=meeting.id,
+        person_id=person.id,
+        position=max((row.position for row in rows), default=0) + 1,
+        capacity=capacity,
+        title=(title or person.title).strip(),
+        organisation=(organisation or person.organisation).strip(),
+        present=from_paragraph_id is None,
+    )
+    session.add(made)
+    session.flush()
+    if from_paragraph_id is not None:
+        made.changes.append(
+            new_change(
+                session,
+                meeting,
+                kind=ChangeKind.PRESENT,
+                from_paragraph_id=from_paragraph_id,
+                to_paragraph_id=to_paragraph_id or from_paragraph_id,
+                partly=partly,
+            )
+        )
+    note_roster(session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron")
+    return made
+
+
+def edit_person(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    attendance_id: int,
+    title: str,
+    organisation: str,
+    capacity: Capacity | None = None,
+    mode: Mode | None = None,
+    mode_reason: str = "",
+) -> None:
+    """Change what is printed after the name, how somebody takes part, and guests' capacity.
+
+    ``mode_reason`` says why somebody takes part by sound only (rule F16).
+
+    Raises:
+        DomainError: ``attendance.only_outsiders`` on ``capacity``; ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    row = own_attendance(session, meeting, attendance_id)
+    wanted = capacity or row.capacity
+    if wanted is not row.capacity and not {wanted, row.capacity} <= OUTSIDE:
+        raise DomainError("attendance.only_outsiders", field="capacity")
+    before = (row.capacity, row.title, row.organisation)
+    after = (wanted, title.strip(), organisation.strip())
+    moved = mode is not None and set_mode(row, mode, mode_reason)
+    if before == after and not moved:
+        return
+    row.capacity, row.title, row.organisation = after
+    note_roster(session, actor, meeting, "person_edited", f"ändrade {row.person.name} i närvaron")
+
+
+def remove_person(
+    session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int
+) -> None:
+    """Take somebody from outside, without a duty, off the roster.
+
+    Raises:
+        DomainError: ``attendance.cannot_remove``, ``attendance.raised_recusal``;
+            ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    row = own_attendance(session, meeting, attendance_id)
+    if row.capacity not in OUTSIDE or row.takes_minutes:
+        raise DomainError("attendance.cannot_remove")
+    name = row.person.name
+    if whole.named_in_deliberations(session, row.id):
+        raise DomainError("attendance.named_in_paragraphs", name=name)
+    if any(change.raised_by_id == row.id for change in writing.changes_of(session, meeting.id)):
+        raise DomainError("attendance.raised_recusal", name=name)
+    session.delete(row)
+    note_roster(session, actor, meeting, "person_removed", f"tog bort {name} ur närvaron")
+
+
+def begin_from_replies(people: Sequence[Attendance], replies: Sequence[ReplyRow]) -> None:
+    """Let people begin as they have answered: away, at a distance, serving for a regular.
+
+    A substitute who has answered to come is there, in the seat of the regular that the person was
+    asked to serve for and who has said no. The silent are as the roster has them by default.
+    """
+    rows = {row.person_id: row for row in people}
+    for reply in replies:
+        row = rows.get(reply.person_id)
+        if row is None or reply.answer is None:
+            continue
+        if reply.answer is ReplyAnswer.ABSENT:
+            row.present = False
+            continue
+        if reply.answer is ReplyAnswer.DISTANCE:
+            row.mode = Mode.VIDEO
+        if row.capacity is Capacity.SUBSTITUTE:
+            _substitute(row, rows.get(reply.serves_for_id or 0))
+
+
+def _substitute(row: Attendance, regular: Attendance | None) -> None:
+    row.present = True
+    if regular is not None and regular.capacity in SEATED:
+        row.replaces = regular
+
+
+def answer_call(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    attendance_id: int,
+    present: bool,
+    distance: bool = False,
+) -> None:
+    """Mark what somebody answered: here, away, or from elsewhere (by picture unless by sound).
+
+    Whoever served for somebody who is here after all serves no longer.
+
+    Raises:
+        DomainError: ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    row = own_attendance(session, meeting, attendance_id)
+    rows = writing.attendances_of(session, meeting.id)
+    freed = [one for one in rows if present and one.replaces_id == row.id]
+    for one in freed:
+        one.replaces_id = None
+    changed = _set_mode(row, distance=present and distance)
+    if row.present == present and not changed and not freed:
+        return
+    row.present = present
+    name = row.person.name
+    note_roster(session, actor, meeting, "called", f"prickade av {name} vid uppropet")
+
+
+def _set_mode(row: Attendance, *, distance: bool) -> bool:
+    if not distance:
+        return set_mode(row, Mode.IN_ROOM)
+    if row.mode is not Mode.IN_ROOM:
+        return False
+    return set_mode(row, Mode.VIDEO)
+
+
+def call_in(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    absent_id: int,
+    substitute_id: int | None,
+) -> None:
+    """Let a substitute serve the whole meeting for somebody absent; None for nobody.
+
+    Raises:
+        DomainError: ``attendance.seat_taken``, ``attendance.only_substitutes``;
+            ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    absent = own_attendance(session, meeting, absent_id)
+    marks = [
+        RosterMark(one.id, present=one.present)
+        for one in writing.attendances_of(session, meeting.id)
+        if one.replaces_id == absent.id and one.id != substitute_id
+    ]
+    if substitute_id is not None:
+        own_attendance(session, meeting, substitute_id)
+        marks.append(RosterMark(substitute_id, present=True, replaces_id=absent.id))
+    set_attendance(session, actor=actor, meeting=meeting, marks=marks)

@@ -1,0 +1,300 @@
+"""Exceptions from default presence: comings, goings, service and recusal (K12, K13, SUB)."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import time
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database.db import or_404
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain import attending, terms
+from app.meetings.minutes.domain.facts import MinutesFacts, question_words
+from app.meetings.minutes.domain.presence import Attendee, Change, offered
+from app.meetings.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
+from app.meetings.minutes.models import Attendance, AttendanceChange
+from app.meetings.minutes.services import access
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+_MOVES = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT})
+_DUTIES = frozenset({ChangeKind.CHAIRING, ChangeKind.WRITING})
+_DOES = {ChangeKind.CHAIRING: "leder", ChangeKind.WRITING: "för protokollet vid"}
+
+
+def add_change(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    attendance_id: int,
+    kind: ChangeKind,
+    from_paragraph_id: int,
+    to_paragraph_id: int | None = None,
+    partly: bool = False,
+    at: time | None = None,
+    replaces_id: int | None = None,
+    vacant: bool = False,
+    ground: str = "",
+    question: str = "",
+) -> AttendanceChange:
+    """Add an exception from somebody's default presence; no last § means to the end.
+
+    With a ``question`` it holds in that question of the § only: "stödet till Vägen vidare". A
+    substitute who serves does so for ``replaces_id``, or in a ``vacant`` seat. Whoever is to
+    lead or to write is there, and nobody else does it at the same § (rule ATT).
+
+    Raises:
+        DomainError: on ``to_paragraph``, ``question``, ``kind`` or ``replaces``;
+            ``minutes.not_open``.
+    """
+    access.writable(session, meeting)
+    row = access.own_attendance(session, meeting, attendance_id)
+    if kind is ChangeKind.SERVING:
+        _check_service(session, meeting, row, replaces_id, vacant=vacant)
+    made = new_change(
+        session,
+        meeting,
+        kind=kind,
+        from_paragraph_id=from_paragraph_id,
+        to_paragraph_id=None if kind in _MOVES else to_paragraph_id,
+        partly=partly and kind not in _DUTIES,
+        clock=at if kind in _MOVES else None,
+        replaces_id=replaces_id if kind is ChangeKind.SERVING else None,
+        ground=ground.strip() if kind is ChangeKind.RECUSED else "",
+        ruling=Ruling.UNDISPUTED if kind is ChangeKind.RECUSED else None,
+        question=question,
+    )
+    if kind in _DUTIES:
+        _check_duty(session, meeting, row, made)
+    row.changes.append(made)
+    _note_change(session, actor, meeting, row, "change_added")
+    return made
+
+
+def _check_service(
+    session: Session, meeting: Meeting, row: Attendance, replaces_id: int | None, *, vacant: bool
+) -> None:
+    if row.capacity is not Capacity.SUBSTITUTE:
+        raise DomainError("attendance.only_substitutes", field="kind")
+    if vacant:
+        return
+    regular = access.own_attendance(session, meeting, replaces_id) if replaces_id else None
+    if regular is None or regular.capacity not in terms.SEATED:
+        raise DomainError("attendance.replaces_whom", field="replaces", name=row.person.name)
+
+
+def _check_duty(
+    session: Session, meeting: Meeting, row: Attendance, made: AttendanceChange
+) -> None:
+    """Refuse who is away or recused, and two who lead or write the same § (rule ATT)."""
+    if made.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
+        raise DomainError("minutes.only_board_attests", field="kind")
+    facts = queries.minutes_whole(session, meeting.id)
+    person, change = or_404(facts.attendee(row.id)), placed(facts, made)
+    does = _DOES[made.kind]
+    away = attending.places_away(facts.table, person, change)
+    if away:
+        span = facts.spans(away)
+        raise DomainError(
+            "attendance.duty_while_away", field="kind", name=person.name, does=does, span=span
+        )
+    for other in facts.attendees:
+        same = [
+            one for one in other.changes if (one.kind, one.question) == (made.kind, made.question)
+        ]
+        for one in same:
+            if span := _common(facts, change, [one]):
+                raise DomainError(
+                    "attendance.duty_taken", field="kind", other=other.name, does=does, span=span
+                )
+
+
+def _common(facts: MinutesFacts, wanted: Change, others: Sequence[Change]) -> str:
+    """Return the §§ of an exception where some of the others hold as well; nothing for none."""
+    places = facts.table.covered(wanted)
+    return facts.spans(
+        at for at in places if any(one.covers(at, wanted.question) for one in others)
+    )
+
+
+def placed(facts: MinutesFacts, made: AttendanceChange) -> Change:
+    """Return a new exception as a fact between two places."""
+    places = {one.id: one.place for one in facts.paragraphs}
+    last = places[made.to_paragraph_id] if made.to_paragraph_id else None
+    first = places[made.from_paragraph_id]
+    return Change(made.kind, first, last, ruling=made.ruling, question=made.question)
+
+
+def new_change(
+    session: Session,
+    meeting: Meeting,
+    *,
+    kind: ChangeKind,
+    from_paragraph_id: int,
+    to_paragraph_id: int | None,
+    question: str = "",
+    **values: object,
+) -> AttendanceChange:
+    """Return an exception between two §§ of the meeting, not yet on anybody's row.
+
+    Raises:
+        DomainError: ``attendance.span_backwards`` on ``to_paragraph``, ``attendance.question_span``
+            on ``question``; NotFound for another meeting's §.
+    """
+    first = access.own_paragraph(session, meeting, from_paragraph_id)
+    if to_paragraph_id is not None:
+        last = access.own_paragraph(session, meeting, to_paragraph_id)
+        if last.position < first.position:
+            raise DomainError("attendance.span_backwards", field="to_paragraph")
+    asked = question_words(question)
+    if kind is ChangeKind.ASIDE and not asked:
+        raise DomainError("attendance.question_missing", field="question")
+    if asked and to_paragraph_id != from_paragraph_id:
+        raise DomainError("attendance.question_span", field="question")
+    return AttendanceChange(
+        kind=kind,
+        question=_as_before(session, from_paragraph_id, asked),
+        from_paragraph_id=from_paragraph_id,
+        to_paragraph_id=to_paragraph_id,
+        **values,
+    )
+
+
+def _as_before(session: Session, paragraph_id: int, question: str) -> str:
+    """Return a question of a § as it was written the first time, so that it is one and the same."""
+    known = session.scalars(
+        select(AttendanceChange.question)
+        .where(AttendanceChange.from_paragraph_id == paragraph_id, AttendanceChange.question != "")
+        .order_by(AttendanceChange.id)
+    )
+    return next((one for one in known if one.casefold() == question.casefold()), question)
+
+
+def remove_change(
+    session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int, change_id: int
+) -> None:
+    """Remove an exception; one that is already gone is no error."""
+    access.writable(session, meeting)
+    row = access.own_attendance(session, meeting, attendance_id)
+    found = next((change for change in row.changes if change.id == change_id), None)
+    if found is None:
+        return
+    row.changes.remove(found)
+    _note_change(session, actor, meeting, row, "change_removed")
+
+
+def _note_change(
+    session: Session, actor: Actor | None, meeting: Meeting, row: Attendance, action: str
+) -> None:
+    access.note_roster(session, actor, meeting, action, f"ändrade närvaron för {row.person.name}")
+
+
+def recuse(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    attendance_id: int,
+    from_paragraph_id: int,
+    to_paragraph_id: int | None,
+    ruling: Ruling = Ruling.UNDISPUTED,
+    ground_kind: RecusalGround | None = None,
+    ground: str = "",
+    raised_by_id: int | None = None,
+    substitute_id: int | None = None,
+    question: str = "",
+) -> AttendanceChange:
+    """Write down a matter of recusal, and who serves instead (rules K12, SUB; KL 6:28).
+
+    ``raised_by_id`` is None when the person did; no last § means to the end. Whom the body finds
+    not to be recused keeps the seat. With a ``question`` it is about that question of the § only.
+
+    Raises:
+        DomainError: on ``person``, ``to_paragraph`` or ``substitute``; ``minutes.not_open``.
+    """
+    access.writable(session, meeting)
+    row = access.own_attendance(session, meeting, attendance_id)
+    if raised_by_id is not None:
+        access.own_attendance(session, meeting, raised_by_id)
+    made = new_change(
+        session,
+        meeting,
+        kind=ChangeKind.RECUSED,
+        from_paragraph_id=from_paragraph_id,
+        to_paragraph_id=to_paragraph_id,
+        ground=ground.strip(),
+        ground_kind=ground_kind,
+        raised_by_id=None if raised_by_id == row.id else raised_by_id,
+        ruling=ruling,
+        question=question,
+    )
+    facts = queries.minutes_whole(session, meeting.id)
+    person, change = or_404(facts.attendee(row.id)), placed(facts, made)
+    _check_once(facts, person, change)
+    if substitute_id is not None:
+        _let_serve(session, meeting, facts, person, change, substitute_id, made)
+    row.changes.append(made)
+    _note_change(session, actor, meeting, row, "change_added")
+    return made
+
+
+def _check_once(facts: MinutesFacts, person: Attendee, wanted: Change) -> None:
+    """Refuse a second matter of recusal about the same person at the same §."""
+    earlier = [change for change in person.changes if change.kind is ChangeKind.RECUSED]
+    if span := _common(facts, wanted, earlier):
+        raise DomainError("attendance.already_recused", field="person", name=person.name, span=span)
+
+
+def _let_serve(
+    session: Session,
+    meeting: Meeting,
+    facts: MinutesFacts,
+    person: Attendee,
+    change: Change,
+    substitute_id: int,
+    made: AttendanceChange,
+) -> None:
+    """Let a substitute who is there and free serve in the seat of whoever is recused (SUB)."""
+    substitute = access.own_attendance(session, meeting, substitute_id)
+    regular = _seat_of(facts, person, change)
+    table = facts.table
+    for place in facts.table.covered(change):
+        free = [one.id for one in offered(table, place, person, change.question)]
+        if substitute.id == person.id or substitute.id not in free:
+            raise DomainError(
+                "attendance.substitute_busy",
+                field="substitute",
+                name=substitute.person.name,
+                span=facts.span_of(place, place),
+            )
+    substitute.changes.append(
+        new_change(
+            session,
+            meeting,
+            kind=ChangeKind.SERVING,
+            from_paragraph_id=made.from_paragraph_id,
+            to_paragraph_id=made.to_paragraph_id,
+            replaces_id=regular,
+            question=made.question,
+        )
+    )
+
+
+def _seat_of(facts: MinutesFacts, person: Attendee, change: Change) -> int | None:
+    """Return whose seat becomes free; None for a vacant one that a substitute served in."""
+    if change.takes_out and person.seated:
+        return person.id
+    there = facts.table.serving(change.first, change.question)
+    serving = there if change.takes_out else ()
+    service = next((one for one in serving if one.person.id == person.id), None)
+    if service is None:
+        code = "attendance.nobody_to_replace" if change.takes_out else "attendance.keeps_seat"
+        raise DomainError(code, field="substitute", name=person.name)
+    return service.replaces.id if service.replaces else None

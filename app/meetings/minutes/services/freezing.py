@@ -1,0 +1,431 @@
+"""Freezing and unlocking the minutes, or one § by itself before them (NUM, K6, UNL, IMM)."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping, Sequence
+from datetime import date
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import update
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.register import services as register
+from app.documents.files import services as documents
+from app.documents.kinds import OMEDELBAR_JUSTERING, PROTOKOLL, DocumentKind
+from app.documents.word import Rendered
+from app.kernel.core import clock, days
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, counters
+from app.kernel.database.audit_log import HasIdentity
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda.domain import MeetingEvent, MeetingState
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain import attending, freezing
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.freezing import AttestedMinutes, SignerFacts, signers
+from app.meetings.minutes.domain.immediate import (
+    immediate_data,
+    immediate_problems,
+    signers_at,
+    whole_problems,
+)
+from app.meetings.minutes.domain.outcomes import IMMEDIATE_CLAUSE
+from app.meetings.minutes.domain.terms import Problem, counter_name, label, series_of
+from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
+from app.meetings.minutes.queries import writing
+from app.meetings.minutes.queries.frozen import items_left_out, unnumbered, versions
+from app.meetings.minutes.services import access, attestation, outcomes
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def missing(session: Session, facts: MinutesFacts) -> list[Problem]:
+    """Return everything that is missing before the minutes can be frozen (rule K6)."""
+    left_out = items_left_out(session, facts.meeting_id)
+    immediate = whole_problems(facts, access.differing(session, facts))
+    return [*freezing.freezing_problems(facts, left_out), *immediate]
+
+
+def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
+    """Return the earlier meetings to see to first, unless these minutes have their numbers."""
+    if all(one.numbered for one in facts.paragraphs):
+        return []
+    earlier = writing.unfinished_before(session, facts.body_id, facts.held_on, facts.starts_at)
+    return freezing.out_of_order(earlier)
+
+
+def without_seat(session: Session, facts: MinutesFacts) -> list[Problem]:
+    """Return those present whose seat has been ended since the meeting was opened (rule F11)."""
+    seats = association.seats_at(session, body_id=facts.body_id, day=facts.held_on)
+    return list(attending.unseated(facts, {seat.person_id for seat in seats}))
+
+
+def fingerprint(session: Session, facts: MinutesFacts) -> str:
+    """Return the fingerprint of the whole minutes, as they would be frozen now."""
+    return fingerprint_of(access.whole_context(session, facts))
+
+
+def fingerprint_of(context: Mapping[str, Any]) -> str:
+    """Return a mark of what would be frozen, so that nobody freezes an unread text."""
+    return hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
+
+
+def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
+    """Return what stands in the §§ on the page, and not in the Word document that is signed."""
+    context = access.whole_context(session, facts)
+    return documents.list_omitted_texts(session, PROTOKOLL, context, among=context["paragrafer"])
+
+
+def freeze(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: HasIdentity,
+    version: str | None = None,
+    without_unsaved: bool = False,
+    without_left_out: bool = False,
+) -> MinutesVersion:
+    """Give the §§ their numbers and freeze the minutes as a document for the signers.
+
+    ``version`` is the fingerprint of what was read; None trusts the present text. Safe to run
+    again: minutes that are frozen already are returned as they are. ``without_unsaved`` says that
+    what somebody has written and not saved is to be left out, ``without_left_out`` the same of what
+    the office's own template leaves out.
+
+    Raises:
+        DomainError: ``freeze.incomplete`` with every reason (rule K6), ``freeze.changed``,
+            ``freeze.not_drafting``, ``freeze.unsaved`` with the names, ``freeze.left_out``.
+    """
+    held = access.locked_meeting(session, meeting.id)
+    frozen = queries.current_version(session, held.id)
+    if frozen is not None:
+        return frozen
+    if held.state is not MeetingState.MINUTES_DRAFTING:
+        raise DomainError("freeze.not_drafting")
+    facts = queries.minutes_whole(session, held.id)
+    _refuse("freeze", missing(session, facts), version, access.whole_context(session, facts))
+    names = {one.written_by for one in queries.unsaved(session, held.id)}
+    if names and not without_unsaved:
+        raise DomainError(
+            "freeze.unsaved", field="without_unsaved", names=" och ".join(sorted(names))
+        )
+    if not without_left_out and not_in_word(session, facts):
+        raise DomainError("freeze.left_out", field="without_left_out")
+    _give_numbers(session, held)
+    facts = queries.minutes_whole(session, held.id)
+    made = _add_whole(session, actor, facts)
+    content = f"Protokoll {facts.span}, låst för justering"
+    _register(session, actor, facts.case_id, made, content)
+    meeting_services.step(
+        session,
+        actor=actor,
+        meeting=held,
+        event=MeetingEvent.FREEZE,
+        sentence=f"låste protokollet {facts.span}",
+    )
+    access.frozen(session, actor, made)
+    return made
+
+
+def _refuse(
+    what: str, problems: list[Problem], read: str | None, context: Mapping[str, Any], **details: Any
+) -> None:
+    """Refuse to freeze what is incomplete, or is not the text that was ``read``."""
+    if reasons := [problem.sentence for problem in freezing.stops(problems)]:
+        raise DomainError(f"{what}.incomplete", reasons=reasons, **details)
+    if read is not None and read != fingerprint_of(context):
+        raise DomainError(f"{what}.changed")
+
+
+def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> MinutesVersion:
+    made = _add_version(
+        session,
+        actor,
+        PROTOKOLL,
+        access.whole_context(session, facts),
+        filename=f"protokoll-{days.date_slug(facts.held_on)}.docx",
+        signed_by=signers(facts),
+        meeting_id=facts.meeting_id,
+    )
+    sentence = f"låste protokollet {facts.span}, version {made.number}"
+    access.note(session, actor, made, "frozen", sentence, sha256=made.sha256)
+    return made
+
+
+def _give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None = None) -> None:
+    """Take numbers for the §§ that have none; those that have keep theirs (rule NUM).
+
+    ``upto`` is the last § that gets one; None numbers them all. The meeting is locked by the
+    caller.
+    """
+    rows = unnumbered(session, meeting.id)
+    if upto is not None:
+        rows = [row for row in rows if (row.position, row.id) <= (upto.position, upto.id)]
+    if not rows:
+        return
+    series = series_of(meeting.body_id, meeting.held_on.year)
+    first = counters.allocate(session, counter_name(series), count=len(rows))
+    for number, row in enumerate(rows, start=first):
+        # Beside the version count: a number is no conflict for one who writes.
+        session.execute(
+            update(Paragraph).where(Paragraph.id == row.id).values(series=series, number=number)
+        )
+        session.refresh(row, ["series", "number"])
+
+
+def _add_version(
+    session: Session,
+    actor: Actor | None,
+    kind: DocumentKind,
+    context: Mapping[str, Any],
+    *,
+    filename: str,
+    signed_by: Sequence[SignerFacts],
+    meeting_id: int,
+    paragraph_id: int | None = None,
+) -> MinutesVersion:
+    """Make the document to sign, as the next version of the whole minutes or of one §."""
+    earlier = versions(session, meeting_id, paragraph_id)
+    after = earlier[-1].file_version if earlier else None
+    file_version = documents.render_and_store(
+        session, kind, context, actor=actor, filename=filename, after=after
+    )
+    made = MinutesVersion(
+        meeting_id=meeting_id,
+        paragraph_id=paragraph_id,
+        number=len(earlier) + 1,
+        file_version_id=file_version.id,
+        sha256=file_version.sha256,
+        frozen_at=clock.now(),
+        frozen_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        signers=[
+            Signer(person_id=one.person_id, role=one.role, name=one.name) for one in signed_by
+        ],
+    )
+    session.add(made)
+    return made
+
+
+def _register(
+    session: Session, actor: Actor | None, case_id: int, version: MinutesVersion, content: str
+) -> None:
+    """Register the document of a version in the meeting's case."""
+    register.register_record(
+        session,
+        actor=actor,
+        case_id=case_id,
+        content=content,
+        file_version_ids=[version.file_version_id],
+    )
+
+
+def _void(version: MinutesVersion, reason: str) -> None:
+    """Void a version with its signatures; refused without a reason (rule UNL)."""
+    if not reason.strip():
+        raise DomainError("unlock.no_reason", field="reason")
+    version.voided_at, version.void_reason = clock.now(), reason.strip()
+
+
+def unlock(
+    session: Session, *, actor: Actor | None, meeting: HasIdentity, reason: str
+) -> MinutesVersion:
+    """Void the frozen version with the signatures given, so that it can be written again (UNL).
+
+    Raises:
+        DomainError: ``unlock.no_reason`` on ``reason``, ``unlock.not_frozen``,
+            ``unlock.attested`` when everybody has signed.
+    """
+    held = access.locked_meeting(session, meeting.id)
+    frozen = queries.current_version(session, held.id)
+    if frozen is None:
+        raise DomainError("unlock.not_frozen")
+    if held.state is not MeetingState.FROZEN:
+        raise DomainError("unlock.attested")
+    _void(frozen, reason)
+    meeting_services.step(
+        session,
+        actor=actor,
+        meeting=held,
+        event=MeetingEvent.UNLOCK,
+        sentence=f"låste upp protokollet: {reason.strip()}",
+        note_text=reason.strip(),
+    )
+    access.unlocked(session, actor, frozen)
+    return frozen
+
+
+def render_minutes(session: Session, day: date, _paragraph: int | None) -> documents.RenderedFile:
+    """Return the minutes of a day for the command line: as frozen, or as they would be now."""
+    meeting = meetings.meeting_on(session, day)
+    frozen = queries.current_version(session, meeting.id)
+    filename = f"protokoll-{day.isoformat()}.docx"
+    if frozen is not None:
+        content = documents.read_content(frozen.file_version)
+        return documents.RenderedFile(filename, Rendered(content, frozen.sha256, ()))
+    facts = queries.minutes_whole(session, meeting.id)
+    rendered = documents.render_document(session, PROTOKOLL, access.whole_context(session, facts))
+    return documents.RenderedFile(f"utkast-{filename}", rendered)
+
+
+def paragraph_series(session: Session, year: int) -> list[NumberSeries]:
+    """Return the series of §§ of every body that exists in a year (rule NUM)."""
+    charter = association.charter(session)
+    return [
+        NumberSeries(
+            counter_name(series_of(body.id, year)),
+            Numbered.PARAGRAPHS,
+            f"Nästa § för {body.name}",
+            partial(label, charter.pattern_of(body.id, year), year=year),
+        )
+        for body in association.bodies(session, date(year, 1, 1))
+    ]
+
+
+def immediate_context(session: Session, facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
+    """Return the data of the document of a § attested at once, as it would be frozen now."""
+    return immediate_data(facts, one, access.whole_context(session, facts))
+
+
+def freeze_immediate(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    paragraph_id: int,
+    version: str | None = None,
+) -> MinutesVersion:
+    """Freeze one § by itself as a document for its own signers (rules IMM, ATT).
+
+    ``version`` is the fingerprint of what was read; None trusts the present text. Safe to run
+    again: a § that is frozen already is returned as it is.
+
+    Raises:
+        DomainError: ``immediate.incomplete`` with every reason, ``immediate.changed``;
+            ``minutes.not_open``.
+    """
+    meetings.lock_meeting(session, meeting.id)
+    access.writable(session, meeting)
+    paragraph = access.own_paragraph(session, meeting, paragraph_id)
+    frozen = queries.current_version(session, meeting.id, paragraph.id)
+    if frozen is not None:
+        return frozen
+    facts = queries.minutes_whole(session, meeting.id)
+    one = facts.by_id(paragraph.id)
+    context = immediate_context(session, facts, one)
+    _refuse("immediate", immediate_problems(facts, one), version, context, label=one.label)
+    made = _add_version(
+        session,
+        actor,
+        OMEDELBAR_JUSTERING,
+        context,
+        filename=f"omedelbart-justerad-{days.date_slug(facts.held_on)}-p{one.number}.docx",
+        signed_by=signers_at(facts, one.place),
+        meeting_id=meeting.id,
+        paragraph_id=one.id,
+    )
+    sentence = f"låste {one.label} för omedelbar justering, version {made.number}"
+    access.note(session, actor, paragraph, "frozen_at_once", sentence, sha256=made.sha256)
+    _register(session, actor, facts.case_id, made, f"Omedelbart justerad {one.label}, låst")
+    access.frozen(session, actor, made)
+    return made
+
+
+def unlock_immediate(
+    session: Session, *, actor: Actor | None, meeting: HasIdentity, paragraph_id: int, reason: str
+) -> MinutesVersion:
+    """Void the frozen version of a § with the signatures given, so that it can be written (UNL).
+
+    Raises:
+        DomainError: ``unlock.no_reason`` on ``reason``, ``immediate.not_frozen``,
+            ``immediate.attested`` when everybody has signed.
+    """
+    meetings.lock_meeting(session, meeting.id)
+    frozen = queries.current_version(session, meeting.id, paragraph_id)
+    if frozen is None:
+        raise DomainError("immediate.not_frozen")
+    one = queries.minutes_whole(session, meeting.id).by_id(paragraph_id)
+    if not frozen.waiting:
+        raise access.locked(one)
+    _void(frozen, reason)
+    sentence = f"låste upp {one.label}, som skulle justeras omedelbart: {reason.strip()}"
+    access.note(session, actor, session.get_one(Paragraph, one.id), "unlocked_at_once", sentence)
+    access.unlocked(session, actor, frozen)
+    return frozen
+
+
+def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMinutes) -> None:
+    """Bring the decision of a § that everybody has signed back to its case at once (rule IMM).
+
+    The whole minutes leave it out when they are attested, so that it comes once.
+    """
+    version = queries.version(session, told.version_id)
+    facts = queries.minutes_whole(session, told.meeting_id)
+    paragraph = session.get_one(Paragraph, version.paragraph_id)
+    one = facts.by_id(paragraph.id)
+    sentence = f"justerade som den sista, och {one.label} är därmed omedelbart justerad"
+    access.note(session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256)
+    content = f"Omedelbart justerad {one.label}, justerad"
+    _register(session, actor, facts.case_id, version, content)
+    attestation.record_decision(session, actor, facts, one, version)
+
+
+def declare_immediate(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
+) -> Paragraph:
+    """Declare a § attested at once: it says so, and gets its number now (rules IMM, NUM).
+
+    The §§ before it that lack numbers get theirs too, in the order they stand, so that the numbers
+    of the meeting stay in order; those after it go on from there. None of them is moved or removed
+    after that.
+
+    Raises:
+        DomainError: ``immediate.no_decision``, ``immediate.no_quorum`` (rule F13);
+            ``minutes.not_open``.
+    """
+    meetings.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
+    access.writable(session, meeting)
+    paragraph = access.open_paragraph(session, meeting, paragraph_id)
+    session.refresh(paragraph)
+    facts = queries.minutes_whole(session, meeting.id)
+    here = facts.by_id(paragraph.id)
+    if not here.clauses:
+        raise DomainError("immediate.no_decision")
+    if not facts.table.quorum(here.place).reached:
+        raise DomainError("immediate.no_quorum", body=facts.body_name)
+    _give_numbers(session, meeting, upto=paragraph)
+    paragraph.at_once = True
+    outcomes.add_clause(
+        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
+    )
+    sentence = f"angav att paragrafen justeras omedelbart; den fick nummer {paragraph.number}"
+    access.note(session, actor, paragraph, "at_once", sentence)
+    return paragraph
+
+
+def revoke_immediate(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
+) -> Paragraph:
+    """Let a § be attested with the others after all; a number that was given stays (rule NUM).
+
+    Raises:
+        DomainError: ``minutes.not_open``.
+    """
+    access.writable(session, meeting)
+    paragraph = access.open_paragraph(session, meeting, paragraph_id)
+    if not paragraph.at_once:
+        return paragraph
+    paragraph.at_once = False
+    outcomes.remove_clause(
+        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
+    )
+    sentence = "angav att paragrafen justeras med de andra"
+    access.note(session, actor, paragraph, "with_the_others", sentence)
+    return paragraph

@@ -1,0 +1,487 @@
+"""The meeting itself: opened, adjourned, closed; who leads it, writes and attests (rule ATT)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import date, time
+from typing import TYPE_CHECKING, NamedTuple
+
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
+
+from app.association.organisation import queries as association_queries
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.text.swedish import format_time
+from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import services as meetings
+from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain import outcomes, sentences
+from app.meetings.minutes.domain.facts import Break, MinutesFacts
+from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind
+from app.meetings.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
+from app.meetings.minutes.queries import frozen, writing
+from app.meetings.minutes.services.access import note, note_roster, open_paragraph, writable
+from app.meetings.minutes.services.attendance import OUTSIDE, begin_from_replies
+from app.meetings.minutes.services.writing import write_clauses
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import AgendaItem, Meeting
+
+_CAPACITIES = {
+    Role.CHAIR: Capacity.CHAIR,
+    Role.VICE_CHAIR: Capacity.VICE_CHAIR,
+    Role.REGULAR: Capacity.REGULAR,
+    Role.MEMBER: Capacity.REGULAR,
+    Role.SUBSTITUTE: Capacity.SUBSTITUTE,
+}
+_LEADS = (Capacity.CHAIR, Capacity.VICE_CHAIR)
+
+
+def open_meeting(
+    session: Session, *, actor: Actor | None, meeting: Meeting, opened_at: time | None = None
+) -> Minutes:
+    """Open the meeting: its roster from the seats of the day, its §§ from the agenda.
+
+    Regulars are present until marked otherwise, substitutes the other way round, and both as they
+    have answered the summons (rule SUB); the director takes the minutes and the chair leads
+    (rule F11: only seats valid on the day).
+
+    Raises:
+        DomainError: ``transition.not_allowed`` unless the summons has been sent.
+    """
+    meetings.step(
+        session,
+        actor=actor,
+        meeting=meeting,
+        event=MeetingEvent.OPEN,
+        sentence=f"öppnade sammanträdet {meeting.day.text}",
+    )
+    minutes = Minutes(meeting_id=meeting.id, opened_at=opened_at or meeting.starts_at)
+    session.add(minutes)
+    session.add_all(_roster(session, meeting))
+    session.add_all(_paragraphs(session, meeting))
+    session.flush()
+    return minutes
+
+
+def _roster(session: Session, meeting: Meeting) -> list[Attendance]:
+    """Return the body's seats, the office and the invited, each person once."""
+    found: dict[int, Attendance] = {}
+    seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    for seat in seats:
+        found.setdefault(seat.person_id, _seated(seat))
+    for seat in association_queries.office_at(session, meeting.held_on):
+        found.setdefault(seat.person_id, _official(seat))
+    for person in writing.invited_guests(session, meeting.id):
+        guest = Attendance(person_id=person.id, capacity=Capacity.GUEST, present=False)
+        guest.title, guest.organisation = person.title, person.organisation
+        found.setdefault(person.id, guest)
+    people = list(found.values())
+    for position, row in enumerate(people, start=1):
+        row.meeting_id, row.position = meeting.id, position
+    begin_from_replies(people, meeting_queries.replies(session, meeting.id))
+    _give_duties(people)
+    return people
+
+
+def _seated(seat: association_queries.SeatRow) -> Attendance:
+    capacity = _CAPACITIES[seat.role]
+    return Attendance(
+        person_id=seat.person_id,
+        capacity=capacity,
+        member_organisation_id=seat.member_organisation_id,
+        present=capacity is not Capacity.SUBSTITUTE,
+    )
+
+
+def seats_differ(seats: Sequence[association_queries.SeatRow], facts: MinutesFacts) -> bool:
+    """Say whether the roster has others in the body than the seats of its day give now."""
+    given = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
+    return given != {p.person_id: p.capacity for p in facts.attendees if p.capacity not in OUTSIDE}
+
+
+def follow_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+    """Let the roster follow seats that have been changed since the opening (rule F11).
+
+    Whoever has got a seat begins as absent; whoever has lost it stays as a guest.
+
+    Raises:
+        DomainError: ``attendance.still_serves``; ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    wanted = {seat.person_id: _seated(seat) for seat in reversed(seats)}
+    rows = writing.attendances_of(session, meeting.id)
+    served = [(row.id, row.replaces_id) for row in rows]
+    served += [(c.attendance_id, c.replaces_id) for c in writing.changes_of(session, meeting.id)]
+    tied = {key for substitute, regular in served if regular for key in (substitute, regular)}
+    for row in rows:
+        outside = row.capacity if row.capacity in OUTSIDE else Capacity.GUEST
+        now = wanted.pop(row.person_id, None) or Attendance(capacity=outside)
+        if now.capacity is row.capacity:
+            continue
+        if row.id in tied or (now.capacity in OUTSIDE and (row.chairs or row.attests)):
+            raise DomainError("attendance.still_serves", name=row.person.name)
+        row.capacity, row.member_organisation_id = now.capacity, now.member_organisation_id
+    after = max(row.position for row in rows) + 1
+    for position, row in enumerate(reversed(wanted.values()), start=after):
+        row.meeting_id, row.position, row.present = meeting.id, position, False
+        session.add(row)
+    note_roster(session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen")
+
+
+def _official(seat: association_queries.SeatRow) -> Attendance:
+    return Attendance(
+        person_id=seat.person_id,
+        capacity=Capacity.OFFICIAL,
+        title=seat.title or seat.role_word,
+        present=seat.role is Role.DIRECTOR,
+    )
+
+
+def _give_duties(people: Sequence[Attendance]) -> None:
+    """Let the chair lead, the vice chair where there is none, and the director write.
+
+    One who has answered not to come leads only when the other one has too.
+    """
+    for person in sorted((p for p in people if p.capacity in _LEADS), key=_rank)[:1]:
+        person.chairs = True
+    for person in [p for p in people if p.capacity is Capacity.OFFICIAL and p.present][:1]:
+        person.takes_minutes = True
+
+
+def _rank(person: Attendance) -> tuple[bool, int]:
+    return not person.present, _LEADS.index(person.capacity)
+
+
+def _paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
+    """Make the §§: one for each item; information under another item becomes part of its text."""
+    made: list[Paragraph] = []
+    for item in writing.agenda(session, meeting.id):
+        if made and _belongs_above(item):
+            above = made[-1]
+            text = f"# {item.heading}\n{item.background}".strip()
+            above.background = f"{above.background}\n\n{text}".strip()
+            above.marked_up = above.marked_up or item.marked_up
+        else:
+            made.append(_paragraph(item, len(made) + 1))
+    return made
+
+
+def _belongs_above(item: AgendaItem) -> bool:
+    return item.subordinate and item.kind is ItemKind.INFORMATION and not item.clauses
+
+
+def _paragraph(item: AgendaItem, position: int) -> Paragraph:
+    opening = item.standing is StandingPart.OPENING and not item.background
+    return Paragraph(
+        meeting_id=item.meeting_id,
+        agenda_item_id=item.id,
+        position=position,
+        kind=item.kind,
+        standing=item.standing,
+        heading=item.heading,
+        case_id=item.case_id,
+        background=sentences.OPENING if opening else item.background,
+        marked_up=item.marked_up,
+        from_proposal=True,
+        clauses=[
+            DecisionClause(position=number, text=clause.text)
+            for number, clause in enumerate(item.clauses, start=1)
+        ],
+    )
+
+
+def close_meeting(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    closed_at: time,
+    closed_on: date | None = None,
+) -> None:
+    """Close the meeting and tell the time in the last §; writing goes on until freezing.
+
+    ``closed_on`` is the day, of a meeting that is held for several.
+
+    Raises:
+        DomainError: ``minutes.closed_before_opened`` on ``closed_at``; ``minutes.not_open``.
+    """
+    minutes = writable(session, meeting)
+    ended = check_closing(meeting, minutes.opened_at, closed_at, closed_on)
+    meetings.step(
+        session,
+        actor=actor,
+        meeting=meeting,
+        event=MeetingEvent.CLOSE,
+        sentence=f"avslutade sammanträdet kl. {format_time(closed_at)}",
+    )
+    minutes.closed_at, minutes.closed_on = closed_at, ended
+    _write_closing(session, meeting, _closing(meeting, minutes))
+    session.flush()
+
+
+def check_closing(
+    meeting: Meeting, opened_at: time | None, closed_at: time, closed_on: date | None
+) -> date | None:
+    """Return the day of the closing when it is another than the meeting's; past midnight is.
+
+    Raises:
+        DomainError: when it does not come after the opening.
+    """
+    if opened_at is None:
+        return closed_on
+    try:
+        return Hours.of(meeting.held_on, opened_at, closed_at, closed_on).ends_on
+    except DomainError as error:
+        field = "closed_on" if error.field == "ends_on" else "closed_at"
+        opened = format_time(opened_at)
+        raise DomainError("minutes.closed_before_opened", field=field, opened=opened) from None
+
+
+def refuse_ahead(session: Session, *, meeting: Meeting) -> None:
+    """Refuse a closing that somebody has just told of at a time that has not come yet.
+
+    Raises:
+        DomainError: ``minutes.closed_ahead`` on ``closed_at``.
+    """
+    minutes, now = writable(session, meeting), clock.local_now()
+    hours = meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on)
+    if minutes.closed_at is not None and hours.ahead(now):
+        at = f"{now.date().isoformat()} kl. {format_time(now.time())}"
+        raise DomainError("minutes.closed_ahead", field="closed_at", now=at)
+
+
+def _closing(meeting: Meeting, minutes: Minutes) -> str:
+    """Return how the minutes tell that the meeting was closed; nothing while it goes on."""
+    if minutes.closed_at is None:
+        return ""
+    hours = meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on)
+    return sentences.closing_sentence(minutes.closed_at, hours.other_day)
+
+
+def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
+    paragraphs = queries.paragraphs_of(session, meeting.id)
+    last = next((p for p in paragraphs if p.standing is StandingPart.CLOSING), None)
+    if last is not None and not last.background:
+        last.background = sentence
+    elif paragraphs:
+        paragraphs[-1].notes = f"{paragraphs[-1].notes}\n\n{sentence}".strip()
+
+
+def _rewrite_closing(session: Session, meeting: Meeting, told: str, now: str) -> None:
+    for row in queries.paragraphs_of(session, meeting.id):
+        if told in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(
+            session, row.id
+        ):
+            row.background = row.background.replace(told, now)
+            row.notes = row.notes.replace(told, now)
+
+
+def set_times(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    opened_at: time | None,
+    closed_at: time | None,
+    place: str,
+    closed_on: date | None = None,
+) -> None:
+    """Change when the meeting really began and ended, and where it was held.
+
+    A closing time is kept only once the meeting has been closed; the § that tells it follows.
+
+    Raises:
+        DomainError: ``minutes.closed_before_opened`` on ``closed_at``; ``minutes.not_open``.
+    """
+    minutes = writable(session, meeting)
+    before = (minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place)
+    ended, day = minutes.closed_at, minutes.closed_on
+    if ended is not None:
+        ended = closed_at or ended
+        day = check_closing(meeting, opened_at or minutes.opened_at, ended, closed_on)
+    after = (opened_at or minutes.opened_at, ended, day, place.strip())
+    if before == after:
+        return
+    told = _closing(meeting, minutes)
+    minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place = after
+    if told:
+        _rewrite_closing(session, meeting, told, _closing(meeting, minutes))
+    sentence = "ändrade sammanträdets tid eller plats i protokollet"
+    note(session, actor, meeting, "set_times", sentence)
+
+
+def adjourn(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    paragraph_id: int,
+    starts_at: time,
+    ends_at: time,
+) -> Adjournment:
+    """Tell at a § that the meeting was adjourned from one time to another.
+
+    Raises:
+        DomainError: ``break.backwards``, ``break.before_opening``, ``break.after_closing`` or
+            ``break.overlaps`` on the field that is wrong; ``minutes.not_open``.
+    """
+    minutes = writable(session, meeting)
+    paragraph = open_paragraph(session, meeting, paragraph_id)
+    made = Adjournment(
+        meeting_id=meeting.id, paragraph_id=paragraph.id, starts_at=starts_at, ends_at=ends_at
+    )
+    _check(session, meeting, minutes, made)
+    session.add(made)
+    note(session, actor, paragraph, "adjourned", f"antecknade ajourneringen {_words(made)}")
+    return made
+
+
+def _check(session: Session, meeting: Meeting, minutes: Minutes, made: Adjournment) -> None:
+    present = writing.adjournments(session, minutes.meeting_id)
+    fault = outcomes.break_fault(
+        meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on),
+        _break(made),
+        ended=minutes.closed_at is not None,
+        others=[_break(one) for one in present],
+    )
+    if fault:
+        raise DomainError(
+            fault,
+            field="starts_at" if fault in {"break.before_opening", "break.overlaps"} else "ends_at",
+            opened=format_time(minutes.opened_at) if minutes.opened_at else "",
+            closed=format_time(minutes.closed_at) if minutes.closed_at else "",
+        )
+
+
+def _break(row: Adjournment) -> Break:
+    return Break(0, 0, row.starts_at, row.ends_at)
+
+
+def _words(row: Adjournment) -> str:
+    return outcomes.break_words(_break(row))
+
+
+def remove_adjournment(
+    session: Session, *, actor: Actor | None, meeting: Meeting, adjournment_id: int
+) -> None:
+    """Take an adjournment out of the minutes.
+
+    Raises:
+        NotFound: when it is another meeting's.
+        DomainError: ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    found = session.get(Adjournment, adjournment_id)
+    if found is None or found.meeting_id != meeting.id:
+        raise NotFound
+    paragraph = open_paragraph(session, meeting, found.paragraph_id)
+    session.delete(found)
+    note(session, actor, paragraph, "break_removed", f"tog bort ajourneringen {_words(found)}")
+
+
+(_PROPOSED,) = agenda.usual_proposal(StandingPart.ATTESTERS, "")
+
+
+def set_duties(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    chair_id: int | None,
+    secretary_id: int | None,
+    attester_ids: Iterable[int] = (),
+    attestation_place: str = "",
+    attestation_on: date | None = None,
+    attestation_time: time | None = None,
+) -> None:
+    """Say who leads, who takes the minutes and who attests; ids are of the roster's rows.
+
+    The § where the attesters are elected names them as long as nobody has written a decision of
+    their own there.
+
+    Raises:
+        DomainError: on ``chair``, ``secretary`` or ``attesters`` (rule ATT: nobody signs twice).
+    """
+    minutes = writable(session, meeting)
+    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
+    attesters = [rows[key] for key in dict.fromkeys(attester_ids) if key in rows]
+    chair, secretary = rows.get(chair_id or 0), rows.get(secretary_id or 0)
+    _check_duties(chair, secretary, attesters)
+    if attestation_on is not None and attestation_on < meeting.held_on:
+        raise DomainError("minutes.attested_before", field="attestation_on")
+    told = _Attesting.of(minutes, [row for row in rows.values() if row.attests])
+    for row in rows.values():
+        row.chairs, row.takes_minutes = row is chair, row is secretary
+        row.attests = row in attesters
+    minutes.attestation_place = attestation_place.strip()
+    minutes.attestation_on, minutes.attestation_time = attestation_on, attestation_time
+    if attesters:
+        _write_attesters(session, meeting, told, _Attesting.of(minutes, attesters))
+    sentence = "angav ordförande, sekreterare och justerare"
+    note_roster(session, actor, meeting, "duties", sentence)
+
+
+def _check_duties(
+    chair: Attendance | None, secretary: Attendance | None, attesters: Sequence[Attendance]
+) -> None:
+    if chair is not None and chair.capacity not in BOARD:
+        raise DomainError("minutes.only_board_attests", field="chair")
+    for row in attesters:
+        if row.capacity not in BOARD:
+            raise DomainError("minutes.only_board_attests", field="attesters")
+        if row is chair:
+            raise DomainError("minutes.chair_attests", field="attesters", name=row.person.name)
+        if row is secretary:
+            raise DomainError("minutes.secretary_attests", field="attesters", name=row.person.name)
+        if not row.present and not _comes_later(row):
+            raise DomainError("minutes.attester_absent", field="attesters", name=row.person.name)
+
+
+def _comes_later(row: Attendance) -> bool:
+    return any(c.kind in {ChangeKind.ARRIVED, ChangeKind.PRESENT} for c in row.changes)
+
+
+class _Attesting(NamedTuple):
+    """What the § where the attesters are elected says: whom, and when they attest."""
+
+    clause: str
+    background: str
+
+    @classmethod
+    def of(cls, minutes: Minutes, attesters: Sequence[Attendance]) -> _Attesting:
+        """Return the words for these people, and for the time and place of the minutes."""
+        names = [row.person.name for row in attesters]
+        return cls(
+            sentences.attesters_clause(names) if names else _PROPOSED,
+            sentences.attestation_sentence(
+                minutes.attestation_place, minutes.attestation_on, minutes.attestation_time
+            ),
+        )
+
+
+def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: _Attesting) -> None:
+    """Write ``now`` where the § reads as proposed or as ``told`` before, read through or not."""
+    for row in queries.paragraphs_of(session, meeting.id):
+        clauses = [one.text for one in row.clauses]
+        words = {_PROPOSED, told.clause}
+        wanted = [now.clause if text in words else text for text in clauses]
+        own = row.from_proposal or words.intersection(clauses)
+        if (
+            row.standing is StandingPart.ATTESTERS
+            and own
+            and not frozen.has_immediate_version(session, row.id)
+        ):
+            wanted = wanted if now.clause in wanted else [now.clause]
+            if clauses != wanted:
+                write_clauses(row, wanted)
+                flag_modified(row, "heading")  # a new version for whoever has the § open
+            proposed = row.agenda_item.background if row.agenda_item and row.from_proposal else ""
+            if row.background in {"", proposed}:
+                row.background = now.background
+            elif told.background:  # what somebody has written around it stays
+                row.background = row.background.replace(told.background, now.background)

@@ -1,0 +1,365 @@
+"""Writing the minutes: one § at a time, by several people, without losing a word."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Iterable, Sequence
+from datetime import timedelta
+from typing import TYPE_CHECKING
+
+from sqlalchemy import delete, update
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
+
+from app.documents.word import has_markup, parse_prose_lines
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, editing
+from app.kernel.text.cleaning import split_att_clauses
+from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import services as meetings
+from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.agenda import clean_heading, moved
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, additions, agenda_clause
+from app.meetings.minutes.models import DecisionClause, Paragraph, UnsavedText
+from app.meetings.minutes.queries import whole, writing
+from app.meetings.minutes.services.access import note, open_paragraph, paragraph_leaving, writable
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+_SAME_SITTING = timedelta(minutes=15)
+
+
+def save_paragraph(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    paragraph_id: int,
+    version: int,
+    heading: str,
+    background: str = "",
+    clauses: Iterable[str] = (),
+    notes: str = "",
+    dispatch_to: str = "",
+    kind: ItemKind | None = None,
+    confirmed: bool = False,
+) -> Paragraph:
+    """Save one §; ``clauses`` are the att-satser, with or without the word "att".
+
+    ``confirmed`` says that a person has read the decision and pressed save: it no longer counts as
+    copied from the proposal, changed or not. The log gets one row per person and sitting.
+
+    Raises:
+        EditConflict: when somebody else saved another text since ``version``.
+        DomainError: ``minutes.heading_missing`` on ``heading``; ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    paragraph = open_paragraph(session, meeting, paragraph_id)
+    if not heading.strip():
+        raise DomainError("minutes.heading_missing", field="heading")
+    values = {
+        "heading": clean_heading(heading),
+        "background": background.strip(),
+        "notes": notes.strip(),
+        "dispatch_to": dispatch_to.strip(),
+        "kind": kind or paragraph.kind,
+    }
+    decision = split_att_clauses(clauses)
+    touched = paragraph.from_proposal and (confirmed or decision != paragraph.texts)
+    texts = editing.pair_clauses(decision, paragraph.texts)
+    earlier = editing.save(session, paragraph, values, version=version, labels=_LABELS, texts=texts)
+    if earlier:
+        _mark_up(paragraph, earlier["before"])
+        write_clauses(paragraph, decision)
+    if earlier or touched:
+        paragraph.from_proposal = paragraph.from_proposal and not touched
+        session.flush()
+        _note_once(session, actor, paragraph, earlier["replaced"] if earlier else [])
+    return paragraph
+
+
+def decide(
+    session: Session,
+    actor: Actor | None,
+    paragraph: Paragraph,
+    clauses: Iterable[str],
+    *,
+    confirmed: bool = True,
+) -> Paragraph:
+    """Let the decision be these att-satser; the rest of the § stays as it is."""
+    session.flush()  # what has been set on the row gives it its version now
+    return save_paragraph(
+        session,
+        actor=actor,
+        meeting=meeting_queries.meeting(session, paragraph.meeting_id),
+        paragraph_id=paragraph.id,
+        version=paragraph.version_id,
+        clauses=clauses,
+        confirmed=confirmed,
+        **{name: getattr(paragraph, name) for name in _LABELS},
+    )
+
+
+_LABELS = {
+    "heading": "Rubrik",
+    "background": "Bakgrund",
+    "notes": "Anteckningar efter beslutet",
+    "dispatch_to": "Expedieras till",
+}
+
+
+def _mark_up(paragraph: Paragraph, changed: Container[str]) -> None:
+    """Note whether the texts that have been changed are written with marks."""
+    if "background" in changed:
+        paragraph.marked_up = has_markup(paragraph.background)
+    if "notes" in changed:
+        notes = paragraph.notes
+        paragraph.notes_marked_up = parse_prose_lines(notes, marked=True) != parse_prose_lines(
+            notes
+        )
+
+
+def write_clauses(paragraph: Paragraph, texts: Sequence[str]) -> None:
+    """Let the decision be exactly these att-satser; rows are reused, so positions stay unique."""
+    rows = paragraph.clauses
+    for row, text in zip(rows, texts, strict=False):
+        row.text = text
+    for position in range(len(rows) + 1, len(texts) + 1):
+        rows.append(DecisionClause(position=position, text=texts[position - 1]))
+    del rows[len(texts) :]
+
+
+def _note_once(
+    session: Session,
+    actor: Actor | None,
+    paragraph: Paragraph,
+    replaced: Sequence[tuple[str, str]],
+) -> None:
+    """Write one row in the log per person and sitting: autosave would drown it (rule O4).
+
+    The row keeps what somebody else wrote before, so that no text is gone when another takes its
+    place.
+    """
+    own = ("minutes.saved", actor.user_id if actor else None)
+    for latest in audit_log.list_entries(session, paragraph, limit=1):
+        if (latest.action, latest.user_id) == own and clock.now() - latest.at < _SAME_SITTING:
+            return
+    sentence = f"skrev i paragrafen ”{paragraph.heading}”"
+    note(session, actor, paragraph, "saved", sentence, replaced=replaced)
+
+
+def add_paragraph(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    heading: str,
+    kind: ItemKind = ItemKind.DECISION,
+    after_id: int | None = None,
+) -> Paragraph:
+    """Add a § for something that came up at the meeting, after another one or last.
+
+    It comes after every § that has its number already (rule NUM).
+
+    Raises:
+        DomainError: ``minutes.heading_missing`` on ``heading``; ``minutes.not_open``.
+    """
+    writable(session, meeting)
+    if not heading.strip():
+        raise DomainError("minutes.heading_missing", field="heading")
+    rows = queries.paragraphs_of(session, meeting.id)
+    ids = [row.id for row in rows]
+    at = ids.index(after_id) + 1 if after_id in ids else len(rows)
+    at = max(at, sum(row.number is not None for row in rows))
+    made = Paragraph(
+        meeting_id=meeting.id,
+        position=at + 1,
+        kind=kind,
+        heading=clean_heading(heading),
+        from_proposal=False,
+    )
+    session.add(made)
+    session.flush()
+    _write_order(session, [*ids[:at], made.id, *ids[at:]])
+    note(session, actor, meeting, "paragraph_added", f"lade till paragrafen ”{made.heading}”")
+    return made
+
+
+def move_paragraph(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, step: int
+) -> None:
+    """Move a § ``step`` places (-1 up, 1 down), as far as it goes after those with numbers.
+
+    Raises:
+        DomainError: ``minutes.numbered`` once it has its number; ``minutes.breaks_attendance``.
+    """
+    writable(session, meeting)
+    paragraph = open_paragraph(session, meeting, paragraph_id)
+    rows = {row.id: row for row in queries.paragraphs_of(session, meeting.id)}
+    if paragraph.number is not None:
+        raise DomainError("minutes.numbered")
+    numbered = [key for key, row in rows.items() if row.number is not None]
+    free = [key for key, row in rows.items() if row.number is None]
+    order = (*numbered, *moved(free, paragraph.id, step))
+    if order == tuple(rows):
+        return
+    _check_spans(session, meeting, order)
+    _write_order(session, order)
+    note(session, actor, meeting, "paragraph_moved", f"flyttade ”{paragraph.heading}”")
+
+
+def _write_order(session: Session, order: Sequence[int]) -> None:
+    """Give positions beside the version count: moving is no conflict for one who writes."""
+    for position, paragraph_id in enumerate(order, start=1):
+        session.execute(
+            update(Paragraph)
+            .where(Paragraph.id == paragraph_id, Paragraph.position != position)
+            .values(position=position)
+        )
+
+
+def _check_spans(session: Session, meeting: Meeting, order: Sequence[int]) -> None:
+    for change in writing.changes_of(session, meeting.id):
+        last = change.to_paragraph_id
+        if last is not None and order.index(last) < order.index(change.from_paragraph_id):
+            raise DomainError("minutes.breaks_attendance")
+
+
+def remove_paragraph(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
+) -> None:
+    """Remove a § that has no number yet; what it said stays in the log (rules NUM, O4).
+
+    Raises:
+        DomainError: ``minutes.numbered``, ``minutes.used_in_attendance``, ``minutes.has_break``,
+            ``minutes.used_in_deliberations``, or what somebody who needs the § refuses with.
+    """
+    writable(session, meeting)
+    paragraph = open_paragraph(session, meeting, paragraph_id)
+    if paragraph.number is not None:
+        raise DomainError("minutes.numbered")
+    changes = writing.changes_of(session, meeting.id)
+    if any(paragraph.id in {c.from_paragraph_id, c.to_paragraph_id} for c in changes):
+        raise DomainError("minutes.used_in_attendance")
+    if any(one.paragraph_id == paragraph.id for one in writing.adjournments(session, meeting.id)):
+        raise DomainError("minutes.has_break")
+    if whole.happened_at(session, paragraph.id):
+        raise DomainError("minutes.used_in_deliberations")
+    paragraph_leaving(session, paragraph.id)
+    audit_log.record(
+        session,
+        actor=actor,
+        action="minutes.paragraph_removed",
+        subject=meeting,
+        sentence=f"tog bort paragrafen ”{paragraph.heading}”",
+        clauses=list(paragraph.texts),
+        kind=paragraph.kind,
+        agenda_item_id=paragraph.agenda_item_id,
+        case_id=paragraph.case_id,
+        marked_up=paragraph.marked_up,
+        notes_marked_up=paragraph.notes_marked_up,
+        **{name: getattr(paragraph, name) for name in _LABELS},
+    )
+    case_id = paragraph.case_id
+    session.delete(paragraph)
+    session.flush()
+    rows = queries.paragraphs_of(session, meeting.id)
+    _write_order(session, [row.id for row in rows])
+    if case_id is not None and all(row.case_id != case_id for row in rows):
+        meetings.case_left(session, actor=actor, case_id=case_id, but_for=meeting.id)
+
+
+def put_back(session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry) -> None:
+    """Make a § anew from what the log says of the one that was removed.
+
+    Raises:
+        DomainError: ``minutes.not_open``.
+    """
+    kept = entry.details
+    kind = ItemKind(kept.get("kind", ItemKind.DECISION))
+    made = add_paragraph(session, actor=actor, meeting=meeting, heading=kept["heading"], kind=kind)
+    for name in _LABELS:
+        setattr(made, name, kept[name])
+    write_clauses(made, kept["clauses"])
+    made.marked_up = kept.get("marked_up", False)
+    made.notes_marked_up = kept.get("notes_marked_up", False)
+    made.case_id = kept.get("case_id")
+    taken = {row.agenda_item_id for row in queries.paragraphs_of(session, meeting.id)}
+    on_agenda = {item.id for item in writing.agenda(session, meeting.id)}
+    if kept.get("agenda_item_id") in on_agenda - taken:
+        made.agenda_item_id = kept["agenda_item_id"]
+    session.flush()
+
+
+def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -> Paragraph:
+    """Let the decision on the agenda name every § that was added at the meeting.
+
+    Raises:
+        DomainError: ``minutes.no_agenda_paragraph``, ``minutes.no_additions``.
+    """
+    writable(session, meeting)
+    facts = queries.minutes_whole(session, meeting.id)
+    agenda = next((p for p in facts.paragraphs if p.standing is StandingPart.AGENDA), None)
+    if agenda is None:
+        raise DomainError("minutes.no_agenda_paragraph")
+    added = additions(facts.paragraphs)
+    if not added:
+        raise DomainError("minutes.no_additions")
+    clause = agenda_clause(added, facts.paragraphs)
+    kept = [text for text in agenda.clauses if not text.startswith(APPROVE_AGENDA)]
+    row = queries.paragraph(session, agenda.id)
+    return decide(session, actor, row, [clause, *kept], confirmed=False)
+
+
+def keep_unsaved(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> None:
+    """Keep what somebody has written in a § and could not save; the latest takes the place."""
+    if not text.strip():
+        return
+    forget_unsaved(session, actor=actor, paragraph_id=paragraph_id)
+    session.add(
+        UnsavedText(
+            paragraph_id=paragraph_id,
+            user_id=actor.user_id,
+            written_by=actor.name,
+            written_at=clock.now(),
+            text=text.strip(),
+        )
+    )
+    session.flush()
+
+
+def forget_unsaved(session: Session, *, actor: Actor, paragraph_id: int) -> None:
+    """Forget what was kept: the § has been saved by the one who wrote it."""
+    own = (UnsavedText.paragraph_id == paragraph_id, UnsavedText.user_id == actor.user_id)
+    session.execute(delete(UnsavedText).where(*own))
+
+
+def dismiss(session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int) -> None:
+    """Take away a text that nobody needs; one that is gone already is no error."""
+    for one in queries.unsaved(session, meeting.id):
+        if one.id == unsaved_id:
+            session.delete(one)
+            sentence = f"tog bort osparad text av {one.written_by}"
+            note(
+                session,
+                actor,
+                session.get_one(Paragraph, one.paragraph_id),
+                "unsaved_dismissed",
+                sentence,
+                text=one.text,
+            )
+
+
+def follow(session: Session, meeting_id: int, anew: Callable[[str], str]) -> None:
+    """Write the usual att-sats on the previous minutes ``anew``."""
+    for paragraph in queries.paragraphs_of(session, meeting_id):
+        if paragraph.standing is not StandingPart.PREVIOUS_MINUTES:
+            continue
+        wrong = [one for one in paragraph.clauses if anew(one.text) != one.text]
+        for clause in wrong:
+            clause.text = anew(clause.text)
+        if wrong:
+            flag_modified(paragraph, "heading")  # a new version for whoever has the § open

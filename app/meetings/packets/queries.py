@@ -1,0 +1,54 @@
+"""Every question about packets, with a deterministic order."""
+
+from collections.abc import Collection
+from datetime import date
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, joinedload
+
+from app.documents.files.models import FileVersion
+from app.kernel.core.state_machine import JobState
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Annex, Meeting
+from app.meetings.packets.models import Packet, PdfCopy
+
+
+def newest(
+    session: Session,
+    meeting_id: int,
+    *,
+    drafts: bool = True,
+    states: Collection[JobState] = tuple(JobState),
+) -> Packet | None:
+    """Return the packet that was asked for last, of those in some states, with its file."""
+    wanted = select(Packet).where(Packet.meeting_id == meeting_id, Packet.state.in_(states))
+    if not drafts:
+        wanted = wanted.where(Packet.of_draft.is_(False))
+    last = wanted.order_by(Packet.id.desc()).limit(1)
+    return session.scalar(last.options(joinedload(Packet.file_version)))
+
+
+def not_copied(
+    session: Session, media_types: Collection[str], but: Collection[str], today: date
+) -> FileVersion | None:
+    """Return an office file of a summons that is still read, and that has not become PDF."""
+    copied = select(PdfCopy.source_sha256)
+    return session.scalar(
+        select(FileVersion)
+        .join(Annex, Annex.file_version_id == FileVersion.id)
+        .join(Meeting, Meeting.id == Annex.meeting_id)
+        .where(
+            Meeting.state.in_((MeetingState.SUMMONED, MeetingState.IN_SESSION)),
+            Meeting.held_on >= today,
+            FileVersion.media_type.in_(media_types),
+            FileVersion.sha256.not_in(copied),
+            FileVersion.sha256.not_in(but),
+        )
+        .order_by(Meeting.held_on, Annex.number, FileVersion.id)
+        .limit(1)
+    )
+
+
+def copy_of(session: Session, sha256: str) -> str | None:
+    """Return the SHA-256 of the PDF that an office file has become, if it has."""
+    return session.scalar(select(PdfCopy.pdf_sha256).where(PdfCopy.source_sha256 == sha256))

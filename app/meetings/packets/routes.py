@@ -1,0 +1,122 @@
+"""Pages of the packet: asked for by the office, followed while it is made, fetched by readers."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from flask import Blueprint, render_template, url_for
+from sqlalchemy.orm import Session
+
+from app.documents.files.domain import format_size
+from app.kernel.core.actor import Actor, is_office, permission
+from app.kernel.core.errors import DomainError, NotFound, format_error
+from app.kernel.core.hooks import PanelLink
+from app.kernel.core.state_machine import ACTIVE_JOB_STATES, JobState
+from app.kernel.database import db
+from app.kernel.http import ui
+from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.web import ViewResponse, flash_and_redirect, stream_stored
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.domain import PaperPanel
+from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
+from app.meetings.packets import domain, queries, services
+from app.meetings.packets.models import Packet
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+READ_PACKETS = permission("packets.read", *READ_AGENDA.grants)
+MAKE_PACKETS = permission("packets.make", is_office)
+
+
+pages = Blueprint("packets", __name__, url_prefix="/sammantraden")
+_PACKET = "/<day:day>/handlingspaket"
+
+
+def _meeting(day: date) -> Meeting:
+    """Return the meeting of a day to those who may read its papers; a draft is not there (O5)."""
+    meeting = meetings.meeting_on(db.session(), day)
+    authorize(READ_MEETINGS, meeting)
+    if not require_actor().may(READ_PACKETS, meeting):
+        raise NotFound
+    return meeting
+
+
+@pages.get(_PACKET)
+@requires(READ_PACKETS)
+def packet(day: date) -> ViewResponse:
+    """Show how far the packet has come, and where it is when it is done."""
+    return _page(_meeting(day))
+
+
+def _page(meeting: Meeting, refusal: str = "") -> ViewResponse:
+    session = db.session()
+    office = require_actor().may(MAKE_PACKETS, meeting)
+    last = queries.newest(session, meeting.id, drafts=office)
+    done = queries.newest(session, meeting.id, drafts=office, states={JobState.DONE})
+    contents = services.contents_of(session, meeting)
+    page = render_template(
+        "meetings/packets/packet.html",
+        meeting=meeting,
+        office=office,
+        papers=1 + len(contents.papers),
+        last=last,
+        under_way=last is not None and last.state in ACTIVE_JOB_STATES,
+        failed=last if last is not None and last.state is JobState.FAILED else None,
+        done=done,
+        size=format_size(done.file_version.size) if done and done.file_version else "",
+        old=done is not None and done.fingerprint != contents.fingerprint(),
+        refusal=refusal,
+    )
+    return page, 422 if refusal else 200
+
+
+@pages.post(_PACKET)
+@requires(MAKE_PACKETS)
+def make(day: date) -> ViewResponse:
+    """Ask for the packet; one that is under way is followed instead."""
+    meeting = _meeting(day)
+    authorize(MAKE_PACKETS, meeting)
+    try:
+        with db.transaction() as session:
+            services.ask(session, actor=require_actor(), meeting=meeting)
+    except DomainError as error:
+        return _page(meeting, format_error(error))
+    words = "Handlingspaketet är beställt. Du kan lämna sidan medan det görs."
+    return flash_and_redirect(words, "packets.packet", day=day)
+
+
+@pages.get(f"{_PACKET}.pdf")
+@requires(READ_PACKETS)
+def packet_file(day: date) -> ViewResponse:
+    """Give the newest packet, a little at a time: it may be large."""
+    meeting = _meeting(day)
+    drafts = require_actor().may(MAKE_PACKETS, meeting)
+    found = queries.newest(db.session(), meeting.id, drafts=drafts, states={JobState.DONE})
+    return stream_stored(db.or_404(found.file_version if found else None))
+
+
+def paper_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:
+    """Return what the page of the summons says about the packet, to those who may read it."""
+    office = actor.may(MAKE_PACKETS, meeting)
+    last = queries.newest(session, meeting.id, drafts=office)
+    if last is None and not office:
+        return None
+    here = url_for("packets.packet", day=meeting.day)
+    if last is None:
+        return PaperPanel("Handlingspaket", (), "Gör hela handlingspaketet som PDF", here)
+    old = last.fingerprint != services.contents_of(session, meeting).fingerprint()
+    return PaperPanel("Handlingspaket", (_link(last, here, old=old),))
+
+
+def _link(last: Packet, href: str, *, old: bool) -> PanelLink:
+    """Return where the packet is and how far it has come."""
+    text = "Hela handlingspaketet som PDF"
+    if last.state in ACTIVE_JOB_STATES:
+        note = domain.progress_words(last.done_papers, last.total_papers)
+        return PanelLink(text, href, note, "Görs nu", "current")
+    if last.state is JobState.FAILED:
+        return PanelLink(text, href, "", "Gick inte att göra", "late")
+    note = f"{last.pages} sidor, {ui.date_and_time(last.finished_at)}"
+    return PanelLink(text, href, note, "Gammalt", "warning") if old else PanelLink(text, href, note)

@@ -1,0 +1,76 @@
+"""What has changed since somebody read, and how large the text is. Pure."""
+
+import json
+from collections.abc import Mapping
+from datetime import date, timedelta
+from enum import StrEnum
+from hashlib import sha256
+
+from app.kernel.text.swedish import join_words
+
+Digests = Mapping[str, Mapping[str, str]]
+"""By item id (as text), the digest of each part of the item as it was shown."""
+
+_PARTS = {
+    "heading": "rubriken",
+    "presenter": "föredraganden",
+    "text": "bakgrunden",  # release 1 kept "background", of the text as it was typed
+    "proposal": "förslaget till beslut",
+    "annexes": "bilagorna",
+}
+_UNUSED = timedelta(days=7)
+_LENGTH = 16  # of a digest: enough to tell two texts apart
+
+
+class TextSize(StrEnum):
+    """How large the text of the papers is; remembered on the device."""
+
+    ORDINARY = "vanlig"
+    LARGER = "storre"
+    LARGEST = "storst"
+
+
+SIZE_WORDS = {
+    TextSize.ORDINARY: "Vanlig",
+    TextSize.LARGER: "Större",
+    TextSize.LARGEST: "Störst",
+}
+
+
+def digests(**parts: object) -> dict[str, str]:
+    """Return a digest of each part of an item."""
+    return {part: _digest(value) for part, value in parts.items()}
+
+
+def _digest(value: object) -> str:
+    return sha256(json.dumps(value, ensure_ascii=False).encode()).hexdigest()[:_LENGTH]
+
+
+def changes(before: Digests | None, now: Digests) -> dict[str, str]:
+    """Return what to say of each item that is new or other than what was read; nothing at first.
+
+    "Nytt sedan du läste", "Ändrat sedan du läste: bakgrunden och bilagorna".
+    """
+    if before is None:
+        return {}
+    return {
+        key: said for key, parts in now.items() if (said := _change_words(before.get(key), parts))
+    }
+
+
+def _change_words(before: Mapping[str, str] | None, now: Mapping[str, str]) -> str:
+    if before is None:
+        return "Nytt sedan du läste"
+    known = {**before, "text": now["text"]} if "background" in before else before
+    words = [word for part, word in _PARTS.items() if known.get(part) != now.get(part)]
+    return f"Ändrat sedan du läste: {join_words(words)}" if words else ""
+
+
+def kept_offline(last_day: date, today: date) -> bool:
+    """Say whether the papers may be kept on the device: until the meeting's last day has ended."""
+    return today <= last_day
+
+
+def may_be_cleared(held_on: date, today: date) -> bool:
+    """Say whether a browser may have dropped the papers by then: Safari does after seven days."""
+    return held_on - today >= _UNUSED

@@ -1,0 +1,157 @@
+"""Questions about one's own reading; every one of them names the person."""
+
+from collections.abc import Mapping
+from datetime import datetime
+from typing import NamedTuple
+
+from sqlalchemy import or_, select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.models import Person
+from app.association.register.models import Record, RecordFile
+from app.documents.files.models import FileVersion
+from app.kernel.database import db
+from app.kernel.database.db import Statement, prepared
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting
+from app.meetings.packets.models import PdfCopy
+from app.meetings.reader.domain import Digests, changes, digests
+from app.meetings.reader.models import PrivateNote, ReadMark
+
+
+class NoteRow(NamedTuple):
+    """One note; ``item_id`` is None when its item has been taken off the agenda."""
+
+    item_id: int | None
+    heading: str
+    text: str
+    written_at: datetime | None
+    version: int
+
+
+def notes(session: Session, *, meeting_id: int, person_id: int) -> tuple[NoteRow, ...]:
+    """Return a person's own notes on a meeting, in the order they were begun."""
+    return tuple(db.fetch_all(session, NoteRow, _notes(meeting_id=meeting_id, person_id=person_id)))
+
+
+def notes_by_item(
+    session: Session, meeting_id: int, person_id: int
+) -> list[tuple[int | None, str]]:
+    """Return what a person has noted at each item."""
+    found = notes(session, meeting_id=meeting_id, person_id=person_id)
+    return [(note.item_id, note.text) for note in found]
+
+
+@prepared
+def _notes(*, meeting_id: int, person_id: int) -> Statement:
+    return (
+        select(
+            PrivateNote.agenda_item_id.label("item_id"),
+            PrivateNote.heading,
+            PrivateNote.text,
+            PrivateNote.written_at,
+            PrivateNote.version_id.label("version"),
+        )
+        .where(
+            PrivateNote.meeting_id == meeting_id,
+            PrivateNote.person_id == person_id,
+        )
+        .order_by(PrivateNote.id)
+    )
+
+
+def shown(items: tuple[meetings.ItemRow, ...]) -> Digests:
+    """Return what tells each item from how it was read before."""
+    return {str(item.id): _digests(item) for item in items}
+
+
+def _digests(item: meetings.ItemRow) -> Mapping[str, str]:
+    return digests(
+        heading=item.heading,
+        presenter=item.presenter,
+        text=item.blocks,
+        proposal=item.clauses,
+        annexes=[(paper.title, paper.sha256) for paper in item.annexes],
+    )
+
+
+class ReadSoFar(NamedTuple):
+    """How far a person has come with the papers: when they were read, what is other since."""
+
+    read_at: datetime | None
+    changed: tuple[str, ...]
+    notes: int
+    agenda: tuple[tuple[int, str], ...] = ()  # id and label of each item
+
+
+def standing(session: Session, meeting: Meeting, person_id: int) -> ReadSoFar:
+    """Return how far a person has come with the papers of a meeting."""
+    own = {"meeting_id": meeting.id, "person_id": person_id}
+    mark = read_mark(session, **own)
+    if mark is None:
+        return ReadSoFar(None, (), 0)
+    items = meetings.papers(session, meeting, written=False).items
+    found = changes(mark.digests, shown(items))
+    changed = tuple(f"{one.label}. {one.heading}" for one in items if str(one.id) in found)
+    agenda = tuple((one.id, one.label) for one in items)
+    return ReadSoFar(mark.read_at, changed, len(notes(session, **own)), agenda)
+
+
+class MarkRow(NamedTuple):
+    """When a person last said to have read, and what was shown then."""
+
+    read_at: datetime
+    digests: dict[str, dict[str, str]]
+
+
+def read_mark(session: Session, *, meeting_id: int, person_id: int) -> MarkRow | None:
+    """Return what a person has read of a meeting, or None before the first time."""
+    return db.fetch_first(session, MarkRow, _mark(meeting_id=meeting_id, person_id=person_id))
+
+
+@prepared
+def _mark(*, meeting_id: int, person_id: int) -> Statement:
+    return select(ReadMark.read_at, ReadMark.digests).where(
+        ReadMark.meeting_id == meeting_id, ReadMark.person_id == person_id
+    )
+
+
+@prepared
+def _copies(*, meeting_id: int) -> Statement:
+    annexes = select(Annex.file_version_id).where(Annex.meeting_id == meeting_id)
+    sent = (
+        select(RecordFile.file_version_id)
+        .join(Record, Record.id == RecordFile.record_id)
+        .join(Meeting, Meeting.case_id == Record.case_id)
+        .where(Meeting.id == meeting_id)
+    )
+    return (
+        select(PdfCopy.source_sha256, PdfCopy.pdf_sha256)
+        .join(FileVersion, FileVersion.sha256 == PdfCopy.source_sha256)
+        .where(or_(FileVersion.id.in_(annexes), FileVersion.id.in_(sent)))
+    )
+
+
+def readable_as_pdf(session: Session, meeting_id: int) -> dict[str, str]:
+    """Return the PDFs that the meeting's office files have become, by the SHA-256 of each."""
+    rows = db.fetch_rows(session, _copies(meeting_id=meeting_id))
+    return {row.source_sha256: row.pdf_sha256 for row in rows}
+
+
+def note(session: Session, **own: object) -> PrivateNote | None:
+    """Return the first note with these values as a row that can be changed, or None."""
+    return session.scalar(select(PrivateNote).filter_by(**own).order_by(PrivateNote.id).limit(1))
+
+
+def heading_of(session: Session, *, meeting_id: int, item_id: int) -> str | None:
+    """Return the heading of an item of this very meeting, or None when it is not there."""
+    return session.scalar(
+        select(AgendaItem.heading).where(
+            AgendaItem.id == item_id, AgendaItem.meeting_id == meeting_id
+        )
+    )
+
+
+def lock_person(session: Session, person_id: int) -> None:
+    """Hold a person for this transaction, so that two devices do not begin the same note."""
+    session.execute(select(Person.id).where(Person.id == person_id).with_for_update())

@@ -1,0 +1,140 @@
+"""The letters of the round: to those who are to sign, and to the office when one sends it back."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core import clock
+from app.kernel.http import ui
+from app.kernel.mail import outbox
+from app.meetings.minutes.domain.freezing import AttestationDates
+
+if TYPE_CHECKING:
+    from app.meetings.minutes.models import MinutesVersion
+
+_LETTER = """Hej {name}
+
+{text}
+
+Med vänlig hälsning
+{association}
+
+--
+Du får det här brevet för att {why}
+"""
+
+_FROZEN = """{letter.what} från {letter.meeting} är låst och väntar på att du läser och justerar.\
+{own}
+
+{when}
+{changed}
+Läs, kommentera och justera här:
+{letter.link}
+
+Ser du något fel? Skriv en kommentar vid paragrafen, eller skicka tillbaka protokollet så rättar \
+sekreteraren det."""
+
+_REMINDER = """{letter.what} från {letter.meeting} väntar på din justering. {when}
+
+Läs och justera här:
+{letter.link}"""
+
+_UNLOCKED = """{letter.what} från {letter.meeting} har låsts upp för att rättas. Din underskrift \
+av version {letter.version.number} gäller inte längre.
+
+Skäl: {letter.version.void_reason}
+
+Du får ett nytt brev när texten är låst igen. Då ser du vad som har ändrats och justerar på nytt."""
+
+_SENT_BACK = """{signer} har skickat tillbaka protokollet från {letter.meeting}. Det är upplåst, \
+och de underskrifter som hade lämnats gäller inte längre.
+
+Skäl: {reason}
+
+Kommentarerna står vid paragraferna där du skriver protokollet:
+{letter.link}"""
+
+
+@dataclass(frozen=True, slots=True)
+class Letter:
+    """What all the letters about one version have in common."""
+
+    version: MinutesVersion
+    association: str
+    what: str  # "Protokollet", or "§ 63 i protokollet"
+    meeting: str  # "styrelsens sammanträde den 18 november 2016"
+    link: str
+    dates: AttestationDates
+
+    @property
+    def thing(self) -> str:
+        """Return what it is about inside a sentence: "protokollet"."""
+        return self.what[:1].lower() + self.what[1:]
+
+    def send(
+        self, session: Session, to: tuple[str, str], heading: str, text: str, why: str
+    ) -> None:
+        """Queue it to one person, by name and e-mail address."""
+        name, email = to
+        outbox.queue_mail(
+            session,
+            recipient=email,
+            heading=heading,
+            body=_LETTER.format(name=name, text=text, association=self.association, why=why),
+            subject_type="minutes_version",
+            subject_id=self.version.id,
+        )
+
+
+def queue_frozen(session: Session, letter: Letter, to: tuple[str, str], own: str) -> None:
+    """Tell a signer that a version waits for them, with the first and the last day (rule K7).
+
+    ``own`` are the §§ that the signature is for, nothing when it is for all.
+    """
+    heading = f"{letter.what} från {letter.meeting} ska justeras"
+    changed = ""
+    if letter.version.number > 1:
+        heading = f"Ny lydelse: {heading}"
+        changed = "\nTexten är ändrad sedan förra gången. På sidan ser du vad.\n"
+    text = _FROZEN.format(
+        letter=letter,
+        own=f" Du justerar {own}." if own else "",
+        when=_when(letter),
+        changed=changed,
+    )
+    why = "du ska justera protokollet. Texten är arbetsmaterial tills alla har justerat."
+    letter.send(session, to, heading, text, why)
+
+
+def _when(letter: Letter) -> str:
+    frozen_at, last = letter.version.frozen_at, ui.long_date(letter.dates.last_day)
+    if letter.dates.late(clock.local_date(frozen_at)):
+        return f"Sista dagen var {last}. Justera så snart du kan."
+    return f"Första dag: {ui.long_date(frozen_at)}\nSista dag: {last}"
+
+
+def queue_unlocked(session: Session, letter: Letter, to: tuple[str, str]) -> None:
+    """Tell somebody who had signed that the signature no longer holds, and why (rule UNL)."""
+    heading = f"Din underskrift gäller inte längre: {letter.thing}"
+    letter.send(session, to, heading, _UNLOCKED.format(letter=letter), "du hade justerat.")
+
+
+def remind(session: Session, letter: Letter, to: tuple[str, str]) -> None:
+    """Remind a signer that the time is short, or out (rule K7)."""
+    heading = f"Påminnelse: {letter.thing} ska justeras"
+    is_ = "var" if letter.dates.late(clock.today()) else "är"
+    when = f"Sista dagen {is_} {ui.long_date(letter.dates.last_day)}."
+    text = _REMINDER.format(letter=letter, when=when)
+    letter.send(session, to, heading, text, "du ska justera protokollet.")
+
+
+def queue_sent_back(
+    session: Session, letter: Letter, to: tuple[str, str], *, signer: str, reason: str
+) -> None:
+    """Tell somebody of the office that a signer has sent the minutes back, and why."""
+    heading = f"{signer} har skickat tillbaka protokollet från {letter.meeting}"
+    text = _SENT_BACK.format(letter=letter, signer=signer, reason=reason)
+    letter.send(session, to, heading, text, "du arbetar på förbundets kansli.")

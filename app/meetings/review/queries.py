@@ -1,0 +1,225 @@
+"""Every question about the round before the signatures, with a deterministic order."""
+
+from collections.abc import Sequence
+from datetime import date
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy.orm import Session, contains_eager
+
+from app.association.accounts.models import Person
+from app.kernel.database import db
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
+from app.meetings.minutes.queries.frozen import of_signers, versions_of
+from app.meetings.review import models
+from app.meetings.review.domain import ReadingRow, WaitingSigner
+
+
+class SentBack(NamedTuple):
+    """Minutes that are written again since a signer sent them back."""
+
+    held_on: date
+    name: str
+    reason: str
+
+
+class Commented(NamedTuple):
+    """A meeting whose minutes have comments left to see to, and the newest version with any."""
+
+    held_on: date
+    version_id: int
+    comments: int
+
+
+class Round(NamedTuple):
+    """The version that was frozen last: whether it holds, and whether the asking person signs."""
+
+    version_id: int
+    open: bool
+    signs: bool
+    unresolved: int  # comments on any version of the meeting
+
+
+def comments(session: Session, version: MinutesVersion) -> Sequence[models.ReviewComment]:
+    """Return the comments on a version and on those before and after it, as they were written."""
+    return _comments(session, versions_of(version.meeting_id, version.paragraph_id))
+
+
+def comments_at(session: Session, paragraph_id: int) -> Sequence[models.ReviewComment]:
+    """Return the comments on one §, in the order they were written."""
+    return _comments(session, models.ReviewComment.paragraph_id == paragraph_id)
+
+
+def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[models.ReviewComment]:
+    asked = select(models.ReviewComment).join(models.ReviewComment.version).where(which)
+    return session.scalars(
+        asked.options(contains_eager(models.ReviewComment.version)).order_by(
+            models.ReviewComment.id
+        )
+    ).all()
+
+
+def comment(session: Session, comment_id: int) -> models.ReviewComment:
+    """Return one comment's row; raises NotFound."""
+    return db.or_404(session.get(models.ReviewComment, comment_id))
+
+
+def addresses(session: Session, version_id: int) -> dict[int, str]:
+    """Return the e-mail address of each signer of a version, by person id; "" for none."""
+    rows = session.execute(
+        select(Signer.person_id, Person.email)
+        .join(Person, Person.id == Signer.person_id)
+        .where(Signer.minutes_version_id == version_id)
+        .order_by(Signer.id)
+    ).all()
+    return {row.person_id: row.email for row in rows}
+
+
+def paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:
+    """Return the id of each numbered § of a meeting, by its number."""
+    rows = session.execute(
+        select(Paragraph.number, Paragraph.id)
+        .where(Paragraph.meeting_id == meeting_id, Paragraph.number.is_not(None))
+        .order_by(Paragraph.number)
+    )
+    return {number: paragraph_id for number, paragraph_id in rows if number is not None}
+
+
+def mark(session: Session, *, version_id: int, person_id: int) -> models.ReviewMark | None:
+    """Return somebody's ready mark on a version."""
+    return session.scalar(
+        select(models.ReviewMark).filter_by(minutes_version_id=version_id, person_id=person_id)
+    )
+
+
+def marked(session: Session, version_id: int) -> set[int]:
+    """Return who (person id) has nothing more to say about a version."""
+    wanted = models.ReviewMark.minutes_version_id == version_id
+    return set(session.scalars(select(models.ReviewMark.person_id).where(wanted)))
+
+
+def refusal(session: Session, version_id: int) -> models.ReviewRefusal | None:
+    """Return who sent a version back and why, None when nobody did."""
+    wanted = models.ReviewRefusal.minutes_version_id == version_id
+    return session.scalar(select(models.ReviewRefusal).where(wanted))
+
+
+def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
+    """Return what each signer has read of this version and those before it, the oldest first."""
+    return db.fetch_all(
+        session,
+        ReadingRow,
+        select(
+            models.ReviewReading.person_id,
+            MinutesVersion.id.label("version_id"),
+            MinutesVersion.number.label("version_number"),
+            models.ReviewReading.read_at,
+            models.ReviewReading.fingerprints,
+        )
+        .join(MinutesVersion, MinutesVersion.id == models.ReviewReading.minutes_version_id)
+        .where(
+            versions_of(version.meeting_id, version.paragraph_id),
+            MinutesVersion.number <= version.number,
+        )
+        .order_by(MinutesVersion.number, models.ReviewReading.id),
+    )
+
+
+def has_read(session: Session, *, version_id: int, person_id: int) -> bool:
+    """Say whether somebody has opened a version."""
+    wanted = select(models.ReviewReading.id).filter_by(
+        minutes_version_id=version_id, person_id=person_id
+    )
+    return session.scalar(wanted) is not None
+
+
+def waiting(session: Session) -> list[WaitingSigner]:
+    """Return every signature that a frozen version waits for, by meeting and version."""
+    reminded = (
+        select(func.max(models.ReviewReminder.sent_on))
+        .where(
+            models.ReviewReminder.minutes_version_id == Signer.minutes_version_id,
+            models.ReviewReminder.person_id == Signer.person_id,
+        )
+        .scalar_subquery()
+    )
+    statement = (
+        of_signers(
+            MinutesVersion.id.label("version_id"),
+            Meeting.day.label("meeting_on"),
+            MinutesVersion.paragraph_id,
+            Person.name.label("name"),
+            Person.email,
+            reminded.label("reminded_on"),
+            MinutesVersion.frozen_at,
+        )
+        .join(Person, Person.id == Signer.person_id)
+        .where(Attestation.id.is_(None))
+        .order_by(Meeting.held_on, MinutesVersion.id, Signer.id)
+    )
+    return db.fetch_all(session, WaitingSigner, statement)
+
+
+def unresolved(session: Session) -> list[Commented]:
+    """Return the meetings whose minutes have comments left to see to, oldest first."""
+    statement = (
+        select(
+            Meeting.day.label("held_on"),
+            func.max(models.ReviewComment.minutes_version_id).label("version_id"),
+            func.count(models.ReviewComment.id).label("comments"),
+        )
+        .join(MinutesVersion, MinutesVersion.id == models.ReviewComment.minutes_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .where(
+            models.ReviewComment.resolved_at.is_(None), models.ReviewComment.by_office.is_(False)
+        )
+        .group_by(Meeting.id, Meeting.held_on)
+        .order_by(Meeting.held_on)
+    )
+    return db.fetch_all(session, Commented, statement)
+
+
+def sent_back(session: Session) -> list[SentBack]:
+    """Return the minutes that are written again since a signer sent the last version back."""
+    later = MinutesVersion.__table__.alias("later")
+    newer = exists().where(
+        later.c.meeting_id == MinutesVersion.meeting_id,
+        later.c.paragraph_id.is_(None),
+        later.c.number > MinutesVersion.number,
+    )
+    statement = (
+        select(Meeting.day.label("held_on"), models.ReviewRefusal.name, models.ReviewRefusal.reason)
+        .join(MinutesVersion, MinutesVersion.id == models.ReviewRefusal.minutes_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .where(
+            Meeting.state == MeetingState.MINUTES_DRAFTING,
+            MinutesVersion.paragraph_id.is_(None),
+            ~newer,
+        )
+        .order_by(Meeting.held_on)
+    )
+    return db.fetch_all(session, SentBack, statement)
+
+
+def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | None:
+    """Return how it stands with the whole minutes as frozen last, None before the first time."""
+    same_meeting = MinutesVersion.__table__.alias("same_meeting")
+    left = (
+        select(func.count(models.ReviewComment.id))
+        .join(same_meeting, same_meeting.c.id == models.ReviewComment.minutes_version_id)
+        .where(same_meeting.c.meeting_id == meeting_id, models.ReviewComment.resolved_at.is_(None))
+        .scalar_subquery()
+    )
+    own = exists().where(
+        Signer.minutes_version_id == MinutesVersion.id, Signer.person_id == person_id
+    )
+    statement = select(
+        MinutesVersion.id.label("version_id"),
+        MinutesVersion.voided_at.is_(None).label("open"),
+        own.label("signs"),
+        left.label("unresolved"),
+    )
+    newest = statement.where(versions_of(meeting_id, None)).order_by(MinutesVersion.number.desc())
+    return db.fetch_first(session, Round, newest)

@@ -1,0 +1,418 @@
+"""Signing: its words and states, the port of every way, what a signature shows. Pure."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta
+from enum import StrEnum
+from itertools import groupby
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar
+from urllib.parse import urlsplit
+
+from app.association.accounts.domain import assurance_words
+from app.kernel.core.clock import STOCKHOLM
+from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import join_words
+from app.meetings.minutes.domain.terms import METHOD_WORDS, AttestationMethod, runs
+
+if TYPE_CHECKING:
+    from app.meetings.minutes.models import Attestation
+
+OUTSIDE = (AttestationMethod.REMOTE, AttestationMethod.UPLOADED)
+_PAUSES = (1, 1, 2, 5, 15, 30, 60)  # minutes between the times that a service is asked
+
+
+class SigningState(StrEnum):
+    """How far a signing that somebody else takes part in has come."""
+
+    STARTED = "started"  # asked for; the service does not have it yet
+    WAITING = "waiting"  # the service has it and the person is to sign there
+    DONE = "done"
+    FAILED = "failed"
+    CANCELLED = "cancelled"
+
+
+OPEN = (SigningState.STARTED, SigningState.WAITING)
+
+
+def again_after(tries: int) -> timedelta:
+    """Return how long to wait before a service is asked again: a minute, at last an hour."""
+    return timedelta(minutes=_PAUSES[min(tries, len(_PAUSES) - 1)])
+
+
+def same_person(name: str, certified: str) -> bool:
+    """Say whether a certificate is about the person whom the minutes name (rule ATT).
+
+    A certificate holds every given name: all words of the shorter name must stand in the longer
+    one, in their order, the first and the last among them.
+    """
+    wanted, found = _words(name), _words(certified)
+    if not wanted or not found or wanted[-1] != found[-1]:
+        return False
+    rest = iter(found)
+    return all(word in rest for word in wanted)
+
+
+def _words(name: str) -> list[str]:
+    return re.findall(r"[\w'-]+", unicodedata.normalize("NFC", name).casefold())
+
+
+_GROUP = 8  # letters of a SHA-256 that are read together
+
+# What each way is, for the one who chooses; nothing is called more than it is.
+METHOD_EXPLAINED = {
+    AttestationMethod.IN_TOOL: "Godkännandet visar att du har loggat in och på nytt visat vem du "
+    "är. Klubba sparar kontrollsumman, tiden och sättet. Det är inte en avancerad elektronisk "
+    "underskrift av dig som person.",
+    AttestationMethod.ON_PAPER: "Originalet skrivs under för hand och förvaras hos förbundet. "
+    "Klubba sparar en skannad bild av det.",
+    AttestationMethod.REMOTE: "Underskriftstjänsten legitimerar dig och undertecknar "
+    "kontrollsumman i ditt namn. Protokollet lämnar inte Klubba. Klubba kontrollerar "
+    "underskriften och sparar den.",
+    AttestationMethod.UPLOADED: "Ni lägger in protokollet som PDF hos en signeringstjänst som ni "
+    "väljer själva. Klubba jämför filen som ni får tillbaka med den låsta, sida för sida, och "
+    "sparar den med de sidor som tjänsten har lagt till.",
+}
+
+
+def how_signed(given: Attestation) -> str:
+    """Return the signature in words: "Godkänt i Klubba 2016-11-21 kl. 14.00, med lösenord …"."""
+    told = f"{METHOD_WORDS[given.method]} {given.attested_on.isoformat()}"
+    if given.method is not AttestationMethod.IN_TOOL:
+        return told
+    at = given.registered_at.astimezone(STOCKHOLM).strftime("kl. %H.%M")
+    return ", ".join(filter(None, (f"{told} {at}", assurance_words(given.assurance))))
+
+
+def initials(name: str) -> str:
+    """Return the initials of a name: "Anna-Karin af Geijer" gives "AKAG"."""
+    return "".join(word[0].upper() for word in name.replace("-", " ").split())
+
+
+def sha256_groups(sha256: str) -> list[str]:
+    """Return the SHA-256 in groups that can be read aloud and compared."""
+    return [sha256[at : at + _GROUP] for at in range(0, len(sha256), _GROUP)]
+
+
+@dataclass(frozen=True, slots=True)
+class ToSign:
+    """Somebody whose signature is asked for; the e-mail is only for those who send invitations."""
+
+    person_id: int
+    name: str
+    email: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Order:
+    """What is to be signed and by whom.
+
+    ``sha256`` is that of ``content``: the frozen Word file, or for a service that is sent the
+    document the PDF that was made of it. ``return_to`` is the address that the service answers at.
+    """
+
+    reference: str
+    title: str
+    filename: str
+    sha256: str
+    content: bytes
+    signers: tuple[ToSign, ...]
+    return_to: str = ""
+    file_id: int = 0  # of the file version that the content is
+
+
+@dataclass(frozen=True, slots=True)
+class Begun:
+    """The form that the person's browser takes to a service."""
+
+    send_to: str
+    form: Mapping[str, str]
+
+
+@dataclass(frozen=True, slots=True)
+class Evidence:
+    """A file that shows a signature, as it was received."""
+
+    filename: str
+    media_type: str
+    content: bytes
+
+
+@dataclass(frozen=True, slots=True)
+class Proven:
+    """Whose signatures have been verified, the day of each, and what shows them."""
+
+    days: Mapping[int, date]
+    assurance: str = ""
+    evidence: Evidence | None = None
+
+
+# What needs no service that Klubba speaks with.
+_HERE = (AttestationMethod.IN_TOOL, AttestationMethod.ON_PAPER, AttestationMethod.UPLOADED)
+_WAYS = ", ".join(_HERE)
+S = TypeVar("S")
+
+_LOOPBACK = {"127.0.0.1", "localhost", "::1"}
+
+
+@dataclass(frozen=True, slots=True)
+class RemoteSettings:
+    """A service that signs the digest: where it is, who we are to it, and whom we trust.
+
+    The files are PEM: ``trust`` holds the issuers of the signers' certificates, ``service`` those
+    of the service's own answers, ``key`` and ``certificate`` are what we sign requests with.
+    """
+
+    name: str
+    address: str
+    entity: str
+    trust: str
+    service: str
+    key: str
+    certificate: str
+
+
+@dataclass(frozen=True, slots=True)
+class UploadSettings:
+    """A service that is sent the document; ``ca`` is the issuer of its web certificate, if own."""
+
+    name: str
+    address: str
+    trust: str
+    ca: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Offered:
+    """The ways that are offered, in the order that they are shown."""
+
+    methods: tuple[AttestationMethod, ...] = _HERE
+    remote: RemoteSettings | None = None
+    upload: UploadSettings | None = None
+    faults: tuple[str, ...] = field(default=(), compare=False)
+
+    @property
+    def asks_outside(self) -> bool:
+        """Say whether something may still be under way at an outside service."""
+        described = (self.remote, self.upload)
+        return any(one and way in self.methods for way, one in zip(OUTSIDE, described, strict=True))
+
+    def __contains__(self, method: str) -> bool:
+        return method in self.methods
+
+
+def offered_from(table: Mapping[str, Any]) -> Offered:
+    """Return what a file of settings offers; ``faults`` says what is wrong with it.
+
+    Without ``methods`` the tool and paper are offered, and every service that is described.
+    """
+    remote = _described(RemoteSettings, table.get("remote"))
+    upload = _described(UploadSettings, table.get("uploaded"))
+    described = {AttestationMethod.REMOTE: remote, AttestationMethod.UPLOADED: upload}
+    usual = [*_HERE, *(method for method, found in described.items() if found)]
+    # A signed PDF is taken in by hand, so that way needs no description.
+    needed = {AttestationMethod.REMOTE, *(method for method in described if method in table)}
+    words = table.get("methods", usual)
+    known = [method for method in AttestationMethod if method in words]
+    faults = (
+        *(
+            f"{word} är inget sätt att skriva under. Skriv {_WAYS} i methods."
+            for word in words
+            if word not in known
+        ),
+        *(
+            f"[{method}] saknar en inställning, eller har en för mycket."
+            for method in known
+            if method in needed and not described[method]
+        ),
+        *_addresses(remote, upload),
+    )
+    return Offered(tuple(known), remote, upload, faults)
+
+
+def _described(kind: Callable[..., S], table: object) -> S | None:
+    if not isinstance(table, dict) or not all(isinstance(value, str) for value in table.values()):
+        return None
+    try:
+        return kind(**table)
+    except TypeError:
+        return None
+
+
+def _addresses(*services: RemoteSettings | UploadSettings | None) -> Iterator[str]:
+    """Nothing is sent in the clear but to the machine itself."""
+    for one in (service for service in services if service):
+        parts = urlsplit(one.address)
+        if parts.scheme != "https" and (parts.scheme != "http" or parts.hostname not in _LOOPBACK):
+            yield f"{one.address} är ingen säker adress. Skriv en som börjar med https://."
+
+
+class Unreadable(Exception):  # noqa: N818 -- an answer: the bytes are no signature
+    """The bytes hold no signature that can be read."""
+
+
+@dataclass(frozen=True, slots=True)
+class Checked:
+    """What is known of one signature.
+
+    ``whole`` when the signed bytes are those that were given, ``valid`` when the signature fits
+    them, ``trusted`` when the certificate leads to a trusted issuer, ``in_force`` when it was
+    valid at the moment; ``at`` is when the signer's machine says that it was made.
+    """
+
+    name: str
+    whole: bool
+    valid: bool
+    trusted: bool
+    in_force: bool
+    at: datetime | None
+
+
+def refuse_faulty(checked: Checked, *, wanted: str, service: str) -> None:
+    """Refuse a signature that is not over our bytes, valid, in force, trusted and the person's.
+
+    Raises:
+        DomainError: ``signing.…`` naming what is wrong (rule ATT).
+    """
+    if not checked.whole:
+        raise DomainError("signing.other_bytes", service=service)
+    if not checked.valid:
+        raise DomainError("signing.invalid", name=wanted, service=service)
+    if not checked.in_force:
+        raise DomainError("signing.expired", name=checked.name)
+    if not checked.trusted:
+        raise DomainError("signing.untrusted", name=checked.name)
+    if not same_person(wanted, checked.name):
+        raise DomainError("signing.other_person", found=checked.name, wanted=wanted)
+
+
+_SHOWN = 600  # letters of an added page: enough to know it by
+
+
+class Page(Protocol):
+    """What became of one page of what was sent."""
+
+    @property
+    def number(self) -> int:
+        """Return its number, from 1."""
+
+    @property
+    def come(self) -> tuple[str, ...]:
+        """Return the words that it has besides."""
+
+    @property
+    def more(self) -> bool:
+        """Say whether anything is drawn on it besides."""
+
+
+@dataclass(frozen=True, slots=True)
+class Returned:
+    """What has been confirmed, what a person must look at, and who is named in what was added."""
+
+    confirmed: tuple[str, ...]
+    look: tuple[str, ...]
+    named: tuple[int, ...]
+
+
+def as_returned(
+    pages: Sequence[Page], added: Sequence[str], seals: Sequence[Checked], people: dict[int, str]
+) -> Returned:
+    """Tell what a returned file shows, when every page that was sent is still whole in it."""
+    evidence = " ".join([*added, *(" ".join(page.come) for page in pages)]).casefold()
+    named = tuple(one for one, name in people.items() if _stands(name, evidence))
+    whole = [seal for seal in seals if seal.whole and seal.valid]
+    sent = in_words([page.number for page in pages]).capitalize()
+    confirmed = [
+        f"{sent} har samma text och utseende som i den fil som låstes.",
+        *(f"Filen är förseglad av {seal.name} och har inte ändrats sedan dess." for seal in whole),
+        *(f"{people[one]} är namngiven i det som är tillagt." for one in named),
+    ]
+    look = [
+        *_besides(pages),
+        *(
+            f"Sidan {number} är tillagd. Där står: ”{_short(text)}”"
+            for number, text in enumerate(added, start=len(pages) + 1)
+        ),
+        *(
+            f"Sigillet från {seal.name} kunde inte bekräftas. Kontrollera filen hos tjänsten."
+            for seal in seals
+            if seal not in whole
+        ),
+        *(
+            f"{name} är inte namngiven i det som är tillagt."
+            for one, name in people.items()
+            if one not in named
+        ),
+    ]
+    if not seals:
+        look.append("Filen har inget sigill som visar att den är oförändrad.")
+    return Returned(tuple(confirmed), tuple(look), named)
+
+
+def _stands(name: str, text: str) -> bool:
+    """Say whether a name stands in a text, perhaps with other given names between."""
+    words = [re.escape(word) for word in name.casefold().split()]
+    return re.search(r"\b" + r"\b(?:\W+[\w-]+){0,3}\W+".join(words) + r"\b", text) is not None
+
+
+def _besides(pages: Iterable[Page]) -> Iterator[str]:
+    """Yield what is written or drawn besides on the pages that were sent, the same text once."""
+    changed = sorted((page for page in pages if page.more or page.come), key=lambda page: page.come)
+    for words, same in groupby(changed, key=lambda page: page.come):
+        where = in_words([page.number for page in same])
+        if words:
+            yield f"På {where} står också: ”{_short(' '.join(words))}”"
+        else:
+            yield f"På {where} är något ritat som inte fanns där."
+
+
+def _short(text: str) -> str:
+    return text if len(text) <= _SHOWN else f"{text[:_SHOWN].rsplit(' ', 1)[0]} …"
+
+
+def in_words(numbers: Sequence[int]) -> str:
+    """Return pages in words: "sidan 4", "sidorna 1–3 och 5"."""
+    words = [f"{first}–{last}" if last > first else str(first) for first, last in runs(numbers)]
+    return f"sid{'an' if len(numbers) == 1 else 'orna'} {join_words(words)}"
+
+
+SENTENCES = {
+    "signing.nobody_chosen": "Välj minst en person som har skrivit under.",
+    "signing.no_pdf": "Gör först den PDF som skickas till signeringstjänsten.",
+    "signing.returned_kind": "Välj den PDF som ni fick tillbaka från signeringstjänsten.",
+    "signing.returned_other": "Filen är inte det protokoll som låstes. Välj den PDF som ni fick "
+    "tillbaka från signeringstjänsten.",
+    "signing.returned_changed": "{where} är inte som i den fil som låstes. Kontrollera att "
+    "den PDF som finns här var den som skickades till signeringstjänsten.",
+    "signing.replace_reason": "Skriv varför filen byts.",
+    "signing.last_on_paper": "De här underskrifterna är de sista som väntas, och {what} blir "
+    "slutligt av dem. Kontrollera sidorna, kryssa i rutan och välj filen igen.",
+    "signing.sent_to_service": "Protokollet ligger hos signeringstjänsten för underskrift. "
+    "Skriv under där, eller ta tillbaka begäran först.",
+    "signing.not_open": "Begäran om underskrift är redan avslutad.",
+    "signing.not_offered": "Det här sättet att skriva under är inte påslaget.",
+    "signing.already_open": "En begäran om underskrift är redan skickad. Skriv under hos tjänsten, "
+    "eller ta tillbaka begäran och försök igen.",
+    "signing.unreadable": "Svaret från {service} går inte att läsa. Försök igen.",
+    "signing.not_from_service": "Svaret är inte undertecknat av {service} och tas därför inte "
+    "emot.",
+    "signing.other_request": "Svaret från {service} gäller en annan begäran. Börja om från "
+    "protokollets sida.",
+    "signing.too_old": "Svaret från {service} är för gammalt. Skriv under på nytt.",
+    "signing.refused_there": "Underskriften avbröts hos {service}: {message}",
+    "signing.other_bytes": "Underskriften från {service} gäller en annan fil än protokollet.",
+    "signing.changed": "Filen från {service} är inte det protokoll som skickades dit.",
+    "signing.changed_after": "Filen från {service} har ändrats efter det att den undertecknades.",
+    "signing.invalid": "Underskriften av {name} från {service} är inte giltig.",
+    "signing.untrusted": "Underskriften av {name} bygger på ett certifikat som förbundet inte "
+    "litar på.",
+    "signing.expired": "Certifikatet för {name} gällde inte när underskriften gjordes.",
+    "signing.other_person": "Underskriften är gjord av {found}, men ska vara gjord av {wanted}.",
+    "signing.wrong_number": "Filen från {service} har {found} underskrifter men ska ha {wanted}.",
+    "signing.missing_person": "Underskriften av {wanted} saknas i filen från {service}.",
+    "signing.service_down": "{service} svarar inte. Klubba försöker igen om en stund.",
+    "signing.service_refused": "{service} tog inte emot protokollet ({message}).",
+}

@@ -1,0 +1,104 @@
+"""Forms that sign frozen minutes, register what was signed on paper, and unlock."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Self
+
+from flask_wtf.file import FileField, FileRequired
+from wtforms import BooleanField, HiddenField
+from wtforms.validators import InputRequired
+
+from app.kernel.http.forms import DateField, Form, LongTextField, MultiCheckboxField, ReauthForm
+
+if TYPE_CHECKING:
+    from app.meetings.minutes.models import MinutesVersion
+
+
+class UnlockForm(Form):
+    """Open frozen minutes again."""
+
+    reason = LongTextField(
+        "Varför behöver protokollet låsas upp?",
+        "Skriv varför protokollet låses upp. Skälet sparas i historiken.",
+        limit=1000,
+    )
+
+
+class ApproveForm(ReauthForm):
+    """Sign in the tool, showing again who one is, about the bytes that the page shows."""
+
+    sha256 = HiddenField()
+
+
+class _FileForm(Form):
+    """A form whose ``file`` the services take as a name and bytes."""
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was sent, as the services want it."""
+        given = self.service_kwargs_except("checked")
+        file = given.pop("file", None)
+        return given | ({"filename": file.filename, "content": file.read()} if file else {})
+
+
+class PaperForm(_FileForm):
+    """Register what one or several have signed on paper."""
+
+    sha256 = HiddenField()
+    person_ids = MultiCheckboxField(
+        "Vilka har skrivit under?",
+        [InputRequired("Välj minst en person som har skrivit under.")],
+        coerce=int,
+        description="Välj flera om deras underskrifter finns på samma skannade sidor.",
+    )
+    attested_on = DateField("Datum på underskriften", "Ange den dag då sidan skrevs under.")
+    file = FileField(
+        "Skannad underskriven sida",
+        [FileRequired("Välj den skannade sidan.")],
+        description="PDF, JPEG eller PNG. Originalet förvaras hos förbundet.",
+    )
+
+    checked = BooleanField(
+        "Jag har kontrollerat att filen visar rätt underskrifter",
+        description="Behövs när ingen annan underskrift väntas. Då blir det slutligt och kan inte "
+        "låsas upp, anslaget sätts upp samma dag och tiden att överklaga börjar.",
+    )
+
+    def choose_from(self, version: MinutesVersion) -> Self:
+        """Offer those who have not signed yet."""
+        self.person_ids.choices = {str(one.person_id): one.name for one in version.waiting}
+        return self
+
+
+class SignedForm(_FileForm):
+    """The PDF that came back from a signing service."""
+
+    file = FileField(
+        "Den undertecknade PDF:en",
+        [FileRequired("Välj den undertecknade PDF:en.")],
+        description="Så som ni fick den från tjänsten, med de sidor som den har lagt till.",
+    )
+
+
+class AcceptForm(PaperForm):
+    """Whose signatures a signed PDF shows, after somebody has read it."""
+
+    file = None
+    attested_on = DateField("Dag", "Ange den dag då den sista skrev under.")
+    checked = BooleanField(
+        "Jag har läst det som är tillagt, och det visar att de har skrivit under",
+        [InputRequired("Läs filen och kryssa i rutan.")],
+        description="När ingen annan underskrift väntas blir det slutligt och kan inte låsas upp, "
+        "anslaget sätts upp samma dag och tiden att överklaga börjar.",
+    )
+
+
+class ReplaceForm(_FileForm):
+    """Another scan instead of a wrong one."""
+
+    file = FileField(
+        "Rätt skannad sida",
+        [FileRequired("Välj den skannade sidan.")],
+        description="PDF, JPEG eller PNG. Den förra filen finns kvar här.",
+    )
+    reason = LongTextField("Varför byts filen?", "Skriv varför filen byts.", limit=1000)

@@ -1,0 +1,170 @@
+"""Questions about signing: documents with signatures, and what services have been asked."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import and_, func, or_, select
+from sqlalchemy.orm import Session, aliased, joinedload, selectinload
+
+from app.documents.files.models import FileVersion
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.meetings.minutes.domain.terms import AttestationMethod
+from app.meetings.minutes.models import Attestation, MinutesVersion
+from app.meetings.signing.domain import OPEN
+from app.meetings.signing.models import AttestedDocument, SigningRequest
+
+
+@dataclass(frozen=True, slots=True)
+class Evidenced:
+    """A file that shows a signature; ``sent`` is the PDF that a signing service was given."""
+
+    attestation_id: int
+    sha256: str
+    by_digest: bool
+    file: FileVersion
+    sent: FileVersion | None
+
+
+def attested_document(session: Session, version_id: int) -> FileVersion | None:
+    """Return the Word file of a frozen version with its signatures; None before all have signed."""
+    return session.scalar(
+        select(FileVersion)
+        .join(AttestedDocument, AttestedDocument.file_version_id == FileVersion.id)
+        .where(AttestedDocument.minutes_version_id == version_id)
+        .options(joinedload(FileVersion.document))
+    )
+
+
+def version_behind(session: Session, file_version_id: int) -> MinutesVersion | None:
+    """Return the frozen version that a Word file is: as it was frozen, or with signatures in."""
+    filled_in = select(AttestedDocument.minutes_version_id).where(
+        AttestedDocument.file_version_id == file_version_id
+    )
+    return session.scalar(
+        select(MinutesVersion)
+        .where(
+            or_(
+                MinutesVersion.file_version_id == file_version_id,
+                MinutesVersion.id.in_(filled_in),
+            )
+        )
+        .options(selectinload(MinutesVersion.signers), selectinload(MinutesVersion.attestations))
+    )
+
+
+def requests_of(session: Session, version_id: int) -> Sequence[SigningRequest]:
+    """Return everything that services have been asked about a version, the newest first."""
+    return session.scalars(
+        select(SigningRequest)
+        .where(SigningRequest.minutes_version_id == version_id)
+        .order_by(SigningRequest.id.desc())
+    ).all()
+
+
+def open_requests(session: Session, version_id: int) -> Sequence[SigningRequest]:
+    """Return what is not finished, locked until the commit, the oldest first."""
+    return session.scalars(
+        select(SigningRequest)
+        .where(SigningRequest.minutes_version_id == version_id, SigningRequest.state.in_(OPEN))
+        .order_by(SigningRequest.id)
+        .with_for_update()
+    ).all()
+
+
+def open_for_all(session: Session, version_id: int) -> SigningRequest | None:
+    """Return what a service has for all to sign, while it is not finished."""
+    return session.scalar(
+        select(SigningRequest).where(
+            SigningRequest.minutes_version_id == version_id,
+            SigningRequest.person_id.is_(None),
+            SigningRequest.state.in_(OPEN),
+        )
+    )
+
+
+def request_for_update(session: Session, version_id: int, request_id: int) -> SigningRequest:
+    """Return a request about this version, locked until the commit; raises NotFound."""
+    found = session.get(SigningRequest, request_id, with_for_update=True)
+    if found is None or found.minutes_version_id != version_id:
+        raise NotFound
+    return found
+
+
+def request(session: Session, request_id: int) -> SigningRequest:
+    """Return what a service was asked; raises NotFound."""
+    return db.or_404(session.get(SigningRequest, request_id))
+
+
+def own_request(
+    session: Session, version_id: int, request_id: int, person_id: int
+) -> SigningRequest:
+    """Return what a service was asked about one's own signature; raises NotFound."""
+    found = request(session, request_id)
+    if (found.minutes_version_id, found.person_id) != (version_id, person_id):
+        raise NotFound
+    return found
+
+
+def request_by_reference(session: Session, reference: str) -> SigningRequest:
+    """Return the request with our reference, locked until the commit; raises NotFound."""
+    found = session.scalar(
+        select(SigningRequest).where(SigningRequest.reference == reference).with_for_update()
+    )
+    return db.or_404(found)
+
+
+def signed_versions(session: Session) -> Sequence[MinutesVersion]:
+    """Return every frozen version that somebody has signed, with its file."""
+    signed = select(Attestation.minutes_version_id)
+    return session.scalars(
+        select(MinutesVersion)
+        .where(MinutesVersion.id.in_(signed))
+        .order_by(MinutesVersion.id)
+        .options(joinedload(MinutesVersion.file_version))
+    ).all()
+
+
+def signed_copies(session: Session, files: Sequence[int]) -> dict[int, FileVersion]:
+    """Return which frozen files (their ids) have a document with the signatures in, and it."""
+    frozen = select(MinutesVersion.file_version_id, AttestedDocument).join(
+        AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id
+    )
+    rows = session.execute(
+        frozen.where(MinutesVersion.file_version_id.in_(files)).options(
+            joinedload(AttestedDocument.file_version)
+        )
+    )
+    return {file_id: document.file_version for file_id, document in rows}
+
+
+def attested_documents(session: Session) -> Sequence[AttestedDocument]:
+    """Return every document with signatures filled in, with its file."""
+    return session.scalars(
+        select(AttestedDocument)
+        .order_by(AttestedDocument.id)
+        .options(joinedload(AttestedDocument.file_version))
+    ).all()
+
+
+def evidence(session: Session) -> list[Evidenced]:
+    """Return every file that shows a signature: scans, signatures over digests, signed PDFs."""
+    sent = aliased(FileVersion)
+    uploaded = and_(
+        SigningRequest.evidence_id == Attestation.evidence_id,
+        SigningRequest.method == AttestationMethod.UPLOADED,
+    )
+    rows = session.execute(
+        select(Attestation, FileVersion, sent)
+        .join(
+            FileVersion,
+            FileVersion.id == func.coalesce(Attestation.scan_id, Attestation.evidence_id),
+        )
+        .outerjoin(SigningRequest, uploaded)
+        .outerjoin(sent, sent.id == SigningRequest.sent_id)
+        .order_by(Attestation.id)
+    )
+    return [
+        Evidenced(one.id, one.sha256, one.method is AttestationMethod.REMOTE, file, original)
+        for one, file, original in rows
+    ]

@@ -1,0 +1,371 @@
+"""The page of signing: who has signed and how; signing in the tool and on paper, unlocking."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from flask import Blueprint, abort, flash, render_template, request
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.documents.files import queries as files
+from app.documents.sealing import queries as sealing
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office, permission
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import authorize, current_actor, require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import (
+    GET_POST,
+    View,
+    ViewResponse,
+    download_stored,
+    flash_and_redirect,
+    redirect_to,
+)
+from app.kernel.text.swedish import pluralize
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.policies import READ_MEETINGS
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes import services as minutes_services
+from app.meetings.minutes.documents import signed_context
+from app.meetings.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, signed_for
+from app.meetings.minutes.policies import (
+    ATTEST_MINUTES,
+    FREEZE_MINUTES,
+    READ_IMMEDIATE,
+    READ_MINUTES,
+)
+from app.meetings.signing import domain, queries, services
+from app.meetings.signing.forms import ApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
+from app.meetings.signing.services import ways
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from app.documents.sealing.models import PdfExport
+    from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import MinutesVersion
+
+pages = Blueprint("signing", __name__, url_prefix="/sammantraden")
+
+WHOLE = "/<day:day>/justering"
+IMMEDIATE = "/<day:day>/justering/paragraf/<int:number>"
+
+# See a frozen version, who has signed it, how and when; its signers always.
+READ_SIGNING = permission("signing.read", *READ_IMMEDIATE.grants)
+# Register what was signed on paper, send the document to a service and take it back.
+HANDLE_SIGNING = permission("signing.handle", is_office)
+
+
+def both(below: str = "", *, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
+    """Give a view its address for the whole minutes and for a § attested at once (rule IMM)."""
+    whole, immediate = (pages.route(rule + below, methods=methods) for rule in (WHOLE, IMMEDIATE))
+    return lambda view: immediate(whole(view))
+
+
+def frozen_version(day: date, number: int | None) -> MinutesVersion:
+    """Return the frozen version of a day, whole or of one §; 404 while it is a draft.
+
+    403 for somebody outside the body, 404 for whoever may not read what is frozen (rule O5). Those
+    who are to sign it come in although their seat has ended since.
+    """
+    session, actor = db.session(), current_actor()
+    meeting = meetings.meeting_on(session, day)
+    if number is None:
+        found = minutes.current_version(session, meeting.id)
+        if found is None:
+            _lead_to_the_review(meeting)
+        # Asked of the version's own meeting, which is this one: it need not be loaded again.
+        allowed = found is not None and READ_MINUTES.allows(actor, found.meeting)
+        if found is not None and found.is_signer(require_actor().person_id):
+            authorize(READ_SIGNING, found)
+            return found
+        authorize(READ_MEETINGS, meeting)
+    else:
+        immediate = minutes.immediate_versions(session, meeting.id)
+        found = next((one for one in immediate if one.paragraph_number == number), None)
+        authorize(READ_SIGNING, found)
+        allowed = READ_SIGNING.allows(actor, found)
+    if found is None or not allowed:
+        raise NotFound
+    return found
+
+
+def handled_version(day: date, number: int | None) -> MinutesVersion:
+    """Return the same to the office, which registers signatures."""
+    version = frozen_version(day, number)
+    authorize(HANDLE_SIGNING, version)
+    return version
+
+
+def _lead_to_the_review(meeting: Meeting) -> None:
+    """Send those who were to sign what is unlocked to the page that says why (rule UNL)."""
+    before = minutes.voided_versions(db.session(), meeting.id)
+    actor = current_actor()
+    if before and (
+        HANDLE_SIGNING.allows(actor, before[0]) or before[0].is_signer(require_actor().person_id)
+    ):
+        authorize(READ_SIGNING, before[0])
+        if request.method == "POST":
+            flash("Inget är sparat, för protokollet har låsts upp.", "warning")
+        abort(redirect_to("review.newest", day=meeting.day))
+
+
+def where(day: date, number: int | None) -> dict[str, Any]:
+    """Return what an address of these pages is made of."""
+    return {"day": day} if number is None else {"day": day, "number": number}
+
+
+def back(sentence: str, day: date, number: int | None, kind: str = "success") -> ViewResponse:
+    """Go back to the page of signing, where the sentence stands above."""
+    flash(sentence, kind)
+    return redirect_to("signing.attestation", **where(day, number))
+
+
+def page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
+    """Return the page, with 422 when a form was refused."""
+    session, actor = db.session(), require_actor()
+    meeting, waiting, number = version.meeting, version.waiting, version.paragraph_number
+    office, whole = actor.may(HANDLE_SIGNING, version), number is None
+    asks = bool(waiting) and office
+    document = queries.attested_document(session, version.id) if not waiting else None
+    wrong = refused if refused and refused.summary_errors else None
+    shown = render_template(
+        "meetings/signing/attestation.html",
+        meeting=meeting,
+        office=office,
+        inside=actor.may(READ_MEETINGS, meeting),
+        version=version,
+        number=number,
+        at=where(meeting.day, number),
+        span=version.data.get("paragrafspann", ""),
+        rows=(rows := _rows(version)),
+        own=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
+        waiting=waiting,
+        dates=minutes.attestation(session, meeting.id),
+        today=clock.today(),
+        **_outside(version, office=office),
+        signed=version.signature_of(actor.person_id) is not None,
+        paper=_paper(refused, version) if asks else None,
+        printed=sealing.find_export(session, version.file_version_id, sealed=False)
+        if asks
+        else None,
+        returned=SignedForm.submitted_or_blank(refused, "undertecknad-"),
+        again=UnlockForm.submitted_or_blank(refused, "las-upp-") if asks and whole else None,
+        document=document,
+        sealed=sealing.find_export(session, document.id, sealed=True) if document else None,
+        wrong=wrong,
+        unsaved=minutes.unsaved(session, meeting.id) if office and whole else [],
+        voided=minutes.voided_versions(session, meeting.id) if office and whole else [],
+        **_own(version, refused),
+    )
+    return shown, 422 if wrong else 200
+
+
+def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
+    """Return which ways are offered, and what services have been asked."""
+    offered = ways.configured().offered
+    found = queries.requests_of(db.session(), version.id) if offered.asks_outside else ()
+    open_ = [one for one in found if one.finished_at is None]
+    person = require_actor().person_id
+    remote, upload = offered.remote, offered.upload
+    return {
+        "explained": {method.value: words for method, words in domain.METHOD_EXPLAINED.items()},
+        "offered": offered,
+        "names": {
+            "remote": remote.name if remote else "underskriftstjänsten",
+            "uploaded": upload.name if upload else "signeringstjänsten",
+        },
+        "for_all": next((one for one in open_ if one.person_id is None), None),
+        "mine": next((one for one in open_ if one.person_id == person), None),
+        "requests": found if office else (),
+        "me": str(person),
+    }
+
+
+def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
+    """Return what only somebody whose signature is waited for sees."""
+    session, actor = db.session(), require_actor()
+    if not version.waits_for(actor.person_id):
+        return {"sign": None}
+    form = ApproveForm.submitted_or_blank(refused)
+    form.sha256.data = version.sha256  # the bytes that this page shows
+    said = [row for rows in minutes_services.own_comments(session, version, actor) for row in rows]
+    return {
+        "sign": form,
+        "has": accounts.second_factors(session, actor.user_id),
+        "said": said,
+        "since": list(filter(None, minutes_services.signer_reads(session, version, actor))),
+        "d": signed_context(version),
+    }
+
+
+def _paper(refused: Form | None, version: MinutesVersion) -> PaperForm:
+    form = PaperForm.submitted_or_blank(refused, "papper-").choose_from(version)
+    if form is not refused:
+        form.attested_on.data = clock.today()
+    form.sha256.data = version.sha256
+    return form
+
+
+def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
+    spans = signed_for(version.data)
+    return [
+        {
+            "name": signer.name,
+            "role": SIGNER_WORDS[signer.role],
+            "spans": span,
+            "person_id": signer.person_id,
+            "given": one,
+            "how": domain.how_signed(one) if one else "",
+            "on_paper": one is not None and one.method is AttestationMethod.ON_PAPER,
+            # What a service has shown itself says how; what a person has read does not.
+            "read": one is not None
+            and one.method is AttestationMethod.UPLOADED
+            and not one.assurance,
+        }
+        for signer, one, span in zip(version.signers, version.signatures, spans, strict=True)
+    ]
+
+
+@both()
+@requires(READ_SIGNING)
+def attestation(day: date, number: int | None = None) -> ViewResponse:
+    """Show who has signed, and the form to the one who is to sign."""
+    return page(frozen_version(day, number))
+
+
+@both(methods=["POST"])
+@requires(ATTEST_MINUTES)
+def approve(day: date, number: int | None = None) -> ViewResponse:
+    """Sign in the tool."""
+    version = frozen_version(day, number)
+    authorize(ATTEST_MINUTES, version)
+    form = ApproveForm()
+    if form.run_on_submit(services.sign_in_tool, version_id=version.id):
+        what = "protokollet" if number is None else "paragrafen"
+        return flash_and_redirect(
+            f"Du har justerat {what}.", _signed_text(version), **where(day, number)
+        )
+    return page(frozen_version(day, number), form)
+
+
+def _signed_text(version: MinutesVersion) -> str:
+    """Return the page of what has been signed, or of the signing to whoever only came to sign."""
+    if not require_actor().may(READ_MINUTES, version.meeting):
+        return "signing.attestation"
+    return "minutes.read" if version.paragraph_id is None else "minutes.immediate"
+
+
+@both("/papper", methods=["POST"])
+@requires(HANDLE_SIGNING)
+def register_paper(day: date, number: int | None = None) -> ViewResponse:
+    """Register what one or several have signed on paper."""
+    version = handled_version(day, number)
+    form = PaperForm(prefix="papper-").choose_from(version)
+    if form.validate_on_submit():
+        with form.catch_domain_errors(), db.transaction() as session:
+            _ask_before_the_last(form, version, number)
+            made = services.register_paper(
+                session, actor=require_actor(), version_id=version.id, **form.service_kwargs
+            )
+        if not form.summary_errors:
+            return back(
+                pluralize(
+                    len(made), "Underskriften är registrerad.", "underskrifter är registrerade."
+                ),
+                day,
+                number,
+            )
+    return page(frozen_version(day, number), form)
+
+
+def _ask_before_the_last(form: PaperForm, version: MinutesVersion, number: int | None) -> None:
+    """Refuse, once, what would make the minutes final without a look at the pages."""
+    left = {one.person_id for one in version.waiting} - set(form.person_ids.data or ())
+    if not left and not form.checked.data:
+        what = "protokollet" if number is None else "beslutet"
+        raise DomainError("signing.last_on_paper", field="checked", what=what)
+
+
+@both("/pdf", methods=["POST"])
+@requires(HANDLE_SIGNING)
+def ask_for_pdf(day: date, number: int | None = None) -> ViewResponse:
+    """Have a PDF made of the frozen document, to print and sign."""
+    version = handled_version(day, number)
+    with db.transaction() as session:
+        services.ask_for_print(session, version_id=version.id)
+    anchor = "signeringstjanst" if request.form.get("till") == "signeringstjanst" else "papper"
+    return redirect_to("signing.attestation", **where(day, number), _anchor=anchor)
+
+
+@pages.post(f"{WHOLE}/las-upp")
+@requires(FREEZE_MINUTES)
+def unlock(day: date) -> ViewResponse:
+    """Open the minutes again; the signatures given no longer hold (rule UNL)."""
+    version = frozen_version(day, None)
+    authorize(FREEZE_MINUTES, version.meeting)
+    form = UnlockForm(prefix="las-upp-")
+    if form.run_on_submit(minutes_services.unlock, meeting=version.meeting):
+        return flash_and_redirect(
+            "Protokollet är upplåst. Lås det igen när det är ändrat.", "meetings.workspace", day=day
+        )
+    return page(version, form)
+
+
+@both("/underskrift/<int:person_id>")
+@requires(READ_SIGNING)
+def scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
+    """Give the file that shows a signature: the scanned page, or what a service returned."""
+    version = frozen_version(day, number)
+    given = version.signature_of(person_id)
+    if given is not None and given.scan_id:
+        kept = services.scans(db.session(), version, person_id)
+        wanted = request.args.get("fil", len(kept), type=int)
+        file = next((one for one in kept if one.number == wanted), kept[-1])
+    elif given is not None and given.evidence_id:
+        file = files.get_file_version(db.session(), given.evidence_id)
+    else:
+        raise NotFound
+    return download_stored(file)
+
+
+@both("/underskrift/<int:person_id>/byt", methods=GET_POST)
+@requires(HANDLE_SIGNING)
+def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
+    """Ask for another scan of what was signed on paper, and keep it beside the first."""
+    version = handled_version(day, number)
+    kept, form = services.scans(db.session(), version, person_id), ReplaceForm()
+    if form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id):
+        return back("Filen är bytt. Den förra finns kvar.", day, number)
+    return form.render(
+        "meetings/signing/replace_scan.html",
+        kept=kept,
+        at=where(day, number),
+        person_id=person_id,
+        name=next(one.name for one in version.signers if one.person_id == person_id),
+    )
+
+
+@both("/last.docx")
+@requires(READ_SIGNING)
+def frozen_word(day: date, number: int | None = None) -> ViewResponse:
+    """Give the very file that everybody signs."""
+    return download_stored(frozen_version(day, number).file_version)
+
+
+@both("/justerat.docx")
+@requires(READ_SIGNING)
+def word(day: date, number: int | None = None) -> ViewResponse:
+    """Give the Word document with the signatures filled in."""
+    version = frozen_version(day, number)
+    return download_stored(db.or_404(queries.attested_document(db.session(), version.id)))
+
+
+def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
+    """Say whether somebody may read a PDF: when they may see the signing of what it is made of."""
+    version = queries.version_behind(session, export.source_id)
+    return version is not None and READ_SIGNING.allows(actor, version)

@@ -1,0 +1,306 @@
+"""From what a way of signing has proven to signatures in rows, and their document (ATT)."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+from pathlib import PurePosixPath
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.services.strong import confirm_strongly
+from app.documents.files import queries as files
+from app.documents.files import services as documents
+from app.documents.kinds import KINDS
+from app.documents.sealing import queries as sealing_queries
+from app.documents.sealing import services as sealing
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import audit_log
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes import services as minutes_services
+from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.terms import AttestationMethod
+from app.meetings.signing import queries
+from app.meetings.signing.documents import attested_context, attested_properties
+from app.meetings.signing.domain import OPEN, Evidence, Proven, SigningState
+from app.meetings.signing.models import AttestedDocument, SigningRequest
+from app.meetings.signing.services.ways import check_scan
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+    from app.documents.sealing.models import PdfExport
+    from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
+
+note = audit_log.Recorder("signing")
+
+
+def cancel(
+    session: Session, *, actor: Actor | None, version_id: int, request_id: int
+) -> SigningRequest:
+    """Take back what a service has been asked; a signature that comes later is not accepted.
+
+    Raises:
+        DomainError: ``signing.not_open``.
+        NotFound: when it is not about this version.
+    """
+    found = queries.request_for_update(session, version_id, request_id)
+    if found.state not in OPEN:
+        raise DomainError("signing.not_open")
+    end(session, found, SigningState.CANCELLED)
+    meeting, sentence = found.minutes_version.meeting, "tog tillbaka begäran om underskrift"
+    note(session, actor, meeting, "cancelled", sentence, reference=found.reference)
+    return found
+
+
+def cancel_all(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
+    """Close everything that services were asked about a version that is unlocked (rule UNL)."""
+    for one in queries.open_requests(session, version.id):
+        end(session, one, SigningState.CANCELLED)
+
+
+def end(session: Session, request: SigningRequest, state: SigningState, because: str = "") -> None:
+    """Finish a request; ``because`` says in Swedish why it failed."""
+    request.state = state
+    request.failed_because = because
+    request.trouble = ""
+    request.finished_at = clock.now()
+    session.flush()
+
+
+TITLES = {
+    AttestationMethod.ON_PAPER: "Underskriven sida",
+    AttestationMethod.REMOTE: "Underskrift från underskriftstjänst",
+    AttestationMethod.UPLOADED: "Undertecknat protokoll från signeringstjänst",
+}
+
+
+def refuse_while_sent(session: Session, version_id: int) -> None:
+    """Refuse other ways while the document lies with a signing service for all to sign.
+
+    Raises:
+        DomainError: ``signing.sent_to_service``.
+    """
+    if queries.open_for_all(session, version_id) is not None:
+        raise DomainError("signing.sent_to_service")
+
+
+def record(
+    session: Session,
+    *,
+    actor: Actor | None,
+    version_id: int,
+    sha256: str,
+    method: AttestationMethod,
+    proven: Proven,
+    request: SigningRequest | None = None,
+    kept: FileVersion | None = None,
+) -> list[Attestation]:
+    """Keep the evidence and put every proven signature on the version (rule ATT).
+
+    ``request`` is what a service was asked; it is done with this. ``kept`` is evidence that is
+    stored already.
+
+    Raises:
+        DomainError: what :func:`minutes_services.sign` raises; then nothing is kept.
+    """
+    evidence = kept or _keep_evidence(session, actor, method, proven)
+    if request is not None and evidence is not None:
+        request.evidence_id = evidence.id
+        end(session, request, SigningState.DONE)
+    on_paper = method is AttestationMethod.ON_PAPER
+    made = []
+    for person_id, day in proven.days.items():
+        proof = minutes_services.Proof(
+            method,
+            day,
+            assurance=proven.assurance,
+            scan_id=evidence.id if evidence and on_paper else None,
+            evidence_id=evidence.id if evidence and not on_paper else None,
+        )
+        made.append(
+            minutes_services.sign(
+                session,
+                actor=actor,
+                version_id=version_id,
+                person_id=person_id,
+                sha256=sha256,
+                proof=proof,
+            )
+        )
+        for asked in queries.open_requests(session, version_id):
+            if asked.person_id == person_id:  # who has signed in another way
+                end(session, asked, SigningState.CANCELLED)
+    return made
+
+
+def _keep_evidence(
+    session: Session, actor: Actor | None, method: AttestationMethod, proven: Proven
+) -> FileVersion | None:
+    """Store the file that shows a signature; None when the way leaves no file."""
+    if proven.evidence is None:
+        return None
+    return documents.store(
+        session,
+        actor=actor,
+        kind="skanning" if method is AttestationMethod.ON_PAPER else "underskrift",
+        title=TITLES[method],
+        filename=proven.evidence.filename,
+        media_type=proven.evidence.media_type,
+        content=proven.evidence.content,
+    )
+
+
+def sign_in_tool(
+    session: Session, /, *, actor: Actor, version_id: int, sha256: str, **strong: str
+) -> Attestation:
+    """Sign a frozen version in the tool after strong login again (rule ATT).
+
+    ``sha256`` is what the page showed, ``strong`` what :func:`confirm_strongly` asks for.
+
+    Raises:
+        DomainError: what :func:`confirm_strongly` raises, every ``attest.…``,
+            ``signing.sent_to_service``.
+        NotFound: when there is no such version.
+    """
+    version = minutes_services.open_version(session, version_id)
+    refuse_while_sent(session, version.id)
+    # Before the code is looked at: a second tab is told of the signature, not of a used code.
+    minutes_services.own_signer(actor, version, actor.person_id)
+    bytes_ = version.file_version.sha256
+    assurance = confirm_strongly(session, actor=actor, bound_to=bytes_, **strong)
+    [made] = record(
+        session,
+        actor=actor,
+        version_id=version.id,
+        sha256=sha256,
+        method=AttestationMethod.IN_TOOL,
+        proven=Proven({actor.person_id: clock.today()}, assurance),
+    )
+    return made
+
+
+def register_paper(
+    session: Session,
+    *,
+    actor: Actor | None,
+    version_id: int,
+    person_ids: Sequence[int],
+    attested_on: date,
+    filename: str,
+    content: bytes,
+    sha256: str,
+) -> list[Attestation]:
+    """Register that one or several have signed on paper, with one scan of it (rule ATT).
+
+    Raises:
+        DomainError: on ``file``, ``person_ids`` or ``attested_on``, and every ``attest.…``.
+        NotFound: when there is no such version.
+    """
+    version = minutes_services.open_version(session, version_id)
+    refuse_while_sent(session, version.id)
+    scan = Evidence(filename, check_scan(filename, content), content)
+    if not person_ids:
+        raise DomainError("signing.nobody_chosen", field="person_ids")
+    return record(
+        session,
+        actor=actor,
+        version_id=version.id,
+        sha256=sha256,
+        method=AttestationMethod.ON_PAPER,
+        proven=Proven(dict.fromkeys(person_ids, attested_on), evidence=scan),
+    )
+
+
+def scans(session: Session, version: MinutesVersion, person_id: int) -> list[FileVersion]:
+    """Return the scans of somebody's signature on paper, the one that counts last.
+
+    Raises:
+        NotFound: the person has not signed on paper.
+    """
+    given = version.signature_of(person_id)
+    if given is None or given.scan_id is None:
+        raise NotFound
+    return list(
+        files.list_versions(session, files.get_file_version(session, given.scan_id).document_id)
+    )
+
+
+def replace_scan(
+    session: Session,
+    *,
+    actor: Actor,
+    version_id: int,
+    person_id: int,
+    filename: str,
+    content: bytes,
+    reason: str,
+) -> FileVersion:
+    """Keep another scan of a signature, for all whose signatures the first one showed.
+
+    What was registered stays as it was, and the earlier scan is kept (rule ATT). It can be done
+    when all have signed too: the paper is the original.
+
+    Raises:
+        DomainError: on ``file``, or on ``reason`` when it is empty.
+        NotFound: the person has not signed on paper.
+    """
+    if not reason.strip():
+        raise DomainError("signing.replace_reason", field="reason")
+    version = minutes.version(session, version_id)
+    earlier = scans(session, version, person_id)
+    kept = documents.store(
+        session,
+        actor=actor,
+        kind=earlier[0].document.kind,
+        title=earlier[0].document.title,
+        filename=filename,
+        media_type=check_scan(filename, content),
+        content=content,
+        after=earlier[0],
+    )
+    same = {one.id for one in earlier}
+    people = {one.person_id for one in version.attestations if one.scan_id in same}
+    names = ", ".join(one.name for one in version.signers if one.person_id in people)
+    sentence = f"bytte den skannade sidan med underskrift av {names}: {reason.strip()}"
+    shas = {"sha256": kept.sha256, "before": earlier[-1].sha256}
+    note(session, actor, version.meeting, "replaced_scan", sentence, **shas)
+    return kept
+
+
+def make_attested_document(
+    session: Session, actor: Actor | None, attested: AttestedMinutes
+) -> None:
+    """Make the document with the signatures in, and ask for its sealed PDF (rules ATT, IMM).
+
+    Safe to run again: what has been made stays, and its PDF is asked for once.
+    """
+    found = queries.attested_document(session, attested.version_id)
+    made = found or _make(session, actor, attested.version_id)
+    sealing.request_pdf(session, source=made, sealed=True)
+
+
+def _make(session: Session, actor: Actor | None, version_id: int) -> FileVersion:
+    version = minutes.version(session, version_id)
+    source = version.file_version
+    kind = KINDS[source.document.kind]
+    context = attested_context(version)
+    last = max(one.registered_at for one in version.attestations)
+    properties = attested_properties(context, title=source.document.title, created=last)
+    name = PurePosixPath(source.filename)
+    filename = f"{name.stem}-justerat{name.suffix}"
+    made = documents.render_and_store(
+        session, kind, context, properties, actor=actor, filename=filename
+    )
+    session.add(AttestedDocument(minutes_version_id=version.id, file_version_id=made.id))
+    sentence = "fyllde i underskrifterna i protokollet"
+    note(session, None, version, "attested_document", sentence, sha256=made.sha256)
+    return made
+
+
+def ask_for_print(session: Session, *, version_id: int) -> None:
+    """Have a PDF made of the frozen file, to print and sign on paper; safe to ask again."""
+    version = minutes.version(session, version_id)
+    sealing.request_pdf(session, source=version.file_version, sealed=False)

@@ -1,0 +1,191 @@
+"""A PDF that was signed at a service of the office's choice; verifying what was signed (ADR 36)."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import asdict
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import queries as files
+from app.documents.files import services as documents
+from app.documents.files.domain import PDF
+from app.documents.pdf.comparison import PdfComparison, UnreadablePdf, compare_pdfs
+from app.documents.sealing import queries as sealing
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database.audit_chain import Finding, Verification
+from app.meetings.minutes.domain.terms import AttestationMethod
+from app.meetings.minutes.services import open_version
+from app.meetings.signing import queries, services
+from app.meetings.signing.domain import Checked, Proven, Returned, Unreadable, as_returned, in_words
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+    from app.meetings.minutes.models import Attestation, MinutesVersion
+    from app.meetings.signing.queries import Evidenced
+
+
+def receive_signed(
+    session: Session, *, actor: Actor, version_id: int, filename: str, content: bytes
+) -> FileVersion:
+    """Keep a signed PDF, held against the one that was made of the frozen file (rule ATT).
+
+    Nobody has signed by this: a person reads what was found, and says whose signatures it shows.
+
+    Raises:
+        DomainError: on ``file`` when a page that was sent is not whole in it, or when it is no
+            such PDF; ``signing.no_pdf``, ``signing.sent_to_service``, ``attest.…``.
+    """
+    version = open_version(session, version_id)
+    services.refuse_while_sent(session, version.id)
+    made = sealing.find_export(session, version.file_version_id, sealed=False)
+    if made is None or made.file_version is None:
+        raise DomainError("signing.no_pdf")
+    if documents.check_upload(filename, content) != PDF:
+        raise DomainError("signing.returned_kind", field="file")
+    compared = _compared(documents.read_content(made.file_version), content)
+    people = {one.person_id: one.name for one in version.waiting}
+    found = as_returned(compared.pages, compared.added, _seals(content), people)
+    kept = documents.store(
+        session,
+        actor=actor,
+        kind="underskrift",
+        title=services.TITLES[AttestationMethod.UPLOADED],
+        filename=filename,
+        media_type=PDF,
+        content=content,
+        data={"minutes_version": version.id, **asdict(found)},
+    )
+    sentence = "lade in en PDF från en signeringstjänst"
+    services.note(session, actor, version.meeting, "received", sentence, sha256=kept.sha256)
+    return kept
+
+
+def _compared(sent: bytes, returned: bytes) -> PdfComparison:
+    try:
+        compared = compare_pdfs(sent, returned)
+    except UnreadablePdf as error:
+        raise DomainError("signing.returned_other", field="file") from error
+    changed = [page.number for page in compared.pages if page.gone or not page.same]
+    if changed:
+        where = in_words(changed).capitalize()
+        raise DomainError("signing.returned_changed", field="file", where=where)
+    return compared
+
+
+def _seals(content: bytes) -> list[Checked]:
+    from app.meetings.signing.services import cms  # noqa: PLC0415 -- large libraries, seldom used
+
+    try:
+        return cms.check_pdf(content, trust=None, moment=clock.now())
+    except Unreadable:
+        return []
+
+
+def received(session: Session, version_id: int, file_id: int) -> tuple[FileVersion, Returned]:
+    """Return a signed PDF of a version and what it showed; raises NotFound."""
+    file = files.get_file_version(session, file_id)
+    data = dict(file.data or {})
+    if data.pop("minutes_version", None) != version_id:
+        raise NotFound
+    return file, Returned(**{name: tuple(value) for name, value in data.items()})
+
+
+def accept_signed(
+    session: Session,
+    *,
+    actor: Actor,
+    version_id: int,
+    file_id: int,
+    person_ids: Sequence[int],
+    attested_on: date,
+    sha256: str,
+) -> list[Attestation]:
+    """Register whose signatures a signed PDF shows, as somebody who has read it says (rule ATT).
+
+    Raises:
+        DomainError: ``signing.nobody_chosen``, ``signing.sent_to_service``, ``attest.…``.
+        NotFound: when the file is not a signed PDF of this version.
+    """
+    services.refuse_while_sent(session, version_id)
+    file, _ = received(session, version_id, file_id)
+    if not person_ids:
+        raise DomainError("signing.nobody_chosen", field="person_ids")
+    return services.record(
+        session,
+        actor=actor,
+        version_id=version_id,
+        sha256=sha256,
+        method=AttestationMethod.UPLOADED,
+        proven=Proven(dict.fromkeys(person_ids, attested_on)),
+        kept=file,
+    )
+
+
+def verify(session: Session) -> Iterable[Verification]:
+    """Say whether every frozen file still has the bytes that were signed, and the rest (rule ATT).
+
+    A signature over the digest must hold the digest of its version; a signed PDF must begin with
+    the very bytes that were sent.
+    """
+    versions = queries.signed_versions(session)
+    attested = queries.attested_documents(session)
+    evidence = queries.evidence(session)
+    yield Verification(
+        f"{len(versions)} låsta filer som har justerats",
+        tuple(finding for version in versions for finding in _frozen(version)),
+    )
+    yield Verification(
+        f"{len(attested)} dokument med underskrifterna ifyllda",
+        tuple(
+            Finding(f"attested_document {one.id}", fault)
+            for one in attested
+            for fault in _changed(one.file_version)
+        ),
+    )
+    yield Verification(
+        f"{len(evidence)} filer som visar en underskrift",
+        tuple(
+            Finding(f"attestation {one.attestation_id}", fault)
+            for one in evidence
+            for fault in _evidence(one)
+        ),
+    )
+
+
+def _frozen(version: MinutesVersion) -> Iterator[Finding]:
+    place = f"minutes_version {version.id}"
+    if version.file_version.sha256 != version.sha256:
+        yield Finding(place, "Kontrollsumman är en annan än den låsta filens.")
+    yield from (Finding(place, fault) for fault in _changed(version.file_version))
+
+
+def _changed(file: FileVersion) -> list[str]:
+    return (
+        [f"Filen {file.filename} är ändrad eller borta."]
+        if documents.describe_file_damage(file.sha256)
+        else []
+    )
+
+
+def _evidence(one: Evidenced) -> Iterator[str]:
+    if faults := _changed(one.file):
+        yield from faults
+    elif one.sent is not None:
+        begun = hashlib.sha256(documents.read_content(one.file)[: one.sent.size]).hexdigest()
+        if begun != one.sent.sha256:
+            yield "Den undertecknade filen är inte det protokoll som skickades till tjänsten."
+    elif one.by_digest and _digest(documents.read_content(one.file)) != one.sha256:
+        yield "Underskriften gäller en annan fil än den låsta."
+
+
+def _digest(signature: bytes) -> str:
+    # The libraries take tens of megabytes that pages do without.
+    from app.meetings.signing.services import cms  # noqa: PLC0415
+
+    return cms.signed_digest(signature)

@@ -1,0 +1,1 @@
+"""Results and the annual cycle: surveys, indicators, goals and the annual report."""

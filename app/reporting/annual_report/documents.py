@@ -1,0 +1,84 @@
+"""A document of the year as a paper: the draft, the frozen proposal, the final one."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date
+
+from app.association.accounts.domain import assurance_words
+from app.funding.figures.domain.exhibits import DocumentSigner, WholeDocument
+from app.kernel.text.swedish import capfirst
+from app.reporting.annual_report import domain
+from app.reporting.annual_report.domain import KIND_WORDS, PaperKind, Signatory, SignatureAnswer
+from app.reporting.annual_report.domain.outline import Draft
+from app.reporting.annual_report.models import YearDocument, YearSignature
+
+DRAFT = "Utkast"
+_ENDED = "Skriver inte under: uppdraget har upphört"
+
+
+def paper(
+    found: YearDocument, draft: Draft, board: Sequence[Signatory], day: date, state: str = ""
+) -> WholeDocument:
+    """Return the document with lines to sign on; the frozen one says nothing of its state."""
+    signers = board if found.kind is PaperKind.ANNUAL else ()
+    return WholeDocument(
+        KIND_WORDS[found.kind],
+        found.title,
+        day,
+        draft.chapters,
+        draft.annexed,
+        subtitle=_period(found, draft),
+        state=_stating(state, found),
+        case_number=found.case.number if found.case else "",
+        signers=tuple(DocumentSigner(one.name, _function(one)) for one in signers),
+        signing="Årsredovisningen skrivs under av styrelsens ledamöter." if signers else "",
+    )
+
+
+def _stating(state: str, found: YearDocument) -> str:
+    replaces = found.replaces and f"Ersätter den version som fastställdes i {found.replaces}"
+    return ". ".join(filter(None, (state, replaces)))
+
+
+def _period(found: YearDocument, draft: Draft) -> str:
+    """Return the line under the title: what time the document is about."""
+    if found.kind is PaperKind.PLAN:
+        return f"Med plan för {found.year + 1} och {found.year + 2}"
+    if found.kind is PaperKind.INTERIM:
+        return capfirst(draft.computed.fields["period"].value or "")
+    return f"Räkenskapsåret 1 januari–31 december {found.year}"
+
+
+def final(
+    found: YearDocument, frozen: WholeDocument, adopted_on: date, sha256: str
+) -> WholeDocument:
+    """Return the frozen paper with the decision, and with how each one signed."""
+    where = domain.decided_in(found.paragraph_label, adopted_on)
+    state = _stating(f"Fastställd av styrelsen, {where}", found)
+    signing = (
+        "Styrelsens ledamöter har skrivit under årsredovisningen så som den fastställdes.\n"
+        f"Den underskrivna filen har kontrollsumman (SHA-256) {sha256}."
+    )
+    places = {one.name: place for place, one in enumerate(frozen.signers)}  # the chair first
+    answered = sorted(
+        found.signatures,
+        key=lambda one: (one.way is SignatureAnswer.EXCUSED, places.get(one.name, len(places))),
+    )
+    signers = tuple(DocumentSigner(one.name, _function(one), how(one)) for one in answered)
+    known = {one.name for one in signers}
+    signers += tuple(replace(one, signed=_ENDED) for one in frozen.signers if one.name not in known)
+    return replace(frozen, state=state, signers=signers, signing=signing if signers else "")
+
+
+def _function(one: Signatory | YearSignature) -> str:
+    return ", ".join(filter(None, (capfirst(one.function), one.member)))
+
+
+def how(one: YearSignature) -> str:
+    """Return how somebody signed, or why she did not."""
+    if one.way is SignatureAnswer.EXCUSED:
+        return f"Skriver inte under: {one.how}"
+    way = (
+        "på papper" if one.way is SignatureAnswer.PAPER else f"digitalt {assurance_words(one.how)}"
+    )
+    return f"Skrev under {one.signed_on.isoformat()} {way}"

@@ -1,0 +1,288 @@
+"""The life of a document of the year, who may do what with it, and the refusals. Pure."""
+
+import re
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from datetime import date
+from enum import Enum, StrEnum, auto
+
+from app.finance.statements.domain import PaperKind
+from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
+from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.text.swedish import format_day
+
+KIND_WORDS = {
+    PaperKind.PLAN: "Verksamhetsplan och budget",
+    PaperKind.INTERIM: "Delårsrapport",
+    PaperKind.ANNUAL: "Årsredovisning",
+}
+KIND_PATHS = {
+    PaperKind.PLAN: "verksamhetsplan",
+    PaperKind.INTERIM: "delarsrapport",
+    PaperKind.ANNUAL: "arsredovisning",
+}
+THE_KIND = {
+    PaperKind.PLAN: "verksamhetsplanen",
+    PaperKind.INTERIM: "delårsrapporten",
+    PaperKind.ANNUAL: "årsredovisningen",
+}
+
+
+def title(kind: PaperKind, year: int) -> str:
+    """Return "Årsredovisning 2024"."""
+    return f"{KIND_WORDS[kind]} {year}"
+
+
+def path(kind: PaperKind, year: int) -> str:
+    """Return the address of a document's page."""
+    return f"/aret/{year}/{KIND_PATHS[kind]}"
+
+
+class DocumentState(StrEnum):
+    """How far a document has come; only an årsredovisning goes further than adopted."""
+
+    DRAFTING = "drafting"
+    PROPOSED = "proposed"
+    ADOPTED = "adopted"
+    SIGNED = "signed"
+    AUDITED = "audited"
+    CLOSED = "closed"
+
+
+STATE_WORDS = {
+    DocumentState.DRAFTING: "Utkast",
+    DocumentState.PROPOSED: "Låst förslag",
+    DocumentState.ADOPTED: "Fastställd",
+    DocumentState.SIGNED: "Underskriven",
+    DocumentState.AUDITED: "Reviderad",
+    DocumentState.CLOSED: "Avslutad",
+}
+STATE_MARKS = dict.fromkeys(DocumentState, "done") | {
+    DocumentState.DRAFTING: "draft",
+    DocumentState.PROPOSED: "locked",
+}
+
+
+def has_reached(state: DocumentState, wanted: DocumentState) -> bool:
+    """Say whether a document has come at least so far."""
+    order = list(DocumentState)
+    return order.index(state) >= order.index(wanted)
+
+
+def follows_books(kind: PaperKind, state: DocumentState) -> bool:
+    """Say whether a frozen document should agree with today's figures.
+
+    An adopted plan or delårsrapport is meant to be overtaken by the year.
+    """
+    if kind is PaperKind.ANNUAL:
+        return state is not DocumentState.DRAFTING
+    return state is DocumentState.PROPOSED
+
+
+def last_year_to_begin(kind: PaperKind, today: date) -> int:
+    """Return the latest year that a document can be about: only a plan looks ahead."""
+    return today.year + (kind is PaperKind.PLAN)
+
+
+class DocumentEvent(StrEnum):
+    """What can happen to a document."""
+
+    FREEZE = "freeze"
+    REOPEN = "reopen"
+    ADOPT = "adopt"
+    SIGN = "sign"
+    AUDIT = "audit"
+    CLOSE = "close"
+    UNCLOSE = "unclose"
+
+
+DOCUMENT_MACHINE: StateMachine[DocumentState, DocumentEvent, None] = StateMachine(
+    "year_document",
+    DocumentState.DRAFTING,
+    [
+        Transition(DocumentState.DRAFTING, DocumentEvent.FREEZE, DocumentState.PROPOSED),
+        Transition(DocumentState.PROPOSED, DocumentEvent.REOPEN, DocumentState.DRAFTING),
+        Transition(DocumentState.PROPOSED, DocumentEvent.ADOPT, DocumentState.ADOPTED),
+        Transition(DocumentState.ADOPTED, DocumentEvent.SIGN, DocumentState.SIGNED),
+        Transition(DocumentState.SIGNED, DocumentEvent.AUDIT, DocumentState.AUDITED),
+        Transition(DocumentState.AUDITED, DocumentEvent.CLOSE, DocumentState.CLOSED),
+        Transition(DocumentState.CLOSED, DocumentEvent.UNCLOSE, DocumentState.AUDITED),
+    ],
+)
+
+
+def proposal(kind: PaperKind, year: int) -> tuple[str, ...]:
+    """Return the att-satser that the board is proposed; the first is the one that adopts."""
+    if kind is PaperKind.PLAN:
+        return (
+            f"fastställa verksamhetsplan och budget för {year}",
+            "skicka verksamhetsplanen och budgeten till medlemmarna",
+        )
+    return (
+        f"fastställa {THE_KIND[kind]} för {year}",
+        f"överlämna {THE_KIND[kind]} till revisorerna och medlemmarna",
+    )
+
+
+def background(kind: PaperKind, year: int) -> str:
+    """Return what stands above the proposal on the agenda."""
+    after = {
+        PaperKind.PLAN: (
+            "Budgeten ska fastställas senast den 30 november, efter samråd med medlemmarna."
+        ),
+        PaperKind.INTERIM: "Rapporten visar utfallet hittills och en prognos för hela året.",
+        PaperKind.ANNUAL: (
+            "När den är fastställd skriver ledamöterna under den. Därefter granskar revisorerna "
+            "den, och varje medlem prövar frågan om ansvarsfrihet för styrelsen."
+        ),
+    }[kind]
+    return f"Kansliet har upprättat ett förslag till {KIND_WORDS[kind].lower()} för {year}. {after}"
+
+
+class Meaning(Enum):
+    """What an attested § says about a document."""
+
+    ADOPTS = auto()
+    RETURNS = auto()
+    TABLES = auto()
+    UNCLEAR = auto()
+
+
+_RETURNS = re.compile(r"(återremittera|avslå|(inte|ej) (fastställa|godkänna|anta))\b")
+_ADOPTS = r"(fastställa|godkänna|anta) (förbundets )?{what}( för)?( år)?( {year})?"
+_NAMES = {
+    PaperKind.PLAN: r"verksamhetsplan(en)? (och|med) budget(en)?",
+    PaperKind.INTERIM: r"delårsrapport(en)?",
+    PaperKind.ANNUAL: r"årsredovisning(en)?",
+}
+
+
+def meaning(kind: PaperKind, year: int, clauses: Iterable[str]) -> Meaning:
+    """Read a §. Only plain words adopt; what else a board may write, a person reads (rule DEC)."""
+    said = [" ".join(clause.split()).rstrip(".,").casefold() for clause in clauses]
+    adopting = re.compile(_ADOPTS.format(what=_NAMES[kind], year=year))
+    found = {
+        Meaning.ADOPTS: any(adopting.fullmatch(clause) for clause in said),
+        Meaning.RETURNS: any(_RETURNS.match(clause) for clause in said),
+        Meaning.TABLES: any(clause.startswith("bordlägga") for clause in said),
+    }
+    meant = [one for one, holds in found.items() if holds]
+    return meant[0] if len(meant) == 1 else Meaning.UNCLEAR
+
+
+def decided_in(paragraph_label: str, day: date) -> str:
+    """Return "§ 12 den 24 mars 2025"."""
+    return f"{paragraph_label} den {format_day(day)}"
+
+
+REGULARS = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
+
+
+class SignatureAnswer(StrEnum):
+    """How a member of the board has answered for her signature."""
+
+    LOGIN = "login"
+    PAPER = "paper"
+    EXCUSED = "excused"
+
+
+@dataclass(frozen=True, slots=True)
+class Signatory:
+    """A regular of the board, as she stands under the årsredovisning."""
+
+    person_id: int
+    name: str
+    function: str
+    member: str = ""
+
+
+def awaited(
+    then: Collection[Signatory], now: Collection[Signatory], answered: Collection[int], signed: int
+) -> list[Signatory]:
+    """Return who has yet to sign: the regulars of the decision's day who still are (rule F22).
+
+    Whose term has ended is not waited for. When that leaves no signature at all, today's board
+    signs.
+    """
+    decided = {one.person_id for one in then}
+    open_ones = [one for one in now if one.person_id not in answered]
+    staying = [one for one in open_ones if one.person_id in decided]
+    return staying if staying or signed else open_ones
+
+
+def is_frozen(_actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a document that is no draft: a draft is the office's own."""
+    return getattr(obj, "state", None) is not DocumentState.DRAFTING
+
+
+READ_DOCUMENT = permission(
+    "year_document.read", is_office, (is_board, is_frozen), (is_auditor, is_frozen)
+)
+WRITE_DOCUMENT = permission("year_document.write", is_office)
+# Whose signature is awaited, the service knows (rule F22).
+SIGN_DOCUMENT = permission("year_document.sign", has_role(*REGULARS))
+HAND_IN_AUDIT = permission("year_document.hand_in_audit", is_office, is_auditor)
+
+
+SENTENCES = {
+    "year_document.too_early": "Det är för tidigt att börja på {title}.",
+    "year_document.frozen": (
+        "Dokumentet är låst och kan inte ändras. Det kan låsas upp fram till att styrelsen har "
+        "fastställt det."
+    ),
+    "year_document.has_case": "Dokumentet har varit låst och finns i diariet. Det tas inte bort.",
+    "year_document.no_heading": "Skriv en rubrik.",
+    "year_document.usual_section": (
+        "Avsnittet hör till dokumentets form och tas inte bort. Utan text och tabeller skrivs det "
+        "inte ut."
+    ),
+    "year_document.other_order": "Avsnitten har ändrats under tiden. Ladda om sidan.",
+    "year_document.check_gone": (
+        "Siffrorna har ändrats sedan sidan visades, och avvikelsen är inte längre densamma. "
+        "Förklaringen är inte sparad."
+    ),
+    "year_document.flawed": "Dokumentet kan inte låsas ännu. {flaws}",
+    "year_document.holds_number": (
+        "Texten innehåller något som ser ut som ett personnummer. Ta bort det, eller skriv varför "
+        "det får stå kvar."
+    ),
+    "year_document.not_proposed": "Det går bara medan dokumentet är ett låst förslag.",
+    "year_document.not_adopted": "Dokumentet är inte fastställt, så det kan ändras som det är.",
+    "year_document.answered": (
+        "En medlem har redan prövat ansvarsfriheten. Rätta felet i nästa års årsredovisning."
+    ),
+    "year_document.no_cause": "Skriv varför dokumentet rättas.",
+    "year_document.replaced": "Dokumentet är ersatt av en rättad version. Ladda om sidan.",
+    "year_document.no_meeting": "Välj ett av styrelsens kommande sammanträden.",
+    "year_document.no_paragraph": "Ingen justerad paragraf väntar på att läsas.",
+    "year_document.not_awaited": (
+        "Underskriften väntas inte. Den är redan lämnad, eller så är årsredovisningen inte "
+        "fastställd eller redan färdig."
+    ),
+    "year_document.other_bytes": "Sidan visade en annan fil än den fastställda. Ladda om den.",
+    "year_document.not_scan": "Filen ska vara en PDF, JPEG eller PNG.",
+    "year_document.no_reason": "Skriv varför ledamoten inte skriver under.",
+    "year_document.nobody_signs": "Minst en ledamot måste skriva under.",
+    "year_document.signature_stays": (
+        "Underskriften står kvar: ledamoten har lämnat den själv, eller så har alla skrivit under."
+    ),
+    "year_document.day_outside": "Ange en dag från och med den {first} till och med i dag.",
+    "year_document.not_final": (
+        "Dokumentet är inte färdigt. Det ska vara fastställt, och en årsredovisning underskriven."
+    ),
+    "year_document.no_recipient": "Välj minst en mottagare.",
+    "year_document.not_signed": "Revisionsberättelsen lämnas när årsredovisningen är underskriven.",
+    "year_document.audit_came": (
+        "Någon annan har lämnat en revisionsberättelse sedan du öppnade sidan. Välj din fil igen "
+        "om den ska ersätta den."
+    ),
+    "year_document.answer_came": (
+        "Någon annan har fört in beslutet sedan du öppnade sidan: ansvarsfrihet {said} den {day}. "
+        "Spara igen om ditt ska gälla i stället."
+    ),
+    "year_document.audit_stays": (
+        "En medlem har redan prövat ansvarsfriheten, så revisionsberättelsen kan inte bytas ut."
+    ),
+    "year_document.not_audited": "Ansvarsfriheten prövas när revisionsberättelsen har kommit.",
+    "year_document.no_remark": "Skriv medlemmens skäl till att inte bevilja ansvarsfrihet.",
+}

@@ -1,0 +1,219 @@
+"""Forms of the documents of the year."""
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from flask_wtf.file import FileField, FileRequired
+from wtforms import BooleanField, HiddenField, RadioField, SelectField, SelectMultipleField
+from wtforms.validators import InputRequired, Optional, ValidationError
+from wtforms.widgets import CheckboxInput, ListWidget
+
+from app.documents.files.domain import ACCEPT
+from app.kernel.http import forms
+from app.kernel.http.forms import (
+    DateField,
+    EmailField,
+    Form,
+    LongTextField,
+    ReauthForm,
+    TextField,
+    coerce_id,
+)
+from app.reporting.annual_report.services import Upload
+from app.reporting.annual_report.services.sending import Answer, Recipient
+
+
+def _several(label: str, *validators: Any, **more: Any) -> SelectMultipleField:
+    boxes = ListWidget(prefix_label=False)
+    return SelectMultipleField(
+        label, validators, widget=boxes, option_widget=CheckboxInput(), **more
+    )
+
+
+class _FileForm(Form):
+    """A form with the field ``file``."""
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what is filled in, with the file as the services want it."""
+        sent = self["file"].data
+        return super().service_kwargs | {
+            "file": Upload(sent.filename, sent.read()) if sent else None
+        }
+
+
+class SectionForm(forms.EditForm):
+    """The heading and the prose of a section; it saves itself."""
+
+    autosaved = True
+
+    heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
+    text = forms.RichTextField("Text")
+
+
+class NewSectionForm(Form):
+    """A section of the association's own, and where it stands."""
+
+    prevent_double_submit = True
+
+    heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
+    after_id = SelectField("Efter avsnittet", coerce=coerce_id)
+    level = RadioField(
+        "Nivå",
+        choices={"1": "Eget kapitel", "2": "Del av kapitlet ovanför"},
+        coerce=coerce_id,
+        default=1,
+    )
+
+
+class AnnexForm(forms.InlineConflictForm):
+    """The annexes that follow the document."""
+
+    annexes = _several("Bilagor")
+
+
+class ExplainForm(forms.InlineConflictForm):
+    """The note on one failed check."""
+
+    key = HiddenField()
+    text = LongTextField(
+        "Förklaring",
+        limit=2000,
+        description="Skrivs ut i dokumentet efter meningen ovan. Töm rutan för att ta bort den.",
+    )
+
+
+class FreezeForm(Form):
+    """Freezing; a reason is asked for only when something looks like a personnummer."""
+
+    release_reason = forms.ApprovalReasonField()
+
+
+class PlaceForm(Form):
+    """The meeting that takes the document up."""
+
+    meeting_id = RadioField(
+        "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=coerce_id
+    )
+
+
+class DecisionForm(forms.VersionForm):
+    """What an attested § means."""
+
+    adopts = RadioField(
+        "Vad beslutade styrelsen?",
+        [InputRequired("Välj vad styrelsen beslutade.")],
+        choices={
+            "yes": "Att fastställa dokumentet så som det är låst nu",
+            "no": "Att inte fastställa det",
+        },
+    )
+
+
+class SignForm(ReauthForm):
+    """A signature under the bytes that the page showed."""
+
+    sha256 = HiddenField()
+
+
+class PaperForm(_FileForm):
+    """Signatures on paper."""
+
+    person_ids = _several(
+        "Vilka har skrivit under?", InputRequired("Välj minst en ledamot."), coerce=coerce_id
+    )
+    day = DateField("Dag då den sista av dem skrev under", "Ange den dag då sidan skrevs under.")
+    file = FileField(
+        "Skannad underskriven sida",
+        [FileRequired("Välj den skannade sidan.")],
+        description="PDF, JPEG eller PNG. Originalet förvaras hos förbundet.",
+    )
+
+
+class ExcuseForm(Form):
+    """A regular who does not sign."""
+
+    person_id = RadioField("Ledamot", [InputRequired("Välj en ledamot.")], coerce=coerce_id)
+    reason = TextField(
+        "Skäl",
+        "Skriv varför ledamoten inte skriver under.",
+        description="Skrivs ut vid namnet, till exempel ”har förhinder”. Skriv inget om hälsa.",
+    )
+
+
+class CorrectionForm(Form):
+    """Why an adopted document is made anew."""
+
+    reason = TextField(
+        "Skäl",
+        "Skriv varför dokumentet rättas.",
+        description="Styrelsen, revisorerna och de som har fått dokumentet får läsa skälet.",
+    )
+
+
+class SendForm(Form):
+    """Who gets the document; :func:`send_form` gives it a row for each."""
+
+    message = LongTextField("Eget meddelande", limit=4000, description="Står sist i brevet.")
+    offered: Mapping[str, Recipient]
+
+    def recipients(self) -> list[Recipient]:
+        """Return those who are ticked, at the addresses that were typed."""
+        return [
+            Recipient(one.name, self[f"address_{key}"].data, one.member_id)
+            for key, one in self.offered.items()
+            if self[f"to_{key}"].data
+        ]
+
+
+def _needed_when_ticked(form: SendForm, field: BooleanField) -> None:
+    if field.data and not form[field.name.replace("to_", "address_")].data:
+        raise ValidationError(f"Skriv en e-postadress till {field.label.text}, eller kryssa ur.")
+
+
+def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str]) -> SendForm:
+    """Return the form with a tick and an address for each of those ``offered``, by a key."""
+    rows: dict[str, Any] = {"offered": offered}
+    for key, one in offered.items():
+        rows[f"to_{key}"] = BooleanField(one.name, [_needed_when_ticked], default=key in ticked)
+        rows[f"address_{key}"] = EmailField(f"E-postadress till {one.name}", default=one.address)
+    return SendForm.with_fields(rows)
+
+
+class AuditForm(_FileForm, forms.VersionForm):
+    """The revisionsberättelse."""
+
+    day = DateField("Berättelsens datum", "Ange den dag då revisionsberättelsen skrevs under.")
+    file = FileField(
+        "Revisionsberättelse",
+        [FileRequired("Välj filen med revisionsberättelsen.")],
+        description="Helst en underskriven PDF, högst 25 MB. Flera berättelser läggs i samma fil.",
+        render_kw={"accept": ACCEPT},
+    )
+
+
+class DischargeForm(_FileForm, forms.InlineConflictForm):
+    """One member's decision on ansvarsfrihet."""
+
+    granted = RadioField(
+        "Beslut",
+        [InputRequired("Välj vad medlemmen beslutade.")],
+        choices={"yes": "Ansvarsfrihet beviljas", "no": "Ansvarsfrihet beviljas inte"},
+    )
+    day = DateField("Beslutsdag", "Ange den dag då medlemmen beslutade.")
+    remark = LongTextField(
+        "Anmärkning eller skäl", limit=2000, description="Behövs när ansvarsfrihet inte beviljas."
+    )
+    file = FileField(
+        "Protokollsutdrag",
+        [Optional()],
+        description="Registreras i diariet som inkommen handling.",
+        render_kw={"accept": ACCEPT},
+    )
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what was typed as one answer."""
+        one = super().service_kwargs
+        answer = Answer(one["day"], one["granted"] == "yes", one["remark"], one["file"])
+        return {"answer": answer, "version": self.expected_version}

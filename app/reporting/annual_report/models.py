@@ -1,0 +1,174 @@
+"""Rows about the documents of the year: sections, signatures, sendings, the members' answers."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.register.models import Case
+from app.documents.files.models import FileVersion
+from app.kernel.database.append_only import append_only, freeze_once_set
+from app.kernel.database.db import Base, enum_check
+from app.kernel.mail.outbox import OutboxMessage
+from app.reporting.annual_report import domain
+from app.reporting.annual_report.domain import DocumentState, PaperKind, SignatureAnswer
+
+_CURRENT = text("replaced_on IS NULL")
+
+
+class YearDocument(Base):
+    """An årsredovisning, a delårsrapport or a verksamhetsplan och budget."""
+
+    __tablename__ = "year_document"
+    __table_args__ = (
+        enum_check("kind", PaperKind),
+        enum_check("state", DocumentState),
+        Index(
+            "uq_year_document_current",
+            "kind",
+            "year",
+            unique=True,
+            sqlite_where=_CURRENT,
+            postgresql_where=_CURRENT,
+        ),
+        CheckConstraint("state = 'drafting' OR frozen_id IS NOT NULL", name="frozen_has_file"),
+        CheckConstraint(
+            "(state IN ('drafting', 'proposed')) = (adopted_on IS NULL)", name="adopted_some_day"
+        ),
+        CheckConstraint("adopted_on IS NULL OR record_id IS NOT NULL", name="adopted_by_paragraph"),
+        CheckConstraint("published_on IS NULL OR final_id IS NOT NULL", name="published_is_final"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    kind: Mapped[PaperKind]
+    year: Mapped[int]  # that it is about
+    state: Mapped[DocumentState] = mapped_column(default=DocumentState.DRAFTING)
+    until: Mapped[date | None]  # the last day of a delårsrapport's books, which newer ones leave
+    annexes: Mapped[list[str]] = mapped_column(JSON)  # the keys of those chosen
+    explanations: Mapped[dict[str, str]] = mapped_column(JSON)  # by what a failed check said
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
+    frozen_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # the latest
+    chapters: Mapped[str] = mapped_column(default="", deferred=True)  # as frozen, in JSON
+    figures_sha256: Mapped[str] = mapped_column(default="")  # tells when the books have changed
+    budget_id: Mapped[int | None]  # the version of the budget that a plan was frozen with
+    meeting_on: Mapped[date | None]  # when the frozen file stands on an agenda
+    # The attested §: the one that adopted it, or one that waits for the office to read it.
+    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
+    paragraph_label: Mapped[str] = mapped_column(default="")
+    clauses: Mapped[list[str]] = mapped_column(JSON)
+    adopted_on: Mapped[date | None]
+    final_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # what is sealed
+    signed_on: Mapped[date | None]
+    audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    audited_on: Mapped[date | None]
+    published_on: Mapped[date | None]
+    # When a corrected one was begun; only the register has it then.
+    replaced_on: Mapped[date | None]
+    replaces: Mapped[str] = mapped_column(default="")  # "§ 7 den 24 mars 2025" of the one before
+
+    case: Mapped[Case | None] = relationship()
+    frozen: Mapped[FileVersion | None] = relationship(foreign_keys=[frozen_id])
+    final: Mapped[FileVersion | None] = relationship(foreign_keys=[final_id])
+    audit: Mapped[FileVersion | None] = relationship(foreign_keys=[audit_id])
+    sections: Mapped[list[YearSection]] = relationship(
+        order_by="YearSection.position", cascade="all, delete-orphan"
+    )
+    signatures: Mapped[list[YearSignature]] = relationship(order_by="YearSignature.id")
+    sendings: Mapped[list[YearSending]] = relationship(order_by="YearSending.id")
+    discharges: Mapped[list[Discharge]] = relationship(
+        order_by="Discharge.id", cascade="all, delete-orphan"
+    )
+
+    @property
+    def title(self) -> str:
+        """Return "Årsredovisning 2024"."""
+        return domain.title(self.kind, self.year)
+
+    @property
+    def path(self) -> str:
+        """Return the address of its page."""
+        return domain.path(self.kind, self.year)
+
+
+class YearSection(Base):
+    """A heading with its prose; the key of a usual one says which tables stand under it."""
+
+    __tablename__ = "year_section"
+    __table_args__ = (CheckConstraint("heading <> ''", name="has_heading"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"), index=True)
+    position: Mapped[int]
+    key: Mapped[str] = mapped_column(default="")  # none for one of the association's own
+    heading: Mapped[str]
+    level: Mapped[int]
+    text: Mapped[str] = mapped_column(default="")
+    from_year: Mapped[int | None]  # whose text it still is
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class YearSignature(Base):
+    """That a regular has signed the frozen årsredovisning, or why she does not (rule F22)."""
+
+    __tablename__ = "year_signature"
+    __table_args__ = (
+        enum_check("way", SignatureAnswer),
+        UniqueConstraint("document_id", "person_id"),
+        CheckConstraint("(way = 'paper') = (paper_id IS NOT NULL)", name="paper_has_file"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    name: Mapped[str]
+    function: Mapped[str]  # in the board, as printed
+    member: Mapped[str]
+    way: Mapped[SignatureAnswer]
+    how: Mapped[str]  # the login's assurance; who saw the paper; why she does not sign
+    sha256: Mapped[str]
+    signed_on: Mapped[date]
+    noted_at: Mapped[datetime]
+    paper_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+
+
+class YearSending(Base):
+    """One mail with the document, to a member or to an auditor."""
+
+    __tablename__ = "year_sending"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"), index=True)
+    member_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
+    name: Mapped[str]
+    address: Mapped[str]
+    audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # that went along
+    sent_on: Mapped[date]
+    message_id: Mapped[int] = mapped_column(ForeignKey("outbox_message.id"))
+
+    message: Mapped[OutboxMessage] = relationship()
+
+
+class Discharge(Base):
+    """What one member has decided about the board's ansvarsfrihet for a year."""
+
+    __tablename__ = "discharge"
+    __table_args__ = (UniqueConstraint("document_id", "member_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"))
+    member_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
+    decided_on: Mapped[date]
+    granted: Mapped[bool]
+    remark: Mapped[str] = mapped_column(default="")
+    extract_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+
+    extract: Mapped[FileVersion | None] = relationship()
+
+
+append_only(YearSending)
+freeze_once_set(YearDocument, "adopted_on", "frozen_id", "chapters", "record_id", "paragraph_label")
+freeze_once_set(YearDocument, "final_id", "signed_on")

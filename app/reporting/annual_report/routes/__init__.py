@@ -1,0 +1,321 @@
+"""The list of the year's documents and the page of one, and what leads there from other pages."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import date
+from typing import TYPE_CHECKING, Any
+
+from flask import Blueprint, abort, render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.register.domain import CasePanel, DecisionCited
+from app.association.register.services import places_of
+from app.documents.files.domain import DOCX
+from app.finance.statements.queries import part_years
+from app.funding.figures.domain.exhibits import tables_in
+from app.funding.figures.services import as_word, as_workbook
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Permission, is_auditor
+from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.database import audit_log, db
+from app.kernel.http import ui, web
+from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.web import (
+    GET_POST,
+    ViewResponse,
+    download_xlsx,
+    flash_and_redirect,
+    redirect_to,
+)
+from app.kernel.mail import outbox
+from app.kernel.text.swedish import join_words
+from app.meetings.agenda.queries.by_link import can_log_in
+from app.reporting.annual_report import documents, domain, queries, services
+from app.reporting.annual_report.domain import (
+    READ_DOCUMENT,
+    DocumentState,
+    PaperKind,
+    journey,
+    outline,
+)
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.services.writing import begin
+
+if TYPE_CHECKING:
+    from app.association.register.models import Case
+    from app.documents.sealing.models import PdfExport
+
+pages = Blueprint("annual_report", __name__)
+
+YEAR = "<int(min=2000, max=2100):year>"
+NAME = f"<any({', '.join(domain.KIND_PATHS.values())}):name>"
+ONE = f"/aret/{YEAR}/{NAME}"
+KINDS = {name: kind for kind, name in domain.KIND_PATHS.items()}
+
+
+def load(year: int, name: str, needed: Permission) -> YearDocument:
+    """Return the document of an address, for somebody who may do this with it."""
+    found = db.or_404(queries.find(db.session(), KINDS[name], year))
+    authorize(needed, found)
+    return found
+
+
+def only_in(found: YearDocument, *states: DocumentState) -> YearDocument:
+    """Return a document that is in one of the states; the page of any other tells where it is."""
+    if found.state not in states:
+        abort(redirect_to("annual_report.document", **_at(found)))
+    return found
+
+
+def _at(found: YearDocument) -> dict[str, Any]:
+    return {"year": found.year, "name": domain.KIND_PATHS[found.kind]}
+
+
+@pages.app_template_global("year_document_url")
+def address(found: YearDocument, page: str = "document", **more: Any) -> str:
+    """Return the address of one of a document's pages."""
+    return url_for(f"annual_report.{page}", **_at(found), **more)
+
+
+def act(service: Callable[..., object], found: YearDocument, **more: Any) -> None:
+    """Do what a button asks for; what refuses it gets a page of its own."""
+    with db.transaction() as session:
+        service(session, actor=require_actor(), document_id=found.id, **more)
+
+
+def done(sentence: str, found: YearDocument, page: str = "document", **more: Any) -> ViewResponse:
+    """Go on to one of a document's pages, where the sentence stands above it."""
+    return flash_and_redirect(sentence, f"annual_report.{page}", **_at(found), **more)
+
+
+def state_tag(found: YearDocument) -> dict[str, str]:
+    """Return a document's state as a word and its shape."""
+    return {"state": domain.STATE_WORDS[found.state], "kind": domain.STATE_MARKS[found.state]}
+
+
+@pages.get("/aret/dokument")
+@requires(READ_DOCUMENT)
+def index() -> ViewResponse:
+    """List the documents year by year, with those that it is time to begin."""
+    session, now = db.session(), clock.today().year
+    rows = {(one.year, one.kind): state_tag(one) for one in queries.documents(session)}
+    if require_actor().may(domain.WRITE_DOCUMENT):
+        due = [
+            (now - 1, PaperKind.ANNUAL),
+            (now, PaperKind.PLAN),
+            (now, PaperKind.ANNUAL),
+            (now + 1, PaperKind.PLAN),
+        ]
+        due += [(now, PaperKind.INTERIM)] if association.charter(session).interim_report else []
+        rows = {key: {"state": "Inte påbörjad"} for key in due} | rows
+    years: dict[int, list[dict[str, str]]] = {}
+    for year, kind in sorted(rows, key=lambda key: (-key[0], list(PaperKind).index(key[1]))):
+        link = {"text": domain.title(kind, year), "href": domain.path(kind, year)}
+        years.setdefault(year, []).append(link | rows[year, kind])
+    return render_template("reporting/annual_report/index.html", years=years)
+
+
+@pages.route(ONE, methods=GET_POST)
+@requires(READ_DOCUMENT)
+def document(year: int, name: str) -> ViewResponse:
+    """Show how far a document has come and what is next; one that is not there is begun."""
+    session, actor, kind = db.session(), require_actor(), KINDS[name]
+    if request.method == "POST":
+        authorize(domain.WRITE_DOCUMENT, kind)
+        with db.transaction():
+            begin(session, actor=actor, kind=kind, year=year)
+        return web.redirect_to("annual_report.document", year=year, name=name)
+    found = queries.find(session, kind, year)
+    if found is None or not actor.may(READ_DOCUMENT, found):
+        return render_template(
+            "reporting/annual_report/unbegun.html",
+            name=domain.title(kind, year),
+            may_write=actor.may(domain.WRITE_DOCUMENT),
+            too_early=year > domain.last_year_to_begin(kind, clock.today()),
+            earlier=queries.before(session, kind, year),
+            sent_back=queries.sent_back(session, found) or queries.withdrawn(session, found),
+        )
+    step = journey.next_step(queries.standing(session, found))
+    drafting = found.state is DocumentState.DRAFTING
+    return render_template(
+        "reporting/annual_report/draft.html" if drafting else "reporting/annual_report/frozen.html",
+        found=found,
+        tag=state_tag(found),
+        step=step,
+        withdrawn=queries.withdrawn(session, found),
+        steps=_steps(found, step.stage),
+        entries=audit_log.list_entries(session, found),
+        **(_drafted if drafting else _frozen)(session, found),
+    )
+
+
+def _steps(found: YearDocument, current: journey.Stage | None) -> list[dict[str, str]]:
+    every = journey.stages(found.kind)
+    now = every.index(current) if current else len(every)
+    days = {
+        journey.Stage.DECIDE: found.adopted_on or found.meeting_on,
+        journey.Stage.SIGN: found.signed_on,
+        journey.Stage.AUDIT: found.audited_on,
+    }
+    return ui.stepper({one.value: ui.day_and_month(days.get(one)) for one in every}, now)
+
+
+def flaw_lines(found: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str, str]]:
+    """Return the flaws as "Det här saknas" lists them, each leading to where it is mended."""
+
+    def where(one: outline.Flaw) -> str:
+        if one.section_id:
+            return address(found, "section", section_id=one.section_id)
+        return address(found, "checks") if one.check else one.href
+
+    return [
+        {"text": one.text, "href": where(one), "kind": "missing" if one.stops else "warning"}
+        for one in flaws
+    ]
+
+
+def section_state(draft: outline.Draft, one: outline.Written) -> tuple[str, str]:
+    """Return the shape and the word of a section in a list."""
+    if one.text and any(remark.stops for remark in draft.remarks(one)):
+        return "missing", f"Från {one.from_year}, se fälten" if one.from_year else "Rätta ett fält"
+    if one.from_year:
+        return "warning", f"Från {one.from_year}"
+    if one.text:
+        return "done", "Skrivet"
+    usual = outline.usual(draft.computed.kind, one.key)
+    if usual.required:
+        return "missing", "Text saknas"
+    return "coming", "Räknas fram" if usual.exhibits else "Valfritt"
+
+
+def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
+    draft = services.draft_of(session, found)
+    rows, numbers = [], draft.numbers
+    for one in draft.sections:
+        kind, state = section_state(draft, one)
+        href = address(found, "section", section_id=one.id)
+        rows.append(
+            {"id": one.id, "anchor": f"avsnitt-{one.id}", "text": one.heading, "href": href}
+            | {"kind": kind, "state": state, "number": numbers.get(one.id, "")}
+        )
+    # What the list of sections says already is not said twice.
+    flaws = [one for one in draft.flaws if one.stops or not one.section_id]
+    days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
+    return {
+        "rows": rows,
+        "periods": days,
+        "sent_back": queries.sent_back(session, found),
+        "until": found.until if found.until in days else max(days, default=None),
+        "flaws": flaw_lines(found, flaws),
+        "annexes": [outline.ANNEX_WORDS[one] for one in draft.annexes],
+        "checks": len(draft.checks),
+    }
+
+
+def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
+    actor, awaited = require_actor(), queries.awaited(session, found)
+    able = can_log_in(session) if awaited else ()
+    cited = [DecisionCited(found.record_id, found.paragraph_label)] if found.record_id else []
+    return {
+        "may_write": actor.may(domain.WRITE_DOCUMENT),
+        "may_audit": actor.may(domain.HAND_IN_AUDIT),
+        "awaited": awaited,
+        "no_login": join_words(one.name for one in awaited if one.person_id not in able),
+        "may_sign": any(one.person_id == actor.person_id for one in awaited),
+        "how": documents.how,
+        "letter_of": outbox.get_status,
+        "changed": services.changed_since(session, found),
+        "export": queries.sealed(session, found),
+        "decision_href": next(iter(places_of(session, actor, cited).values()), ""),
+        "meeting": queries.meeting(session, found),
+        "answers": queries.members_answers(session, found) if found.audit_id else [],
+    }
+
+
+@pages.get(f"{ONE}/text")
+@requires(READ_DOCUMENT)
+def read(year: int, name: str) -> ViewResponse:
+    """Show the whole document as it is printed."""
+    found = load(year, name, READ_DOCUMENT)
+    paper = services.paper_of(db.session(), found)
+    changed = services.changed_since(db.session(), found)
+    return render_template(
+        "reporting/annual_report/read.html",
+        found=found,
+        paper=paper,
+        tag=state_tag(found),
+        changed=changed,
+    )
+
+
+@pages.get(f"{ONE}/dokument.docx")
+@requires(READ_DOCUMENT)
+def word(year: int, name: str) -> ViewResponse:
+    """Give the Word file: the kept bytes, or a draft as it stands now."""
+    session, found = db.session(), load(year, name, READ_DOCUMENT)
+    if found.state is not DocumentState.DRAFTING:
+        return web.download_stored(db.or_404(found.final or found.frozen))
+    content = as_word(session, services.paper_of(session, found))
+    return web.download(content, filename=f"{found.title}, utkast.docx", media_type=DOCX)
+
+
+@pages.get(f"{ONE}/tabeller.xlsx")
+@requires(READ_DOCUMENT)
+def workbook(year: int, name: str) -> ViewResponse:
+    """Give the document's tables as Excel."""
+    found = load(year, name, READ_DOCUMENT)
+    paper = services.paper_of(db.session(), found)
+    content = as_workbook(found.title, tables_in((*paper.chapters, *paper.annexes)))
+    return download_xlsx(content, found.title)
+
+
+@pages.get(f"{ONE}/filer/<int:file_id>")
+@requires(READ_DOCUMENT)
+def file(year: int, name: str, file_id: int) -> ViewResponse:
+    """Give the frozen file, or one that has come in about the document."""
+    found = load(year, name, READ_DOCUMENT)
+    return web.download_stored(queries.file_of(db.session(), found, file_id))
+
+
+def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """Return what this person has to do about the frozen documents."""
+    if not actor.may(READ_DOCUMENT):
+        return []
+    return [task for one in queries.under_way(session) if (task := _task(session, actor, one))]
+
+
+def _task(session: Session, actor: Actor, found: YearDocument) -> Task | None:
+    if found.state is DocumentState.ADOPTED and actor.may(domain.SIGN_DOCUMENT):
+        if any(one.person_id == actor.person_id for one in queries.awaited(session, found)):
+            text, due = f"Skriv under {found.title.lower()}", date(found.year + 1, 3, 31)
+            return Task(text, address(found, "sign"), due, mine=True, act="Läs och skriv under")
+    elif found.state is DocumentState.SIGNED and is_auditor(actor, None):
+        text = f"Lämna revisionsberättelsen för {found.year}"
+        return Task(text, address(found, "audit"), mine=True)
+    if not actor.may(domain.WRITE_DOCUMENT):
+        return None
+    if found.state is DocumentState.DRAFTING:
+        return Task(f"{found.title}: gör klart och lås igen", found.path)
+    step = journey.next_step(queries.standing(session, found))
+    if not step.page or step.stage is journey.Stage.AUDIT:
+        return None
+    href = f"{found.path}/{step.page}"
+    return Task(f"{found.title}: {step.label.lower()}", href, others=step.page == "ansvarsfrihet")
+
+
+def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+    """Return the way from a case to its document."""
+    found = queries.of_case(session, case.id)
+    if found is None or not actor.may(READ_DOCUMENT, found):
+        return CasePanel()
+    said = "Ersatt av en rättad version" if found.replaced_on else domain.STATE_WORDS[found.state]
+    link = PanelLink(found.title, address(found), note=said)
+    return CasePanel("Årets dokument", (link,))
+
+
+def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
+    """Say whether somebody may read the sealed PDF of a document of the year."""
+    found = queries.of_final(session, export.source_id)
+    return found is not None and READ_DOCUMENT.allows(actor, found)

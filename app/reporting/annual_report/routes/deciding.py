@@ -1,0 +1,287 @@
+"""A document's way from draft to ansvarsfrihet: frozen, adopted, signed, sent and audited."""
+
+from flask import render_template, request
+
+from app.association.accounts import queries as accounts
+from app.documents.screening import queries as screening
+from app.finance.budget import queries as budget
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http import ui, web
+from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.text.swedish import pluralize
+from app.reporting.annual_report import domain, forms, queries, routes, services
+from app.reporting.annual_report.domain import (
+    SIGN_DOCUMENT,
+    WRITE_DOCUMENT,
+    DocumentState,
+    PaperKind,
+)
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.routes import ONE, done, flaw_lines, load, only_in, pages
+from app.reporting.annual_report.services import adopting, sending, signing, writing
+from app.reporting.annual_report.services.sending import Recipient
+
+_RENEWED = " Bilagan på dagordningen är utbytt. Har kallelsen gått får styrelsen ett mejl om det."
+
+
+def _in(year: int, name: str, *states: DocumentState) -> YearDocument:
+    return only_in(load(year, name, WRITE_DOCUMENT), *states)
+
+
+@pages.route(f"{ONE}/las", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def freeze(year: int, name: str) -> ViewResponse:
+    """Show what is left to do, and freeze the document."""
+    found, form = _in(year, name, DocumentState.DRAFTING), forms.FreezeForm()
+    if form.run_on_submit(adopting.freeze, document_id=found.id):
+        renewed = _RENEWED if found.meeting_on else ""
+        return done(f"Dokumentet är låst.{renewed}", found)
+    draft = services.draft_of(db.session(), found)
+    flaws = draft.flaws
+    return form.render(
+        "reporting/annual_report/freeze.html",
+        found=found,
+        stopping=flaw_lines(found, [one for one in flaws if one.stops]),
+        warnings=flaw_lines(found, [one for one in flaws if not one.stops]),
+        finds=screening.list_unapproved_findings(db.session(), draft.finds(found.path)),
+    )
+
+
+@pages.route(f"{ONE}/las-upp", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def reopen(year: int, name: str) -> ViewResponse:
+    """Ask, then make a draft of a proposal."""
+    found = _in(year, name, DocumentState.PROPOSED)
+    if request.method != "POST":
+        return render_template("reporting/annual_report/reopen.html", found=found)
+    routes.act(adopting.reopen, found)
+    return done("Dokumentet är upplåst och följer dagens siffror igen.", found)
+
+
+@pages.route(f"{ONE}/dagordning", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def place(year: int, name: str) -> ViewResponse:
+    """Put the proposal on the agenda of a meeting of the board."""
+    found, ahead = _in(year, name, DocumentState.PROPOSED), budget.board_meetings(db.session())
+    form = forms.PlaceForm(data={"meeting_id": ahead[0].meeting_id if ahead else None})
+    form.meeting_id.choices = {str(one.meeting_id): ui.full_date(one.held_on) for one in ahead}
+    if form.run_on_submit(adopting.place, document_id=found.id):
+        return done(f"Ärendet står på dagordningen den {ui.long_date(found.meeting_on)}.", found)
+    told = "Kallelsen är skickad. Ledamöterna ser ärendet när du skickar en ny."
+    summoned = {str(one.meeting_id): told for one in ahead if one.summoned}
+    return form.render("reporting/annual_report/place.html", found=found, summoned=summoned)
+
+
+@pages.route(f"{ONE}/beslut", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def decision(year: int, name: str) -> ViewResponse:
+    """Show the attested § that waits, and ask what it means."""
+    found = _in(year, name, DocumentState.PROPOSED)
+    form = forms.DecisionForm(version=found.frozen_id)
+    came = queries.paragraph(db.session(), found)
+    if came is None:
+        return web.redirect_to("annual_report.document", year=year, name=name)
+    if form.is_stale():
+        return web.redirect_to("annual_report.decision", year=year, name=name)
+    adopts = form.adopts.data == "yes"
+    if form.validate_on_submit() and form.run_service(
+        adopting.state_decision, actor=require_actor(), document_id=found.id, adopts=adopts
+    ):
+        return done("Dokumentet är fastställt." if adopts else "Dokumentet är upplåst.", found)
+    return form.render("reporting/annual_report/decision.html", found=found, came=came)
+
+
+def _after_signing(found: YearDocument, sentence: str) -> ViewResponse:
+    whole = " Nu är årsredovisningen underskriven och förseglas." if found.signed_on else ""
+    return done(sentence + whole, found)
+
+
+@pages.route(f"{ONE}/skriv-under", methods=GET_POST)
+@requires(SIGN_DOCUMENT)
+def sign(year: int, name: str) -> ViewResponse:
+    """Sign the adopted årsredovisning after strong login."""
+    session, actor, found = db.session(), require_actor(), load(year, name, SIGN_DOCUMENT)
+    me = [one for one in queries.awaited(session, found) if one.person_id == actor.person_id]
+    if not me:
+        return web.redirect_to("annual_report.document", year=year, name=name)
+    form = forms.SignForm(data={"sha256": db.or_404(found.frozen).sha256})
+    if form.run_on_submit(signing.sign, document_id=found.id):
+        return _after_signing(found, "Du har skrivit under.")
+    return form.render(
+        "reporting/annual_report/sign.html",
+        found=found,
+        me=me[0],
+        changed=services.changed_since(session, found),
+        has=accounts.second_factors(session, actor.user_id),
+    )
+
+
+def _names(found: YearDocument) -> dict[str, str]:
+    awaited = queries.awaited(db.session(), found)
+    return {str(one.person_id): f"{one.name}, {one.function}" for one in awaited}
+
+
+@pages.route(f"{ONE}/pa-papper", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def on_paper(year: int, name: str) -> ViewResponse:
+    """Note signatures on paper."""
+    found, form = _in(year, name, DocumentState.ADOPTED), forms.PaperForm()
+    form.person_ids.choices = _names(found)
+    if form.run_on_submit(signing.sign_on_paper, document_id=found.id):
+        return _after_signing(found, "Underskrifterna är införda.")
+    return form.render("reporting/annual_report/on_paper.html", found=found)
+
+
+@pages.route(f"{ONE}/skriver-inte-under", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def excuse(year: int, name: str) -> ViewResponse:
+    """Note that a regular does not sign."""
+    found, form = _in(year, name, DocumentState.ADOPTED), forms.ExcuseForm()
+    form.person_id.choices = _names(found)
+    if form.run_on_submit(signing.excuse, document_id=found.id):
+        return _after_signing(found, "Anteckningen är sparad.")
+    return form.render("reporting/annual_report/excuse.html", found=found)
+
+
+@pages.post(f"{ONE}/underskrifter/<int:signature_id>/ta-bort")
+@requires(WRITE_DOCUMENT)
+def take_back(year: int, name: str, signature_id: int) -> ViewResponse:
+    """Take back what the office has noted about a signature."""
+    found = load(year, name, WRITE_DOCUMENT)
+    routes.act(signing.take_back, found, signature_id=signature_id)
+    return done("Anteckningen är borttagen, och underskriften väntas igen.", found)
+
+
+@pages.route(f"{ONE}/ratta", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def correct(year: int, name: str) -> ViewResponse:
+    """Ask why, then begin a corrected version of an adopted document."""
+    decided = DocumentState.ADOPTED, DocumentState.SIGNED, DocumentState.AUDITED
+    found, form = _in(year, name, *decided), forms.CorrectionForm()
+    if form.run_on_submit(writing.begin_correction, document_id=found.id):
+        return done("En rättad version är påbörjad.", found)
+    return form.render("reporting/annual_report/correct.html", found=found)
+
+
+_AUDITED = (DocumentState.AUDITED, DocumentState.CLOSED)
+
+
+def _send_form(found: YearDocument) -> forms.SendForm:
+    """Offer members and auditors; those who have not got these very papers are ticked."""
+    session = db.session()
+    addresses = budget.addresses(session) | queries.last_addresses(session)
+    members = {
+        f"m{one.member_id}": Recipient(one.name, addresses.get(one.member_id, ""), one.member_id)
+        for one in queries.discharges(session, found.year)
+    }
+    auditors = {
+        f"r{one.person_id}": Recipient(f"{one.name}, revisor", one.email)
+        for one in queries.auditors(session)
+    }
+    have = {one.name for one in found.sendings if one.audit_id == found.audit_id}
+    usual = members if found.audit_id or found.kind is PaperKind.PLAN else members | auditors
+    ticked = [key for key, one in usual.items() if one.name not in have]
+    return forms.send_form(members | auditors, ticked)
+
+
+@pages.route(f"{ONE}/skicka", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def send(year: int, name: str) -> ViewResponse:
+    """Mail the document to members and auditors."""
+    found = load(year, name, WRITE_DOCUMENT)
+    if found.final_id is None:
+        return web.redirect_to("annual_report.document", year=year, name=name)
+    form = _send_form(found)
+    if form.validate_on_submit():
+        letters = form.run_for_result(
+            sending.send,
+            actor=require_actor(),
+            document_id=found.id,
+            recipients=form.recipients(),
+            message=form.message.data or "",
+        )
+        if letters:
+            return done(f"{pluralize(letters, 'Ett brev', 'brev')} skickas nu.", found)
+        if letters == 0:
+            return done("Mottagarna har redan fått samma handlingar i dag.", found)
+    file = queries.best_file(db.session(), found)
+    changed = services.changed_since(db.session(), found)
+    return form.render("reporting/annual_report/send.html", found=found, file=file, changed=changed)
+
+
+@pages.route(f"{ONE}/revisionsberattelse", methods=GET_POST)
+@requires(domain.HAND_IN_AUDIT)
+def audit(year: int, name: str) -> ViewResponse:
+    """Hand in the revisionsberättelse."""
+    found = only_in(load(year, name, domain.HAND_IN_AUDIT), DocumentState.SIGNED, *_AUDITED)
+    form = forms.AuditForm()
+    if form.run_on_submit(sending.take_audit, document_id=found.id):
+        return done("Revisionsberättelsen är lämnad och registrerad.", found)
+    form.version.data = found.audit_id
+    return form.render("reporting/annual_report/audit.html", found=found)
+
+
+@pages.get(f"{ONE}/ansvarsfrihet")
+@requires(domain.READ_DOCUMENT)
+def discharges(year: int, name: str) -> ViewResponse:
+    """Show each member's decision on ansvarsfrihet."""
+    found = only_in(load(year, name, domain.READ_DOCUMENT), *_AUDITED)
+    return render_template(
+        "reporting/annual_report/discharges.html",
+        found=found,
+        answers=queries.members_answers(db.session(), found),
+        may_write=require_actor().may(WRITE_DOCUMENT),
+    )
+
+
+@pages.route(f"{ONE}/ansvarsfrihet/<int:member_id>", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def discharge(year: int, name: str, member_id: int) -> ViewResponse:
+    """Note, correct or take back one member's decision."""
+    found = _in(year, name, *_AUDITED)
+    rows = queries.discharges(db.session(), year)
+    row = db.or_404(next((one for one in rows if one.member_id == member_id), None))
+    granted = {True: "yes", False: "no", None: None}[row.granted]
+    stored = {"granted": granted, "day": row.decided_on, "remark": row.remark}
+    form = forms.DischargeForm(data=stored, version=sending.version_of(row))
+    at = {"document_id": found.id, "member_id": member_id}
+    if request.form.get("do") == "remove":
+        if row.decided_on and form.is_stale():
+            return web.redirect_to(".discharge", year=year, name=name, member_id=member_id)
+        with db.transaction() as session:
+            sending.remove_discharge(session, actor=require_actor(), **at)
+        return done(f"Beslutet från {row.name} är borttaget.", found, "discharges")
+    if form.run_on_submit(sending.note_discharge, **at):
+        return done(f"Beslutet från {row.name} är infört.", found, "discharges")
+    form.version.data = sending.version_of(row)
+    return form.render("reporting/annual_report/discharge.html", found=found, row=row)
+
+
+@pages.post(f"{ONE}/publicera")
+@requires(WRITE_DOCUMENT)
+def publish(year: int, name: str) -> ViewResponse:
+    """Put the document on the web, or take it off."""
+    found, shown = load(year, name, WRITE_DOCUMENT), request.form.get("public") == "yes"
+    routes.act(sending.publish, found, public=shown)
+    return done("Dokumentet är publicerat." if shown else "Dokumentet visas inte längre.", found)
+
+
+@pages.get("/arsredovisningar")
+@requires(PUBLIC)
+def public() -> ViewResponse:
+    """List what the association has published."""
+    return render_template(
+        "reporting/annual_report/public.html", published=queries.published(db.session())
+    )
+
+
+@pages.get(f"/arsredovisningar/{routes.YEAR}/{routes.NAME}")
+@requires(PUBLIC)
+def public_file(year: int, name: str) -> ViewResponse:
+    """Give a published document, as the sealed PDF once there is one."""
+    found = queries.find(db.session(), routes.KINDS[name], year)
+    if found is None or found.published_on is None:
+        raise NotFound
+    return web.download_stored(queries.best_file(db.session(), found))

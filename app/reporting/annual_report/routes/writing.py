@@ -1,0 +1,188 @@
+"""Writing a document of the year: its sections, its annexes, its notes on failed checks."""
+
+from flask import jsonify, render_template, request
+
+from app.kernel.database import audit_log, db
+from app.kernel.http import web
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import coerce_id
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.reporting.annual_report import forms, queries, routes, services
+from app.reporting.annual_report.domain import WRITE_DOCUMENT, DocumentState, outline
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.routes import ONE, done, load, only_in, pages, section_state
+from app.reporting.annual_report.services import writing
+
+_SECTION = f"{ONE}/avsnitt/<int:section_id>"
+
+
+def _draft(year: int, name: str) -> YearDocument:
+    """Return a document to write in; what is sent to a frozen one is refused and shown again."""
+    found = load(year, name, WRITE_DOCUMENT)
+    return found if request.method == "POST" else only_in(found, DocumentState.DRAFTING)
+
+
+def _written(found: YearDocument, section_id: int) -> tuple[outline.Draft, outline.Written]:
+    draft = services.draft_of(db.session(), found, annexes=False)
+    return draft, next(one for one in draft.sections if one.id == section_id)
+
+
+def _remarks(draft: outline.Draft, written: outline.Written) -> dict[str, str]:
+    """Return what the page says about a text, and says anew at every save."""
+    found = draft.in_text(written)
+    return {
+        "wrong": " ".join(one.text for one in found if one.stops),
+        "typed": " ".join(one.text for one in found if not one.stops),
+    }
+
+
+@pages.route(_SECTION, methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def section(year: int, name: str, section_id: int) -> ViewResponse:
+    """Write one section, with the fields to choose from and how it will read."""
+    found = _draft(year, name)
+    row = queries.section(found, section_id)
+    form = forms.SectionForm(obj=row)
+    go_on = request.form.get("do") == "next"
+    if form.run_on_submit(
+        writing.write, document_id=found.id, section_id=section_id, read_through=go_on
+    ):
+        if web.wants_json():
+            return web.autosave_ok(
+                form, version=row.version_id, told=_remarks(*_written(found, section_id))
+            )
+        return _saved(found, section_id, go_on=go_on)
+    if form.summary_errors and web.wants_json():
+        return web.autosave_failed(form)
+    draft, written = _written(found, section_id)
+    usual = outline.usual(found.kind, written.key)
+    form.text.flags.optional = not usual.required
+    return form.render(
+        "reporting/annual_report/section.html",
+        found=found,
+        written=written,
+        usual=usual,
+        chapter=draft.chapter(written),
+        told=_remarks(draft, written),
+        fields=list(draft.computed.fields.values()),
+        others=[(one, *section_state(draft, one)) for one in draft.sections],
+        entries=audit_log.list_entries(db.session(), row),
+    )
+
+
+def _saved(found: YearDocument, section_id: int, *, go_on: bool) -> ViewResponse:
+    order = [one.id for one in found.sections]
+    sentence = f"Avsnittet ”{queries.section(found, section_id).heading}” är sparat."
+    if not go_on:
+        return done(sentence, found, "section", section_id=section_id, _anchor="utskrift")
+    if following := order[order.index(section_id) + 1 :]:
+        return done(sentence, found, "section", section_id=following[0])
+    return done(sentence, found)
+
+
+@pages.route(f"{ONE}/avsnitt/nytt", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def new_section(year: int, name: str) -> ViewResponse:
+    """Add a section of one's own."""
+    found = _draft(year, name)
+    form = forms.NewSectionForm(data={"after_id": found.sections[-1].id})
+    form.after_id.choices = {str(one.id): one.heading for one in found.sections}
+    if form.validate_on_submit() and (
+        made := form.run_for_result(
+            writing.add_section, actor=require_actor(), document_id=found.id, **form.service_kwargs
+        )
+    ):
+        return done("Avsnittet är tillagt.", found, "section", section_id=made.id)
+    return form.render("reporting/annual_report/new_section.html", found=found)
+
+
+@pages.route(f"{_SECTION}/ta-bort", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
+    """Ask, then remove a section of one's own."""
+    found = _draft(year, name)
+    heading = queries.section(found, section_id).heading
+    if request.method != "POST":
+        told = "Texten går att läsa under Händelser efteråt."
+        return _asking(found, f"Ta bort avsnittet ”{heading}”?", told, "Ta bort avsnittet")
+    routes.act(writing.remove_section, found, section_id=section_id)
+    return done(f"Avsnittet ”{heading}” är borttaget.", found)
+
+
+@pages.route(f"{ONE}/ta-bort", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def discard(year: int, name: str) -> ViewResponse:
+    """Ask, then remove a draft that was begun by mistake."""
+    found = _draft(year, name)
+    if request.method != "POST":
+        told = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
+        return _asking(found, "Ta bort utkastet?", told, "Ta bort utkastet")
+    routes.act(writing.discard, found)
+    return web.flash_and_redirect("Utkastet är borttaget.", "annual_report.index")
+
+
+def _asking(found: YearDocument, question: str, consequence: str, label: str) -> ViewResponse:
+    words = {"question": question, "consequence": consequence, "label": label}
+    return render_template("reporting/annual_report/confirm.html", found=found, **words)
+
+
+@pages.post(f"{ONE}/ordning")
+@requires(WRITE_DOCUMENT)
+def order(year: int, name: str) -> ViewResponse:
+    """Move one section ("up:5", "down:5"), or put all in the order that was dragged."""
+    found = _draft(year, name)
+    wanted = [coerce_id(part) for part in request.form.get("order", "").split(",") if part]
+    act, _, number = request.form.get("do", "").partition(":")
+    if not wanted:
+        one = queries.section(found, coerce_id(number)).id
+        wanted = outline.moved([row.id for row in found.sections], one, -1 if act == "up" else 1)
+    routes.act(writing.order_sections, found, order=wanted)
+    if web.wants_json():
+        numbers = services.draft_of(db.session(), found, annexes=False).numbers
+        return jsonify(rows={one: {"number": numbers.get(one, "")} for one in wanted})
+    anchor = f"avsnitt-{number}" if number else None
+    return web.redirect_to("annual_report.document", year=year, name=name, _anchor=anchor)
+
+
+@pages.route(f"{ONE}/bilagor", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def annexes(year: int, name: str) -> ViewResponse:
+    """Choose the annexes."""
+    found = _draft(year, name)
+    form = forms.AnnexForm(data={"annexes": found.annexes})
+    form.annexes.choices = {
+        one.value: outline.ANNEX_WORDS[one] for one in outline.ANNEXES[found.kind]
+    }
+    if form.run_on_submit(
+        writing.choose_annexes, document_id=found.id, annexes=form.annexes.data or ()
+    ):
+        return done("Bilagorna är valda.", found)
+    return form.render("reporting/annual_report/annexes.html", found=found)
+
+
+@pages.post(f"{ONE}/period")
+@requires(WRITE_DOCUMENT)
+def period(year: int, name: str) -> ViewResponse:
+    """Choose which part of the year a delårsrapport is about."""
+    found, until = _draft(year, name), request.form.get("until", "")
+    routes.act(writing.choose_period, found, until=until)
+    return done("Perioden är ändrad. Läs att texten stämmer med de nya siffrorna.", found)
+
+
+@pages.route(f"{ONE}/avvikelser", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def checks(year: int, name: str) -> ViewResponse:
+    """Show the failed checks, each with where it is mended and a note to explain it in."""
+    found = _draft(year, name)
+    form = forms.ExplainForm(data={"text": found.explanations.get(request.form.get("key", ""), "")})
+    if form.run_on_submit(writing.explain, document_id=found.id):
+        told = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
+        return done(told, found, "checks")
+    rows = []
+    for number, one in enumerate(services.draft_of(db.session(), found, annexes=False).checks):
+        stored = {"key": one.key, "text": found.explanations.get(one.key, "")}
+        own = form if form.key.data == one.key else forms.ExplainForm(formdata=None, data=stored)
+        own.key.id, own.text.id = f"key-{number}", f"text-{number}"
+        own.text.label.field_id = own.text.id
+        rows.append((one, own, bool(stored["text"])))
+    return form.render("reporting/annual_report/checks.html", found=found, rows=rows)

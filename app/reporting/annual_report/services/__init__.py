@@ -1,0 +1,201 @@
+"""What the services share: the lock, the log, files that come in, and the document as of today."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from typing import TYPE_CHECKING, NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection
+from app.documents.files.services import check_upload, store
+from app.finance.budget import queries as budget
+from app.finance.statements.domain import MissingInput, Statements, checks
+from app.finance.statements.queries import statements
+from app.funding.figures.domain import keeping
+from app.funding.figures.domain.exhibits import Chapter, WholeDocument, as_annex, tables_in
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, db
+from app.kernel.text.swedish import format_day
+from app.reporting.annual_report import documents, domain, queries
+from app.reporting.annual_report.domain import DOCUMENT_MACHINE, DocumentState, PaperKind
+from app.reporting.annual_report.domain.outline import (
+    ANNEX_WORDS,
+    ANNEXES,
+    AnnexKind,
+    Draft,
+    Written,
+)
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.goals import domain as goals_domain
+from app.reporting.goals import queries as goal_queries
+from app.reporting.indicators.services import report_chapters
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+note = audit_log.Recorder("year_document")
+advance = audit_log.Transitioner(DOCUMENT_MACHINE)
+
+
+def locked_in(session: Session, document_id: int, state: DocumentState) -> YearDocument:
+    """Return a draft or a proposal, locked until the commit.
+
+    Raises:
+        DomainError: ``year_document.frozen`` or ``.not_proposed`` when it is in another state.
+    """
+    found = queries.document(session, document_id, locked=True)
+    if found.state is state:
+        return found
+    if state is DocumentState.DRAFTING:
+        raise DomainError("year_document.frozen")
+    raise DomainError("year_document.not_proposed")
+
+
+def check_day(day: date, first: date) -> None:
+    """Refuse a day before the first possible one, or one that has not been.
+
+    Raises:
+        DomainError: ``year_document.day_outside`` on ``day``.
+    """
+    if not first <= day <= clock.today():
+        raise DomainError("year_document.day_outside", field="day", first=format_day(first))
+
+
+@dataclass(frozen=True, slots=True)
+class Upload:
+    """A file as it was handed in."""
+
+    filename: str
+    content: bytes
+
+
+def take_in(
+    session: Session,
+    actor: Actor | None,
+    found: YearDocument,
+    file: Upload,
+    *,
+    what: str,
+    sender: str,
+) -> FileVersion:
+    """Keep a file and register it as come in today, in the document's case (rule O1).
+
+    Raises:
+        DomainError: on ``file`` when it is not what its name says.
+    """
+    stored = store(
+        session,
+        actor=actor,
+        kind="bilaga",
+        title=what,
+        filename=file.filename,
+        media_type=check_upload(file.filename, file.content),
+        content=file.content,
+    )
+    register.register_record(
+        session,
+        actor=actor,
+        case_id=db.or_404(found.case_id),
+        content=what,
+        direction=RecordDirection.IN,
+        counterpart=sender,
+        file_version_ids=[stored.id],
+    )
+    return stored
+
+
+_BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
+
+
+def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
+    """Return the text with today's figures; a page about one section does without ``annexes``."""
+    signed = queries.signed_tables(session, found.year - 1)
+    computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
+    goals = goal_queries.goals_table(session, found.year, results=found.kind is not PaperKind.PLAN)
+    annual = goals and found.kind is PaperKind.ANNUAL
+    if annual and (text := _goals_lack(session, found, whole=annexes)):
+        open_goals = MissingInput(text, f"/mal/{found.year}", stops=False)
+        computed = replace(computed, lacks=(*computed.lacks, open_goals))
+    chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
+    return Draft(
+        [db.from_row(Written, one) for one in found.sections],
+        computed,
+        goals,
+        {one: _annex(session, one, computed) for one in chosen},
+        found.explanations,
+    )
+
+
+def _goals_lack(session: Session, found: YearDocument, *, whole: bool) -> str:
+    final = goal_queries.final_year(session, found.year)
+    if final is None:
+        return f"Resultaten av förbundets mål för {found.year} är inte fastställda."
+    if whole and found.state is DocumentState.DRAFTING and goal_queries.is_outdated(session, final):
+        return (
+            f"Underlaget för målen {found.year} har ändrats sedan de fastställdes, och dokumentet "
+            "har de gamla siffrorna. Öppna året igen under Mål om de nya ska komma med."
+        )
+    return ""
+
+
+def _annex(session: Session, annex: AnnexKind, computed: Statements) -> tuple[Chapter, ...]:
+    heading, year = ANNEX_WORDS[annex], computed.year
+    if annex is AnnexKind.INITIATIVES:
+        parts = computed.exhibits.get("initiatives")
+        return (Chapter(heading, parts),) if parts else ()
+    if annex is AnnexKind.VIEWS:
+        return tuple(budget.views_chapters(session, year))
+    if annex is AnnexKind.INDICATORS:
+        chapters = report_chapters(session, year)
+    else:
+        papers = goals_domain.GoalDocument
+        which = papers.ACCOUNTS if annex is AnnexKind.SOCIAL else papers.SCORECARD
+        chapters = goal_queries.chapters(session, year, which)
+    return as_annex(heading, chapters) if chapters else ()
+
+
+def paper_of(session: Session, found: YearDocument) -> WholeDocument:
+    """Return a draft as it stands now, and any other document as it was frozen."""
+    if found.state is not DocumentState.DRAFTING:
+        return queries.frozen_paper(found)
+    today = clock.today()
+    board = queries.regulars(session, today)
+    return documents.paper(found, draft_of(session, found), board, today, documents.DRAFT)
+
+
+def plan_for_members(session: Session, year: int) -> WholeDocument | None:
+    """Return a year's verksamhetsplan for samråd, unless something would stop its freezing."""
+    found = queries.of_year(session, year).get(PaperKind.PLAN)
+    if found is None:
+        return None
+    if found.state is DocumentState.DRAFTING:
+        draft = draft_of(session, found)
+        if draft.finds(found.path) or any(one.stops for one in draft.flaws):
+            return None
+    return paper_of(session, found) if found.state in _BEFORE_THE_BOARD else None
+
+
+class Changes(NamedTuple):
+    """What today's figures would print otherwise: tables by caption, and the chief amounts."""
+
+    captions: Sequence[str]
+    amounts: Sequence[str]
+
+
+def changed_since(session: Session, found: YearDocument) -> Changes | None:
+    """Return what has changed since a document was frozen, if anything."""
+    if not domain.follows_books(found.kind, found.state):
+        return None
+    now = draft_of(session, found).tables
+    if keeping.digest(now) == found.figures_sha256:
+        return None
+    frozen = queries.frozen_paper(found)
+    then = [*tables_in((*frozen.chapters, *frozen.annexes))]
+    captions = keeping.changed(then, now)
+    return Changes(captions, [*checks.moved(then, now)]) if captions else None

@@ -1,0 +1,276 @@
+"""A document before the board: frozen, on an agenda, adopted by an attested § (rule DEC)."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.register import services as register
+from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
+from app.association.reminders.services import queue_letter
+from app.documents.screening import services as screening
+from app.finance.budget.queries import board_meetings
+from app.finance.budget.services import adopting as budget
+from app.funding.figures.domain import keeping
+from app.funding.figures.services import keep_as_word
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.services.annexes import add_stored, edit_annex
+from app.reporting.annual_report import documents, domain, notifications, queries
+from app.reporting.annual_report.domain import DocumentEvent, DocumentState, Meaning, PaperKind
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.services import advance, draft_of, locked_in, note, signing
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import AgendaItem
+
+
+def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: str = "") -> None:
+    """Keep text, figures and Word file as they are now; an agenda that has it gets the new file.
+
+    Raises:
+        DomainError: ``year_document.frozen``; ``.flawed`` while a field cannot be filled, a text is
+            missing or a check is neither mended nor explained (rule ADD); ``.holds_number`` on
+            ``release_reason`` (rule GDPR).
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    draft = draft_of(session, found)
+    if stopping := [one.text for one in draft.flaws if one.stops]:
+        raise DomainError("year_document.flawed", flaws=" ".join(stopping))
+    finds = draft.finds(found.path)
+    if screening.approve_or_list_findings(
+        session, actor=actor, findings=finds, reason=release_reason
+    ):
+        raise DomainError("year_document.holds_number", field="release_reason")
+    if found.kind is PaperKind.PLAN:
+        found.budget_id = budget.freeze(session, actor=actor, year=found.year)
+        draft = draft_of(session, found)  # the budget is no longer called a draft
+    found.case = found.case or register.open_case(session, actor=actor, heading=found.title)
+    today = clock.today()
+    paper = documents.paper(found, draft, queries.regulars(session, today), today)
+    found.frozen = keep_as_word(
+        session, paper, actor=actor, filename=f"{found.title}.docx", after=found.frozen
+    )
+    found.chapters, found.figures_sha256 = keeping.written(paper), keeping.digest(draft.tables)
+    sentence = f"låste dokumentet som version {found.frozen.number}"
+    advance(session, actor, found, DocumentEvent.FREEZE, sentence)
+    _renew_annex(session, actor, found)
+
+
+def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
+    """Change the file of an item that is there already, and leave what is written in it."""
+    for ahead in board_meetings(session):
+        at = {"meeting_id": ahead.meeting_id, "case_id": db.or_404(found.case_id)}
+        if item := meetings.item_about(session, **at):
+            _exchange(session, actor, found, item, summoned=ahead.summoned)
+            _stands_on(found, ahead.held_on)
+
+
+def _exchange(
+    session: Session, actor: Actor, found: YearDocument, item: AgendaItem, *, summoned: bool
+) -> None:
+    """Exchange the annex; after the kallelse its title says so, and the board is told."""
+    frozen = db.or_404(found.frozen)
+    annex = meetings.annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
+    if annex and summoned and annex.file_version_id != frozen.id:
+        title = f"{found.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
+        edit_annex(
+            session,
+            actor=actor,
+            title=title,
+            meeting=item.meeting,
+            number=annex.number,
+            secrecy=annex.secrecy,
+        )
+        letter = notifications.exchanged(session, found, item.meeting.body_id, item.meeting.held_on)
+        queue_letter(session, letter, found)
+    papers = [(found.title, frozen.id, "")]
+    add_stored(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
+
+
+def reopen(session: Session, *, actor: Actor, document_id: int) -> None:
+    """Make a draft of a proposal again; the frozen file stays in the register.
+
+    Raises:
+        DomainError: ``year_document.not_proposed``.
+    """
+    found = locked_in(session, document_id, DocumentState.PROPOSED)
+    _reopen(session, actor, found, "låste upp dokumentet")
+
+
+def _reopen(
+    session: Session, actor: Actor | None, found: YearDocument, sentence: str, sent_back: str = ""
+) -> None:
+    if found.budget_id is not None:
+        budget.unlock(session, actor=actor, budget_id=found.budget_id)
+    found.budget_id = found.meeting_on = None
+    advance(session, actor, found, DocumentEvent.REOPEN, sentence, sent_back=sent_back)
+
+
+def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) -> None:
+    """Put a proposal on the agenda of a meeting of the board, and off any other.
+
+    Raises:
+        DomainError: ``year_document.not_proposed``; ``.no_meeting`` on ``meeting_id``.
+    """
+    found = locked_in(session, document_id, DocumentState.PROPOSED)
+    meeting = next((one for one in board_meetings(session) if one.meeting_id == meeting_id), None)
+    if meeting is None:
+        raise DomainError("year_document.no_meeting", field="meeting_id")
+    matter = _matter(session, found)
+    if meetings.item_about(session, meeting_id=meeting_id, case_id=matter.case_id):
+        _renew_annex(session, actor, found)
+    else:
+        register.matter_taken_off(session, actor, matter.case_id)
+        register.matter_placed(session, actor, meeting_id, matter)
+    _stands_on(found, meeting.held_on)
+    sentence = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
+    note(session, actor, found, "placed", sentence)
+
+
+def _stands_on(found: YearDocument, day: date) -> None:
+    found.meeting_on = date(day.year, day.month, day.day)
+    _forget_paragraph(found)
+
+
+def _forget_paragraph(found: YearDocument) -> None:
+    found.record_id, found.paragraph_label, found.clauses = None, "", []
+
+
+def _matter(session: Session, found: YearDocument) -> AgendaMatter:
+    background = domain.background(found.kind, found.year)
+    replacing = f"låta den rättade versionen ersätta den som fastställdes i {found.replaces}"
+    return AgendaMatter(
+        db.or_404(found.case_id),
+        found.title,
+        background=f"{queries.withdrawn(session, found)} {background}".strip(),
+        clauses=(
+            *domain.proposal(found.kind, found.year),
+            *([replacing] if found.replaces else []),
+        ),
+        papers=(MatterPaper(found.title, db.or_404(found.frozen_id)),),
+    )
+
+
+def _waits(found: YearDocument) -> bool:
+    return found.state is DocumentState.PROPOSED and not (found.meeting_on or found.record_id)
+
+
+def waiting(session: Session) -> tuple[AgendaMatter, ...]:
+    """Return the proposals that stand on no agenda."""
+    proposed = queries.in_state(session, DocumentState.PROPOSED)
+    return tuple(_matter(session, one) for one in proposed if _waits(one))
+
+
+def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
+    """Put a waiting proposal on an agenda, and say whether the case was one."""
+    found = queries.of_case(session, case_id)
+    if found is None or not _waits(found):
+        return False
+    place(session, actor=actor, document_id=found.id, meeting_id=meeting_id)
+    return True
+
+
+def _on_agenda(session: Session, case_id: int) -> YearDocument | None:
+    found = queries.of_case(session, case_id)
+    return found if found and found.meeting_on and not found.adopted_on else None
+
+
+def lost(session: Session, actor: Actor | None, case_id: int) -> None:
+    """Let a proposal wait again when its case has left the agenda."""
+    if found := _on_agenda(session, case_id):
+        found.meeting_on = None
+        note(session, actor, found, "left_agenda", "tog ärendet från dagordningen")
+
+
+def moved(session: Session, case_id: int, held_on: date) -> None:
+    """Let the day that a proposal comes up follow its meeting."""
+    if found := _on_agenda(session, case_id):
+        _stands_on(found, held_on)
+
+
+def returns_itself(session: Session, case_id: int) -> bool:
+    """Say whether a case is a document's: put off, it comes back with its newest file."""
+    found = queries.of_case(session, case_id)
+    return found is not None and found.adopted_on is None
+
+
+def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> None:
+    """Let the board's attested § adopt the file that it had before it, or send it back.
+
+    A § in other words, or about an earlier version, waits for the office to say what it means.
+    """
+    found = queries.of_case(session, came.case_id)
+    if found is None or found.replaced_on or came.body_name != association.board(session).name:
+        return
+    found = queries.document(session, found.id, locked=True)
+    if found.adopted_on is not None:
+        return
+    meant = domain.meaning(found.kind, found.year, came.clauses)
+    had_it = found.meeting_on is not None and found.meeting_on == came.meeting_on
+    where = domain.decided_in(came.paragraph_label, came.meeting_on)
+    if found.meeting_on is not None and not had_it:
+        note(session, None, found, "overtaken", f"tog emot {where}; ärendet tas upp på nytt")
+        return
+    found.meeting_on = None
+    if meant is Meaning.RETURNS and had_it:
+        _send_back(session, None, found, came)
+    elif meant in {Meaning.RETURNS, Meaning.TABLES}:
+        note(session, None, found, "put_off", f"tog emot {where}, som inte fastställer dokumentet")
+    else:
+        found.record_id, found.paragraph_label = came.record_id, came.paragraph_label
+        found.clauses = list(came.clauses)
+        if meant is Meaning.ADOPTS and had_it:
+            _adopt(session, None, found, came)
+        else:
+            note(session, None, found, "to_read", f"tog emot {where}, som kansliet behöver läsa")
+
+
+def state_decision(session: Session, *, actor: Actor, document_id: int, adopts: bool) -> None:
+    """Say whether the attested § that waits adopts the frozen version; if not, it is reopened.
+
+    Raises:
+        DomainError: ``year_document.not_proposed``, ``.no_paragraph``.
+    """
+    found = locked_in(session, document_id, DocumentState.PROPOSED)
+    came = queries.paragraph(session, found)
+    if came is None:
+        raise DomainError("year_document.no_paragraph")
+    if adopts:
+        _adopt(session, actor, found, came)
+        return
+    _forget_paragraph(found)
+    _send_back(session, actor, found, came)
+
+
+def _send_back(
+    session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
+) -> None:
+    where = domain.decided_in(came.paragraph_label, came.meeting_on)
+    why = f"Styrelsen beslutade i {where} att {' och att '.join(came.clauses)}".rstrip(".") + "."
+    sentence = f"låste upp dokumentet, som inte fastställdes i {where}"
+    _reopen(session, actor, found, sentence, sent_back=why if came.clauses else "")
+
+
+def _adopt(
+    session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
+) -> None:
+    day = came.meeting_on
+    where = domain.decided_in(came.paragraph_label, day)
+    found.adopted_on = date(day.year, day.month, day.day)
+    sentence = f"förde in att styrelsen fastställde dokumentet i {where}"
+    advance(session, actor, found, DocumentEvent.ADOPT, sentence)
+    if found.budget_id is not None:
+        budget.adopt_by(session, actor=actor, budget_id=found.budget_id, decision=came)
+    if found.kind is PaperKind.ANNUAL:
+        board = queries.awaited(session, found)
+        queue_letter(session, notifications.to_sign(session, found, board), found)
+    else:
+        signing.make_final(session, actor, found)

@@ -1,0 +1,295 @@
+"""Beginning a document of the year, or a corrected one, and writing it."""
+
+from collections.abc import Collection, Iterable, Sequence
+from datetime import timedelta
+
+from sqlalchemy import update
+from sqlalchemy.exc import IntegrityError
+from sqlalchemy.orm import Session
+
+from app.association.reminders.services import queue_letter
+from app.finance.statements.queries import part_years
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, db, editing
+from app.kernel.text.swedish import format_day, join_words
+from app.meetings.calendar.domain import DutyKind
+from app.meetings.calendar.services import unmark_duty
+from app.reporting.annual_report import domain, notifications, queries
+from app.reporting.annual_report.domain import DocumentState, PaperKind, outline
+from app.reporting.annual_report.models import YearDocument, YearSection
+from app.reporting.annual_report.services import draft_of, locked_in, note
+
+_LABELS = {"heading": "Rubrik", "text": "Text"}
+_SAME_SITTING = timedelta(minutes=15)
+
+
+def begin(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> YearDocument:
+    """Begin a document from the latest one of its kind, or from the usual headings; twice is once.
+
+    Raises:
+        DomainError: ``year_document.too_early``.
+    """
+    if found := queries.find(session, kind, year):
+        return found
+    if year > domain.last_year_to_begin(kind, clock.today()):
+        raise DomainError("year_document.too_early", title=domain.title(kind, year).lower())
+    earlier = queries.before(session, kind, year)
+    made = YearDocument(
+        kind=kind,
+        year=year,
+        annexes=list(earlier.annexes if earlier else outline.ANNEXES[kind][:1]),
+        explanations={},
+        clauses=[],
+        sections=_carried_over(earlier, year) if earlier else _sections(outline.OUTLINES[kind]),
+    )
+    try:
+        with session.begin_nested():
+            session.add(made)
+    except IntegrityError:  # two people at the same moment
+        return begin(session, actor=actor, kind=kind, year=year)
+    _keep_period(session, made)
+    start = f", med texten från {earlier.year}" if earlier else ""
+    note(session, actor, made, "begun", f"började på {made.title.lower()}{start}")
+    return made
+
+
+def _keep_period(session: Session, found: YearDocument) -> None:
+    """Tie a delårsrapport to the latest books, so that newer ones change nothing under its text."""
+    if found.kind is PaperKind.INTERIM and found.until is None:
+        found.until = max(part_years(session, found.year), default=None)
+
+
+def choose_period(session: Session, *, actor: Actor, document_id: int, until: str) -> None:
+    """Let a delårsrapport be made of the books that end on a day.
+
+    Raises:
+        DomainError: ``year_document.frozen``.
+        NotFound: when there are no such books.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
+    found.until = day = db.or_404({str(one): one for one in days}.get(until))
+    note(session, actor, found, "period_chosen", f"valde perioden till den {format_day(day)}")
+
+
+def _sections(rows: Iterable[outline.Usual | YearSection]) -> list[YearSection]:
+    """Return new sections with the headings of some others."""
+    return [
+        YearSection(position=at, key=one.key, heading=one.heading, level=one.level)
+        for at, one in enumerate(rows)
+    ]
+
+
+def _carried_over(earlier: YearDocument, year: int) -> list[YearSection]:
+    """Return the same with their texts; those of another year say which they are from."""
+    made = _sections(earlier.sections)
+    for new, old in zip(made, earlier.sections, strict=True):
+        new.text = old.text
+        if old.text and earlier.year != year:
+            new.from_year = old.from_year or earlier.year
+    return made
+
+
+def discard(session: Session, *, actor: Actor, document_id: int) -> None:
+    """Remove a draft that has never been frozen.
+
+    Raises:
+        DomainError: ``year_document.frozen``, ``.has_case``.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    if found.case_id is not None or found.replaces:
+        raise DomainError("year_document.has_case")
+    for one in found.sections:
+        _note_gone(session, actor, one)
+    note(session, actor, found, "discarded", f"tog bort utkastet {found.title}", gone=True)
+    session.delete(found)
+
+
+def write(
+    session: Session,
+    *,
+    actor: Actor,
+    document_id: int,
+    section_id: int,
+    version: int,
+    heading: str,
+    text: str,
+    read_through: bool = False,
+) -> YearSection:
+    """Save a section; last year's text becomes this year's when it is changed or ``read_through``.
+
+    Raises:
+        DomainError: ``year_document.frozen``; on ``heading`` when there is none.
+        EditConflict: with both texts, when somebody else saved first.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    section = queries.section(found, section_id)
+    _keep_period(session, found)
+    session.refresh(section)
+    values = {"heading": _heading(heading), "text": text.strip()}
+    earlier = editing.save(session, section, values, version=version, labels=_LABELS)
+    if earlier is None and not (read_through and section.from_year):
+        return section
+    section.from_year = None
+    if earlier is None:
+        note(session, actor, section, "confirmed", "angav att texten stämmer också i år")
+    elif not _goes_on(session, actor, section) or _loses_much(earlier["before"], section.text):
+        sentence = f"skrev i avsnittet ”{section.heading}”"
+        note(session, actor, section, "written", sentence, replaced=earlier["replaced"])
+    session.flush()
+    return section
+
+
+def _goes_on(session: Session, actor: Actor, section: YearSection) -> bool:
+    """Say whether the log tells of this sitting already: a text is saved every few seconds."""
+    return any(
+        one.user_id == actor.user_id
+        and one.action == "year_document.written"
+        and clock.now() - one.at < _SAME_SITTING
+        for one in audit_log.list_entries(session, section, limit=1)
+    )
+
+
+def _loses_much(before: dict[str, str], text: str) -> bool:
+    return len(before.get("text", "")) > 2 * len(text)
+
+
+def _heading(heading: str) -> str:
+    if not heading.strip():
+        raise DomainError("year_document.no_heading", field="heading")
+    return heading.strip()
+
+
+def add_section(
+    session: Session, *, actor: Actor, document_id: int, heading: str, level: int, after_id: int
+) -> YearSection:
+    """Add a section of the association's own after another.
+
+    Raises:
+        DomainError: ``year_document.frozen``; on ``heading`` when there is none.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    order = [one.id for one in found.sections]
+    at = order.index(queries.section(found, after_id).id) + 1
+    made = YearSection(position=at, heading=_heading(heading), level=level)
+    found.sections.append(made)
+    note(session, actor, found, "section_added", f"lade till avsnittet ”{made.heading}”")
+    _put_in_order(session, found, [*order[:at], made.id, *order[at:]])
+    return made
+
+
+def order_sections(
+    session: Session, *, actor: Actor, document_id: int, order: Sequence[int]
+) -> None:
+    """Put the sections in another order.
+
+    Raises:
+        DomainError: ``year_document.frozen``; ``.other_order`` when these are not its sections.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    if sorted(order) != sorted(one.id for one in found.sections):
+        raise DomainError("year_document.other_order")
+    _put_in_order(session, found, order)
+    note(session, actor, found, "ordered", "ändrade avsnittens ordning")
+
+
+def _put_in_order(session: Session, found: YearDocument, order: Sequence[int]) -> None:
+    # Past the sections' versions: whoever writes in one that is moved meets no conflict.
+    for position, section_id in enumerate(order):
+        session.execute(update(YearSection).filter_by(id=section_id).values(position=position))
+    session.expire(found, ["sections"])
+
+
+def remove_section(session: Session, *, actor: Actor, document_id: int, section_id: int) -> None:
+    """Remove a section of the association's own; its text can be read in the log.
+
+    Raises:
+        DomainError: ``year_document.frozen``, ``.usual_section``.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    section = queries.section(found, section_id)
+    if section.key:
+        raise DomainError("year_document.usual_section")
+    sentence = _note_gone(session, actor, section)
+    note(session, actor, found, "section_removed", sentence, replaced=[("Text", section.text)])
+    found.sections.remove(section)
+
+
+def _note_gone(session: Session, actor: Actor, section: YearSection) -> str:
+    sentence = f"tog bort avsnittet ”{section.heading}”"
+    note(session, actor, section, "removed", sentence, gone=True)
+    return sentence
+
+
+def choose_annexes(
+    session: Session, *, actor: Actor, document_id: int, annexes: Collection[str]
+) -> None:
+    """Let these of the annexes that its kind may have follow the document.
+
+    Raises:
+        DomainError: ``year_document.frozen``.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    chosen = [one for one in outline.ANNEXES[found.kind] if one in annexes]
+    found.annexes = list(chosen)
+    names = join_words(outline.ANNEX_WORDS[one] for one in chosen) or "inga"
+    note(session, actor, found, "annexes_chosen", f"valde bilagor: {names}")
+
+
+def explain(session: Session, *, actor: Actor, document_id: int, key: str, text: str) -> None:
+    """Explain a failed check in a note that is printed; no text takes the note away (rule ADD).
+
+    Raises:
+        DomainError: ``year_document.frozen``; ``.check_gone`` when the cells differ no more, or by
+            another amount.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    failed = {one.key: one for one in draft_of(session, found, annexes=False).checks}
+    if key not in failed:
+        raise DomainError("year_document.check_gone")
+    before = found.explanations.get(key, "")
+    every = {**found.explanations, key: text.strip()}
+    found.explanations = {one: said for one, said in every.items() if said}
+    did = "förklarade" if text.strip() else "tog bort förklaringen till"
+    replaced = [("Förklaring", before)] if before else []
+    sentence = f"{did} avvikelsen: {failed[key].text}"
+    note(session, actor, found, "explained", sentence, replaced=replaced)
+
+
+def begin_correction(
+    session: Session, *, actor: Actor, document_id: int, reason: str
+) -> YearDocument:
+    """Set an adopted document aside, and begin a draft with its text for a new decision.
+
+    Raises:
+        DomainError: ``year_document.not_adopted``, ``.answered``; on ``reason``.
+    """
+    old = queries.document(session, document_id, locked=True)
+    if old.adopted_on is None:
+        raise DomainError("year_document.not_adopted")
+    if old.discharges:
+        raise DomainError("year_document.answered")
+    if not reason.strip():
+        raise DomainError("year_document.no_cause", field="reason")
+    old.replaced_on, old.published_on = clock.today(), None
+    note(session, actor, old, "replaced", f"började rätta dokumentet: {reason.strip()}")
+    session.flush()
+    made = YearDocument(
+        kind=old.kind,
+        year=old.year,
+        until=old.until,
+        annexes=list(old.annexes),
+        explanations=dict(old.explanations),
+        clauses=[],
+        replaces=domain.decided_in(old.paragraph_label, old.adopted_on),
+        sections=_carried_over(old, old.year),
+    )
+    session.add(made)
+    sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"
+    note(session, actor, made, "begun", sentence, reason=reason.strip())
+    queue_letter(session, notifications.withdrawn(old, queries.withdrawn(session, made)), old)
+    if old.kind is PaperKind.ANNUAL and old.signed_on:
+        unmark_duty(session, actor=actor, year=old.year + 1, kind=DutyKind.ANNUAL_REPORT)
+    return made

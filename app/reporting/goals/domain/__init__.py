@@ -1,0 +1,102 @@
+"""The two documents, who may do what, and what Klubba says no with. Pure."""
+
+import re
+from enum import StrEnum
+
+from app.funding.figures.domain.showing import percent
+from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.errors import DomainError
+from app.kernel.text import sensitive
+
+SEE_GOALS = permission("social_accounts.see", is_office, is_board, is_auditor)
+EDIT_GOALS = permission("social_accounts.edit", is_office)
+
+
+class GoalDocument(StrEnum):
+    """What is made of a year's goals; the value stands in addresses."""
+
+    SCORECARD = "styrkort"
+    ACCOUNTS = "socialt-bokslut"
+
+
+DOCUMENT_WORDS = {GoalDocument.SCORECARD: "Styrkort", GoalDocument.ACCOUNTS: "Socialt bokslut"}
+
+# What a first year can begin with.
+USUAL_AREAS = {
+    "styrkort": ("Individen i centrum", "Arbetsprocesser", "Utveckling", "Ekonomi"),
+    "bokslut": (
+        "Samhälls- och medlemsnytta",
+        "Samordning",
+        "Deltagarnytta",
+        "Medarbetarnöjdhet",
+        "Jämlik samverkan",
+    ),
+}
+
+SENTENCES = {
+    "social.begun": "Målen för {year} är redan påbörjade.",
+    "social.no_start": "Välj vad året ska börja med.",
+    "social.final": (
+        "Styrkortet och det sociala bokslutet för {year} är slutliga. Öppna året igen under Mål "
+        "om något behöver ändras."
+    ),
+    "social.not_final": "Året är redan öppet för ändringar.",
+    "social.lacks": "Det går inte ännu. {lacks}",
+    "social.twice": "Det finns redan något i årets lista som heter så.",
+    "social.area_in_use": "Målområdet har mål. Flytta dem eller ta bort dem först.",
+    "social.no_target": "Skriv målvärdet som ett heltal, noll eller större.",
+    "social.over_hundred": "En andel är högst 100 procent.",
+    "social.no_share": (
+        "Skriv delen, helheten och vad som räknas, till exempel ”28 av 92 svarande”. Procenten "
+        "räknas fram."
+    ),
+    "social.no_number": "Skriv ett antal med siffror, till exempel 5.",
+    "social.no_comment": "Målet är inte uppnått. Skriv en kommentar om varför.",
+    "social.no_counts": "Fyll i alla talen, eller inget av dem. Inget tal är under noll.",
+    "social.over_whole": "Delen är större än helheten.",
+    "social.personal_number": "Texten innehåller ett personnummer ({number}). Ta bort det.",
+    "social.other_share": "{part} av {whole} är {right} %, men i texten står det {said} %.",
+    "example.own": "Du har själv skrivit i exemplet. Någon annan måste läsa det.",
+    "example.nobody": (
+        "Det finns ingen som kan läsa exemplet. Lägg först in en ordförande eller en kollega under "
+        "Förbundet."
+    ),
+    "example.changed": "Exemplet har ändrats sedan du öppnade det. Läs det igen.",
+    "example.say_what": "Skriv vad som gör att någon kan kännas igen.",
+    "example.say_why": "Klubba pekar ut ord i exemplet. Skriv varför ingen kan kännas igen ändå.",
+    "equivalents.no_table": (
+        "Klubba hittar ingen tabell med månader i filen. Spara SCB:s tabell över "
+        "helårsekvivalenter per månad som Excel eller csv, med både kod och text."
+    ),
+    "equivalents.lacks": "Filen saknar {what}. Välj det i Statistikdatabasen och spara en ny fil.",
+    "equivalents.unreadable": "På rad {row} står det ”{text}” där det ska stå ett antal.",
+    "equivalents.twice": "{what} står två gånger med olika tal, andra gången på rad {row}.",
+    "equivalents.over_whole": "{what}: {count} helårsekvivalenter, men bara {whole} invånare.",
+    "equivalents.too_many": (
+        "Filen har fler än {most} kommuner, och ingen av dem är medlem i förbundet. Välj bara "
+        "era kommuner och riket."
+    ),
+    "equivalents.too_large": "Filen är större än 5 MB. Välj bara era kommuner och riket.",
+    "equivalents.not_read": "{why}",
+    "equivalents.saved": "Filen är redan sparad.",
+}
+
+_PER_CENT = r"(?<![\d.,])(?P<said>\d{1,3})\s*(?:%|procent)"
+_PARTS = r"(?P<part>\d{1,3})\s*(?:av|/)\s*(?P<whole>[1-9]\d{0,3})"
+_SHARES = (
+    re.compile(rf"{_PER_CENT}\s*\({_PARTS}\)"),
+    re.compile(rf"(?<![\d/])(?<!\d\s){_PARTS}(?:\s[^\W\d]+)?\)?\s*\({_PER_CENT}\)"),
+)
+
+
+def check_texts(**texts: str) -> None:
+    """Refuse a personnummer, and per cent that the numbers beside it contradict (rule SHARE)."""
+    for field, text in texts.items():
+        if numbers := sensitive.truncated_personal_numbers(text):
+            raise DomainError("social.personal_number", field=field, number=numbers[0])
+        for found in (one for pattern in _SHARES for one in pattern.finditer(text)):
+            right = percent(int(found["part"]), int(found["whole"]))
+            if right != int(found["said"]):
+                raise DomainError(
+                    "social.other_share", field=field, right=right, **found.groupdict()
+                )

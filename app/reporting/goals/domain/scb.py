@@ -1,0 +1,261 @@
+"""SCB's table of helårsekvivalenter, however Statistikdatabasen was asked to lay it out. Pure.
+
+Each number is known by what stands before it in its row and over it in its column. So the same
+reading serves variables as rows or as columns, headings in one row or several, and names that are
+written only where they change.
+"""
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import lru_cache
+
+from app.funding.figures.domain import GENDERS, Gender
+from app.funding.figures.domain.showing import number
+from app.kernel.core.errors import DomainError
+from app.kernel.text.cleaning import clean_line, fold_for_search
+from app.reporting.goals.domain import equivalents
+from app.reporting.goals.domain.equivalents import NATION, Figures, Key, among
+
+MOST_REGIONS = 30
+_SUM, _INHABITANTS, _AGES = "sum", "inhabitants", "20-64"
+_BENEFITS = {
+    "sickness": r"sjukpenning\S*",
+    "compensation": r"sjuk- och aktivitets\w+",
+    "unemployment": r"arbetslöshet\w*",
+    "measures": r"arbetsmarknads\w+",
+    "assistance": r"ekonomiskt bistånd",
+    "establishment": r"etablerings\w+",
+}
+# In the order that they are looked for: "män och kvinnor" is neither of the two.
+_VALUES: dict[str, dict[str, str]] = {
+    "content": {
+        "share": r"andel(?: av befolkningen)?",
+        _INHABITANTS: r"folkmängd|befolkning|invånare",
+        **_BENEFITS,
+        _SUM: r"(?:summa |antal |totalt )?helårsekvivalenter",
+    },
+    "gender": {
+        Gender.ALL: r"(?:män och kvinnor|kvinnor och män)(?: totalt)?|totalt|båda könen",
+        Gender.WOMEN: "kvinnor",
+        Gender.MEN: "män",
+    },
+}
+_WORDS = [
+    (variable, value, re.compile(rf"(?<![\w-])(?:{pattern})(?![\w-])", re.IGNORECASE))
+    for variable, patterns in _VALUES.items()
+    for value, pattern in patterns.items()
+]
+_AGE = re.compile(r"\b(\d\d) ?- ?(\d\d) år", re.IGNORECASE)
+_MONTH = re.compile(
+    r"(?<!\w)(20\d\d) ?[m-](0[1-9]|1[0-2])(?:-01(?: 00:00(?::00)?)?)?(?![\w-])", re.IGNORECASE
+)
+_VARIABLE = re.compile("region|kommun|kön|ålder(?:sgrupp)?|månad|tid|tabellinnehåll", re.IGNORECASE)
+_TOTAL = re.compile("total|summa|s:a", re.IGNORECASE)  # a row that somebody has added
+_NOT_A_NAME = re.compile(r"^[\d+ -]+|[ ,]*(?:\(?\d\)|\*+)?[ ,]*$")  # codes, marks of footnotes
+_MISSING = re.compile(r"\.+|…|-")
+_WHOLE = re.compile(r"(\d{1,3}(?:[ .,']\d{3})+|\d+)(?:[.,](\d{1,2}|\d{4,}))?")
+_VALUE = re.compile(r"[-+]?\d[\d .,']*%?|\.+|…|-")
+_HEAD_ROWS = 50
+_Labels = dict[str, str]
+_Rows = Sequence[Sequence[str]]
+
+
+@dataclass(frozen=True, slots=True)
+class Understood:
+    """What a file says, and what of it was left out."""
+
+    figures: Figures
+    remarks: tuple[str, ...]
+
+
+@lru_cache(maxsize=1024)
+def _labels(cell: str) -> _Labels:
+    """Return the values of variables that a cell names; what is left of it is a region."""
+    found = {}
+    if month := _MONTH.search(cell):
+        found["month"], cell = f"{month[1]}-{month[2]}", _MONTH.sub("", cell)
+    if age := _AGE.search(cell):
+        found["age"], cell = f"{age[1]}-{age[2]}", _AGE.sub("", cell)
+    for variable, value, pattern in _WORDS:
+        if pattern.search(cell):
+            found.setdefault(variable, value)
+            cell = pattern.sub("", cell)
+    name = equivalents.place_of(_NOT_A_NAME.sub("", " ".join(cell.split())))
+    if name[:1].isalpha() and not (_VARIABLE.fullmatch(name) or _TOTAL.fullmatch(name)):
+        found["region"] = name if name not in {name.upper(), name.lower()} else name.title()
+    return found
+
+
+def _is_known(cell: str) -> bool:
+    """Say whether a cell names a month, an age, a gender or what is counted."""
+    return bool(_labels(cell).keys() - {"region"})
+
+
+def _is_text(cell: str) -> bool:
+    return bool(cell) and not _VALUE.fullmatch(cell)
+
+
+def _unstepped(rows: _Rows) -> _Rows:
+    """Move names that have a row each, in steps, down to the numbers; rows keep their places."""
+    found = [list(row) for row in rows]
+    steps: dict[int, list[str]] = {}  # by the column of the row's only cell
+    for row in found:
+        filled = [at for at, cell in enumerate(row) if cell]
+        steps = {at: one for at, one in steps.items() if at < min(filled, default=0)}
+        if len(filled) == 1 and _is_text(row[filled[0]]):
+            steps[filled[0]] = row
+            continue
+        for at, above in steps.items() if any(map(_VALUE.fullmatch, row)) else ():
+            row[at], above[at] = above[at], ""
+        steps = {}
+    return found
+
+
+def _first_row(rows: _Rows) -> int | None:
+    """Return the first row that has names and numbers, and headings somewhere above it."""
+    headed = False
+    for n, row in enumerate(rows[:_HEAD_ROWS]):
+        if headed and any(map(_is_text, row)) and any(map(_VALUE.fullmatch, row)):
+            return n
+        headed = headed or any(_is_known(one) or _VARIABLE.fullmatch(one) for one in row[1:])
+    return None
+
+
+def _heads(rows: _Rows, columns: Iterable[int]) -> dict[int, _Labels]:
+    """Return what stands over some columns; a heading holds until the next one."""
+    heads: dict[int, _Labels] = {at: {} for at in columns}
+    for row in rows:
+        last: _Labels = {}
+        for at in heads:
+            last = _labels(row[at]) if row[at] else last
+            heads[at] |= last
+    return heads
+
+
+@dataclass(frozen=True, slots=True)
+class _Layout:
+    """The columns that name a row, and what stands over each column of numbers."""
+
+    names: Sequence[int]
+    region: int | None
+    heads: Mapping[int, _Labels]
+
+
+def _layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layout:
+    first = body[0]
+    texts = [at for at, cell in enumerate(first) if _is_text(cell)]
+    above = [row for row in above if any(row[texts[0] + 1 :])]  # a title heads no column
+    names = [at for at in texts if _is_known(first[at])]
+    rest = [at for at in texts if at not in names and not any(_is_known(r[at]) for r in above)]
+
+    def is_ours(at: int) -> bool:
+        found = {_labels(row[at]).get("region", "") for row in body}
+        return NATION in found or bool(among(found, places))
+
+    # Beside the regions there may be somebody's own column of remarks, and SCB's codes.
+    region = max(rest, key=is_ours, default=None)
+    heads = _heads(above, (at for at in range(len(first)) if at not in {*names, *rest}))
+    numbers = {at: head for at, head in heads.items() if head.keys() - {"region"}}
+    if region is None or not numbers:
+        numbers = {at: head for at, head in heads.items() if head}
+    return _Layout(names, region, numbers)
+
+
+def _cells(rows: _Rows, places: Collection[str]) -> Iterator[tuple[int, _Labels, str]]:
+    """Yield every cell of the table's body with its row's number and all that names it."""
+    rows = _unstepped(rows)
+    start = _first_row(rows)
+    if start is None:
+        return
+    width = max(map(len, rows[: start + 1]))
+    rows = [[*row[:width], *[""] * (width - len(row))] for row in rows]
+    layout = _layout(rows[:start], rows[start:], places)
+    before: _Labels = {}
+    for n, row in enumerate(rows[start:], start + 1):
+        own = [_labels(row[at]) for at in layout.names]
+        for labels in own:
+            before |= {key: value for key, value in labels.items() if key != "region"}
+        if layout.region is not None and row[layout.region]:
+            before["region"] = _labels(row[layout.region]).get("region", "")
+        cells = {at: row[at] for at in layout.heads if row[at]}
+        named = len(own) > 1 and all(_is_known(row[at]) for at in layout.names)
+        if named or any(map(_VALUE.fullmatch, cells.values())):  # else a heading or a footnote
+            yield from ((n, layout.heads[at] | before, cell) for at, cell in cells.items())
+
+
+def _count(row: int, cell: str) -> int | None:
+    if _MISSING.fullmatch(cell):
+        return None
+    found = _WHOLE.fullmatch(cell)
+    if found is None or len(digits := re.sub(r"\D", "", found[1])) > 9:  # noqa: PLR2004
+        raise DomainError("equivalents.unreadable", field="file", row=row, text=cell[:40])
+    return int(digits) + ((found[2] or "0") >= "5")
+
+
+def _named(key: Key) -> str:
+    region, gender, year, month = key
+    whom = GENDERS.get(gender, "alla").lower()
+    return f"{region}, {whom}, {equivalents.months_words(year, [month])}"
+
+
+def _lacks(what: str) -> DomainError:
+    return DomainError("equivalents.lacks", field="file", what=what)
+
+
+def _by_month(rows: _Rows, places: Collection[str]) -> dict[Key, dict[str, int | None]]:
+    found: dict[Key, dict[str, int | None]] = {}
+    seen: set[str] = set()
+    for n, labels, cell in _cells(rows, places):
+        seen |= labels.keys()
+        content = labels.get("content", "share")
+        if not (labels.get("month") and labels.get("region")) or labels.get("age", _AGES) != _AGES:
+            continue
+        year, month = map(int, labels["month"].split("-"))
+        key = labels["region"], Gender(labels.get("gender", Gender.ALL)), year, month
+        own = found.setdefault(key, {})
+        value = None if content == "share" else _count(n, cell)
+        if own.setdefault(content, value) != value:
+            raise DomainError("equivalents.twice", field="file", what=_named(key), row=n)
+    if "month" not in seen:
+        raise DomainError("equivalents.no_table", field="file")
+    if not found:
+        raise _lacks("åldersgruppen 20–64 år" if "region" in seen else "kommunernas namn")
+    return found
+
+
+def _sum(contents: dict[str, int | None]) -> int | None:
+    benefits = [value for name in _BENEFITS if (value := contents.get(name)) is not None]
+    return contents.get(_SUM, sum(benefits) if len(benefits) == len(_BENEFITS) else None)
+
+
+def read(rows: _Rows, places: Collection[str]) -> Understood:
+    """Read the rows of a file; ``places`` are the association's kommuner.
+
+    Raises:
+        DomainError: on ``file``, naming what is missing or cannot be right.
+    """
+    months = _by_month(
+        [[clean_line(fold_for_search(cell)) for cell in row] for row in rows], places
+    )
+    regions = list(dict.fromkeys(key[0] for key in months))
+    ours, remarks = among(regions, places), []
+    if len(regions) > MOST_REGIONS:
+        if not ours:
+            raise DomainError("equivalents.too_many", field="file", most=MOST_REGIONS)
+        months = {key: own for key, own in months.items() if key[0] in {*ours, NATION}}
+        remarks.append(f"Av filens {len(regions)} regioner tas bara era kommuner och riket med.")
+    pairs = {key: (_sum(own), own.get(_INHABITANTS)) for key, own in months.items()}
+    figures = {key: (n, whole) for key, (n, whole) in pairs.items() if n is not None and whole}
+    if not figures:
+        counted = any(n is not None for n, _ in pairs.values())
+        raise _lacks("”Folkmängd”" if counted else "”Summa helårsekvivalenter”")
+    for key, (count, whole) in figures.items():
+        if count > whole:
+            said = {"what": _named(key), "count": number(count), "whole": number(whole)}
+            raise DomainError("equivalents.over_whole", field="file", **said)
+    if gaps := [key for key in pairs if key not in figures]:
+        more = f" och {len(gaps) - 1} till" if gaps[1:] else ""
+        remarks.append(f"Filen saknar uppgift för {_named(gaps[0])}{more}.")
+    remarks += [f"{one} kommun finns inte i filen." for one in places if not among(regions, [one])]
+    return Understood(figures, tuple(remarks))

@@ -1,0 +1,205 @@
+"""Forms of goals, gender measures, good examples and SCB's file."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any, Self
+
+from flask_wtf.file import FileField, FileRequired
+from wtforms import RadioField, SelectField
+from wtforms.validators import InputRequired, Optional
+
+from app.kernel.http.forms import (
+    EditForm,
+    Form,
+    LongTextField,
+    RichTextField,
+    TextField,
+    VersionForm,
+    WholeNumberField,
+    coerce_id,
+)
+from app.reporting.goals.domain import gender, goals
+from app.reporting.goals.domain.examples import PARTS
+
+_PROSE = 20_000  # characters
+
+
+def _grouped(yardsticks: Mapping[str, goals.Yardstick]) -> dict[str, Any]:
+    """Return choices under their origins, after one that chooses nothing."""
+    found: dict[str, Any] = {"": "Välj"}
+    for one in yardsticks.values():
+        found.setdefault(one.origin, {})[one.key] = one.name
+    return found
+
+
+class Placed(EditForm):
+    """Something with a place in a list; what is new comes last."""
+
+    place = SelectField("Plats i ordningen", coerce=coerce_id, validate_choice=False)
+
+    @classmethod
+    def among(cls, rows: Sequence[object], row: object, **stored: Any) -> Self:
+        """Return the form of a row with the places that it may have; a new one comes last."""
+        form = cls(obj=row, place=rows.index(row) + 1 if row in rows else None, **stored)
+        if row not in rows or len(rows) == 1:
+            del form.place
+        else:
+            form.place.choices = {str(n): str(n) for n in range(1, len(rows) + 1)}
+        return form
+
+
+class StartForm(Form):
+    """What a year begins with."""
+
+    start = RadioField("Börja med", [InputRequired("Välj vad året ska börja med.")])
+
+
+class IntroForm(EditForm):
+    """The introduction of the socialt bokslut."""
+
+    text = RichTextField("Inledning", limit=_PROSE)
+
+
+class AreaForm(Placed):
+    """A goal area."""
+
+    name = TextField("Namn", "Skriv vad målområdet heter.", limit=80)
+    text = RichTextField(
+        "Text i det sociala bokslutet",
+        limit=_PROSE,
+        description="Står före områdets mål. Resultaten skriver Klubba ut i en tabell.",
+    )
+
+
+class GoalForm(Placed):
+    """A goal, what it is measured by, and its target."""
+
+    text = TextField(
+        "Mål", "Skriv målet.", description="Till exempel: Deltagarna går vidare till arbete."
+    )
+    area_id = SelectField("Målområde", coerce=coerce_id)
+    measure = SelectField(
+        "Mäts med",
+        [InputRequired("Välj vad målet mäts med.")],
+        description="Klubba räknar fram resultatet, utom för måtten under Skrivs in.",
+    )
+    bound = RadioField(
+        "Resultatet ska vara",
+        choices={one.value: word for one, word in goals.BOUND_WORDS.items()},
+        default=goals.Bound.AT_LEAST.value,
+    )
+    target = WholeNumberField(
+        "Målvärde",
+        description="Procent för en andel, annars ett antal. Lämna tomt för ja eller nej.",
+    )
+
+    def offer(self, yardsticks: Mapping[str, goals.Yardstick]) -> None:
+        """Give the measures to choose among."""
+        self._yardsticks, self.measure.choices = yardsticks, _grouped(yardsticks)
+        if self.bound.data == goals.Bound.YES:
+            self.bound.data = goals.Bound.AT_LEAST.value
+
+    def aim(self) -> goals.Aim:
+        """Return the goal as it was typed; raises DomainError on a target that does not suit."""
+        by = self._yardsticks[self.measure.data]
+        return goals.aim(self.text.data or "", by, goals.Bound(self.bound.data), self.target.data)
+
+
+class ResultForm(EditForm):
+    """How a goal came out."""
+
+    result: Any = TextField("Resultat", limit=120)
+    comment = LongTextField(
+        "Kommentar",
+        limit=1000,
+        description="Behövs när målet inte är uppnått eller inte går att bedöma.",
+    )
+
+
+class YesForm(ResultForm):
+    """How a goal came out that is answered by yes or no."""
+
+    result = RadioField(
+        "Är målet uppnått?", [Optional()], choices={"Ja": "Ja", "Nej": "Nej", "": "Vet inte ännu"}
+    )
+
+
+class MeasureForm(EditForm):
+    """A measure of the gender index."""
+
+    name = TextField(
+        "Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen."
+    )
+    source = SelectField(
+        "Vad som jämförs",
+        [InputRequired("Välj vad som jämförs.")],
+        description="För en enkätfråga jämförs kvinnors och mäns andel höga svar.",
+    )
+    women = WholeNumberField("Kvinnor")
+    women_whole = WholeNumberField("Av antal kvinnor som svarade")
+    men = WholeNumberField("Män")
+    men_whole = WholeNumberField("Av antal män som svarade")
+
+    def offer(self, sources: Mapping[str, goals.Yardstick]) -> None:
+        """Give the sources to choose among."""
+        self.source.choices = _grouped(sources)
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Refuse per cent too, which a field for whole numbers takes (rule SHARE)."""
+        right = bool(super().validate(extra_validators))
+        for field in (self[name] for name in gender.NUMBERS):
+            if any(sign in "".join(field.raw_data or ()).lower() for sign in ("%", "procent")):
+                field.errors, right = ["Skriv antal personer. Procenten räknas fram."], False
+        return right
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return what is filled in, with the numbers together."""
+        found = super().service_kwargs
+        numbers = {name: found.pop(name) for name in gender.NUMBERS}
+        return found | {"numbers": numbers}
+
+
+class ReopenForm(Form):
+    """Why a final year is opened."""
+
+    reason = TextField("Varför året öppnas", "Skriv varför året öppnas igen.", limit=200)
+
+
+class ExampleForm(EditForm):
+    """A good example."""
+
+    heading = TextField(PARTS["heading"], "Skriv en rubrik.", limit=120)
+    situation = LongTextField(PARTS["situation"], "Skriv hur läget var.", limit=2000)
+    together = LongTextField(
+        PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000
+    )
+    changed = LongTextField(PARTS["changed"], "Skriv vad som förändrades.", limit=2000)
+
+    @property
+    def texts(self) -> dict[str, str]:
+        """Return the heading and the three parts."""
+        return {name: self[name].data or "" for name in PARTS}
+
+
+class AnswerForm(VersionForm):
+    """The second person's answer."""
+
+    recognisable = RadioField(
+        "Kan någon kännas igen?",
+        [InputRequired("Svara ja eller nej.")],
+        choices={"ja": "Ja, exemplet behöver skrivas om", "nej": "Nej, exemplet får visas"},
+        description="Tänk på en granne, en släkting eller en tidigare arbetskamrat som läser.",
+    )
+    remark = LongTextField(
+        "Kommentar",
+        limit=1000,
+        description="Behövs när du svarar ja, och när du svarar nej fast Klubba pekar ut ord.",
+    )
+
+
+class FileForm(Form):
+    """A file from Statistikdatabasen."""
+
+    file = FileField(
+        "Fil från SCB", [FileRequired("Välj en fil.")], description="Excel eller csv, högst 5 MB."
+    )

@@ -1,0 +1,178 @@
+"""Rows of the association's goals, gender measures, good examples and SCB's files."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.accounts.models import Person
+from app.kernel.database import db
+from app.kernel.database.db import Base, enum_check
+from app.reporting.goals.domain.examples import PARTS, Access, ExampleState
+from app.reporting.goals.domain.goals import Aim, Bound
+
+
+class GoalYear(Base):
+    """A year of goals; once it is final, ``frozen`` holds all that its documents say."""
+
+    __tablename__ = "goal_year"
+    __table_args__ = (
+        CheckConstraint("(final_at IS NULL) = (frozen = '')", name="final_is_frozen"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(unique=True)
+    text: Mapped[str] = mapped_column(default="")  # the introduction of the socialt bokslut
+    final_at: Mapped[datetime | None]
+    edition: Mapped[int] = mapped_column(default=0)  # how many times it has been made final
+    frozen: Mapped[str] = mapped_column(default="", deferred=True)  # JSON
+    version_id: Mapped[int] = mapped_column()
+
+    areas: Mapped[list[GoalArea]] = relationship(
+        order_by="GoalArea.position", cascade="all, delete-orphan"
+    )
+    measures: Mapped[list[GenderMeasure]] = relationship(
+        order_by="GenderMeasure.id", cascade="all, delete-orphan"
+    )
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def is_empty(self) -> bool:
+        """Say whether it has nothing but the names of areas."""
+        return not (self.goals or self.measures or any(one.text for one in self.areas))
+
+    @property
+    def goals(self) -> list[YearGoal]:
+        """Return the goals of all areas, in their order."""
+        return [goal for area in self.areas for goal in area.goals]
+
+
+class GoalArea(Base):
+    """A målområde, with what the socialt bokslut says about it."""
+
+    __tablename__ = "goal_area"
+    __table_args__ = (UniqueConstraint("year_id", "name"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year_id: Mapped[int] = mapped_column(ForeignKey("goal_year.id"))
+    position: Mapped[int] = mapped_column(default=0)
+    name: Mapped[str]
+    text: Mapped[str] = mapped_column(default="")
+    version_id: Mapped[int] = mapped_column()
+
+    goals: Mapped[list[YearGoal]] = relationship(
+        order_by="YearGoal.position", lazy="selectin", cascade="all"
+    )
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class YearGoal(Base):
+    """A goal of the association; a result is stored only where Klubba cannot compute it."""
+
+    __tablename__ = "year_goal"
+    __table_args__ = (
+        enum_check("bound", Bound),
+        CheckConstraint("(bound = 'yes') = (target IS NULL)", name="has_target"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    area_id: Mapped[int] = mapped_column(ForeignKey("goal_area.id"), index=True)
+    position: Mapped[int] = mapped_column(default=0)
+    text: Mapped[str]
+    measure: Mapped[str]
+    indicator: Mapped[str]
+    bound: Mapped[Bound]
+    target: Mapped[int | None]
+    result: Mapped[str]
+    comment: Mapped[str]
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def aim(self) -> Aim:
+        """Return the goal as the rules want it."""
+        return db.from_row(Aim, self)
+
+
+class GenderMeasure(Base):
+    """One measure of the jämställdhetsindex; numbers only where they are typed."""
+
+    __tablename__ = "gender_measure"
+    __table_args__ = (
+        UniqueConstraint("year_id", "name"),
+        CheckConstraint("women <= women_whole AND men <= men_whole", name="part_of_whole"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year_id: Mapped[int] = mapped_column(ForeignKey("goal_year.id"))
+    name: Mapped[str]
+    source: Mapped[str]
+    women: Mapped[int | None]
+    men: Mapped[int | None]
+    women_whole: Mapped[int | None]
+    men_whole: Mapped[int | None]
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class GoodExample(Base):
+    """A good example; its texts are in no log, so that removing it removes them."""
+
+    __tablename__ = "good_example"
+    __table_args__ = (
+        enum_check("state", ExampleState),
+        UniqueConstraint("year", "heading"),
+        CheckConstraint(  # rule ANON
+            "state <> 'passed' OR (read_by_id IS NOT NULL AND read_by_id <> written_by_id "
+            "AND read_by_id <> changed_by_id)",
+            name="passed_by_another",
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int]
+    heading: Mapped[str]
+    situation: Mapped[str]
+    together: Mapped[str]
+    changed: Mapped[str]
+    state: Mapped[ExampleState] = mapped_column(default=ExampleState.DRAFT)
+    written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    changed_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    asks_chair: Mapped[bool] = mapped_column(default=False)
+    read_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    remark: Mapped[str] = mapped_column(default="")  # of the one who read it
+    version_id: Mapped[int] = mapped_column()
+
+    read_by: Mapped[Person | None] = relationship(foreign_keys=[read_by_id])
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def texts(self) -> dict[str, str]:
+        """Return its heading and its three parts."""
+        return {name: getattr(self, name) for name in PARTS}
+
+    @property
+    def access(self) -> Access:
+        """Return what decides who may read and pass it."""
+        return Access(self.state, {self.written_by_id, self.changed_by_id}, self.asks_chair)
+
+
+class EquivalentsFile(Base):
+    """What a file from SCB said; it counts once it is saved, and a later one goes before it."""
+
+    __tablename__ = "equivalents_file"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    name: Mapped[str]
+    read_at: Mapped[datetime]
+    saved_at: Mapped[datetime | None]
+    rows: Mapped[list[Any]]  # region, gender, year, month, helårsekvivalenter, inhabitants
+    remarks: Mapped[list[Any]]

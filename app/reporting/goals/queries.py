@@ -1,0 +1,399 @@
+"""A year's goals as they came out by the figures, and its two documents, frozen when final."""
+
+import json
+from collections.abc import Collection, Sequence
+from dataclasses import asdict, replace
+from functools import cached_property
+from typing import Any
+
+from sqlalchemy import select, union
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.organisation.domain import PartyType
+from app.finance.books import queries as books
+from app.finance.books.domain.lines import INDIVIDUAL, STRUCTURAL, StatementSection
+from app.finance.books.domain.outcome import whole_kronor
+from app.finance.budget import queries as budget
+from app.finance.budget.domain.plan import is_contribution
+from app.funding.figures import queries as figures
+from app.funding.figures.domain import Gender, keeping, prose, showing
+from app.funding.figures.domain.exhibits import Chapter, Table, WholeDocument
+from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
+from app.funding.reports import queries as reports
+from app.funding.reports.queries import Schedule, awaited, reported
+from app.kernel.core import clock
+from app.kernel.core.actor import OFFICE_ROLES
+from app.kernel.database import db
+from app.kernel.text.swedish import join_words
+from app.reporting.goals import models
+from app.reporting.goals.domain import DOCUMENT_WORDS, GoalDocument, equivalents, gender, goals
+from app.reporting.goals.domain import chapters as telling
+from app.reporting.goals.domain.examples import CHAIRS, ExampleState
+from app.reporting.goals.domain.goals import ASKED, Area, Reading, Yardstick
+from app.reporting.goals.domain.participants import Participants, participants
+from app.reporting.goals.models import EquivalentsFile, GoalArea, GoalYear, GoodExample
+from app.reporting.indicators import queries as indicators
+from app.reporting.indicators.domain import KeyFigure
+from app.reporting.surveys import queries as surveys
+from app.reporting.surveys.domain import catalogue
+
+_SPENT = (StatementSection.COST, StatementSection.DEPRECIATION)  # the costs of the driftredovisning
+
+
+def places(session: Session) -> list[str]:
+    """Return what the association's kommuner are called."""
+    members = association.members(session)
+    own = (one for one in members if one.party_type is PartyType.MUNICIPALITY)
+    return [equivalents.place_of(one.name) for one in own]
+
+
+def figures_of(files: Collection[EquivalentsFile]) -> equivalents.Figures:
+    """Return what some files say together; of two that have the same month, the later holds."""
+    latest = {(row[0], *row[2:4]): file for file in files for row in file.rows}
+    return {
+        (region, Gender(whom), year, month): (count, inhabitants)
+        for file in files
+        for region, whom, year, month, count, inhabitants in file.rows
+        if latest[region, year, month] is file  # whole: not its total beside the other's genders
+    }
+
+
+def saved_files(session: Session) -> list[EquivalentsFile]:
+    """Return SCB's files that count, the oldest first."""
+    asked = select(EquivalentsFile).where(EquivalentsFile.saved_at.is_not(None))
+    return list(session.scalars(asked.order_by(EquivalentsFile.saved_at, EquivalentsFile.id)))
+
+
+def questions(session: Session, year: int, *, by_gender: bool = False) -> dict[str, Yardstick]:
+    """Return the national questions, and those that the association has asked lately."""
+    lately = [one for one in reversed(surveys.every(session)) if year - 2 <= one.year <= year]
+    offered = [({one.key: one for one in catalogue.GROUPS}, catalogue.QUESTIONS)]
+    names = {
+        ASKED + one.key: f"{groups[one.group].name}: {one.text}"
+        for groups, asked in [*offered, *((one.groups, one.questions) for one in lately)]
+        for one in asked
+        if one.positive and (groups[one.group].asks_gender or not by_gender)
+    }
+    return {key: Yardstick(key, name, goals.SURVEYS) for key, name in names.items()}
+
+
+class Sources:
+    """What Klubba knows about a year."""
+
+    def __init__(self, session: Session, plan: GoalYear) -> None:
+        self.session, self.plan, self.year = session, plan, plan.year
+        self.least = association.charter(session).smallest_group
+        self.runs = self.year >= clock.today().year
+
+    @cached_property
+    def schedules(self) -> list[Schedule]:
+        """Return the reports of all initiatives."""
+        return db.memoize(self.session, "schedules", lambda: reports.every_schedule(self.session))
+
+    @cached_property
+    def awaited(self) -> list[str]:
+        """Return the initiatives whose participants are not all reported."""
+        return awaited(self.schedules, self.year)
+
+    @cached_property
+    def participants(self) -> Participants | None:
+        """Return the year's participants; None when no report tells of any."""
+        counts = reported(self.session, self.schedules, self.year)
+        if not counts:
+            return None
+        choices = figures.choices(self.session)
+        return participants(counts, choices, year=self.year, least=self.least)
+
+    @cached_property
+    def key_figures(self) -> dict[str, KeyFigure]:
+        """Return the surveys' results by the key of the measure."""
+        found = indicators.key_figures(self.session, self.year)
+        return {ASKED + one.ask.key: one for one in found if one.genders}  # not riket's alone
+
+    @cached_property
+    def equivalents(self) -> equivalents.Figures:
+        """Return SCB's figures."""
+        return figures_of(saved_files(self.session))
+
+    @cached_property
+    def examples(self) -> list[GoodExample]:
+        """Return the examples that a second person has passed (rule ANON)."""
+        asked = select(GoodExample).filter_by(year=self.year, state=ExampleState.PASSED)
+        return list(self.session.scalars(asked.order_by(GoodExample.id)))
+
+    @cached_property
+    def measures(self) -> list[gender.Compared]:
+        """Return the gender measures as they come out."""
+        return [
+            gender.compared(one.name, one.source, self._pair(one), self.least)
+            for one in self.plan.measures
+        ]
+
+    def _pair(self, measure: models.GenderMeasure) -> gender.Pair | None:
+        if measure.women is not None:
+            return db.from_row(gender.Pair, measure)
+        if found := self.key_figures.get(measure.source):
+            women, men = (found.genders.get(one) for one in (Gender.WOMEN, Gender.MEN))
+            if women and men:
+                return gender.Pair(women.part, men.part, women.whole, men.whole)
+            return gender.Pair(0, 0, hidden=None in found.genders.values())
+        source = gender.SOURCES.get(measure.source)
+        if source and source.origin == goals.REPORTS and self.participants:
+            return self.participants.pair(measure.source)
+        return None
+
+    def readings(self) -> dict[str, Reading]:
+        """Return the results that the year's goals ask for."""
+        origins = {one.aim.yardstick.origin for one in self.plan.goals}
+        asked = {
+            goals.REPORTS: self._of_reports,
+            goals.SURVEYS: self._of_surveys,
+            goals.BOOKS: self._of_books,
+            goals.OWN: self._own,
+        }
+        found: dict[str, Reading] = {}
+        for origin in origins & asked.keys():
+            found |= asked[origin]()
+        return found
+
+    def _of_reports(self) -> dict[str, Reading]:
+        found = self.participants.readings() if self.participants else {}
+        return {key: replace(one, early=self.runs) for key, one in found.items()}
+
+    def _of_surveys(self) -> dict[str, Reading]:
+        """Return each figure as the indicator report prints it, which has hidden what is small."""
+
+        def read(figure: KeyFigure) -> Reading:
+            found, asked = figure.share, f"{figure.ask.group_word}: {figure.ask.text}"
+            if found is None:
+                return replace(goals.TOO_FEW, of=asked)
+            numbers = found.part, found.whole
+            return Reading(showing.share(*numbers, "svarande"), *numbers, of=asked)
+
+        return {key: read(one) for key, one in self.key_figures.items()}
+
+    def _of_books(self) -> dict[str, Reading]:
+        booked = books.outcome(self.session, self.year)
+        if booked is None:
+            return {}
+        lines, costs = booked.lines, sum(map(booked.total, _SPENT))
+
+        def of(part: int, whole: int, what: str) -> Reading:
+            part, whole = whole_kronor(part), whole_kronor(whole)
+            if whole <= 0:
+                return goals.NOTHING
+            return Reading(showing.share(part, whole, f"kr i {what}"), part, whole)
+
+        individual = lines.get(INDIVIDUAL, 0)
+        contributed = sum(ore for key, ore in lines.items() if is_contribution(key))
+        found = {
+            "individual": of(individual, costs, "kostnader"),
+            "initiatives": of(individual + lines.get(STRUCTURAL, 0), costs, "kostnader"),
+            "equity": of(booked.equity, contributed, "medlemsbidrag"),
+        }
+        plan = budget.plan(self.session, self.year)
+        if plan and plan.adopted:
+            used, allowed = whole_kronor(costs), whole_kronor(sum(map(plan.total, _SPENT)))
+            words = f"{showing.number(used)} kr mot budgetens {showing.number(allowed)} kr"
+            words += (
+                ", avskrivningar inräknade" if booked.total(StatementSection.DEPRECIATION) else ""
+            )
+            found["budget"] = Reading(words, int(used <= allowed))
+        return {key: replace(one, early=not booked.whole_year) for key, one in found.items()}
+
+    def _own(self) -> dict[str, Reading]:
+        passed, unjudged = len(self.examples), any(one.even is None for one in self.measures)
+        falling = equivalents.reading(self.equivalents, places(self.session), self.year)
+        return {
+            "index": replace(gender.index(self.measures), early=self.runs and unjudged),
+            "examples": Reading(str(passed), passed, early=self.runs),
+            "equivalents": replace(falling, early=self.runs),
+        }
+
+
+def plan(session: Session, year: int) -> GoalYear | None:
+    """Return a year's goals, once they are begun."""
+    return session.scalar(select(GoalYear).filter_by(year=year))
+
+
+def last_before(session: Session, year: int) -> GoalYear | None:
+    """Return the nearest earlier year that has goals."""
+    asked = select(GoalYear).where(GoalYear.year < year, GoalYear.areas.any())
+    return session.scalar(asked.order_by(GoalYear.year.desc()).limit(1))
+
+
+def years(session: Session, *also: int) -> list[int]:
+    """Return the years with goals or examples, and those around this one."""
+    this = clock.today().year
+    found = session.scalars(union(select(GoalYear.year), select(GoodExample.year)))
+    return sorted({*found, *also, this - 1, this, this + 1}, reverse=True)
+
+
+def final_year(session: Session, year: int) -> GoalYear | None:
+    """Return a year whose styrkort and socialt bokslut are frozen."""
+    return session.scalar(
+        select(GoalYear).filter_by(year=year).where(GoalYear.final_at.is_not(None))
+    )
+
+
+def live_areas(sources: Sources) -> list[Area]:
+    """Return the areas with their goals as today's figures make them."""
+    readings = sources.readings()
+    return [
+        Area(
+            area.name,
+            area.text,
+            tuple(goals.outcome(one.aim, readings, sources.least) for one in area.goals),
+        )
+        for area in sources.plan.areas
+    ]
+
+
+def areas(session: Session, year: int) -> list[Area]:
+    """Return a year's areas and goals without small groups; as they were frozen, if they are."""
+    found = plan(session, year)
+    if found is None:
+        return []
+    if found.final_at is None:
+        return live_areas(Sources(session, found))
+    return [
+        Area(**area | {"goals": tuple(map(_outcome, area["goals"]))})
+        for area in json.loads(found.frozen)["areas"]
+    ]
+
+
+def _outcome(kept: dict[str, Any]) -> JudgedGoal:
+    return JudgedGoal(**kept | {"verdict": GoalVerdict(kept["verdict"])})
+
+
+def measures(session: Session, found: GoalYear) -> list[gender.Compared]:
+    """Return the measures of the gender index; as they were frozen, if they are."""
+    if found.final_at is None:
+        return Sources(session, found).measures
+    return [gender.Compared(**one) for one in json.loads(found.frozen)["measures"]]
+
+
+def goals_table(session: Session, year: int, *, results: bool) -> Table | None:
+    """Return the goals for a verksamhetsplan, or with ``results`` for an årsredovisning."""
+    found = areas(session, year)
+    return telling.goals_table(found, year, results=results) if goals.goals_in(found) else None
+
+
+def _participants(sources: Sources) -> list[str | Table]:
+    found = sources.participants
+    if found is None:
+        return []
+    names = {own.initiative.id: own.initiative.name for own in sources.schedules}
+    said = [found.results.summary(), "Den som deltar i två insatser räknas i båda."]
+    if sources.awaited:
+        said.append(
+            f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}."
+        )
+    return [" ".join(said).strip(), *found.tables(names)]
+
+
+def fields_of(sources: Sources, found: Sequence[Area]) -> dict[str, prose.ProseField]:
+    """Return what the prose may hold, as today's figures make it."""
+    by_id = dict(zip((one.id for one in sources.plan.goals), goals.goals_in(found), strict=True))
+    return telling.fields(sources.year, by_id, sources.participants, sources.measures)
+
+
+def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | None, prose.Remark]]:
+    """Return what there is to say of the prose, each with its area; None is the introduction."""
+    known, plan = fields_of(sources, found), sources.plan
+    texts = [(None, plan.text), *((one, one.text) for one in plan.areas)]
+    return [(area, one) for area, text in texts for one in prose.remarks(text, known)]
+
+
+def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) -> WholeDocument:
+    """Return a document as today's figures make it."""
+    session, year, kind = sources.session, sources.year, DOCUMENT_WORDS[document]
+    if document is GoalDocument.SCORECARD:
+        told = telling.scorecard(found, year)
+    else:
+        known = fields_of(sources, found)
+        told = list(
+            telling.accounts(
+                year,
+                intro=prose.filled(sources.plan.text, known),
+                areas=[replace(one, text=prose.filled(one.text, known)) for one in found],
+                before=areas(session, year - 1),
+                participants=_participants(sources),
+                measures=sources.measures,
+                equivalents=equivalents.exhibits(sources.equivalents, places(session), year),
+                examples=[one.texts for one in sources.examples],
+            )
+        )
+    return WholeDocument(kind, f"{kind} {year}", clock.today(), tuple(told), state="Utkast")
+
+
+def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
+    """Return the goals and both documents as they are kept."""
+    papers = {one: replace(live_paper(sources, one, found), state="") for one in GoalDocument}
+    kept = {
+        "areas": [asdict(one) for one in found],
+        "measures": [asdict(one) for one in sources.measures],
+        **{one.value: keeping.written(paper) for one, paper in papers.items()},
+    }
+    return json.dumps(kept, ensure_ascii=False)
+
+
+def paper(session: Session, year: int, document: GoalDocument) -> WholeDocument | None:
+    """Return a document; None for a year without goals."""
+    found = plan(session, year)
+    if found is None or not found.goals:
+        return None
+    if found.final_at:
+        return keeping.read(json.loads(found.frozen)[document])
+    sources = Sources(session, found)
+    return live_paper(sources, document, live_areas(sources))
+
+
+def chapters(session: Session, year: int, document: GoalDocument) -> list[Chapter]:
+    """Return a document as an annex wants it; nothing for a year without goals."""
+    found = paper(session, year, document)
+    return list(found.chapters) if found else []
+
+
+def is_outdated(session: Session, found: GoalYear) -> bool:
+    """Say whether a final year would come out otherwise today."""
+    sources = Sources(session, found)
+    now = live_paper(sources, GoalDocument.ACCOUNTS, live_areas(sources))
+    return list(now.chapters) != chapters(session, found.year, GoalDocument.ACCOUNTS)
+
+
+def examples(session: Session, year: int) -> Sequence[GoodExample]:
+    """Return a year's examples, passed or not."""
+    return session.scalars(select(GoodExample).filter_by(year=year).order_by(GoodExample.id)).all()
+
+
+def example(session: Session, year: int, example_id: int) -> GoodExample:
+    """Return one example; raises NotFound."""
+    return db.or_404(session.scalar(select(GoodExample).filter_by(year=year, id=example_id)))
+
+
+def waiting_examples(session: Session) -> Sequence[GoodExample]:
+    """Return the examples that somebody has to read or to write again."""
+    waiting = GoodExample.state.in_([ExampleState.ASKED, ExampleState.RETURNED])
+    return session.scalars(select(GoodExample).where(waiting).order_by(GoodExample.id)).all()
+
+
+def readers(session: Session, found: GoodExample, *, chair: bool) -> list[association.SeatRow]:
+    """Return the chairs, or else those of the office, who have not written in an example."""
+    seats, roles = (
+        association.all_seats_at(session, clock.today()),
+        CHAIRS if chair else OFFICE_ROLES,
+    )
+    return [s for s in seats if s.role in roles and s.person_id not in found.access.writers]
+
+
+def equivalents_file(session: Session, file_id: int) -> EquivalentsFile:
+    """Return what one of SCB's files said; raises NotFound."""
+    return db.or_404(session.get(EquivalentsFile, file_id))
+
+
+def unsaved_files(session: Session) -> Sequence[EquivalentsFile]:
+    """Return the files that have been read and neither saved nor thrown away."""
+    asked = select(EquivalentsFile).filter_by(saved_at=None).order_by(EquivalentsFile.id)
+    return session.scalars(asked).all()

@@ -1,0 +1,67 @@
+"""SCB's files: read, shown as they were understood, and only then saved."""
+
+from sqlalchemy.orm import Session
+
+from app.documents.files.domain import clean_filename
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+from app.kernel.text import table_reader
+from app.kernel.text.parsing import ParseError
+from app.reporting.goals import queries
+from app.reporting.goals.domain import scb
+from app.reporting.goals.models import EquivalentsFile
+
+MOST_BYTES = 5 * 1024 * 1024
+_note = audit_log.Recorder("equivalents")
+
+
+def understood(content: bytes, ours: list[str]) -> scb.Understood:
+    """Return what the first sheet with such a table says; raises DomainError on ``file``."""
+    if len(content) > MOST_BYTES:
+        raise DomainError("equivalents.too_large", field="file")
+    try:
+        sheets = table_reader.read_sheets(content)
+    except ParseError as error:
+        raise DomainError("equivalents.not_read", field="file", why=str(error)) from None
+    refusals = [DomainError("equivalents.no_table", field="file")]
+    for sheet in sheets:
+        try:
+            return scb.read(sheet.rows, ours)
+        except DomainError as error:
+            refusals.append(error)
+    # That a sheet of notes has no table says less than what is wrong with one that has.
+    raise min(refusals, key=lambda one: one.code == refusals[0].code)
+
+
+def read(session: Session, *, actor: Actor, name: str, content: bytes) -> EquivalentsFile:
+    """Read a file; nothing counts until it is saved, and one that was left unsaved is dropped."""
+    found = understood(content, queries.places(session))
+    for left in queries.unsaved_files(session):
+        remove(session, actor=actor, file=left)
+    file = EquivalentsFile(
+        name=clean_filename(name),
+        read_at=clock.now(),
+        rows=[[*key, *numbers] for key, numbers in found.figures.items()],
+        remarks=list(found.remarks),
+    )
+    session.add(file)
+    _note(session, actor, file, "read", f"läste in helårsekvivalenter ur {file.name}")
+    return file
+
+
+def save(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
+    """Let a file count; its months take the place of the same in earlier files."""
+    if file.saved_at:
+        raise DomainError("equivalents.saved")
+    file.saved_at = clock.now()
+    _note(session, actor, file, "saved", f"sparade helårsekvivalenterna ur {file.name}")
+
+
+def remove(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
+    """Take a file back; what earlier ones said holds again."""
+    _note(
+        session, actor, file, "removed", f"tog bort helårsekvivalenterna ur {file.name}", gone=True
+    )
+    session.delete(file)

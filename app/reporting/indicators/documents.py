@@ -1,0 +1,154 @@
+"""The indicator report, and what the public page may show of results and initiatives."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, count_cell
+from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
+from app.funding.figures.domain.showing import number
+from app.funding.initiatives import queries as initiatives
+from app.funding.reports import queries as reports
+from app.funding.reports.domain.results import COLUMNS
+from app.funding.rulings.queries import open_data as open_data_queries
+from app.kernel.core.money import format_kronor
+from app.kernel.text import sensitive
+from app.kernel.text.swedish import format_day
+from app.reporting.indicators import queries
+from app.reporting.indicators.domain import COMMENTS, DETAILS, OVERVIEW, Offer
+from app.reporting.indicators.domain.entries import ASKS, LABELS, Source
+from app.reporting.indicators.domain.report import Report
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
+
+_TO_FILL = {
+    Source.NATIONAL: ("Riket", "Riket kvinnor", "Riket män"),
+    Source.OWN: (
+        *("Positiva svar", "Antal svar", "Kvinnor positiva", "Kvinnor antal svar"),
+        *("Män positiva", "Män antal svar", "Tillfrågade"),
+    ),
+}
+
+
+def report_chapters(session: Session, year: int) -> list[Chapter]:
+    """Return the year's report with the office's comments; nothing without results."""
+    return queries.report(session, year).chapters()
+
+
+def sheet_to_fill(source: Source) -> list[tuple[str, ...]]:
+    """Return headings, and a row for all that can be pasted."""
+    rows = [
+        (str(ask.indicator), ask.group_word, ask.text)
+        if (ask := ASKS.get(key))
+        else ("", label.partition(":")[0], "Svarsfrekvens")
+        for key, label in LABELS.items()
+    ]
+    return [("Indikator", "Grupp", "Fråga", *_TO_FILL[source]), *rows]
+
+
+def result_offers(session: Session, year: int) -> list[Offer]:
+    """Return the indicator report in parts; a comment is public only when comments are chosen."""
+    if year not in queries.years(session) or queries.report(session, year).is_empty:
+        return []
+
+    def part(key: str, *, public: bool) -> list[Chapter]:
+        whole = queries.report(session, year, public=public)
+        bare = Report(whole.now, whole.before)
+        if key == COMMENTS:
+            return whole.comment_chapters()
+        if bare.is_empty:
+            return []
+        if key == OVERVIEW:
+            return [*bare.overview(), bare.method()]
+        return [*map(bare.chapter, bare.titles), bare.method()]
+
+    words = {
+        OVERVIEW: (
+            "Enkäternas resultat",
+            "Svarsfrekvens och ett diagram per svarsgrupp, med förra året och riket bredvid.",
+        ),
+        DETAILS: (
+            "Resultat per indikator",
+            "Varje fråga för kvinnor, män och insatser, och svaren på förbundets egna frågor.",
+        ),
+    }
+    if any(one.text for one in queries.comment_rows(session, year).values()):
+        told = "Vad förbundet säger om resultaten, ord för ord som kansliet har skrivit det."
+        words[COMMENTS] = ("Kommentarer till resultaten", told)
+    return [
+        Offer(key, *said, partial(part, key, public=True), preview=partial(part, key, public=False))
+        for key, said in words.items()
+    ]
+
+
+def initiative_offers(session: Session, year: int) -> list[Offer]:
+    """Return each initiative of the year, but none whose case may be secret (rule O2)."""
+    every = {one.id: one for one in initiatives.open_initiatives(session).values()}
+    return [
+        Offer(
+            f"insats.{one.id}",
+            f"Insatsen {sensitive.mask_personal_numbers(one.name)}",
+            "Huvudman och beviljat belopp, och deltagare och mål enligt godkända rapporter.",
+            partial(_initiative, session, one, year),
+        )
+        for one in sorted(every.values(), key=lambda one: one.name)
+        if one.starts_on.year <= year <= one.ends_on.year
+    ]
+
+
+def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]:
+    grants = open_data_queries.granted(session, among=initiatives.application_ids(found))
+    purpose = next((one.summary for one in grants if one.open and one.summary), "")
+    of_year = initiatives.granted_by_year(session, found).get(year, 0)
+    said = f"Huvudman är {found.owner}."
+    if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
+        whole = format_kronor(found.granted_ore)
+        said += (
+            f" Förbundet har beviljat {format_kronor(of_year)} för {year} och {whole} sammanlagt."
+        )
+    # The very figures of the initiative's own public page: two periods could be subtracted.
+    least = association.charter(session).smallest_group
+    results = reports.openly(session, reports.schedule(session, found), least=least)
+    reported = (
+        _reported(found.id, results)
+        if results
+        else ["Det finns inga deltagare eller mål att visa ännu."]
+    )
+    texts = map(sensitive.mask_personal_numbers, filter(None, [purpose, said]))
+    return [Chapter("Om insatsen", (*texts, *reported))]
+
+
+def _reported(initiative_id: int, found: reports.SoFar) -> Iterator[str | Table]:
+    period = f"{format_day(found.since)} till och med {format_day(found.until)}"
+    yield f"Huvudmannen har rapporterat från {period}. {found.results.summary()}".strip()
+    if found.attended:
+        yield f"Utbildningar och andra aktiviteter har haft {number(found.attended)} deltagare."
+    counted = tuple(
+        Row(key, COLUMNS[key], (count_cell(value),))
+        for key, value in found.results.whole.items()
+        if value != 0
+    )
+    if counted:
+        columns, hidden = ("Vilka", "Antal"), found.results.hidden_note
+        yield Table(f"deltagare-{initiative_id}", "Deltagare", columns, counted, hidden)
+    # What an owner wrote of a result can tell of a few people: only the verdict is shown.
+    goals = tuple(
+        Row(
+            str(at),
+            sensitive.mask_personal_numbers(one.text),
+            (
+                Cell(sensitive.mask_personal_numbers(one.target)),
+                Cell(VERDICT_WORDS[one.verdict], mark=VERDICT_MARKS[one.verdict]),
+            ),
+        )
+        for at, one in enumerate(found.goals)
+        if one.verdict
+    )
+    if goals:
+        yield Table(f"mal-{initiative_id}", "Mål", ("Mål", "Målvärde", "Bedömning"), goals)

@@ -1,0 +1,85 @@
+"""Key figures: a part of a whole, for a question and those who answered it. Pure."""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from app.funding.figures.domain import Gender
+from app.funding.figures.domain.exhibits import Chapter
+from app.funding.figures.domain.showing import percent
+from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.hooks import PanelLink
+
+SEE_RESULTS = permission("indicators.see", is_office, is_board, is_auditor)
+EDIT_RESULTS = permission("indicators.edit", is_office)
+
+FEWEST = 3  # answers; not even the office sees a smaller group
+YEARS = range(2000, 2101)
+# The parts of the report that can be made public.
+OVERVIEW, DETAILS, COMMENTS = "indikatorer", "indikatorer.delar", "indikatorer.kommentarer"
+
+SENTENCES = {
+    "indicators.impossible": "{what}",
+    "indicators.changed": (
+        "Någon annan har ändrat här sedan du öppnade sidan. Öppna den igen och se vad som gäller."
+    ),
+    "indicators.personal_number": "Kommentaren innehåller ett personnummer. Ta bort det.",
+    "indicators.not_offered": "Något av det valda går inte längre att visa. Öppna sidan igen.",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Share:
+    """Those who gave one of the highest answers, of all who answered (rule SHARE)."""
+
+    part: int = 0
+    whole: int = 0
+
+    def __add__(self, other: "Share") -> "Share":
+        return Share(self.part + other.part, self.whole + other.whole)
+
+    @property
+    def percent(self) -> int:
+        """Return whole per cent; there must be answers."""
+        return percent(self.part, self.whole)
+
+
+@dataclass(frozen=True, slots=True)
+class Ask:
+    """A question to one group; two are the same when they are asked and counted alike."""
+
+    key: str = field(compare=False)
+    group: str
+    group_word: str = field(compare=False)
+    text: str
+    indicator: int | None = None  # None for a question of the association's own
+    answers: tuple[str, ...] = ()  # from the lowest to the highest
+    positive: int = 0  # how many of the highest the key figure counts
+
+
+@dataclass(frozen=True, slots=True)
+class KeyFigure:
+    """A year's result of one question. Who has no answers is left out; None is hidden."""
+
+    ask: Ask
+    genders: Mapping[Gender, Share | None] = field(default_factory=dict)  # ALL, WOMEN, MEN
+    initiatives: Mapping[str, Share | None] = field(default_factory=dict)  # by name
+    national: Mapping[Gender, int] = field(default_factory=dict)  # per cent
+    spread: tuple[int, ...] = ()  # how many gave each answer, where that is known and shown
+    some_left_out: bool = False  # another survey has too few answers to be added
+
+    @property
+    def share(self) -> Share | None:
+        """Return the result of all who answered, if it may be shown."""
+        return self.genders.get(Gender.ALL)
+
+
+@dataclass(frozen=True, slots=True)
+class Offer:
+    """Something of a year that the association may choose to show on its public page."""
+
+    key: str
+    title: str
+    note: str  # what it holds, for the one who chooses and for the public
+    chapters: Callable[[], Sequence[Chapter]] = tuple  # without small groups (rule SMALL)
+    links: tuple[PanelLink, ...] = ()  # to public addresses, which ask ``is_public``
+    preview: Callable[[], Sequence[Chapter]] | None = None  # where choosing it adds to the chapters

@@ -1,0 +1,154 @@
+"""Figures that are typed or pasted: what they may be about, and what can be. Pure."""
+
+import hashlib
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+
+from app.funding.figures.domain import Gender, showing
+from app.kernel.core.money import NBSP
+from app.reporting.indicators.domain import Ask, Share
+from app.reporting.surveys.domain import AskedQuestion, catalogue
+
+GROUP_WORDS = {one.key: one.name for one in catalogue.GROUPS}
+BY_GENDER = {one.key for one in catalogue.GROUPS if one.asks_gender}
+RESPONSES = "svar."  # with a group's key after it: how many answered, of those who were asked
+ALL_OF_IT = 100
+
+
+class Source(StrEnum):
+    """Whose figures they are."""
+
+    OWN = "own"
+    NATIONAL = "national"
+
+
+def ask_of(question: AskedQuestion, group_word: str) -> Ask:
+    """Return a survey's question as results know it."""
+    return Ask(
+        question.key,
+        question.group,
+        group_word,
+        question.text,
+        question.indicator,
+        question.answers,
+        question.positive,
+    )
+
+
+REGISTER = Ask(
+    str(catalogue.REGISTER_STUDY),
+    "register",
+    "Registerstudie",
+    "Andel enligt registerstudien",
+    catalogue.REGISTER_STUDY,
+    positive=1,
+)
+ASKS = {one.key: ask_of(one, GROUP_WORDS[one.group]) for one in catalogue.QUESTIONS}
+ASKS[REGISTER.key] = REGISTER
+LABELS = {RESPONSES + key: f"{word}: svarsfrekvens" for key, word in GROUP_WORDS.items()} | {
+    key: f"Indikator {one.indicator}, {one.group_word.lower()}: {one.text}"
+    for key, one in ASKS.items()
+}
+
+
+@dataclass(frozen=True, slots=True)
+class FigureEntry:
+    """The figures of one question, or of one group's responses.
+
+    Riket's parts are ready-made per cent, the only shares without a whole (rule SHARE).
+    """
+
+    key: str
+    part: int
+    whole: int | None = None
+    women_part: int | None = None
+    women_whole: int | None = None
+    men_part: int | None = None
+    men_whole: int | None = None
+
+    @property
+    def is_responses(self) -> bool:
+        """Say whether it tells how many answered at all."""
+        return self.key.startswith(RESPONSES)
+
+    @property
+    def pairs(self) -> dict[Gender, tuple[int, int | None]]:
+        """Return part and whole of those genders that are given, and of all."""
+        every = {
+            Gender.ALL: (self.part, self.whole),
+            Gender.WOMEN: (self.women_part, self.women_whole),
+            Gender.MEN: (self.men_part, self.men_whole),
+        }
+        return {key: (part, whole) for key, (part, whole) in every.items() if part is not None}
+
+    @property
+    def shares(self) -> dict[Gender, Share]:
+        """Return the association's own counts as women, men and the rest."""
+        found = {
+            gender: Share(part, part if self.is_responses else whole or 0)
+            for gender, (part, whole) in self.pairs.items()
+        }
+        everybody, stated = found.pop(Gender.ALL), sum(found.values(), Share())
+        rest = Share(everybody.part - stated.part, everybody.whole - stated.whole)
+        return found | {Gender.NOT_STATED: rest}
+
+    def words(self, source: Source, gender: Gender) -> str:
+        """Write one of its figures as it is typed."""
+        part, whole = self.pairs.get(gender, ("", None))
+        if part != "" and source is Source.NATIONAL:
+            return per_cent(part)
+        return f"{part} av {whole}" if whole else str(part)
+
+
+def fingerprint(stored: Mapping[str, FigureEntry], keys: Iterable[str]) -> str:
+    """Return what tells whether the figures of some keys are still the same."""
+    return hashlib.sha256(repr([stored.get(key) for key in sorted(keys)]).encode()).hexdigest()
+
+
+def per_cent(value: object) -> str:
+    """Write "87 %"."""
+    return f"{value}{NBSP}%"
+
+
+def impossible(entry: FigureEntry, source: Source) -> str:
+    """Return why an entry cannot be true, or nothing (rule SHARE)."""
+    return next(_faults(entry, source), "")
+
+
+def _faults(entry: FigureEntry, source: Source) -> Iterator[str]:
+    if entry.key not in LABELS:
+        yield "Frågan finns inte bland de nationella indikatorerna."
+    for part, whole in entry.pairs.values():
+        if source is Source.NATIONAL:
+            if not 0 <= part <= ALL_OF_IT:
+                yield f"{per_cent(part)} kan inte stämma. En andel är mellan 0 och 100 procent."
+        elif part < 0:
+            yield f"{part} kan inte stämma. Ett antal är aldrig mindre än noll."
+        elif whole is not None and part > whole:
+            yield f"{part} av {whole} kan inte stämma: delen är större än helheten."
+        elif not whole and not entry.is_responses:
+            yield "Antalet svar saknas. Skriv till exempel 20 av 25."
+    rest = entry.shares[Gender.NOT_STATED]
+    if source is Source.OWN and not 0 <= rest.part <= rest.whole:
+        everybody, women, men = (
+            entry.words(source, one) or "0" for one in (Gender.ALL, Gender.WOMEN, Gender.MEN)
+        )
+        yield f"Kvinnor ({women}) och män ({men}) ryms inte i alla ({everybody})."
+
+
+def outside(everybody: int, women: int | None, men: int | None) -> str:
+    """Name a result of all that lies outside both women's and men's: unlikely, not impossible."""
+    if women is None or men is None or min(women, men) <= everybody <= max(women, men):
+        return ""
+    return (
+        f"Alla ({per_cent(everybody)}) ligger utanför både kvinnor ({per_cent(women)}) och män "
+        f"({per_cent(men)}). Det går bara om de som inte anger kön svarar mycket annorlunda."
+    )
+
+
+def parts_giving(share: int, whole: int) -> list[int]:
+    """Return the counts of which ``share`` is the per cent: rounded, or else cut."""
+    near = range(max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1)
+    rounded = [part for part in near[:ALL_OF_IT] if showing.percent(part, whole) == share]
+    return rounded or [part for part in near[:ALL_OF_IT] if 100 * part // whole == share]

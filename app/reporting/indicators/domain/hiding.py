@@ -1,0 +1,63 @@
+"""Which results of a question may be shown (rule SMALL). Pure.
+
+The answers lie in a grid of initiatives and genders. Only its margins are ever printed.
+"""
+
+from collections import Counter
+from collections.abc import Collection, Mapping
+from typing import NamedTuple
+
+from app.funding.figures.domain import Gender
+from app.funding.figures.domain.showing import without_small
+from app.reporting.indicators.domain import FEWEST
+
+
+class Origin(NamedTuple):
+    """An initiative, or without a name none in particular."""
+
+    name: str = ""
+
+
+Margin = Gender | Origin  # Gender.ALL stands for everybody
+Grid = Mapping[tuple[Origin, Gender], int]
+_TOGETHER = "hidden"  # hidden margins can be worked out as one, from the whole
+
+
+def hidden(grid: Grid, least: int, already: Collection[Margin] = ()) -> set[Margin]:
+    """Return the margins to hide: those that are ``already``, or hidden from the office, too."""
+    grid = {cell: answers for cell, answers in grid.items() if answers}
+    return _hidden(grid, least, _hidden(grid, FEWEST, already))
+
+
+def _hidden(grid: Grid, least: int, already: Collection[Margin]) -> set[Margin]:
+    sizes: Counter[Margin] = Counter({Gender.ALL: 0})
+    for (place, gender), answers in grid.items():
+        sizes.update({place: answers, gender: answers, Gender.ALL: answers})
+    sizes.update(dict.fromkeys(already, 0))
+    places: list[Margin] = [one for one in sizes if isinstance(one, Origin)]
+    genders: list[Margin] = [one for one in sizes if one not in {Gender.ALL, *places}]
+    sums = [(Gender.ALL, genders), (Gender.ALL, places)]
+    gone = set(already)
+    while True:
+        gone = {key for key, n in without_small(sizes, sums, least, gone).items() if n is None}
+        shown = [place for place in places if place not in gone]
+        if not shown or not _cross(grid, gone, least):
+            return gone
+        gone.add(min(shown, key=sizes.__getitem__))
+
+
+def _cross(grid: Grid, gone: Collection[Margin], least: int) -> bool:
+    """Say whether some initiatives less some genders leave a small group.
+
+    Where an initiative has all the women and one man, its result less theirs is his answer.
+    """
+    rows: dict[Margin | str, Counter[Margin | str]] = {}
+    for (place, gender), answers in grid.items():
+        row = rows.setdefault(_TOGETHER if place in gone else place, Counter())
+        row[_TOGETHER if gender in gone else gender] += answers
+    columns = {column for row in rows.values() for column in row}
+    # There are at most three columns, so any part of them is one column or all but one.
+    return any(
+        0 < sum(min(row[one], row.total() - row[one]) for row in rows.values()) < least
+        for one in columns
+    )

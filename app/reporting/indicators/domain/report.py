@@ -1,0 +1,313 @@
+"""A year's results as tables, charts and chapters, for pages, Word and Excel. Pure."""
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from app.funding.figures.domain import GENDERS, Gender, exhibits
+from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
+from app.funding.figures.domain.showing import HIDDEN, number, percent
+from app.kernel.core.money import NBSP
+from app.kernel.text.swedish import join_words, pluralize
+from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
+from app.reporting.indicators.domain.hiding import Margin, Origin
+from app.reporting.indicators.domain.results import Results, Trend, Turnout, trend
+from app.reporting.surveys.domain.catalogue import INDICATORS, SOURCE
+
+SUMMARY, OWN = "sammanfattning", "egna"  # the keys of chapters, beside the indicators' numbers
+_QUESTION = "indikator-"  # how the key of a question's table begins
+_NONE = Cell("–")
+_ARROWS = {Trend.UP: f"↑{NBSP}Högre", Trend.DOWN: f"↓{NBSP}Lägre"}
+_FEW_LEFT_OUT = "En insats får en egen rad bara när den inte röjer en liten grupp."
+_LEFT_OUT = "Några få svar från en annan enkät räknas inte in, eftersom de skulle gå att läsa ut."
+_COUNTED = (
+    "Andelen är de som har valt något av frågans högsta svar, av alla som har besvarat frågan. En "
+    "pil visas när skillnaden är större än två procentenheter och större än ett enda svar väger: "
+    "med 11 svar väger en person 9 procentenheter. En fråga jämförs bara med samma fråga, ställd "
+    "på samma sätt."
+)
+_QUOTED = (
+    f"De nationella indikatorerna är {len(INDICATORS)}. Den elfte är en registerstudie, de övriga "
+    f"mäts med enkäter. Källa: {SOURCE}."
+)
+_PER_CENT = re.compile(r"(?<![\d,.])(\d{1,3})\s*(?:%|procent\b)")
+
+
+def chapter_key(ask: Ask) -> str:
+    """Return the chapter that a question stands in."""
+    return str(ask.indicator or OWN)
+
+
+def heading(key: str) -> str:
+    """Return what a chapter is called."""
+    return {SUMMARY: "Sammanfattning", OWN: "Förbundets egna frågor"}.get(key, f"Indikator {key}")
+
+
+def _share(value: int | None) -> Cell:
+    return _NONE if value is None else Cell(entries.per_cent(value), value, Unit.PER_CENT)
+
+
+def _result(among: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell, Cell]:
+    """Return per cent, and the answers that it rests on (rule SHARE)."""
+    share = among.get(margin)
+    if share is None:
+        return (Cell(HIDDEN), Cell(HIDDEN)) if margin in among else (_NONE, _NONE)
+    of = f"{number(share.part)} av {number(share.whole)}".replace(" ", NBSP)
+    return _share(share.percent), Cell(of)
+
+
+def _arrow(now: Share | None, other: Share | int | None, same: str) -> Cell:
+    return _NONE if now is None or other is None else Cell(_ARROWS.get(trend(now, other), same))
+
+
+def _margins(figure: KeyFigure | None) -> dict[Margin, Share | None]:
+    places = {Origin(name): share for name, share in figure.initiatives.items()} if figure else {}
+    return dict([*(figure.genders.items() if figure else ()), *places.items()])
+
+
+def _label(margin: Margin) -> str:
+    return margin.name if isinstance(margin, Origin) else GENDERS.get(margin, "Alla")
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """A year beside the one before, with the office's comments by chapter."""
+
+    now: Results
+    before: Results
+    comments: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def titles(self) -> dict[str, str]:
+        """Return what each chapter after the summary is about, by its key."""
+        return {
+            chapter_key(ask): INDICATORS.get(ask.indicator or 0, "")
+            for ask in (one.ask for one in self.now.answered)
+        }
+
+    @property
+    def is_empty(self) -> bool:
+        """Say whether the association has no answers of the year."""
+        return not (self.now.answered or self.now.turnouts)
+
+    def chapters(self) -> list[Chapter]:
+        """Return the whole report."""
+        details = [replace(self.chapter(key), level=2) for key in self.titles]
+        under = [Chapter("Resultat per indikator")] if details else []
+        return [] if self.is_empty else [*self.overview(), *under, *details, self.method()]
+
+    def overview(self) -> list[Chapter]:
+        """Return the summary, the responses, and a chart for each group."""
+        said = " ".join(self._summary())
+        chapters = [Chapter(heading(SUMMARY), (said, *self._comment(SUMMARY)))]
+        if self.now.turnouts:
+            chapters.append(Chapter("Svarsfrekvens", (self._responses(),)))
+        if charts := tuple(self._charts()):
+            chapters.append(Chapter("Resultat per svarsgrupp", charts))
+        return chapters
+
+    def chapter(self, key: str) -> Chapter:
+        """Return one indicator, or the association's own questions, by gender and initiative."""
+        figures = [one for one in self.now.answered if chapter_key(one.ask) == key]
+        parts: list[str | Table | Chart] = []
+        for at, figure in enumerate(figures, start=1):
+            parts += [self._table(f"{_QUESTION}{key}-{at}", figure)] if figure.ask.positive else []
+            if key == OWN:
+                parts.append(self._spread(f"svar-{at}", figure))
+        if key == OWN:
+            return Chapter(heading(key), (*parts, *self._comment(key)))
+        return Chapter(heading(key), (f"{self.titles[key]}.", *parts, *self._comment(key)))
+
+    def method(self) -> Chapter:
+        """Return how the figures are to be read."""
+        hidden = (
+            f"Där det står ”{HIDDEN}” har färre än {self.now.least} svarat, eller så skulle talet "
+            "röja en sådan grupp. Ett streck betyder att uppgiften saknas. De som inte har angett "
+            "kön eller insats ingår i Alla."
+        )
+        return Chapter("Så läses resultaten", (_COUNTED, hidden, _QUOTED))
+
+    def comment_chapters(self) -> list[Chapter]:
+        """Return the comments by themselves, for where the tables stand without them."""
+        keys = [key for key in (SUMMARY, *self.titles) if key in self.comments]
+        return [Chapter(heading(key), (self.comments[key],)) for key in keys]
+
+    def strange_shares(self, key: str) -> list[str]:
+        """Return the per cent that a comment names and that its tables do not show."""
+        chapters = (
+            Report(self.now, self.before).chapters() if key == SUMMARY else [self.chapter(key)]
+        )
+        cells = (
+            cell
+            for table in exhibits.tables_in(chapters)
+            for row in table.rows
+            for cell in row.cells
+        )
+        shown = {cell.value for cell in cells if cell.unit is Unit.PER_CENT}
+        named = dict.fromkeys(map(int, _PER_CENT.findall(self.comments.get(key, ""))))
+        return [entries.per_cent(one) for one in named if one not in shown]
+
+    def _comment(self, key: str) -> list[str]:
+        return [f"**Kommentar:** {self.comments[key]}"] if self.comments.get(key) else []
+
+    def _summary(self) -> Iterator[str]:
+        now, before = self.now, self.before
+        answers, earlier = (sum(t.answers for t in one.turnouts.values()) for one in (now, before))
+        if answers:
+            compared = f", mot {number(earlier)} år {before.year}" if earlier else ""
+            yield f"År {now.year} kom det in {number(answers)} svar{compared}."
+        figures = [one for one in now.answered if one.ask.positive]
+        shown = [(one, one.share) for one in figures if one.share]
+        lasts = [
+            (share, _margins(before.figures.get(one.ask)).get(Gender.ALL)) for one, share in shown
+        ]
+        yield from _trends(f"Jämfört med {before.year}", "oförändrat", lasts)
+        yield from _trends(
+            "Jämfört med riket",
+            "i nivå",
+            [(share, one.national.get(Gender.ALL)) for one, share in shown],
+        )
+        if any(one.some_left_out for one in figures):
+            yield _LEFT_OUT
+        if few := len(figures) - len(shown):
+            yield f"{pluralize(few, 'En fråga', 'frågor')} har för få svar för att visas."
+
+    def _responses(self) -> Table:
+        rows: list[Row] = []
+        for group, turnout in self.now.turnouts.items():
+            earlier = self.before.turnouts.get(group)
+            places = [
+                one
+                for one, n in turnout.parts.items()
+                if n and isinstance(one, Origin) and one.name
+            ]
+            rows.append(Row(group, turnout.word, _responded(turnout, earlier, Gender.ALL)))
+            rows += [
+                Row(f"{group}.{one.name}", f"varav {one.name}", _responded(turnout, earlier, one))
+                for one in places
+            ]
+        now, then = (
+            sum(t.answers for t in one.turnouts.values()) for one in (self.now, self.before)
+        )
+        both = exhibits.count_cell(now), exhibits.count_cell(then) if then else _NONE
+        rows.append(Row("all", "Alla", both, RowWeight.SUM))
+        years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
+        columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
+        return Table("svar", "Svarsfrekvens", columns, tuple(rows), _FEW_LEFT_OUT)
+
+    def _charts(self) -> Iterator[Chart | str]:
+        figures = [one for one in self.now.answered if one.ask.positive]
+        for group, word in {one.ask.group: one.ask.group_word for one in figures}.items():
+            own = [one for one in figures if one.ask.group == group]
+            if not any(one.share for one in own):
+                yield f"{word}: för få svar för att resultatet ska visas."
+                continue
+            rows = []
+            for at, figure in enumerate(own):
+                share, of, last, _, moved, riket, _ = self._cells(figure, Gender.ALL)
+                label = ". ".join(filter(None, [str(figure.ask.indicator or ""), figure.ask.text]))
+                rows.append(Row(str(at), label, (share, of, last, moved, riket)))
+            year, last_year = str(self.now.year), str(self.before.year)
+            columns = ("Fråga", year, "Svar", last_year, f"Mot {last_year}", "Riket")
+            drawn = tuple(n for n in (0, 2, 4) if any(one.cells[n] != _NONE for one in rows))
+            told = f"Andel som har valt de högsta svaren på varje fråga. Grupp: {word}."
+            yield Chart(Table(f"grupp-{group}", word, columns, tuple(rows)), drawn, told)
+
+    def _cells(self, figure: KeyFigure, margin: Margin) -> tuple[Cell, ...]:
+        now, then = _margins(figure), _margins(self.before.figures.get(figure.ask))
+        riket = None if isinstance(margin, Origin) else figure.national.get(margin)
+        return (
+            *_result(now, margin),
+            *_result(then, margin),
+            _arrow(now.get(margin), then.get(margin), "Oförändrat"),
+            _share(riket),
+            _arrow(now.get(margin), riket, "I nivå"),
+        )
+
+    def _table(self, key: str, figure: KeyFigure) -> Table:
+        ask, year, last = figure.ask, self.now.year, self.before.year
+        shares = _margins(figure)
+        margins = [one for one, share in shares.items() if share or one is Gender.ALL]
+        rows = [
+            Row(str(at), _label(one), self._cells(figure, one)) for at, one in enumerate(margins)
+        ]
+        columns = (str(year), f"Svar {year}", str(last), f"Svar {last}", f"Mot {last}")
+        highest = join_words((f"”{one}”" for one in ask.answers[-ask.positive :]), "eller")
+        remark = f"Andel som har svarat {highest}." if highest else ""
+        if ask.indicator and ask not in entries.ASKS.values():
+            remark += " Frågan är inte den nationella och jämförs därför inte med riket."
+        earlier = [one.ask for one in self.before.answered if one.ask.key == ask.key]
+        if earlier and ask not in earlier:
+            remark += f" Frågan ställdes eller räknades på ett annat sätt {last} och jämförs inte."
+        if figure.some_left_out:
+            remark += f" {_LEFT_OUT}"
+        gone = [_label(one) for one in shares if one not in margins]
+        if gone and figure.share:
+            remark += f" Resultatet är {HIDDEN} för: {', '.join(gone)}."
+        return Table(
+            key, _caption(ask), ("Vilka", *columns, "Riket", "Mot riket"), tuple(rows), remark
+        )
+
+    def _spread(self, key: str, figure: KeyFigure) -> Chart | str:
+        ask, whole = figure.ask, sum(figure.spread)
+        if not whole:
+            return f"{_caption(ask)} För få svar för att resultatet ska visas."
+        rows = [
+            Row(str(at), word, (_share(percent(n, whole)), Cell(f"{number(n)} av {number(whole)}")))
+            for at, (word, n) in enumerate(zip(ask.answers, figure.spread, strict=True))
+        ]
+        table = Table(key, f"{_caption(ask)} Alla svar", ("Svar", "Andel", "Antal"), tuple(rows))
+        return Chart(table, (0,), "Hur svaren fördelar sig.")
+
+
+def sheets(chapters: Iterable[Chapter]) -> list[Table]:
+    """Return the tables for a workbook: those of the questions stand together, on one sheet."""
+    tables = list(exhibits.tables_in(chapters))
+    questions = [one for one in tables if one.key.startswith(_QUESTION)]
+    rows = tuple(
+        row
+        for one in questions
+        for row in (
+            Row(one.key, f"{one.caption} {one.remark}", weight=RowWeight.HEADING),
+            *one.rows,
+        )
+    )
+    together = [Table("fragor", "Per kön och insats", one.columns, rows) for one in questions[:1]]
+    return [*(one for one in tables if one not in questions), *together]
+
+
+def _caption(ask: Ask) -> str:
+    return f"{ask.group_word}: {ask.text}"
+
+
+def _trends(
+    lead: str, same: str, pairs: Iterable[tuple[Share, Share | int | None]]
+) -> Sequence[str]:
+    found = Counter(trend(now, other) for now, other in pairs if other is not None)
+    words = {Trend.UP: "högre", Trend.SAME: same, Trend.DOWN: "lägre"}
+    parts = [
+        f"{word} i {pluralize(found[one], 'en fråga', 'frågor')}"
+        for one, word in words.items()
+        if found[one]
+    ]
+    return [f"{lead} är resultatet {join_words(parts)}."] if parts else []
+
+
+def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tuple[Cell, ...]:
+    def answers(one: Turnout | None, of: Margin) -> Cell:
+        if one and of is Gender.ALL:
+            return exhibits.count_cell(one.answers)
+        return exhibits.count_cell(one.parts[of]) if one and of in one.parts else _NONE
+
+    now, asked, whole = answers(turnout, margin), turnout.asked.get(margin), margin is Gender.ALL
+    # With more answers than people asked, a link was passed on: there is no rate.
+    rate = percent(now.value or 0, asked) if asked and (now.value or 0) <= asked else None
+    return (
+        now,
+        answers(earlier, margin),
+        *(answers(turnout, one) if whole else Cell("") for one in (Gender.WOMEN, Gender.MEN)),
+        _NONE if asked is None else exhibits.count_cell(asked),
+        _share(rate),
+        _share(turnout.national) if whole else Cell(""),
+    )

@@ -1,0 +1,254 @@
+"""What a year's answers come to, and whether it got better. Pure."""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from enum import StrEnum
+from fractions import Fraction
+
+from app.funding.figures.domain import Gender
+from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
+from app.reporting.indicators.domain.entries import (
+    ASKS,
+    GROUP_WORDS,
+    REGISTER,
+    RESPONSES,
+    FigureEntry,
+)
+from app.reporting.indicators.domain.hiding import Margin, Origin, hidden
+from app.reporting.surveys.domain.counting import Counted
+
+_POINTS = 2
+
+
+class Trend(StrEnum):
+    """How a result stands to another."""
+
+    UP = "up"
+    SAME = "same"
+    DOWN = "down"
+
+
+def trend(now: Share, other: Share | int) -> Trend:
+    """Compare with another result, or with ready-made per cent (rule MARGIN).
+
+    The printed figures differ by more than two points, and by more than one answer in the smaller
+    of the groups would move them.
+    """
+    then = other if isinstance(other, Share) else Share(other, 100)
+    fewest = min(now.whole, then.whole) if isinstance(other, Share) else now.whole
+    moved = Fraction(now.part, now.whole) - Fraction(then.part, then.whole)
+    if abs(now.percent - then.percent) <= _POINTS or abs(moved) <= Fraction(1, fewest):
+        return Trend.SAME
+    return Trend.UP if moved > 0 else Trend.DOWN
+
+
+@dataclass(frozen=True, slots=True)
+class Turnout:
+    """How many of a group answered; None among the parts is hidden.
+
+    That so many answered tells no answer, so the group's own number is always shown.
+    """
+
+    word: str
+    answers: int
+    asked: Mapping[Margin, int]  # in all and by initiative, where it is known
+    parts: Mapping[Margin, int | None]
+    national: int | None  # riket's response rate
+
+
+@dataclass(frozen=True, slots=True)
+class Results:
+    """A year's key figures and responses, without groups under ``least``."""
+
+    year: int
+    least: int
+    figures: Mapping[Ask, KeyFigure]
+    turnouts: Mapping[str, Turnout]
+
+    @property
+    def answered(self) -> list[KeyFigure]:
+        """Return the figures that the association has answers to, shown or not."""
+        return [one for one in self.figures.values() if one.genders]
+
+
+_Cell = tuple[Origin, Gender]
+
+
+@dataclass
+class _Given:
+    """What one survey, or what is typed, says of one question."""
+
+    cells: defaultdict[_Cell, Share] = field(default_factory=lambda: defaultdict(Share))
+    spread: Counter[int] = field(default_factory=Counter)
+    sheets: Counter[_Cell] = field(default_factory=Counter)  # of the question's whole group
+
+    @property
+    def grid(self) -> Counter[_Cell]:
+        return Counter({cell: share.whole for cell, share in self.cells.items()})
+
+
+@dataclass
+class _Heap:
+    """Counts of all sources: by question and survey's id (None for what is typed), and by group."""
+
+    given: defaultdict[Ask, defaultdict[int | None, _Given]] = field(
+        default_factory=lambda: defaultdict(lambda: defaultdict(_Given))
+    )
+    sheets: defaultdict[str, Counter[_Cell]] = field(default_factory=lambda: defaultdict(Counter))
+    asked: defaultdict[str, list[tuple[Origin, int | None]]] = field(
+        default_factory=lambda: defaultdict(list)
+    )
+    words: dict[str, str] = field(default_factory=lambda: dict(GROUP_WORDS))
+
+    def add_survey(self, survey: Counted, secret: Collection[int]) -> None:
+        groups = {one.key: one for one in survey.groups}
+        self.words |= {key: one.name for key, one in groups.items()}
+        for link in survey.links:
+            group = groups[link.group]
+            place = Origin("" if link.initiative_id in secret else link.name)
+            if link.asked is not None or link.sheets():
+                self.asked[group.key].append((place, link.asked))
+            for gender in group.genders:
+                cell = place, gender if group.asks_gender else Gender.NOT_STATED
+                self.sheets[group.key][cell] += link.sheets(gender)
+                for question in (one for one in survey.questions if one.group == group.key):
+                    given = self.given[entries.ask_of(question, group.name)][survey.id]
+                    row = link.answers(question, gender)
+                    given.cells[cell] += Share(sum(row[len(row) - question.positive :]), sum(row))
+                    given.spread.update(dict(enumerate(row)))
+                    given.sheets[cell] += link.sheets(gender)
+
+    def add_entry(self, entry: FigureEntry) -> None:
+        group = entry.key.removeprefix(RESPONSES)
+        if entry.is_responses:
+            self.asked[group].append((Origin(), entry.whole))
+        for gender, share in entry.shares.items():
+            if entry.is_responses:
+                self.sheets[group][Origin(), gender] += share.whole
+            else:
+                self.given[ASKS[entry.key]][None].cells[Origin(), gender] += share
+
+
+def results(
+    year: int,
+    *,
+    surveys: Iterable[Counted] = (),
+    own: Iterable[FigureEntry] = (),
+    national: Iterable[FigureEntry] = (),
+    secret: Collection[int] = (),
+    least: int,
+    fewest_persons: int = 0,
+) -> Results:
+    """Add up a year's closed surveys and typed counts; ``secret`` initiatives get no rows.
+
+    The register study counts persons: neither side of it may be under ``fewest_persons``.
+    """
+    heap = _Heap()
+    for entry in own:
+        heap.add_entry(entry)
+    for survey in surveys:
+        heap.add_survey(survey, secret)
+    riket = {one.key: {key: part for key, (part, _) in one.pairs.items()} for one in national}
+    figures = {
+        ask: _figure(ask, heap, riket.get(ask.key, {}) if ask in ASKS.values() else {}, least)
+        for ask in _in_order([*heap.given, *(ASKS[key] for key in riket if key in ASKS)], heap)
+    }
+    study = figures[REGISTER].share if REGISTER in figures else None
+    if study and any(0 < n < fewest_persons for n in (study.part, study.whole - study.part)):
+        figures[REGISTER] = replace(figures[REGISTER], genders={Gender.ALL: None})
+    turnouts = {
+        group: _turnout(group, heap, riket.get(RESPONSES + group, {}).get(Gender.ALL), least)
+        for group in heap.words
+        if heap.asked[group]
+    }
+    return Results(year, least, figures, turnouts)
+
+
+def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:
+    groups, keys = [*heap.words, REGISTER.group], {key: at for at, key in enumerate(ASKS)}
+    return sorted(
+        asks,
+        key=lambda ask: (
+            ask.indicator is None,
+            ask.indicator or 0,
+            groups.index(ask.group),
+            keys.get(ask.key, len(keys)),
+        ),
+    )
+
+
+def _margins(
+    cells: Iterable[tuple[_Cell, Share]], least: int, already: Collection[Margin] = ()
+) -> dict[Margin, Share | None]:
+    sums: defaultdict[Margin, Share] = defaultdict(Share)
+    grid: Counter[_Cell] = Counter()
+    for (place, gender), share in cells:
+        grid[place, gender] += share.whole
+        for margin in (Gender.ALL, gender, place):
+            sums[margin] += share
+    gone = hidden(grid, least, already) if grid.total() else set()
+    return {
+        key: None if key in gone else one for key, one in sums.items() if one.whole or key in gone
+    }
+
+
+def _figure(ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int) -> KeyFigure:
+    """Add a question's sources up so that none of them shows as a difference (rule SMALL).
+
+    One may have been printed before the next one came. So a small source is left out beside a
+    large one, and what a source hides by itself stays hidden in the sum.
+    """
+    every = [one for one in heap.given[ask].values() if one.grid.total()]
+    large = [one for one in every if one.grid.total() >= least]
+    # By the group's forms, so that the same rows are hidden under all of its questions.
+    already = {margin for one in large for margin in hidden(one.sheets, least)}
+    if len(large) > 1:
+        already.update(*(hidden(one.grid, least) for one in large))
+    sources = large or every
+    shown = _margins((cell for one in sources for cell in one.cells.items()), least, already)
+    everybody, spread = shown.get(Gender.ALL), sum((one.spread for one in sources), Counter[int]())
+    known = everybody is not None and everybody.whole == spread.total()
+    return KeyFigure(
+        ask,
+        {one: shown[one] for one in (Gender.ALL, Gender.WOMEN, Gender.MEN) if one in shown},
+        {key.name: one for key, one in shown.items() if isinstance(key, Origin) and key.name},
+        national,
+        tuple(spread[at] for at in range(len(ask.answers))) if known else (),
+        some_left_out=len(sources) < len(every),
+    )
+
+
+def _turnout(group: str, heap: _Heap, national: int | None, least: int) -> Turnout:
+    sheets, links = heap.sheets[group], heap.asked[group]
+    shown = _margins(((cell, Share(n, n)) for cell, n in sheets.items()), least)
+    asked = {}
+    margins: list[Margin] = [Gender.ALL, *(place for place, _ in links)]
+    for margin in margins:
+        numbers = [n for place, n in links if margin in {Gender.ALL, place}]
+        if None not in numbers:
+            asked[margin] = sum(n or 0 for n in numbers)
+    parts = {key: share.whole if share else None for key, share in shown.items()}
+    return Turnout(heap.words[group], sheets.total(), asked, parts, national)
+
+
+def overanswered(found: Results) -> Iterator[str]:
+    """Yield the groups and initiatives that have more answers than people who were asked."""
+    for one in found.turnouts.values():
+        for margin, asked in one.asked.items():
+            if (answers := one.parts.get(margin) or 0) > asked and margin != Origin():
+                who = f"{one.word}, {margin.name}" if isinstance(margin, Origin) else one.word
+                yield f"{who}: {answers} har svarat, men bara {asked} är tillfrågade."
+
+
+def doubts(found: Results) -> Iterator[tuple[Ask, str]]:
+    """Yield what cannot be true of the year's figures together, or hardly can."""
+    for ask, figure in found.figures.items():
+        share, turnout = figure.share, found.turnouts.get(ask.group)
+        if share and turnout and share.whole > turnout.answers:
+            yield ask, f"Frågan har {share.whole} svar, men gruppen har bara {turnout.answers}."
+        own = {gender: one.percent for gender, one in figure.genders.items() if one}
+        for whose, by in (("", own), ("Riket: ", figure.national)):
+            said = by and entries.outside(by[Gender.ALL], by.get(Gender.WOMEN), by.get(Gender.MEN))
+            if said:
+                yield ask, f"{whose}{said}"

@@ -1,0 +1,56 @@
+"""Rows about a year's results: figures from outside, comments, and what is public."""
+
+from typing import Any
+
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.kernel.database.db import Base, enum_check
+from app.reporting.indicators.domain.entries import Source
+
+
+class IndicatorYear(Base):
+    """A year that the office has done something about; the log of its results is its."""
+
+    __tablename__ = "indicator_year"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(unique=True)
+    public: Mapped[list[Any]] = mapped_column(default=list)  # the keys of the chosen offers
+
+
+class IndicatorFigure(Base):
+    """An ``Entry``: riket's per cent, or own counts that no survey in Klubba has given."""
+
+    __tablename__ = "indicator_figure"
+    __table_args__ = (
+        enum_check("source", Source),
+        UniqueConstraint("year", "source", "key"),
+        CheckConstraint("part >= 0 AND part <= whole", name="part_of_whole"),  # rule SHARE
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(ForeignKey("indicator_year.year"))
+    source: Mapped[Source]
+    key: Mapped[str]
+    part: Mapped[int]
+    whole: Mapped[int | None]
+    women_part: Mapped[int | None]
+    women_whole: Mapped[int | None]
+    men_part: Mapped[int | None]
+    men_whole: Mapped[int | None]
+
+
+class IndicatorComment(Base):
+    """What the office says of one chapter of the year's report."""
+
+    __tablename__ = "indicator_comment"
+    __table_args__ = (UniqueConstraint("year", "key"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(ForeignKey("indicator_year.year"))
+    key: Mapped[str]
+    text: Mapped[str] = mapped_column(default="")
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it

@@ -1,0 +1,95 @@
+"""Questions about a year's results."""
+
+from collections.abc import Mapping
+from dataclasses import fields
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.funding.initiatives import queries as initiatives
+from app.kernel.database import db
+from app.reporting.indicators.domain import FEWEST, KeyFigure
+from app.reporting.indicators.domain.entries import FigureEntry, Source
+from app.reporting.indicators.domain.report import Report
+from app.reporting.indicators.domain.results import Results, results
+from app.reporting.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
+from app.reporting.surveys import queries as surveys
+from app.reporting.surveys.domain import SurveyState
+
+
+def year_row(session: Session, year: int) -> IndicatorYear | None:
+    """Return a year's row; there is none until the office has done something about it."""
+    return session.scalar(select(IndicatorYear).where(IndicatorYear.year == year))
+
+
+def years(session: Session) -> list[int]:
+    """Return the years that have figures, the latest first."""
+    typed = session.scalars(select(IndicatorFigure.year).distinct())
+    return sorted({*typed, *surveys.counted_years(session)}, reverse=True)
+
+
+def figure_rows(session: Session, year: int, source: Source) -> dict[str, IndicatorFigure]:
+    """Return the rows of what is typed or pasted, by key."""
+    rows = select(IndicatorFigure).filter_by(year=year, source=source).order_by(IndicatorFigure.id)
+    return {one.key: one for one in session.scalars(rows)}
+
+
+def entries(session: Session, year: int, source: Source) -> dict[str, FigureEntry]:
+    """Return what is typed or pasted, by key."""
+    columns = (getattr(IndicatorFigure, one.name) for one in fields(FigureEntry))
+    rows = select(*columns).filter_by(year=year, source=source)
+    return {one.key: one for one in db.fetch_all(session, FigureEntry, rows)}
+
+
+def comment_rows(session: Session, year: int) -> dict[str, IndicatorComment]:
+    """Return the office's comments, by chapter."""
+    return {one.key: one for one in session.scalars(select(IndicatorComment).filter_by(year=year))}
+
+
+def _results(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Results:
+    counted, charter = surveys.counted(session, year), association.charter(session)
+    linked = {link.initiative_id for one in counted for link in one.links if link.initiative_id}
+    opens = initiatives.open_initiatives(session).values() if linked else ()
+    return results(
+        year,
+        surveys=[one for one in counted if not public or one.state is SurveyState.PUBLISHED],
+        own=entries(session, year, Source.OWN).values(),
+        national=entries(session, year, Source.NATIONAL).values(),
+        secret=linked - {one.id for one in opens},  # rule O2
+        least=FEWEST if exact else charter.smallest_answers,
+        fewest_persons=0 if exact else charter.smallest_group,
+    )
+
+
+def report(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Report:
+    """Return a year beside the one before, without small groups (rule SMALL).
+
+    ``exact`` is for the office's screen only. ``public`` leaves out the surveys of both years that
+    are not published: they can still change, and the difference would show.
+    """
+    comments = {key: one.text for key, one in comment_rows(session, year).items() if one.text}
+    now = _results(session, year, exact=exact, public=public)
+    return Report(now, _results(session, year - 1, exact=exact, public=public), comments)
+
+
+def key_figures(session: Session, year: int) -> list[KeyFigure]:
+    """Return the year's key figures as they may be shown outside the office (rule SMALL)."""
+    return [one for one in _results(session, year).figures.values() if one.ask.positive]
+
+
+def surveyed(session: Session, year: int) -> set[str]:
+    """Return the keys of the entries that a closed survey has answers to already."""
+    found = results(year, surveys=surveys.counted(session, year), least=FEWEST)
+    return {one.ask.key for one in found.answered}
+
+
+def chosen(session: Session) -> Mapping[int, list[str]]:
+    """Return the keys of what is public, for each year that has any; the latest first."""
+    rows = session.scalars(select(IndicatorYear).order_by(IndicatorYear.year.desc()))
+    return {one.year: one.public for one in rows if one.public}
+
+
+def is_public(session: Session, year: int, key: str) -> bool:
+    """Say whether the association has chosen to show an offer on its public page."""
+    return key in chosen(session).get(year, ())

@@ -1,0 +1,158 @@
+"""Pages of a year's results, and its report in Word and Excel."""
+
+from typing import Any
+
+from flask import Blueprint, render_template, request, url_for
+
+from app.documents.files.domain import DOCX
+from app.funding.figures import services as figures
+from app.funding.figures.domain.exhibits import WholeDocument
+from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
+from app.kernel.database import audit_log, db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import ViewResponse, download, download_xlsx, flash_and_redirect, year_tabs
+from app.kernel.text.swedish import join_words
+from app.reporting.indicators import documents, queries, services
+from app.reporting.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS, results
+from app.reporting.indicators.domain.report import SUMMARY, Report, chapter_key, heading, sheets
+from app.reporting.indicators.forms import CommentForm
+
+pages = Blueprint("indicators", __name__, url_prefix="/indikatorer")
+
+
+@pages.url_value_preprocessor
+def known_year(_endpoint: str | None, values: dict[str, Any] | None) -> None:
+    """Let no page be about a year that cannot have results."""
+    if (values or {}).get("year", YEARS[0]) not in YEARS:
+        raise NotFound
+
+
+def _exact() -> bool:
+    """Say whether the office has asked to see the groups that are hidden from others."""
+    return "sma" in request.args and require_actor().may(EDIT_RESULTS)
+
+
+def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
+    """Return what the office should look at, each with the way there."""
+    exact = queries.report(db.session(), report.now.year, exact=True).now
+    said = [
+        (chapter_key(ask), f"{heading(chapter_key(ask))}, {ask.group_word.lower()}: {text}")
+        for ask, text in results.doubts(exact)
+    ]
+    said += [
+        (
+            key,
+            f"{heading(key)}: kommentaren nämner {join_words(shares)}, som inte står i tabellerna.",
+        )
+        for key in report.comments
+        if key in {SUMMARY, *report.titles} and (shares := report.strange_shares(key))
+    ]
+    found = [] if only else [(one, url_for("surveys.index")) for one in results.overanswered(exact)]
+    found += [
+        (text, url_for("indicators.chapter", year=report.now.year, key=key))
+        for key, text in said
+        if only in {"", key} and key in {SUMMARY, *report.titles}
+    ]
+    return [{"text": text, "kind": "warning", "href": href} for text, href in found]
+
+
+def _page(year: int, only: str = "") -> dict[str, Any]:
+    session, edits, exact = db.session(), require_actor().may(EDIT_RESULTS), _exact()
+    report = queries.report(session, year)
+    return {
+        "year": year,
+        "report": queries.report(session, year, exact=True) if exact else report,
+        "least": report.now.least,
+        "fewest": FEWEST,
+        "edits": edits,
+        "exact": exact,
+        "doubts": _doubts(report, only) if edits else (),
+        "heading_of": heading,
+    }
+
+
+@pages.get("")
+@requires(SEE_RESULTS)
+def index() -> ViewResponse:
+    """Show the latest year that has results."""
+    return year(next(iter(queries.years(db.session())), clock.today().year))
+
+
+@pages.get("/<int:year>")
+@requires(SEE_RESULTS)
+def year(year: int) -> ViewResponse:
+    """Show a year beside the one before and riket."""
+    session, page = db.session(), _page(year)
+    row = queries.year_row(session, year)
+    # The office gets to any year: there is always the one before, to fill in.
+    years = {year, *queries.years(session), *([year - 1, clock.today().year] * page["edits"])}
+    return render_template(
+        "reporting/indicators/year.html",
+        **page,
+        years=year_tabs(sorted(years.intersection(YEARS), reverse=True), year, "indicators.year"),
+        public=bool(row and row.public),
+        events=audit_log.list_entries(session, row) if row and page["edits"] else (),
+    )
+
+
+def _chapter(year: int, key: str, form: CommentForm) -> ViewResponse:
+    page = _page(year, key)
+    report: Report = page["report"]
+    keys = [SUMMARY, *report.titles]
+    if report.is_empty or key not in keys:
+        raise NotFound
+    if form.run_on_submit(services.comment, year=year, key=key):
+        return flash_and_redirect(
+            "Kommentaren är sparad.", "indicators.chapter", year=year, key=key
+        )
+    at = keys.index(key)
+    return form.render(
+        "reporting/indicators/chapter.html",
+        **page,
+        key=key,
+        chapter=report.overview()[0] if key == SUMMARY else report.chapter(key),
+        near=[
+            (url_for("indicators.chapter", year=year, key=keys[n]), heading(keys[n]))
+            if n in range(len(keys))
+            else None
+            for n in (at - 1, at + 1)
+        ],
+    )
+
+
+@pages.get("/<int:year>/del/<key>")
+@requires(SEE_RESULTS)
+def chapter(year: int, key: str) -> ViewResponse:
+    """Show one indicator by gender and initiative, with its comment."""
+    row = queries.comment_rows(db.session(), year).get(key)
+    return _chapter(year, key, CommentForm(obj=row, version=row.version_id if row else 0))
+
+
+@pages.post("/<int:year>/del/<key>")
+@requires(EDIT_RESULTS)
+def comment(year: int, key: str) -> ViewResponse:
+    """Save the comment on a chapter."""
+    return _chapter(year, key, CommentForm())
+
+
+def _paper(year: int) -> WholeDocument:
+    chapters = db.or_404(tuple(documents.report_chapters(db.session(), year)) or None)
+    return WholeDocument("Indikatorrapport", f"Indikatorrapport {year}", clock.today(), chapters)
+
+
+@pages.get("/<int:year>/indikatorrapport.docx")
+@requires(SEE_RESULTS)
+def word(year: int) -> ViewResponse:
+    """Give the report; files are passed on, so they hide small groups for all (rule SMALL)."""
+    paper = _paper(year)
+    content = figures.as_word(db.session(), paper)
+    return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
+
+
+@pages.get("/<int:year>/indikatorrapport.xlsx")
+@requires(SEE_RESULTS)
+def excel(year: int) -> ViewResponse:
+    """Give the report's tables, hidden as in Word."""
+    paper = _paper(year)
+    return download_xlsx(figures.as_workbook(paper.title, sheets(paper.chapters)), paper.title)

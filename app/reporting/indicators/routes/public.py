@@ -1,0 +1,118 @@
+"""The public page of results, and where the office chooses what it shows."""
+
+from flask import Blueprint, render_template, url_for
+
+from app.funding.figures import services as figures
+from app.funding.figures.domain.exhibits import tables_in
+from app.kernel.core.errors import NotFound
+from app.kernel.core.hooks import PanelLink
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect
+from app.reporting.indicators import queries, routes, services
+from app.reporting.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer, report
+from app.reporting.indicators.forms import PublicForm
+from app.reporting.surveys import queries as surveys
+from app.reporting.surveys.domain import SurveyState
+
+site = Blueprint("public_results", __name__, url_prefix="/resultat")
+
+
+def _chosen(year: int) -> dict[str, Offer]:
+    """Return what is chosen and is still on offer; a year without a choice has no page."""
+    keys = queries.chosen(db.session()).get(year)
+    if not keys:
+        raise NotFound
+    return {key: one for key, one in services.offers(db.session(), year).items() if key in keys}
+
+
+@site.get("")
+@requires(PUBLIC)
+def index() -> ViewResponse:
+    """Show the latest year that has anything to show."""
+    years = queries.chosen(db.session())
+    shown = (one for one in years if any(x.links or x.chapters() for x in _chosen(one).values()))
+    latest = next(shown, None)
+    return (
+        year(latest)
+        if latest
+        else render_template("reporting/indicators/public.html", year="", parts=())
+    )
+
+
+@site.get("/<int:year>")
+@requires(PUBLIC)
+def year(year: int) -> ViewResponse:
+    """List for everybody what the association has chosen of a year."""
+    return render_template(
+        "reporting/indicators/public.html",
+        year=year,
+        parts=[
+            PanelLink(one.title, url_for("public_results.part", year=year, key=key), one.note)
+            for key, one in _chosen(year).items()
+        ],
+        years=[
+            (one, url_for("public_results.year", year=one), one == year)
+            for one in queries.chosen(db.session())
+        ],
+    )
+
+
+@site.get("/<int:year>/<key>")
+@requires(PUBLIC)
+def part(year: int, key: str) -> ViewResponse:
+    """Show one of the things that are chosen."""
+    offer = db.or_404(_chosen(year).get(key))
+    chapters = offer.chapters()
+    return render_template(
+        "reporting/indicators/public_part.html",
+        year=year,
+        offer=offer,
+        chapters=chapters,
+        has_tables=any(tables_in(chapters)),
+    )
+
+
+@site.get("/<int:year>/<key>/tabeller.xlsx")
+@requires(PUBLIC)
+def excel(year: int, key: str) -> ViewResponse:
+    """Give its tables."""
+    offer = db.or_404(_chosen(year).get(key))
+    tables = report.sheets(offer.chapters())
+    if not tables:
+        raise NotFound
+    return download_xlsx(figures.as_workbook(f"{offer.title} {year}", tables), f"Resultat {year}")
+
+
+@routes.pages.route("/<int:year>/publicera", methods=GET_POST)
+@requires(EDIT_RESULTS)
+def publish(year: int) -> ViewResponse:
+    """Let the office read each offer as everybody would, and choose."""
+    session = db.session()
+    offers, chosen = services.offers(session, year), queries.chosen(session).get(year, [])
+    closed = [
+        one
+        for one in surveys.every(session)
+        if one.year in {year, year - 1} and one.state is SurveyState.CLOSED
+    ]
+    form = PublicForm(data={"keys": chosen})
+    form.keys.choices = {key: one.title for key, one in offers.items()}
+    knows = form.knows_of({one.id: one.title for one in closed})
+    if (
+        form.validate_on_submit()
+        and knows
+        and form.run_service(
+            services.choose_public, actor=require_actor(), year=year, keys=form.keys.data or ()
+        )
+    ):
+        told = "Valet är sparat och syns nu för alla." if form.keys.data else "Inget visas öppet."
+        return flash_and_redirect(told, "indicators.publish", year=year)
+    waiting = [one.title for one in closed if {OVERVIEW, DETAILS} & {*chosen}]
+    return form.render(
+        "reporting/indicators/publish.html",
+        year=year,
+        offers=offers,
+        notes={key: one.note for key, one in offers.items()},
+        chosen=chosen,
+        waiting=waiting,
+    )

@@ -1,0 +1,28 @@
+"""Questions to participants and others; an answer adds one to the counts and is not kept."""
+
+from flask import Flask
+
+from app.funding.initiatives.services import initiative_panels
+from app.kernel.core import errors
+from app.kernel.core.hooks import tasks
+from app.kernel.http import menu
+from app.reporting.surveys import domain, routes
+from app.reporting.surveys.routes import answering, links, questions
+
+
+def init_app(app: Flask) -> None:
+    """Register the capability with the application."""
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.register_blueprint(answering.pages)
+    tasks.subscribe(routes.tasks)
+    initiative_panels.subscribe(links.panel)
+    menu.add_item(
+        app,
+        "Året",
+        "Enkäter",
+        "surveys.index",
+        order=52,
+        permission=domain.SEE_SURVEYS,
+        covers=("surveys.",),
+    )

@@ -1,0 +1,75 @@
+"""The paper form of a link, and the sheet that its answers are counted on."""
+
+from collections.abc import Iterable, Sequence
+from datetime import date
+from itertools import groupby
+from typing import Any
+
+from app.association.organisation.domain import Letterhead, letterhead
+from app.kernel.text.table_writer import Row
+from app.reporting.surveys.domain import AskedQuestion, Group, pasting
+from app.reporting.surveys.domain.wording import GENDER_ANSWERS, WORDS, Voice
+
+_LINE = 85  # characters; a line that breaks would put the best answer under the worst
+
+
+def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
+    """Return boxes to tick; the Swedish word stays beside another, for whoever counts them."""
+    boxes = [f"☐ {one}" if say(one) == one else f"☐ {say(one)} – {one}" for one in answers]
+    # From right to left, boxes on one line would change places with the Swedish words.
+    line = "     ".join(one.replace(" ", "\u00a0") for one in boxes)
+    below = say.language.direction == "rtl" or len(line) > _LINE
+    # One paragraph, which no page break parts. The template has a space without width after the
+    # field: a field alone would become a paragraph for each line.
+    return ["\n".join(boxes) if below else line]
+
+
+def _worded(text: str, say: Voice) -> str:
+    """Return a text; a Swedish one among those from right to left keeps its full stop last."""
+    foreign = text and say.lacks(text) and say.language.direction == "rtl"
+    return (
+        "\n".join(f"{line}\u200e" for line in text.splitlines() if line) if foreign else say(text)
+    )
+
+
+def form_context(
+    questions: Sequence[AskedQuestion],
+    group: Group,
+    say: Voice,
+    *,
+    about: str,
+    intro: str,
+    association: Letterhead,
+    today: date,
+) -> dict[str, Any]:
+    """Return the data in the vocabulary of ENKAT."""
+    asked = [
+        (f"{number}. {_worded(one.text, say)}", _worded(one.help, say), one.answers)
+        for number, one in enumerate(questions, 1)
+    ]
+    if group.asks_gender:  # first, since the forms are sorted by it
+        asked.insert(0, (_worded(WORDS["gender"], say), "", tuple(GENDER_ANSWERS.values())))
+    told = [_worded(WORDS[name], say) for name in ("nameless", "free", "paper")]
+    return {
+        "forbund": letterhead(association),
+        "dokumenttyp": "Enkät",
+        "organ": group.name,
+        "datum": today.isoformat(),
+        "dnr": "",
+        "rubrik": _worded(WORDS["heading"], say),
+        "galler": about,
+        "fran_hoger": say.language.direction == "rtl",
+        "inledning": [*filter(None, _worded(intro, say).splitlines()), *told],
+        "fragor": [
+            {"fraga": text, "forklaring": explained, "svar": _boxes(answers, say)}
+            for text, explained, answers in asked
+        ],
+    }
+
+
+def counting_rows(questions: Sequence[AskedQuestion]) -> list[Row]:
+    """Return a sheet to count paper forms on, as the page of a bundle reads it back."""
+    rows: list[Row] = [[pasting.SHEETS_WORD]]
+    for answers, run in groupby(enumerate(questions, 1), key=lambda one: one[1].answers):
+        rows += [["Fråga", *answers], *([f"{number}. {one.text}"] for number, one in run)]
+    return rows

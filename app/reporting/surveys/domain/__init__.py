@@ -1,0 +1,217 @@
+"""What a survey is made of, its life, and who may do what. Pure."""
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+
+from app.funding.figures.domain import GENDERS, Gender
+from app.funding.initiatives.domain import owner, owns
+from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.errors import DomainError
+from app.kernel.core.state_machine import StateMachine, Transition
+
+SEE_SURVEYS = permission("surveys.see", is_office, is_board, is_auditor)
+HANDLE_SURVEYS = permission("surveys.handle", is_office)
+HAND_OUT = permission("surveys.hand_out", is_office, (owner, owns))
+
+SENTENCES = {
+    "survey.twice": "Det finns redan en enkät som heter så det året. Välj ett annat namn.",
+    "survey.no_questions": "Varje grupp som har en länk behöver minst en fråga.",
+    "survey.no_links": "Enkäten behöver minst en länk.",
+    "survey.overdue": "Sista svarsdagen har passerat. Ändra den eller ta bort den.",
+    "survey.not_draft": "Enkäten har öppnats, så det här går inte längre att ändra.",
+    "survey.not_open": "Enkäten tar inte emot svar.",
+    "survey.closed": "Enkäten är stängd, så länken går inte längre att ta bort.",
+    "survey.not_opened": "Öppna enkäten först. Till dess kan frågorna ändras.",
+    "survey.published": "Enkäten är publicerad. Ta tillbaka publiceringen om något ska ändras.",
+    "survey.group_twice": "Det finns redan en grupp som heter så.",
+    "survey.question_twice": "Gruppen har redan den frågan.",
+    "survey.link_twice": "Gruppen har redan den länken.",
+    "survey.group_unasked": "Gruppen har inga frågor i den här enkäten.",
+    "survey.answers": "Skriv 2–10 olika svarsalternativ, ett på varje rad.",
+    "survey.positive": "Nyckeltalet kan inte räkna alla svarsalternativ. Skriv högst {most}.",
+    "survey.no_grade": (
+        "”{answer}” är varken bra eller dåligt och kan inte ingå i ett nyckeltal. Ta bort det: den "
+        "som inte vet hoppar över frågan. Eller skriv 0 nedan, så blir det inget nyckeltal."
+    ),
+    "survey.no_sheets": "Skriv hur många blanketter bunten har.",
+    "survey.no_ticks": "Skriv antalet kryss för varje svar. Tomma blanketter räknas inte.",
+    "survey.counts": "En fråga har fler svar än det finns blanketter.",
+    "survey.single_sheet": (
+        "En bunt har minst två blanketter. Ta bort bunten och skriv in blanketten för sig."
+    ),
+    "survey.few_late": (
+        "Enkäten är stängd, och skillnaden mot det tidigare resultatet skulle visa vad några få "
+        "har svarat. Blanketter kan nu bara läggas till eller tas bort minst {least} åt gången, "
+        "räknat för varje kön. Samla fler till samma bunt, eller lämna dem utanför. Felräknade "
+        "kryss går fortfarande att rätta."
+    ),
+    "paste.nothing": "Det finns inga antal i det som klistrades in.",
+    "paste.unknown": (
+        "”{row}” är ingen av gruppens frågor. Börja raden med hela frågan eller med till exempel "
+        "”Fråga 3”."
+    ),
+    "paste.twice": "”{row}” står på två rader. Klistra in ett kön och en bunt i taget.",
+    "paste.rows": (
+        "Raderna med bara tal är {found}, men frågorna är {wanted}. Det ska vara en rad för varje "
+        "fråga, inte för varje blankett. Börja annars varje rad med till exempel ”Fråga 3”."
+    ),
+    "paste.heading": "Rubrikerna ovanför ”{row}” är inte frågans svarsalternativ: {answers}.",
+    "paste.columns": (
+        "Raden för ”{row}” ska ha {wanted} tal, ett för varje svarsalternativ, och ingen summa."
+    ),
+    "paste.number": "”{cell}” är inget antal. Klistra in hela tal, inte procent.",
+}
+MOST_ANSWERS = 10
+_BAD = re.compile(
+    r"\b(?:nej|aldrig|sällan|inte|ej|ing(?:en|et|a)|dålig|missnöjd|sämre|sämst|svår|otrygg|lågt?)"
+    r"(?:t|a)?\b",
+    re.IGNORECASE,
+)
+_NO_GRADE = re.compile(
+    r"\b(?:vet (?:ej|inte)|(?:ej|inte) (?:aktuell|relevant|tillämp)|ingen (?:uppfattning|åsikt)"
+    r"|(?:vill|kan) (?:ej|inte) (?:svara|bedöma|uppge|ta ställning)|minns (?:ej|inte)|avstår)",
+    re.IGNORECASE,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """Those who get the same questions; its key is the same from year to year."""
+
+    key: str
+    name: str
+    asks_gender: bool = False
+
+    @property
+    def genders(self) -> tuple[Gender, ...]:
+        """Return what its answers are counted apart by."""
+        return tuple(GENDERS) if self.asks_gender else (Gender.ALL,)
+
+
+@dataclass(frozen=True, slots=True)
+class AskedQuestion:
+    """One question to one group; its key is the same from year to year.
+
+    ``answers`` go from the lowest to the highest. The key figure is the share that gave one of the
+    ``positive`` highest; with none there is no key figure.
+    """
+
+    key: str
+    group: str
+    text: str
+    answers: tuple[str, ...]
+    positive: int
+    indicator: int | None = None
+    help: str = ""
+
+    @property
+    def highest(self) -> tuple[str, ...]:
+        """Return the answers that its key figure counts."""
+        return self.answers[len(self.answers) - self.positive :]
+
+
+@dataclass(frozen=True, slots=True)
+class Questionnaire:
+    """What one group is asked; it stands from when the survey opens."""
+
+    group: Group
+    questions: tuple[AskedQuestion, ...]
+
+
+class SurveyState(StrEnum):
+    """Where a survey is."""
+
+    DRAFT = "draft"
+    OPEN = "open"
+    CLOSED = "closed"
+    PUBLISHED = "published"
+
+
+class SurveyEvent(StrEnum):
+    """What can happen to a survey."""
+
+    OPEN = "open"
+    CLOSE = "close"
+    PUBLISH = "publish"
+    WITHDRAW = "withdraw"
+
+
+COUNTED = (SurveyState.CLOSED, SurveyState.PUBLISHED)
+TAGS = {
+    SurveyState.DRAFT: ("draft", "Utkast"),
+    SurveyState.OPEN: ("current", "Öppen"),
+    SurveyState.CLOSED: ("locked", "Stängd"),
+    SurveyState.PUBLISHED: ("done", "Publicerad"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Readiness:
+    """What decides whether a survey can be opened."""
+
+    asked: frozenset[str]  # the groups that have questions
+    linked: frozenset[str]  # the groups that have links
+    overdue: bool
+
+
+def _has_links(facts: Readiness) -> str | None:
+    return None if facts.linked else "survey.no_links"
+
+
+def _has_questions(facts: Readiness) -> str | None:
+    return None if facts.asked and facts.linked <= facts.asked else "survey.no_questions"
+
+
+def _has_time(facts: Readiness) -> str | None:
+    return "survey.overdue" if facts.overdue else None
+
+
+# Rule ANON: nothing leads back to open, where two looks at the counts would tell one answer.
+SURVEY_MACHINE: StateMachine[SurveyState, SurveyEvent, Readiness] = StateMachine(
+    "survey",
+    SurveyState.DRAFT,
+    [
+        Transition(
+            SurveyState.DRAFT,
+            SurveyEvent.OPEN,
+            SurveyState.OPEN,
+            (_has_questions, _has_links, _has_time),
+        ),
+        Transition(SurveyState.OPEN, SurveyEvent.CLOSE, SurveyState.CLOSED),
+        Transition(SurveyState.CLOSED, SurveyEvent.PUBLISH, SurveyState.PUBLISHED),
+        Transition(SurveyState.PUBLISHED, SurveyEvent.WITHDRAW, SurveyState.CLOSED),
+    ],
+)
+
+
+def is_overdue(last_day: date | None, today: date) -> bool:
+    """Say whether the last day to answer has passed."""
+    return last_day is not None and last_day < today
+
+
+def questions_to(group: str, questions: Sequence[AskedQuestion]) -> list[AskedQuestion]:
+    """Return a group's questions, in their order."""
+    return [one for one in questions if one.group == group]
+
+
+def seems_best_first(answers: Sequence[str]) -> bool:
+    """Say whether answers end with a bad one, as "Ja, Delvis, Nej" does; it may be meant so."""
+    graded = [one for one in answers if not _NO_GRADE.search(one)]
+    return bool(graded and _BAD.search(graded[-1]) and not _BAD.search(graded[0]))
+
+
+def check_question(question: AskedQuestion, others: Sequence[AskedQuestion]) -> None:
+    """Refuse a question that cannot be answered or counted, or that its group has already."""
+    different = len({one.casefold() for one in question.answers})
+    if different != len(question.answers) or not 1 < different <= MOST_ANSWERS:
+        raise DomainError("survey.answers", field="answers")
+    if not 0 <= question.positive < different:
+        raise DomainError("survey.positive", field="positive", most=different - 1)
+    if question.positive and (aside := next(filter(_NO_GRADE.search, question.answers), "")):
+        raise DomainError("survey.no_grade", field="answers", answer=aside)
+    beside = [one for one in questions_to(question.group, others) if one.key != question.key]
+    if question.text.casefold() in {one.text.casefold() for one in beside}:
+        raise DomainError("survey.question_twice", field="text")

@@ -1,0 +1,125 @@
+"""Counts of answers: all that is kept of them, and what a closed survey gives. Pure."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from hashlib import sha256
+from itertools import zip_longest
+
+from app.funding.figures.domain import Gender
+from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
+
+SHEETS = "sheets"  # in the place of a question's key: how many forms there are, as one number
+REMEMBERED = 300  # forms of one link: some seconds' worth at the fastest, and mostly all
+_MARK = 12  # hexadecimal digits
+
+Counts = dict[str, dict[str, list[int]]]
+"""By gender and question's key: how many gave each answer, from the lowest to the highest."""
+
+
+def nothing(group: Group, questions: Iterable[AskedQuestion]) -> Counts:
+    """Return every count that a group's answers can add to, at nought."""
+    widths = {SHEETS: 1} | {one.key: len(one.answers) for one in questions}
+    return {
+        gender.value: {key: [0] * width for key, width in widths.items()}
+        for gender in group.genders
+    }
+
+
+def _added(rows: Iterable[Sequence[int]]) -> list[int]:
+    return [sum(column) for column in zip_longest(*rows, fillvalue=0)]
+
+
+def together(*parts: Counts) -> Counts:
+    """Add counts up; the first one decides the order, so that it tells nothing of the others."""
+    whole: Counts = {}
+    for part in parts:
+        for gender, rows in part.items():
+            so_far = whole.setdefault(gender, {})
+            so_far |= {key: _added([so_far.get(key, []), row]) for key, row in rows.items()}
+    return whole
+
+
+def chosen_in(sent: Mapping[str, str], questions: Iterable[AskedQuestion]) -> dict[str, int]:
+    """Return the place of the answer to each question that a form has one of its answers to."""
+    return {
+        one.key: at
+        for one in questions
+        for at in range(len(one.answers))
+        if sent.get(one.key) == str(at)
+    }
+
+
+def one_sheet(gender: Gender, chosen: Mapping[str, int]) -> Counts:
+    """Return what one person adds, who chose these answers by their place (rule ANON)."""
+    return {gender.value: {SHEETS: [1]} | {key: [0] * at + [1] for key, at in chosen.items()}}
+
+
+def marked(marks: str, ticket: str) -> str | None:
+    """Return the marks with that of a form's random number; None when it has been sent before."""
+    mark = sha256(ticket.encode()).hexdigest()[:_MARK]
+    return None if mark in marks else f"{mark} {marks}"[: REMEMBERED * (_MARK + 1)]
+
+
+def sheets_in(counts: Counts) -> int:
+    """Return how many forms the counts come from."""
+    return sum(sum(rows.get(SHEETS, ())) for rows in counts.values())
+
+
+def gives_away(before: Counts, after: Counts, least: int) -> bool:
+    """Say whether a change is the answers of fewer than ``least`` of a gender (rule SMALL)."""
+
+    def ticks(rows: Mapping[str, list[int]]) -> dict[str, list[int]]:
+        return {key: row for key, row in rows.items() if key != SHEETS and any(row)}
+
+    return any(
+        0 < abs(sum(new.get(SHEETS, ())) - sum(old.get(SHEETS, ()))) < least
+        and ticks(new) != ticks(old)
+        for old, new in ((before.get(one, {}), after.get(one, {})) for one in {*before, *after})
+    )
+
+
+def faults(counts: Counts, questions: Sequence[AskedQuestion]) -> list[tuple[str, str]]:
+    """Return gender and key of the rows that cannot be: they have more answers than forms."""
+    widths = {SHEETS: 1} | {one.key: len(one.answers) for one in questions}
+    return [
+        (gender, key)
+        for gender, rows in counts.items()
+        for key, row in rows.items()
+        if len(row) != widths.get(key) or min(row) < 0 or sum(row) > sum(rows.get(SHEETS, ()))
+    ]
+
+
+@dataclass(frozen=True, slots=True)
+class Answered:
+    """What has come by one link, on the web and on paper together."""
+
+    group: str
+    initiative_id: int | None
+    name: str  # of the initiative; empty for a link to the whole group
+    asked: int | None
+    counts: Counts
+
+    def _row(self, key: str, gender: Gender | None) -> list[int]:
+        parts = (rows for one, rows in self.counts.items() if gender in {None, one})
+        return _added(rows.get(key, []) for rows in parts)
+
+    def sheets(self, gender: Gender | None = None) -> int:
+        """Return how many have answered, of one gender or of all."""
+        return sum(self._row(SHEETS, gender))
+
+    def answers(self, question: AskedQuestion, gender: Gender | None = None) -> list[int]:
+        """Return how many gave each answer, from the lowest to the highest."""
+        return _added([[0] * len(question.answers), self._row(question.key, gender)])
+
+
+@dataclass(frozen=True, slots=True)
+class Counted:
+    """A survey that has closed, with all its counts; nothing small is hidden yet."""
+
+    id: int
+    year: int
+    title: str
+    state: SurveyState
+    groups: tuple[Group, ...]
+    questions: tuple[AskedQuestion, ...]
+    links: tuple[Answered, ...]

@@ -1,0 +1,129 @@
+"""What a person who answers reads, in Swedish or as the association has translated it. Pure."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from hashlib import sha256
+
+from app.funding.figures.domain import Gender
+from app.reporting.surveys.domain import AskedQuestion
+
+
+@dataclass(frozen=True, slots=True)
+class Language:
+    """A language with its name in Swedish and in itself."""
+
+    code: str
+    name: str
+    own_name: str
+    direction: str = "ltr"
+
+
+SWEDISH = Language("sv", "svenska", "Svenska")
+LANGUAGES = {
+    one.code: one
+    for one in (
+        Language("sq", "albanska", "Shqip"),
+        Language("am", "amhariska", "አማርኛ"),
+        Language("ar", "arabiska", "العربية", "rtl"),
+        Language("bs", "bosniska", "Bosanski"),
+        Language("fa-AF", "dari", "دری", "rtl"),
+        Language("en", "engelska", "English"),
+        Language("fi", "finska", "Suomi"),
+        Language("fr", "franska", "Français"),
+        Language("yi", "jiddisch", "ייִדיש", "rtl"),
+        Language("zh", "kinesiska", "中文"),
+        Language("hr", "kroatiska", "Hrvatski"),
+        Language("kmr", "kurmanji", "Kurmancî"),
+        Language("smj", "lulesamiska", "Julevsámegiella"),
+        Language("sv-x-latt", "lätt svenska", "Lätt svenska"),
+        Language("fit", "meänkieli", "Meänkieli"),
+        Language("se", "nordsamiska", "Davvisámegiella"),
+        Language("ps", "pashto", "پښتو", "rtl"),
+        Language("fa", "persiska", "فارسی", "rtl"),
+        Language("pl", "polska", "Polski"),
+        Language("rom", "romani", "Romani čhib"),
+        Language("ro", "rumänska", "Română"),
+        Language("ru", "ryska", "Русский"),
+        Language("sr", "serbiska", "Srpski"),
+        Language("so", "somaliska", "Soomaali"),
+        Language("ckb", "sorani", "کوردی", "rtl"),
+        Language("es", "spanska", "Español"),
+        Language("sw", "swahili", "Kiswahili"),
+        Language("sma", "sydsamiska", "Åarjelsaemien"),
+        Language("th", "thailändska", "ไทย"),
+        Language("ti", "tigrinja", "ትግርኛ"),
+        Language("tr", "turkiska", "Türkçe"),
+        Language("de", "tyska", "Deutsch"),
+        Language("uk", "ukrainska", "Українська"),
+        Language("ur", "urdu", "اردو", "rtl"),
+        Language("vi", "vietnamesiska", "Tiếng Việt"),
+    )
+}
+
+WORDS = {
+    "heading": "Vad tycker du?",
+    "nameless": "Du är anonym. Vi sparar inte ditt namn. Vi räknar bara ihop allas svar.",
+    "free": "Det är frivilligt att svara. Du får hoppa över frågor.",
+    "skip": "Hoppa över frågan",
+    "gender": "Är du kvinna eller man?",
+    "send": "Skicka svaren",
+    "empty": "Svara på minst en fråga innan du skickar.",
+    "restart": "Börja om",
+    "thanks": "Tack för dina svar!",
+    "done": "Nu är du klar. Du kan stänga sidan.",
+    "again": "Svaren var redan skickade. De räknas en gång.",
+    "next": "Nästa person börjar här",
+    "closed": "Det går inte att svara nu",
+    "early": "Enkäten har inte öppnat än. Försök igen senare.",
+    "over": "Enkäten är stängd. Tack för att du ville svara.",
+    "lost": "Dina svar kom inte med. Enkäten är stängd.",
+    "scan": "Rikta mobilens kamera mot koden för att svara.",
+    "paper": "Sätt ett kryss för varje fråga. Skriv inte ditt namn.",
+}
+GENDER_ANSWERS = {
+    Gender.WOMEN: "Kvinna",
+    Gender.MEN: "Man",
+    Gender.NOT_STATED: "Annat, eller vill inte svara",
+}
+
+
+def page_texts(intro: str) -> list[str]:
+    """Return what stands around the questions."""
+    return [*filter(None, [intro]), *WORDS.values(), *GENDER_ANSWERS.values()]
+
+
+def question_texts(questions: Iterable[AskedQuestion]) -> list[str]:
+    """Return what some questions say, each text once."""
+    said = (text for one in questions for text in (one.text, one.help, *one.answers) if text)
+    return list(dict.fromkeys(said))
+
+
+def field_of(text: str) -> str:
+    """Return the name of the field that a Swedish text is translated in."""
+    return f"t{sha256(text.encode()).hexdigest()[:12]}"
+
+
+def offered(
+    translations: Mapping[str, Mapping[str, str]], questions: Iterable[AskedQuestion]
+) -> list[Language]:
+    """Return Swedish, and the languages that some of these questions are translated into."""
+    asked = {one.text for one in questions}
+    return [SWEDISH] + [
+        one for code, one in LANGUAGES.items() if not asked.isdisjoint(translations.get(code, ()))
+    ]
+
+
+@dataclass(frozen=True, slots=True)
+class Voice:
+    """Says Swedish texts in a language; what is not translated stays Swedish."""
+
+    language: Language
+    translated: Mapping[str, str] = field(hash=False)  # compared all the same
+
+    def __call__(self, text: str) -> str:
+        """Return the text as it is to be read."""
+        return self.translated.get(text, text)
+
+    def lacks(self, text: str) -> bool:
+        """Say whether a text is Swedish on a page in another language."""
+        return self.language is not SWEDISH and text not in self.translated

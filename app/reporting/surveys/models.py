@@ -1,0 +1,131 @@
+"""Rows about surveys. None is an answer: there are only counts (rule ANON)."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.kernel.database.db import Base, enum_check
+from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
+
+_OWNED = "all, delete-orphan"
+
+
+class Survey(Base):
+    """Questions to some groups in one year."""
+
+    __tablename__ = "survey"
+    __table_args__ = (enum_check("state", SurveyState), UniqueConstraint("year", "title"))
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int]
+    title: Mapped[str]
+    intro: Mapped[str] = mapped_column(default="")
+    last_day: Mapped[date | None]  # to answer on
+    state: Mapped[SurveyState] = mapped_column(default=SurveyState.DRAFT)
+    group_list: Mapped[list[Any]] = mapped_column(default=list)  # the fields of each Group
+    # By language: {Swedish text: translation}. A text that is changed has none until it gets one.
+    translations: Mapped[dict[str, Any]] = mapped_column(default=dict)
+    version_id: Mapped[int] = mapped_column()
+
+    question_rows: Mapped[list[SurveyQuestion]] = relationship(
+        order_by="SurveyQuestion.place", cascade=_OWNED
+    )
+    invitations: Mapped[list[SurveyInvitation]] = relationship(
+        order_by="SurveyInvitation.id", back_populates="survey", cascade=_OWNED
+    )
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def groups(self) -> dict[str, Group]:
+        """Return its groups by their keys."""
+        return {one["key"]: Group(**one) for one in self.group_list}
+
+    @property
+    def questions(self) -> list[AskedQuestion]:
+        """Return its questions, in their order."""
+        return [one.question for one in self.question_rows]
+
+
+class SurveyQuestion(Base):
+    """One question to one group; it stands from when the survey opens."""
+
+    __tablename__ = "survey_question"
+    __table_args__ = (UniqueConstraint("survey_id", "key"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    survey_id: Mapped[int] = mapped_column(ForeignKey("survey.id"))
+    place: Mapped[int]
+    key: Mapped[str]
+    group: Mapped[str] = mapped_column("group_key")
+    text: Mapped[str]
+    answers: Mapped[list[Any]]
+    positive: Mapped[int]
+    indicator: Mapped[int | None]
+    help: Mapped[str]
+
+    @property
+    def question(self) -> AskedQuestion:
+        """Return it as the rules know it."""
+        answers = tuple(self.answers)
+        return AskedQuestion(
+            self.key, self.group, self.text, answers, self.positive, self.indicator, self.help
+        )
+
+
+class SurveyInvitation(Base):
+    """The link of a group, or of a group in one initiative, with the counts of its answers.
+
+    All counts are in this one row: with a row each, PostgreSQL's own stamps on the rows would
+    tell which of them the latest answer added to.
+    """
+
+    __tablename__ = "survey_invitation"
+    __table_args__ = (
+        UniqueConstraint("survey_id", "group_key", "name"),
+        CheckConstraint("asked >= 0", name="asked_not_negative"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    survey_id: Mapped[int] = mapped_column(ForeignKey("survey.id"))
+    group: Mapped[str] = mapped_column("group_key")
+    initiative_id: Mapped[int | None] = mapped_column(
+        ForeignKey("initiative.id", ondelete="SET NULL"), index=True
+    )
+    name: Mapped[str]  # of the initiative; empty for the whole group
+    code: Mapped[str] = mapped_column(unique=True)  # the end of its address
+    asked: Mapped[int | None]
+    counts: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
+    # Marks of the random numbers of the latest forms, by which one that is sent twice is known.
+    marks: Mapped[str] = mapped_column(default="", deferred=True)
+
+    survey: Mapped[Survey] = relationship(back_populates="invitations")
+    bundles: Mapped[list[SurveyBundle]] = relationship(
+        order_by="SurveyBundle.number", back_populates="invitation", cascade=_OWNED
+    )
+
+    @property
+    def label(self) -> str:
+        """Return "Personal – Steget fram"."""
+        return " – ".join(filter(None, [self.survey.groups[self.group].name, self.name]))
+
+
+class SurveyBundle(Base):
+    """The counts of some paper forms, as the office typed them."""
+
+    __tablename__ = "survey_bundle"
+    __table_args__ = (UniqueConstraint("invitation_id", "number"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    invitation_id: Mapped[int] = mapped_column(ForeignKey("survey_invitation.id"))
+    number: Mapped[int]
+    counts: Mapped[dict[str, Any]]
+    version_id: Mapped[int] = mapped_column()
+
+    invitation: Mapped[SurveyInvitation] = relationship(back_populates="bundles")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it

@@ -1,0 +1,115 @@
+"""The pages of those who answer: no login, no cookie, and nothing kept but counts (rule ANON)."""
+
+import secrets
+from functools import lru_cache
+from http import HTTPStatus
+from typing import Any
+
+from flask import Blueprint, request
+from sqlalchemy.orm import Session
+
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db
+from app.kernel.http import ui
+from app.kernel.http.authz import PUBLIC, anonymous_view, requires
+from app.kernel.http.web import ViewResponse, redirect_to
+from app.reporting.surveys import domain, queries
+from app.reporting.surveys.domain import Questionnaire, SurveyState, counting, wording
+from app.reporting.surveys.models import Survey
+from app.reporting.surveys.services import answering
+
+pages = Blueprint("answering", __name__, url_prefix="/svara")
+
+
+def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]:
+    """Return what a group's pages are made of, in the language that the address asks for."""
+    languages = wording.offered(survey.translations, asked.questions)
+    wanted = (one for one in languages if one.code == request.args.get("sprak"))
+    language = next(wanted, wording.SWEDISH)
+    return {
+        "group": asked.group,
+        "questions": asked.questions,
+        "intro": survey.intro,
+        "languages": languages,
+        "say": wording.Voice(language, survey.translations.get(language.code, {})),
+        "words": wording.WORDS,
+        "genders": tuple(wording.GENDER_ANSWERS.items()),
+    }
+
+
+def _link(session: Session, code: str) -> queries.Link:
+    return db.or_404(queries.link(session, code.lower().strip().rstrip(".,)")))  # as it is copied
+
+
+@lru_cache(maxsize=256)
+def _standing(code: str) -> tuple[str, Questionnaire]:
+    """Return a link's own code and its questions, which never change once its survey has opened."""
+    # Read beside the request's session: on SQLite that one may keep everybody else from writing.
+    with db.new_session(read_only=True) as reading:
+        link = _link(reading, code)
+        if link.state is SurveyState.DRAFT:
+            raise DomainError("survey.not_open")  # and so nothing is remembered
+        return link.code, queries.questionnaire(reading, link.survey_id, link.group)
+
+
+def _page(name: str, link: queries.Link, **values: Any) -> str:
+    if link.state is SurveyState.DRAFT:
+        asked = queries.questionnaire(db.session(), link.survey_id, link.group)
+    else:
+        _, asked = _standing(link.code)
+    (association,) = ui.association_of_page()
+    values |= shown(link, asked)
+    return ui.render_partial(
+        f"reporting/surveys/{name}.html", association=association, link=link, **values
+    )
+
+
+@pages.errorhandler(NotFound)
+def unknown(_error: NotFound) -> ViewResponse:
+    """Say in simple words that there is no such link."""
+    page = ui.render_partial(
+        "reporting/surveys/unknown.html", say=wording.Voice(wording.SWEDISH, {}), languages=()
+    )
+    return page, HTTPStatus.NOT_FOUND
+
+
+@pages.get("/<code>")
+@requires(PUBLIC)
+@anonymous_view
+def form(code: str) -> ViewResponse:
+    """Show the questions; each page has a random number of its own, by which it counts once."""
+    link = _link(db.session(), code)
+    if link.state is not SurveyState.OPEN or domain.is_overdue(link.last_day, clock.today()):
+        return _page("closed", link)
+    return _page("answer", link, ticket=secrets.token_hex(16))
+
+
+@pages.post("/<code>")
+@requires(PUBLIC)
+@anonymous_view
+def send(code: str) -> ViewResponse:
+    """Count what was answered; what is no answer to one of the questions is passed over."""
+    sent = request.form
+    ticket = sent.get("ticket") or secrets.token_hex(16)
+    try:
+        code, asked = _standing(code)
+        if not (chosen := counting.chosen_in(sent, asked.questions)):
+            page = _page("answer", _link(db.session(), code), ticket=ticket, empty=True)
+            return page, HTTPStatus.UNPROCESSABLE_ENTITY
+        genders = asked.group.genders
+        gender = next((one for one in genders if one == sent.get("kon")), genders[-1])
+        with db.transaction() as session:
+            new = answering.answer(session, code=code, gender=gender, chosen=chosen, ticket=ticket)
+    except DomainError:
+        return _page("closed", _link(db.session(), code), lost=True), HTTPStatus.CONFLICT
+    language = request.args.get("sprak")
+    return redirect_to("answering.thanks", code=code, sprak=language, igen=None if new else 1)
+
+
+@pages.get("/<code>/tack")
+@requires(PUBLIC)
+@anonymous_view
+def thanks(code: str) -> ViewResponse:
+    """Thank, and be ready for the next person."""
+    return _page("thanks", _link(db.session(), code), again="igen" in request.args)

@@ -1,0 +1,199 @@
+"""The life of a survey: made, described, given links, opened, closed and published."""
+
+import secrets
+from collections.abc import Iterable
+from dataclasses import asdict
+from datetime import date
+
+from sqlalchemy import update
+from sqlalchemy.orm import Session
+
+from app.funding.initiatives import queries as initiatives
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import audit_log, editing
+from app.reporting.surveys import domain, queries
+from app.reporting.surveys.domain import AskedQuestion, Group, SurveyEvent, SurveyState, counting
+from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
+
+note = audit_log.Recorder("survey")
+_LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"  # none that is taken for another on paper
+_CODE = 10
+_DONE = {
+    SurveyEvent.OPEN: "öppnade",
+    SurveyEvent.CLOSE: "stängde",
+    SurveyEvent.PUBLISH: "publicerade",
+    SurveyEvent.WITHDRAW: "tog tillbaka publiceringen av",
+}
+
+
+def lock(session: Session, survey: Survey, *, draft: bool = False) -> None:
+    """Let others wait who change the survey; refuse a published one, or all but a ``draft``."""
+    queries.lock(session, survey)
+    if draft and survey.state is not SurveyState.DRAFT:
+        raise DomainError("survey.not_draft")
+    if survey.state is SurveyState.PUBLISHED:
+        raise DomainError("survey.published")
+
+
+def create(
+    session: Session,
+    *,
+    actor: Actor,
+    year: int,
+    title: str,
+    groups: Iterable[Group],
+    questions: Iterable[AskedQuestion],
+) -> Survey:
+    """Make a draft that has no links yet; raises ``survey.twice``."""
+    if queries.named(session, year, title):
+        raise DomainError("survey.twice", field="title")
+    made = Survey(year=year, title=title, group_list=[asdict(one) for one in groups])
+    made.question_rows = [
+        SurveyQuestion(place=at, **asdict(one)) for at, one in enumerate(questions)
+    ]
+    session.add(made)
+    note(session, actor, made, "created", f"skapade enkäten {title} för {year}")
+    return made
+
+
+def copy(session: Session, *, actor: Actor, source: Survey, year: int, title: str) -> Survey:
+    """Make a draft like an earlier survey, with new links, to the initiatives of its own year."""
+    groups, questions = source.groups.values(), source.questions
+    made = create(session, actor=actor, year=year, title=title, groups=groups, questions=questions)
+    made.intro, made.translations = source.intro, source.translations
+    for group in dict.fromkeys(link.group for link in source.invitations):
+        earlier = [link for link in source.invitations if link.group == group]
+        names = [link.name for link in earlier if link.initiative_id is None]
+        link_group(session, made, group, names, by_initiative=len(names) < len(earlier))
+    return made
+
+
+def link_group(
+    session: Session, survey: Survey, group: str, names: Iterable[str], *, by_initiative: bool
+) -> None:
+    """Give a group of a new survey its links: some named ones, one for each initiative, or one."""
+    running = queries.with_participants(session, survey.year) if by_initiative else ()
+    parts = dict.fromkeys(names) | {one.name: one.id for one in running}
+    for name, initiative_id in (parts or {"": None}).items():
+        add_link(survey, group, initiative_id, name)
+    session.flush()
+
+
+def describe(
+    session: Session,
+    *,
+    actor: Actor,
+    survey: Survey,
+    version: int,
+    year: int,
+    title: str,
+    intro: str,
+    last_day: date | None,
+) -> None:
+    """Change what is said about a survey; raises ``survey.twice``, ``.published``, a conflict."""
+    lock(session, survey)
+    if queries.named(session, year, title) not in {None, survey}:
+        raise DomainError("survey.twice", field="title")
+    values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
+    labels = {"title": "Namn", "intro": "Inledning"}
+    if earlier := editing.save(session, survey, values, version=version, labels=labels):
+        note(session, actor, survey, "described", f"ändrade uppgifterna om {title}", **earlier)
+
+
+def remove(session: Session, *, actor: Actor, survey: Survey) -> None:
+    """Remove a survey with all its counts, a trial for instance; raises ``survey.published``."""
+    lock(session, survey)
+    what = "utkastet" if survey.state is SurveyState.DRAFT else "alla svar och enkäten"
+    note(session, actor, survey, "removed", f"tog bort {what} {survey.title}", gone=True)
+    session.delete(survey)
+
+
+def invite(
+    session: Session,
+    *,
+    actor: Actor,
+    survey: Survey,
+    group: str,
+    initiative_id: int | None = None,
+    name: str = "",
+    asked: int | None = None,
+) -> SurveyInvitation:
+    """Give a group a link: for an initiative, for some part that has a name, or for all of it.
+
+    Raises:
+        DomainError: ``survey.group_unasked``, ``.link_twice``, ``.published``.
+    """
+    lock(session, survey)
+    if not domain.questions_to(group, survey.questions):
+        raise DomainError("survey.group_unasked", field="group")
+    if initiative_id:
+        name = initiatives.initiative(session, initiative_id).name
+    if any((one.group, one.name) == (group, name) for one in survey.invitations):
+        raise DomainError("survey.link_twice")
+    link = add_link(survey, group, initiative_id, name)
+    link.asked = asked
+    if survey.state is not SurveyState.DRAFT:
+        _lay_out(link)
+    note(session, actor, survey, "invited", f"lade till länken {link.label}")
+    return link
+
+
+def add_link(survey: Survey, group: str, initiative_id: int | None, name: str) -> SurveyInvitation:
+    """Add a link with a code of its own, as a part of an act that is logged."""
+    code = "".join(secrets.choice(_LETTERS) for _ in range(_CODE))
+    link = SurveyInvitation(group=group, initiative_id=initiative_id, name=name, code=code)
+    survey.invitations.append(link)
+    return link
+
+
+def _lay_out(link: SurveyInvitation) -> None:
+    """Put every count there before anybody answers (rule ANON)."""
+    questions = domain.questions_to(link.group, link.survey.questions)
+    link.counts = counting.nothing(link.survey.groups[link.group], questions)
+
+
+def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> None:
+    """Remove a link with its counts, unseen; after the closing the difference would show them."""
+    survey = link.survey
+    lock(session, survey)
+    if survey.state is SurveyState.CLOSED:
+        raise DomainError("survey.closed")
+    if link not in survey.invitations:
+        raise NotFound
+    note(session, actor, survey, "uninvited", f"tog bort länken {link.label}")
+    survey.invitations = [one for one in survey.invitations if one is not link]
+
+
+def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: int | None) -> None:
+    """Say how many were asked by a link; raises ``survey.published``."""
+    lock(session, link.survey)
+    if asked != link.asked:
+        before, link.asked = link.asked, asked
+        told = f"angav {'inget antal' if asked is None else asked} tillfrågade: {link.label}"
+        note(session, actor, link.survey, "asked", told, before=before)
+
+
+def readiness(survey: Survey) -> domain.Readiness:
+    """Return what decides whether the survey can be opened."""
+    return domain.Readiness(
+        asked=frozenset(one.group for one in survey.question_rows),
+        linked=frozenset(one.group for one in survey.invitations),
+        overdue=domain.is_overdue(survey.last_day, clock.today()),
+    )
+
+
+def advance(session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent) -> None:
+    """Open, close or publish a survey, or take its publishing back (rule ANON)."""
+    queries.lock(session, survey)
+    done = f"{_DONE[event]} enkäten {survey.title}"
+    audit_log.Transitioner(domain.SURVEY_MACHINE)(
+        session, actor, survey, event, done, readiness(survey)
+    )
+    if event is SurveyEvent.OPEN:
+        for link in survey.invitations:
+            _lay_out(link)
+    # This also waits for the answers that are being counted: none arrives after the closing.
+    links = update(SurveyInvitation).where(SurveyInvitation.survey_id == survey.id)
+    session.execute(links.values(marks=""))

@@ -1,0 +1,153 @@
+"""Counting answers: one person's at a time, or a bundle of paper forms (rule ANON)."""
+
+import secrets
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from sqlalchemy import bindparam, exists, or_, select, update
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.funding.figures.domain import GENDERS, Gender
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db, editing
+from app.reporting.surveys import domain
+from app.reporting.surveys.domain import SurveyState, counting
+from app.reporting.surveys.domain.counting import SHEETS, Counts
+from app.reporting.surveys.models import Survey, SurveyBundle, SurveyInvitation
+from app.reporting.surveys.services import lock, note
+
+# Put together once, and run without the session's work on entities: thousands may answer at once.
+_THIS = SurveyInvitation.code == bindparam("link")  # an id may be used again after a removal
+_KEPT = select(SurveyInvitation.counts, SurveyInvitation.marks).where(_THIS).with_for_update()
+_ADDED = update(SurveyInvitation).where(_THIS)
+# Asked when the link is ours: a closing has then either happened, or waits for us.
+_ADDED_IF_OPEN = _ADDED.where(
+    exists().where(
+        Survey.id == SurveyInvitation.survey_id,
+        Survey.state == SurveyState.OPEN,
+        or_(Survey.last_day.is_(None), Survey.last_day >= bindparam("today")),
+    )
+)
+
+
+def answer(
+    session: Session, *, code: str, gender: Gender, chosen: Mapping[str, int], ticket: str
+) -> bool:
+    """Add one person's answers to the counts; False when this very form has been counted before.
+
+    Unlike every other act it writes no log row, and asks nobody's name (rule ANON).
+
+    Raises:
+        DomainError: ``survey.not_open``.
+    """
+    added = _added(session, code, counting.one_sheet(gender, chosen), ticket)
+    if added is None:
+        return False
+    if not session.connection().execute(_ADDED_IF_OPEN, added | {"today": clock.today()}).rowcount:
+        raise DomainError("survey.not_open")
+    return True
+
+
+def _added(session: Session, code: str, counts: Counts, ticket: str) -> dict[str, Any] | None:
+    """Take a link's lock, and return its row with these counts too; None when it has them."""
+    this = {"link": code}
+    so_far, earlier = db.or_404(session.connection().execute(_KEPT, this).first())
+    marks = counting.marked(earlier, ticket)
+    return this | {"counts": counting.together(so_far, counts), "marks": marks} if marks else None
+
+
+def _check(link: SurveyInvitation, counts: Counts) -> int:
+    """Return how many forms some typed counts are of, when they can be right."""
+    if link.survey.state is SurveyState.DRAFT:
+        raise DomainError("survey.not_opened")
+    if counting.faults(counts, domain.questions_to(link.group, link.survey.questions)):
+        raise DomainError("survey.counts")
+    if not (sheets := counting.sheets_in(counts)):
+        raise DomainError("survey.no_sheets")
+    if not any(any(row) for rows in counts.values() for key, row in rows.items() if key != SHEETS):
+        raise DomainError("survey.no_ticks")
+    return sheets
+
+
+def _refuse_few(session: Session, survey: Survey, before: Counts, after: Counts) -> None:
+    """Refuse what the difference between two results would give away (rules ANON, SMALL)."""
+    least = association.charter(session).smallest_answers
+    if survey.state is SurveyState.CLOSED and counting.gives_away(before, after, least):
+        raise DomainError("survey.few_late", least=least)
+
+
+def add_bundle(
+    session: Session, *, actor: Actor, link: SurveyInvitation, counts: Counts, ticket: str = ""
+) -> SurveyBundle | None:
+    """Save the counts of some paper forms; with a ``ticket`` only the first time that it is sent.
+
+    A single form would be an answer sheet: it is added to the link's counts, and no bundle is
+    returned (rule ANON).
+
+    Raises:
+        DomainError: ``survey.not_opened``, ``.published``, ``.counts``, ``.no_sheets``,
+            ``.no_ticks``, ``.few_late``.
+    """
+    lock(session, link.survey)
+    sheets = _check(link, counts)
+    _refuse_few(session, link.survey, {}, counts)
+    ticket = ticket or secrets.token_hex()
+    if (added := _added(session, link.code, counts if sheets == 1 else {}, ticket)) is None:
+        return None
+    session.connection().execute(_ADDED, added)
+    if sheets == 1:
+        note(session, actor, link.survey, "typed", f"skrev in en blankett: {link.label}")
+        return None
+    number = 1 + max((one.number for one in link.bundles), default=0)
+    link.bundles.append(bundle := SurveyBundle(number=number, counts=counts))
+    told = f"skrev in bunt {number} med {sheets} blanketter: {link.label}"
+    note(session, actor, link.survey, "typed", told)
+    return bundle
+
+
+def _locked(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
+    """Return a bundle's link, once nobody else can remove the bundle; raises NotFound."""
+    link = bundle.invitation
+    lock(session, link.survey)
+    if bundle not in link.bundles:
+        raise NotFound
+    return link
+
+
+def _both(bundle: SurveyBundle, counts: Counts) -> Iterator[tuple[str, str, str, str]]:
+    """Yield each row of counts as it was typed and as it is stored, for the page with both."""
+    texts = {one.key: one.text for one in bundle.invitation.survey.questions}
+    for gender, rows in counts.items():
+        for key, mine in rows.items():
+            theirs = bundle.counts.get(gender, {}).get(key) or [0] * len(mine)
+            label = f"{GENDERS.get(Gender(gender), 'Alla')}: {texts.get(key, 'Antal blanketter')}"
+            yield "", label, ", ".join(map(str, mine)), ", ".join(map(str, theirs))
+
+
+def correct_bundle(
+    session: Session, *, actor: Actor, bundle: SurveyBundle, counts: Counts, version: int
+) -> None:
+    """Put other counts in the place of a bundle's; the log keeps neither (rule ANON).
+
+    Raises:
+        DomainError: as :func:`add_bundle`; ``survey.single_sheet``; a conflict.
+    """
+    link = _locked(session, bundle)
+    if (sheets := _check(link, counts)) == 1:
+        raise DomainError("survey.single_sheet")
+    before, texts = bundle.counts, _both(bundle, counts)
+    if editing.save(session, bundle, {"counts": counts}, version=version, texts=texts):
+        _refuse_few(session, link.survey, before, counts)
+        told = f"rättade bunt {bundle.number}, nu {sheets} blanketter: {link.label}"
+        note(session, actor, link.survey, "corrected", told)
+
+
+def remove_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle) -> None:
+    """Take a bundle's counts away; raises ``survey.published``, ``.few_late``."""
+    link = _locked(session, bundle)
+    _refuse_few(session, link.survey, bundle.counts, {})
+    note(session, actor, link.survey, "untyped", f"tog bort bunt {bundle.number}: {link.label}")
+    link.bundles = [one for one in link.bundles if one is not bundle]

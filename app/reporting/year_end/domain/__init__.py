@@ -1,0 +1,296 @@
+"""The steps of a year, from the plan to ansvarsfrihet: how far it has come, what is next. Pure."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from enum import StrEnum
+
+from app.finance.statements.domain import PaperKind
+from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.text.swedish import format_day
+from app.meetings.calendar.domain import NOT_OURS, Duty, DutyKind
+from app.reporting.annual_report.domain import DocumentState, has_reached, path
+
+SEE_YEAR = permission("year.see", is_office, is_board, is_auditor)
+HANDLE_YEAR = permission("year.handle", is_office)
+AUDIT_YEAR = permission("year.audit", is_office, is_auditor)
+
+
+class Stage(StrEnum):
+    """The steps, in order; the values stand in addresses."""
+
+    PLAN = "plan"
+    CONSULTATION = "samrad"
+    BUDGET = "budget"
+    INTERIM = "delar"
+    CLOSING = "bokslut"
+    REPORT = "arsredovisning"
+    AUDIT = "revision"
+    DISCHARGE = "ansvarsfrihet"
+
+
+STAGE_WORDS = {
+    Stage.PLAN: "Plan",
+    Stage.CONSULTATION: "Samråd",
+    Stage.BUDGET: "Budget",
+    Stage.INTERIM: "Delår",
+    Stage.CLOSING: "Bokslut",
+    Stage.REPORT: "Årsredovisning",
+    Stage.AUDIT: "Revision",
+    Stage.DISCHARGE: "Ansvarsfrihet",
+}
+DUTY_OF = {
+    Stage.PLAN: DutyKind.BUDGET,
+    Stage.CONSULTATION: DutyKind.CONSULTATION,
+    Stage.BUDGET: DutyKind.BUDGET,
+    Stage.CLOSING: DutyKind.ANNUAL_REPORT,
+    Stage.REPORT: DutyKind.ANNUAL_REPORT,
+}
+DOCUMENT_OF = {
+    Stage.BUDGET: PaperKind.PLAN,
+    Stage.INTERIM: PaperKind.INTERIM,
+    Stage.REPORT: PaperKind.ANNUAL,
+    Stage.AUDIT: PaperKind.ANNUAL,
+    Stage.DISCHARGE: PaperKind.ANNUAL,
+}
+
+
+def duty_year(year: int, kind: DutyKind) -> int:
+    """Return the calendar year in which a duty about a year is done."""
+    return year + 1 if kind is DutyKind.ANNUAL_REPORT else year - 1
+
+
+@dataclass(frozen=True, slots=True)
+class Written:
+    """A document of the year that somebody has begun."""
+
+    state: DocumentState
+    adopted_on: date | None = None
+    signed_on: date | None = None
+    audited_on: date | None = None
+    denied: bool = False  # ansvarsfrihet, by some member
+
+
+@dataclass(frozen=True, slots=True)
+class Facts:
+    """What there is of a year."""
+
+    year: int
+    today: date
+    duties: Mapping[DutyKind, Duty]
+    documents: Mapping[PaperKind, Written]
+    wants_interim: bool = True
+    has_budget: bool = False  # some version, adopted or not
+    budget_adopted_on: date | None = None
+    consulting: bool = False  # the proposal has been sent to the members
+    booked_to: date | None = None
+    began_on: date = date.min  # in Klubba
+    disagrees: bool = False  # a check stops the tables
+
+    @property
+    def is_over(self) -> bool:
+        """Say whether the year has ended."""
+        return self.today.year > self.year
+
+    @property
+    def is_booked(self) -> bool:
+        """Say whether the books of the whole year are in."""
+        return self.booked_to == date(self.year, 12, 31)
+
+    def reached(self, kind: PaperKind, state: DocumentState) -> bool:
+        """Say whether a document has come at least so far."""
+        return kind in self.documents and has_reached(self.documents[kind].state, state)
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """One step; ``day`` is when it was done, or else its last day."""
+
+    stage: Stage
+    state: str  # done, current, coming or skipped
+    day: date | None = None
+    note: str = ""
+    opens_on: date = date.min  # from when it is time
+
+    @property
+    def label(self) -> str:
+        """Return what it is called."""
+        return STAGE_WORDS[self.stage]
+
+    @property
+    def date(self) -> str:
+        """Return the day as the stepper has it."""
+        if self.day is None:
+            return ""
+        words = format_day(self.day, "d MMM y").replace(".", "")
+        return words if self.state == "done" else f"senast {words}"
+
+
+def _by_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> Step:
+    """Return a step that nothing in Klubba has finished, as the year's duty knows it."""
+    if duty.reference == NOT_OURS and not begun:
+        return Step(stage, "skipped", note=NOT_OURS)
+    if duty.done_on and duty.reference != NOT_OURS:
+        return Step(stage, "done", duty.done_on)
+    if passed or (duty.earlier and not begun):
+        return Step(stage, "skipped", note="Inte i Klubba")
+    return Step(stage, "coming", duty.due_on, opens_on=duty.remind_from)
+
+
+def _planning(facts: Facts) -> Iterator[Step]:
+    asked, adopted = facts.duties[DutyKind.BUDGET], facts.budget_adopted_on
+    written = PaperKind.PLAN in facts.documents
+    begun = facts.has_budget or written
+    if facts.has_budget and not facts.is_over:  # it says itself how far it has come
+        asked = replace(asked, done_on=None, reference="")
+    budget = _by_duty(Stage.BUDGET, asked, begun=begun, passed=facts.is_over)
+    if adopted:
+        budget = Step(Stage.BUDGET, "done", adopted)
+    settled, talks = budget.state != "coming", facts.duties[DutyKind.CONSULTATION]
+    if (facts.has_budget and written) or facts.consulting or budget.state == "done":
+        yield Step(Stage.PLAN, "done")
+    else:
+        # The members are consulted about the plan, so it is due with the samråd.
+        day = (
+            talks.due_on
+            if budget.state == "coming" and not (talks.done_on or talks.earlier)
+            else budget.day
+        )
+        yield replace(budget, stage=Stage.PLAN, day=day, opens_on=talks.remind_from)
+    passed = settled or (facts.today.year >= facts.year and not facts.consulting)
+    step = _by_duty(Stage.CONSULTATION, talks, begun=facts.consulting, passed=passed)
+    if step.state == "skipped" and budget.note == NOT_OURS:
+        step = replace(step, note=NOT_OURS)
+    yield replace(step, opens_on=date.min) if begun else step
+    yield replace(budget, opens_on=date.min) if begun else budget
+
+
+def _interim(facts: Facts) -> Step:
+    written = facts.documents.get(PaperKind.INTERIM)
+    if written and written.adopted_on:
+        return Step(Stage.INTERIM, "done", written.adopted_on)
+    if not (written or facts.wants_interim):
+        return Step(Stage.INTERIM, "skipped", note=NOT_OURS)
+    earlier = not written and facts.began_on > date(facts.year, 10, 31)
+    if facts.is_over or facts.is_booked or earlier:
+        return Step(
+            Stage.INTERIM, "skipped", note="Inte fastställd" if written else "Inte i Klubba"
+        )
+    opens_on = date.min if written else date(facts.year, 9, 1)
+    return Step(Stage.INTERIM, "coming", opens_on=opens_on)
+
+
+def _reporting(facts: Facts) -> Iterator[Step]:
+    asked, written = facts.duties[DutyKind.ANNUAL_REPORT], facts.documents.get(PaperKind.ANNUAL)
+    if written:  # it says itself how far it has come
+        asked = replace(asked, done_on=None, reference="")
+    report = _by_duty(Stage.REPORT, asked, begun=bool(written), passed=False)
+    report = replace(report, opens_on=date(facts.year + 1, 1, 1))
+    frozen = facts.reached(PaperKind.ANNUAL, DocumentState.PROPOSED)
+    if frozen or (facts.is_booked and not facts.disagrees) or report.state == "done":
+        yield Step(Stage.CLOSING, "done")
+    else:
+        yield replace(report, stage=Stage.CLOSING)
+    yield Step(Stage.REPORT, "done", written.signed_on) if written and written.signed_on else report
+    for stage, state, day in (
+        (Stage.AUDIT, DocumentState.AUDITED, written and written.audited_on),
+        (Stage.DISCHARGE, DocumentState.CLOSED, None),
+    ):
+        if facts.reached(PaperKind.ANNUAL, state):
+            denied = stage is Stage.DISCHARGE and facts.documents[PaperKind.ANNUAL].denied
+            yield Step(stage, "done", day or None, "Inte beviljad av alla" if denied else "")
+        elif report.state == "coming":
+            yield Step(stage, "coming")
+        else:
+            yield Step(stage, "skipped", note=report.note or "Inte i Klubba")
+
+
+def steps(facts: Facts) -> list[Step]:
+    """Return the eight steps; the first that is neither done nor passed over is the present one."""
+    found = [*_planning(facts), _interim(facts), *_reporting(facts)]
+    first = next((one for one in found if one.state == "coming"), None)
+    return [replace(one, state="current") if one is first else one for one in found]
+
+
+def current(every: Sequence[Step]) -> Step | None:
+    """Return the present step; None when the year asks for nothing more."""
+    return next((one for one in every if one.state == "current"), None)
+
+
+def most_pressing(years: Sequence[Facts], today: date) -> int:
+    """Return the year that has something to do, by the nearest last day; else this year."""
+    waiting = [
+        (step.day or date.max, one.year)
+        for one in years
+        if (step := current(steps(one))) and step.opens_on <= today
+    ]
+    return min(waiting)[1] if waiting else today.year
+
+
+def can_be_waived(facts: Facts, stage: Stage) -> bool:
+    """Say whether "gäller inte oss" can be said of a step: nothing of it may be begun."""
+    begun = {
+        DutyKind.BUDGET: facts.has_budget or PaperKind.PLAN in facts.documents,
+        DutyKind.CONSULTATION: facts.consulting,
+        DutyKind.ANNUAL_REPORT: PaperKind.ANNUAL in facts.documents,
+    }
+    kind = DUTY_OF.get(stage)
+    return kind is not None and not begun[kind] and facts.duties[kind].done_on is None
+
+
+WAIVED_WORDS = {
+    Stage.BUDGET: "Verksamhetsplan och budget",
+    Stage.CONSULTATION: "Medlemssamråd",
+    Stage.REPORT: "Bokslut och årsredovisning",
+}
+
+
+def waived(facts: Facts) -> list[Stage]:
+    """Return the steps of which the office has said "gäller inte oss"."""
+    return [one for one in WAIVED_WORDS if facts.duties[DUTY_OF[one]].reference == NOT_OURS]
+
+
+@dataclass(frozen=True, slots=True)
+class Want:
+    """Something that is missing; with a ``label`` it can be the next step."""
+
+    text: str
+    href: str
+    label: str = ""
+    kind: str = "missing"
+
+
+def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
+    """Yield what a step lacks before its document takes over, the first thing to do first."""
+    year = facts.year
+    if stage is Stage.PLAN and not facts.has_budget:
+        text = f"Det finns inget förslag till budget för {year}."
+        yield Want(text, f"/budget/{year}", "Börja med budgeten")
+    if stage is Stage.CONSULTATION:
+        text, label = (
+            ("Samrådet pågår. Avsluta det när medlemmarna har svarat.", "Följ samrådet")
+            if facts.consulting
+            else ("Medlemmarna har inte fått budgetförslaget.", "Skicka förslaget på samråd")
+        )
+        yield Want(text, f"/samrad/{year}", label)
+    if stage in {Stage.PLAN, Stage.BUDGET} and PaperKind.PLAN not in facts.documents:
+        yield Want(
+            "Verksamhetsplanen är inte påbörjad.", path(PaperKind.PLAN, year), "Skriv planen"
+        )
+    if stage is Stage.BUDGET and PaperKind.PLAN not in facts.documents:
+        yield Want(f"Budgeten för {year} är inte fastställd.", f"/budget/{year}")
+    if stage is Stage.INTERIM and facts.booked_to is None:
+        text = f"Ingen bokföring för {year} är inläst."
+        yield Want(text, "/bokforing", "Läs in bokföringen")
+    if stage is Stage.INTERIM and PaperKind.INTERIM not in facts.documents:
+        text = "Delårsrapporten är inte påbörjad."
+        yield Want(text, path(PaperKind.INTERIM, year), "Skriv delårsrapporten")
+    if stage is Stage.CLOSING and not facts.is_booked:
+        text = f"Bokföringen för hela {year} är inte inläst."
+        yield Want(text, "/bokforing", "Läs in bokföringen")
+    if stage is Stage.CLOSING and facts.disagrees:
+        text = "Tabellerna stämmer inte. Rätta, eller förklara i årsredovisningen."
+        yield Want(text, f"/aret/{year}/bokslut", "Se vad som inte stämmer")
+    if stage in {Stage.CLOSING, Stage.REPORT} and PaperKind.ANNUAL not in facts.documents:
+        text = "Årsredovisningen är inte påbörjad."
+        yield Want(text, path(PaperKind.ANNUAL, year), "Skriv årsredovisningen")

@@ -1,0 +1,453 @@
+"""What the national tools ask for, what Klubba answers, and what is carried over. Pure.
+
+Neither tool's own form or manual has been at hand: docs/exports.md says what rests on what.
+"""
+
+import math
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from fractions import Fraction
+
+from app.association.organisation.domain import PartyType
+from app.finance.books.domain.lines import STATE, StatementSection
+from app.finance.books.domain.outcome import AccountPost, BookOutcome, whole_kronor
+from app.finance.budget.domain.plan import FRAME_LINES, BudgetPlan, is_contribution
+from app.funding.figures.domain.exhibits import Cell, Row, Table
+from app.funding.figures.domain.showing import number
+from app.kernel.core.actor import is_office, permission
+from app.kernel.core.money import NBSP
+from app.kernel.text.swedish import join_words
+
+
+class Kind(StrEnum):
+    """What a value is."""
+
+    MONEY = "money"
+    COUNT = "count"
+    TEXT = "text"
+
+
+@dataclass(frozen=True, slots=True)
+class Field:
+    """One thing that is asked for; ticks and the office's order are kept by its key."""
+
+    label: str
+    kind: Kind = Kind.MONEY
+    hint: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Block:
+    """Fields under one heading."""
+
+    heading: str
+    fields: Mapping[str, Field]
+
+
+@dataclass(frozen=True, slots=True)
+class Tool:
+    """A tool that the office types into once a year."""
+
+    title: str
+    lead: str
+    unverified: str
+    thousands: bool  # amounts in tkr, until the office says otherwise
+    blocks: Mapping[str, Block]
+
+
+INITIATIVE = "initiative"  # the block that stands once for each initiative
+
+_FINSAM = Tool(
+    "Uppföljning Finsam",
+    "Årets uppgifter att föra över till Försäkringskassans verktyg.",
+    "Uppgifterna och ordningen följer beskrivningen på finsam.se. De är inte kontrollerade mot "
+    "verktyget: rubriker, val, enhet och hur deltagare räknas kan skilja sig.",
+    thousands=False,
+    blocks={
+        "funds": Block(
+            "Tilldelade medel och eget kapital",
+            {
+                "from_state": Field("Tilldelade medel från staten"),
+                "from_region": Field("Tilldelade medel från regionen"),
+                "from_municipalities": Field("Tilldelade medel från kommunerna"),
+                "allotted": Field("Tilldelade medel sammanlagt"),
+                "equity_opening": Field("Eget kapital vid årets början"),
+                "equity_closing": Field("Eget kapital vid årets slut"),
+            },
+        ),
+        "administration": Block(
+            "Administrativa kostnader",
+            {
+                "administration_budget": Field("Budget", hint="Alla kostnader utom insatserna."),
+                "administration_outcome": Field("Utfall", hint="Alla kostnader utom insatserna."),
+            },
+        ),
+        INITIATIVE: Block(
+            "Insatser",
+            {
+                "name": Field("Namn", Kind.TEXT),
+                "direction": Field("Inriktning", Kind.TEXT),
+                "precise": Field("Preciserad inriktning", Kind.TEXT, "Väljs i verktyget."),
+                "target_group": Field("Målgrupp", Kind.TEXT),
+                "method": Field("Uppföljningsmetod", Kind.TEXT),
+                "esf": Field("Finansiering från ESF", Kind.TEXT),
+                "starts_on": Field("Startdatum", Kind.TEXT),
+                "ends_on": Field("Slutdatum", Kind.TEXT),
+                "budget": Field("Budget"),
+                "outcome": Field("Utfall"),
+                "planned": Field("Budgeterat antal deltagare", Kind.COUNT, "Hela insatsens tid."),
+                "planned_women": Field("Budgeterat antal kvinnor", Kind.COUNT),
+                "planned_men": Field("Budgeterat antal män", Kind.COUNT),
+                "women": Field("Deltagare under året, kvinnor", Kind.COUNT),
+                "men": Field("Deltagare under året, män", Kind.COUNT),
+                "others": Field("Deltagare under året, annat eller okänt kön", Kind.COUNT),
+                "volume": Field("Deltagare som bara räknas som antal", Kind.COUNT),
+                "participants": Field("Deltagare under året, alla", Kind.COUNT),
+            },
+        ),
+    },
+)
+
+
+def _by_group(**fields: tuple[str, str]) -> dict[str, Field]:
+    return {
+        key: Field(label, hint=f"Kontogrupp {group} i Kommun-Bas." if group else "")
+        for key, (label, group) in fields.items()
+    }
+
+
+_SCB = Tool(
+    "SCB:s räkenskapssammandrag",
+    "Årets bokslut att föra över till SCB:s webblankett, som ska vara inne i mars.",
+    "Delarna följer SCB:s beskrivning av undersökningen, och raderna kontogrupperna i Kommun-Bas. "
+    "De är inte kontrollerade mot blanketten: rader, tecken och enhet kan skilja sig. Kostnader "
+    "och skulder står här utan minustecken.",
+    thousands=True,
+    blocks={
+        "result": Block(
+            "Resultaträkning",
+            _by_group(
+                income=("Verksamhetens intäkter", "3"),
+                cost=("Verksamhetens kostnader", "4–7"),
+                depreciation=("Avskrivningar", "79"),
+                fin_income=("Finansiella intäkter", "84"),
+                fin_cost=("Finansiella kostnader", "85"),
+                extraordinary=("Extraordinära poster, netto", ""),
+                year_result=("Årets resultat", ""),
+            ),
+        ),
+        "balance": Block(
+            "Balansräkning",
+            _by_group(
+                fixed_assets=("Anläggningstillgångar", "10–13"),
+                customers=("Kundfordringar", "15"),
+                receivables=("Övriga kortfristiga fordringar", "16–17"),
+                cash=("Kassa och bank", "19"),
+                assets=("Summa tillgångar", ""),
+                equity=("Eget kapital, med årets resultat", "20"),
+                pensions=("Avsättningar för pensioner", "221–222"),
+                provisions=("Övriga avsättningar", "22"),
+                long_debt=("Långfristiga skulder", "23"),
+                suppliers=("Leverantörsskulder", "25"),
+                liabilities=("Övriga kortfristiga skulder", "24, 26–29"),
+                equity_and_debts=("Summa eget kapital, avsättningar och skulder", ""),
+            ),
+        ),
+        "operations": Block(
+            "Driftredovisning",
+            {"branch": Field("Verksamhetsgren", Kind.TEXT, "Väljs ur SCB:s verksamhetsindelning.")}
+            | _by_group(
+                personnel=("Löner, arvoden, sociala avgifter och pensioner", "5"),
+                efforts=("Lämnade bidrag och köpt verksamhet", "45–46"),
+                rent=("Lokalhyror", "60"),
+                other_costs=("Övriga kostnader", ""),
+                state=("Driftbidrag från staten", "35"),
+                region=("Driftbidrag från regionen", "35"),
+                municipalities=("Driftbidrag från kommunerna", "35"),
+                unparted=("Driftbidrag som inte är bokförda per medlem", "35"),
+                other_income=("Övriga intäkter", ""),
+            ),
+        ),
+    },
+)
+TOOLS = {"finsam": _FINSAM, "scb": _SCB}
+
+
+_PARTIES = {PartyType.REGION: "region", PartyType.MUNICIPALITY: "municipalities"}
+_BY_LINE = {
+    "staff": "personnel",
+    "rent": "rent",
+    STATE: "state",
+    "contributions": "unparted",
+    "customers": "customers",
+    "suppliers": "suppliers",
+}
+_PENSIONS = ("221", "222")
+_MOST_ACCOUNTS = 8
+
+
+@dataclass(frozen=True, slots=True)
+class Fact:
+    """A value, money in öre, and where it comes from."""
+
+    value: int | str
+    source: str = ""
+
+
+Facts = dict[str, Fact]
+
+
+def of_books(books: BookOutcome) -> str:
+    """Say how far the books go."""
+    return "Bokföringen." if books.whole_year else f"Bokföringen till och med {books.ends_on}."
+
+
+def is_effort(post: AccountPost) -> bool:
+    """Say whether a cost is an initiative's, and not the administration's."""
+    return post.line.key in FRAME_LINES or post.initiative_id is not None
+
+
+def association_facts(
+    books: BookOutcome | None,
+    plan: BudgetPlan | None,
+    decided: Mapping[str, int],
+    parties: Mapping[str, PartyType],
+) -> Facts:
+    """Return what Uppföljning Finsam asks of the association; ``decided`` is öre by line."""
+    found: Facts = {}
+    booked = {key: ore for key, ore in books.lines.items() if is_contribution(key)} if books else {}
+    if allotted := decided or booked:
+        source = "Medlemmarnas beslutade bidrag." if decided or not books else of_books(books)
+        found["allotted"] = Fact(sum(allotted.values()), source)
+        for line, ore in () if allotted.get("contributions") else allotted.items():
+            key = f"from_{_party(line, parties)}"
+            found[key] = Fact(int(found.get(key, Fact(0)).value) + ore, source)
+    if books:
+        own = sum(one.ore for one in books.costs if not is_effort(one))
+        found["administration_outcome"] = Fact(own, of_books(books))
+        found["equity_opening"] = Fact(books.equity - books.result, "Bokföringen.")
+    if books and books.whole_year:
+        found["equity_closing"] = Fact(books.equity, of_books(books))
+    if plan:
+        own = plan.total(StatementSection.COST) - plan.for_initiatives()
+        found["administration_budget"] = Fact(own, f"Budgeten, {plan.words}.")
+    return found
+
+
+def _party(line: str, parties: Mapping[str, PartyType]) -> str:
+    return _PARTIES.get(parties.get(line, PartyType.STATE_FK), "state")
+
+
+def scb_facts(books: BookOutcome, parties: Mapping[str, PartyType]) -> Facts:
+    """Return every amount of the räkenskapssammandrag; each krona is on one row of each part."""
+    posts: defaultdict[str, list[AccountPost]] = defaultdict(list)
+    for post in books.posts:
+        for key in _rows(post, parties):
+            posts[key].append(post)
+    keys = [
+        key for block in TOOLS["scb"].blocks.values() for key in block.fields if key != "branch"
+    ]
+    found = {key: Fact(sum(one.ore for one in posts[key]), _accounts(posts[key])) for key in keys}
+    totals = {
+        "year_result": books.result,
+        "assets": books.assets,
+        "equity": books.equity,
+        "equity_and_debts": books.assets,
+    }
+    return found | {key: Fact(ore) for key, ore in totals.items()}
+
+
+def _rows(post: AccountPost, parties: Mapping[str, PartyType]) -> list[str]:
+    """Go by the lines where the office has placed the accounts: not all keep to Kommun-Bas."""
+    line, section = post.line.key, post.line.section
+    if section is StatementSection.COST:
+        paid_out = line == "board" and post.account.startswith("5")  # arvoden, not meetings
+        kind = "personnel" if paid_out else _BY_LINE.get(line, "other_costs")
+        return [section, "efforts" if is_effort(post) else kind]
+    if section is StatementSection.INCOME:
+        other = _party(line, parties) if is_contribution(line) else "other_income"
+        return [section, _BY_LINE.get(line, other)]
+    if section is StatementSection.PROVISIONS and post.account.startswith(_PENSIONS):
+        return ["pensions"]
+    return [_BY_LINE.get(line, section)]
+
+
+def _accounts(posts: Iterable[AccountPost]) -> str:
+    accounts = sorted({one.account for one in posts})
+    if len(accounts) > _MOST_ACCOUNTS:
+        return f"Bokfört på {len(accounts)} konton från {accounts[0]} till {accounts[-1]}."
+    return f"Bokfört på {join_words(accounts)}." if accounts else ""
+
+
+EXPORT = permission("year.export", is_office)
+
+SENTENCES = {
+    "export.changed": "Värdet har ändrats sedan sidan öppnades. För över det nya värdet.",
+    "export.order": "Ordningen har ändrats sedan sidan öppnades. Öppna den igen.",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Kept:
+    """What the office has done about a value: its own in the place of it, and what it carried."""
+
+    own: str | None = None  # money in öre
+    carried: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Value:
+    """One row of the page."""
+
+    key: str
+    field: Field
+    fact: Fact | None
+    kept: Kept
+    thousands: bool
+    under: str  # the heading of its part
+
+    @property
+    def called(self) -> str:
+        """Return which it is, away from its part."""
+        return f"{self.field.label} ({self.under})"
+
+    def _figure(self, raw: int | str) -> int | str:
+        if self.field.kind is Kind.MONEY:
+            return whole_kronor(
+                math.trunc(Fraction(int(raw), 1000)) if self.thousands else int(raw)
+            )
+        return int(raw) if self.field.kind is Kind.COUNT else raw
+
+    def _words(self, raw: int | str) -> str:
+        figure = self._figure(raw)
+        unit = f"{NBSP}{'tkr' if self.thousands else 'kr'}" * (self.field.kind is Kind.MONEY)
+        return figure if isinstance(figure, str) else number(figure) + unit
+
+    @property
+    def _raw(self) -> int | str | None:
+        return self.fact.value if self.fact and self.kept.own is None else self.kept.own
+
+    @property
+    def figure(self) -> int | str | None:
+        """Return what is typed into the tool: no spaces and no unit."""
+        return None if self._raw is None else self._figure(self._raw)
+
+    @property
+    def text(self) -> str:
+        """Return it as it is read; nothing when it is unknown."""
+        return "" if self._raw is None else self._words(self._raw)
+
+    @property
+    def computed(self) -> str:
+        """Return what Klubba itself has."""
+        return self._words(self.fact.value) if self.fact else ""
+
+    @property
+    def note(self) -> str:
+        """Return where it comes from."""
+        if self.kept.own is not None:
+            return (
+                f"Kansliets eget värde. {f'Klubba har {self.computed}.' * bool(self.fact)}".strip()
+            )
+        return " ".join(filter(None, [self.field.hint, self.fact.source if self.fact else ""]))
+
+    @property
+    def ticked(self) -> bool:
+        """Say whether this very value has been carried over; a tick falls when it changes."""
+        return self.kept.carried == self.text
+
+    @property
+    def fallen(self) -> bool:
+        """Say whether another value has been carried over."""
+        return self.kept.carried is not None and not self.ticked
+
+
+@dataclass(frozen=True, slots=True)
+class ExportPart:
+    """Values under one heading."""
+
+    heading: str
+    values: Sequence[Value]
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativeValues:
+    """What is known of one initiative; ``without`` are the fields that are not asked of it."""
+
+    id: str
+    name: str
+    facts: Facts
+    without: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class Layout:
+    """How the office wants a tool's page, in all years."""
+
+    thousands: bool
+    order: Sequence[str] = ()
+
+    def sorted(self, keys: Iterable[str]) -> list[str]:
+        """Return keys in the office's order; those that it has not placed come last."""
+        places = {key: at for at, key in enumerate(self.order)}
+        return sorted(keys, key=lambda key: places.get(key, len(places)))
+
+
+def parts(
+    tool: Tool,
+    layout: Layout,
+    facts: Facts,
+    initiatives: Sequence[InitiativeValues],
+    kept: Mapping[str, Kept],
+) -> Iterator[ExportPart]:
+    """Yield the page from top to bottom."""
+    for name in layout.sorted(tool.blocks):
+        block = tool.blocks[name]
+        for one in (
+            initiatives if name == INITIATIVE else [InitiativeValues("", block.heading, facts)]
+        ):
+            keys = {
+                key: f"{key}-{one.id}" if one.id else key for key in layout.sorted(block.fields)
+            }
+            values = [
+                Value(
+                    own,
+                    block.fields[key],
+                    one.facts.get(key),
+                    kept.get(own, Kept()),
+                    layout.thousands,
+                    one.name,
+                )
+                for key, own in keys.items()
+                if key not in one.without
+            ]
+            yield ExportPart(one.name, values)
+
+
+def siblings(tool: Tool, layout: Layout, key: str) -> list[str]:
+    """Return the blocks, or the fields of a block, that a key stands among; none if unknown."""
+    groups = [tool.blocks.keys(), *(block.fields.keys() for block in tool.blocks.values())]
+    return next((layout.sorted(group) for group in groups if key in group), [])
+
+
+def as_table(title: str, found: Iterable[ExportPart], *, thousands: bool) -> Table:
+    """Return the page for a workbook, a row for each value."""
+    rows = [
+        Row(
+            one.key,
+            part.heading,
+            (
+                Cell(one.field.label),
+                Cell(one.text, one.figure if isinstance(one.figure, int) else None),
+                Cell(("tkr" if thousands else "kr") * (one.field.kind is Kind.MONEY)),
+                Cell("Ja" if one.ticked else "Ändrat sedan dess" if one.fallen else "Nej"),
+                Cell(one.note),
+            ),
+        )
+        for part in found
+        for one in part.values
+    ]
+    columns = ("Del", "Uppgift", "Värde", "Enhet", "Överfört", "Varifrån")
+    return Table("export", title, columns, tuple(rows))

@@ -1,0 +1,155 @@
+"""What there is of a year, and what has happened to it."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any
+
+from sqlalchemy import ColumnElement, and_, func, or_, select, union
+from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload, selectinload
+
+from app.association.organisation import queries as association
+from app.finance.books.domain import BookState
+from app.finance.books.models import Book
+from app.finance.budget import queries as budget
+from app.finance.budget.models import Budget, BudgetYear, Consultation, ContributionYear
+from app.finance.statements.domain import PaperKind
+from app.funding.payments.models import Payment, PaymentPart, PaymentRequest
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.calendar import queries as calendar
+from app.meetings.calendar.domain import DutyKind
+from app.meetings.calendar.models import DutyDone
+from app.meetings.legacy_minutes.models import EarlierMinutes
+from app.reporting.annual_report import queries as documents
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.year_end.domain import Facts, Written, duty_year
+
+_EVENTS = 100
+
+
+@dataclass(frozen=True, slots=True)
+class Year:
+    """A year's facts, and the rows that they were read from."""
+
+    facts: Facts
+    documents: Mapping[PaperKind, YearDocument]
+    budgets: Sequence[Budget]  # the newest first
+    consultation: Consultation | None
+
+
+def _during(day: InstrumentedAttribute[Any], year: int) -> ColumnElement[bool]:
+    return day.between(date(year, 1, 1), date(year, 12, 31))
+
+
+def _denied(document: YearDocument) -> bool:
+    return document.audit_id is not None and not all(one.granted for one in document.discharges)
+
+
+def of_year(session: Session, year: int) -> Year:
+    """Return how far a year has come, without computing its tables."""
+    written, budgets = documents.of_year(session, year), budget.versions(session, year)
+    consultation = budget.consultation(session, year)
+    in_use = _during(Book.ends_on, year), Book.state == BookState.IN_USE
+    facts = Facts(
+        year,
+        clock.today(),
+        duties={
+            one.kind: one
+            for during in (year - 1, year + 1)
+            for one in calendar.asked(session, during)
+            if duty_year(year, one.kind) == during
+        },
+        documents={
+            kind: Written(one.state, one.adopted_on, one.signed_on, one.audited_on, _denied(one))
+            for kind, one in written.items()
+        },
+        wants_interim=association.charter(session).interim_report,
+        has_budget=bool(budgets),
+        budget_adopted_on=min((one.decided_on for one in budgets if one.decided_on), default=None),
+        began_on=calendar.began(session),
+        consulting=consultation is not None,
+        booked_to=session.scalar(select(func.max(Book.ends_on)).where(*in_use)),
+    )
+    return Year(facts, written, budgets, consultation)
+
+
+def years(session: Session, *also: int) -> list[int]:
+    """Return the years that have something, and those around this one; the latest first."""
+    this = clock.today().year
+    begun = session.scalars(union(select(YearDocument.year), select(Budget.year)))
+    booked = (day.year for day in session.scalars(select(Book.ends_on).distinct()) if day)
+    return sorted({*begun, *booked, this - 1, this, this + 1, *also}, reverse=True)
+
+
+def events(session: Session, year: int) -> Sequence[AuditEntry]:
+    """Return the log of the year's budget, books, documents and duties, the newest first."""
+    days = {"first": date(year, 1, 1), "last": date(year, 12, 31)}
+    asked = _events(year=year, before=year - 1, after=year + 1, **days)
+    return db.execute(session, asked).scalars().all()
+
+
+@db.prepared
+def _events(*, year: int, before: int, after: int, first: date, last: date) -> db.Statement:
+    duties = (
+        and_(DutyDone.kind == one, DutyDone.year == (after if duty_year(0, one) > 0 else before))
+        for one in DutyKind
+    )
+    own: list[tuple[Any, ColumnElement[bool]]] = [
+        (Book, Book.ends_on.between(first, last)),
+        (DutyDone, or_(*duties)),
+        *(
+            (one, one.year == year)
+            for one in (YearDocument, BudgetYear, ContributionYear, Consultation)
+        ),
+    ]
+    about = (
+        (AuditEntry.subject_type == model.__tablename__)
+        & AuditEntry.subject_id.in_(select(model.id).where(wanted))
+        for model, wanted in own
+    )
+    asked = select(AuditEntry).where(or_(*about))
+    return asked.order_by(AuditEntry.at.desc(), AuditEntry.id.desc()).limit(_EVENTS)
+
+
+def payments(session: Session, year: int) -> Sequence[Payment]:
+    """Return what was paid during a year, and what was paid at another time of its grants."""
+    asked = _payments(year=year, first=date(year, 1, 1), last=date(year, 12, 31))
+    return db.execute(session, asked).scalars().all()
+
+
+@db.prepared
+def _payments(*, year: int, first: date, last: date) -> db.Statement:
+    of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
+    request = joinedload(Payment.request)
+    return (
+        select(Payment)
+        .where(Payment.paid_on.between(first, last) | of_grants)
+        .order_by(Payment.paid_on, Payment.id)
+        .options(
+            joinedload(Payment.initiative),
+            request.joinedload(PaymentRequest.checked_by),
+            request.joinedload(PaymentRequest.approved_by),
+            selectinload(Payment.parts).joinedload(PaymentPart.application),
+        )
+    )
+
+
+def meetings_of(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
+    """Return the meetings that have been held in a year, and those of one more day."""
+    return meetings.meetings(
+        session,
+        _during(Meeting.held_on, year) | (Meeting.held_on == also),
+        Meeting.held_on <= clock.today(),
+        Meeting.state != MeetingState.CANCELLED,
+    )
+
+
+def earlier_minutes_of(session: Session, year: int) -> Sequence[EarlierMinutes]:
+    """Return a year's minutes from before the association had its meetings here."""
+    asked = select(EarlierMinutes).where(_during(EarlierMinutes.held_on, year))
+    return session.scalars(asked.options(joinedload(EarlierMinutes.body))).all()

@@ -1,0 +1,74 @@
+"""Revision: all that an auditor reads about a year, on one page."""
+
+from collections.abc import Iterator
+from datetime import date
+
+from flask import Blueprint, render_template
+
+from app.association.register.services import places_of
+from app.finance.books import queries as books
+from app.finance.books.domain import showing
+from app.finance.budget.queries import known_year
+from app.finance.statements import queries as statements
+from app.finance.statements.domain import PaperKind
+from app.funding.figures.services import as_workbook
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires, url_if_allowed
+from app.kernel.http.web import ViewResponse, download_xlsx, year_tabs
+from app.kernel.text.swedish import format_day
+from app.meetings.minutes.domain.terms import ATTESTED
+from app.reporting.annual_report import queries as documents
+from app.reporting.annual_report.domain import DocumentState
+from app.reporting.year_end import domain, queries, routes
+
+pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
+
+
+def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
+    """Yield day, body and address of the year's minutes, and of those that adopt its report."""
+    for one in queries.meetings_of(db.session(), year, also=adopted_on):
+        href = url_if_allowed("minutes.read", one, day=one.day) if one.state in ATTESTED else ""
+        yield one.held_on, one.body.name, href
+    for old in queries.earlier_minutes_of(db.session(), year):
+        yield old.held_on, old.body.name, url_if_allowed("earlier.read", old, minutes_id=old.id)
+
+
+@pages.get("")
+@requires(domain.AUDIT_YEAR)
+def show(year: int) -> ViewResponse:
+    """Show the frozen report, the balances, the payments with both persons, and the minutes."""
+    session = db.session()
+    written = documents.of_year(session, known_year(year))
+    frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
+    report = frozen.get(PaperKind.ANNUAL)
+    booked, payments = statements.booked(session, year), queries.payments(session, year)
+    cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
+    places = places_of(session, require_actor(), set(cited.values()))
+    return render_template(
+        "reporting/year_end/audit.html",
+        year=year,
+        years=year_tabs(queries.years(session, year), year, ".show"),
+        report=report,
+        withdrawn=documents.withdrawn(session, written.get(PaperKind.ANNUAL)),
+        papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
+        found=statements.closing(session, year, overview=False) if booked or report else None,
+        balances=showing.balances(booked) if booked else None,
+        payments=payments,
+        places={key: places.get(one, "") for key, one in cited.items()},
+        minutes=[
+            {"text": f"{body} den {format_day(day)}", "href": href}
+            for day, body, href in sorted(_minutes(year, report.adopted_on if report else None))
+        ],
+    )
+
+
+@pages.get("/saldon.xlsx")
+@requires(domain.AUDIT_YEAR)
+def workbook(year: int) -> ViewResponse:
+    """Give the balances."""
+    booked = books.outcome(db.session(), known_year(year))
+    if booked is None:
+        raise NotFound(f"Bokföringen för {year} är inte inläst.")
+    table = showing.balances(booked)
+    return download_xlsx(as_workbook(table.caption, [table]), f"saldon-{year}")

@@ -1,0 +1,169 @@
+"""Pages of what the office carries to Uppföljning Finsam and to SCB."""
+
+from dataclasses import replace
+from typing import Any
+
+from flask import Blueprint, flash, render_template, request, url_for
+from wtforms.validators import NumberRange, Optional
+
+from app.finance.budget.queries import known_year
+from app.funding.figures import services as figures
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import audit_log, db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form, MoneyField, TextField, WholeNumberField
+from app.kernel.http.web import (
+    GET_POST,
+    ViewResponse,
+    download_xlsx,
+    flash_and_redirect,
+    redirect_to,
+    wants_json,
+    year_tabs,
+)
+from app.reporting.annual_report.domain.outline import moved
+from app.reporting.year_end import services
+from app.reporting.year_end.domain import exports
+from app.reporting.year_end.domain.exports import TOOLS, Kind, Value
+from app.reporting.year_end.queries import exports as queries
+
+pages = Blueprint("exports", __name__, url_prefix="/aret")
+_PAGE = "/<int:year>/export/<any(finsam, scb):name>"
+_LABEL = "Eget värde"
+_HELP = "Lämna tomt för att använda det som Klubba har."
+_NONE_BELOW = NumberRange(min=0, message="Ett antal är aldrig mindre än noll.")
+_FIELDS = {
+    Kind.MONEY: MoneyField(
+        _LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}"
+    ),
+    Kind.COUNT: WholeNumberField(_LABEL, [Optional(), _NONE_BELOW], description=_HELP),
+    Kind.TEXT: TextField(_LABEL, limit=1000, description=_HELP),
+}
+
+
+class OwnForm(Form):
+    """One value; each kind has its own field."""
+
+    own: Any
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        """Return it as it is stored."""
+        return {"own": None if self.own.data in {None, ""} else str(self.own.data)}
+
+
+def own_form(value: Value) -> OwnForm:
+    """Return the form that suits a value, filled with the office's own."""
+    kind, own = value.field.kind, value.kept.own
+    shown = own if own is None or kind is Kind.TEXT else int(own)
+    return OwnForm.with_fields({"own": _FIELDS[kind]}, own=shown)
+
+
+@pages.get(_PAGE)
+@requires(exports.EXPORT)
+def page(year: int, name: str) -> ViewResponse:
+    """Show a year's values in the tool's order, each to be copied and ticked."""
+    session = db.session()
+    found, row = queries.export(session, name, known_year(year)), queries.tool_row(session, name)
+    this = clock.today().year
+    years = sorted({year, *range(this - 3, this + 1)}, reverse=True)
+    return render_template(
+        "reporting/year_end/export.html",
+        year=year,
+        name=name,
+        tool=TOOLS[name],
+        export=found,
+        lacks=[
+            {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
+            for text, endpoint in found.lacks
+        ],
+        tools=[
+            {
+                "label": one.title,
+                "href": url_for(".page", year=year, name=key),
+                "current": key == name,
+            }
+            for key, one in TOOLS.items()
+        ],
+        years=year_tabs(years, year, ".page", name=name),
+        entries=audit_log.list_entries(session, row, limit=20) if row else (),
+    )
+
+
+@pages.post(f"{_PAGE}/bock/<key>")
+@requires(exports.EXPORT)
+def tick(year: int, name: str, key: str) -> ViewResponse:
+    """Tick a value as it read on the page, or take the tick away."""
+    carried = request.form.get("carried")
+    try:
+        with db.transaction() as session:
+            services.tick(
+                session,
+                actor=require_actor(),
+                name=name,
+                year=known_year(year),
+                key=key,
+                carried=carried,
+            )
+    except DomainError as error:
+        flash(format_error(error), "error")
+    return redirect_to("exports.page", year=year, name=name, _anchor=f"rad-{key}")
+
+
+@pages.route(f"{_PAGE}/varde/<key>", methods=GET_POST)
+@requires(exports.EXPORT)
+def own(year: int, name: str, key: str) -> ViewResponse:
+    """Give a value that Klubba has not, or has otherwise."""
+    value = queries.value(db.session(), name, known_year(year), key)
+    form = own_form(value)
+    if form.run_on_submit(services.set_own, name=name, year=year, key=key):
+        return flash_and_redirect(
+            "Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}"
+        )
+    return form.render(
+        "reporting/year_end/export_own.html", year=year, name=name, tool=TOOLS[name], value=value
+    )
+
+
+@pages.get(f"{_PAGE}/ordning")
+@requires(exports.EXPORT)
+def order(year: int, name: str) -> ViewResponse:
+    """Show the order and the unit, which hold for all years."""
+    layout = queries.layout(db.session(), name)
+    return render_template(
+        "reporting/year_end/export_order.html",
+        year=known_year(year),
+        name=name,
+        tool=TOOLS[name],
+        layout=layout,
+    )
+
+
+@pages.post(f"{_PAGE}/ordning")
+@requires(exports.EXPORT)
+def arrange(year: int, name: str) -> ViewResponse:
+    """Move a block or a field, or change the unit."""
+    act, _, key = request.form.get("do", "").partition(":")
+    with db.transaction() as session:
+        if act == "unit":
+            services.set_unit(session, actor=require_actor(), name=name, thousands=key == "tkr")
+        else:
+            among = exports.siblings(TOOLS[name], queries.layout(session, name), key)
+            dragged = request.form.get("order", "").split(",")
+            keys = moved(among, key, -1 if act == "up" else 1) if among else dragged
+            services.arrange(session, actor=require_actor(), name=name, keys=keys)
+    if wants_json():
+        return "", 204
+    return redirect_to("exports.order", year=year, name=name, _anchor=f"rad-{key}" if key else None)
+
+
+@pages.get(f"{_PAGE}/uppgifter.xlsx")
+@requires(exports.EXPORT)
+def excel(year: int, name: str) -> ViewResponse:
+    """Give the page as a workbook."""
+    found = queries.export(db.session(), name, known_year(year))
+    title = f"{TOOLS[name].title} {year}".replace(":", "")
+    table = exports.as_table(title, found.parts, thousands=found.layout.thousands)
+    remark = " ".join([*(text for text, _ in found.lacks), TOOLS[name].unverified])
+    return download_xlsx(figures.as_workbook(title, [replace(table, remark=remark)]), title)

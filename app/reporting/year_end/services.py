@@ -1,0 +1,83 @@
+"""What the office does on the page of a national tool: ticks, own values, and the order."""
+
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, counters
+from app.reporting.year_end.domain.exports import TOOLS, siblings
+from app.reporting.year_end.models import ExportTool, ExportValue
+from app.reporting.year_end.queries import exports as queries
+
+_note = audit_log.Recorder("export")
+
+
+def _locked(session: Session, name: str) -> ExportTool:
+    """Return the tool's row; others who write about the tool wait until the commit."""
+    counters.lock(session, f"export.{name}")
+    row = queries.tool_row(session, name)
+    row = row or ExportTool(name=name, thousands=TOOLS[name].thousands, key_order=[])
+    session.add(row)
+    session.flush()
+    return row
+
+
+def _row(session: Session, name: str, year: int, key: str) -> ExportValue:
+    row = queries.value_rows(session, name, year).get(key)
+    row = row or ExportValue(tool=name, year=year, key=key)
+    session.add(row)
+    return row
+
+
+def tick(
+    session: Session, *, actor: Actor, name: str, year: int, key: str, carried: str | None
+) -> None:
+    """Note that a value, as it read on the page, is in the tool; None takes the tick away.
+
+    Raises:
+        DomainError: ``export.changed`` when it no longer reads so.
+    """
+    tool, value = _locked(session, name), queries.value(session, name, year, key)
+    if carried is not None and (not carried or carried != value.text):
+        raise DomainError("export.changed")
+    if carried != value.kept.carried:
+        _row(session, name, year, key).carried = carried
+        did = f"bockade av {carried} som" if carried else "tog bort bocken för"
+        _note(session, actor, tool, "ticked", f"{did} {value.called} {year}")
+
+
+def set_own(
+    session: Session, *, actor: Actor, name: str, year: int, key: str, own: str | None
+) -> None:
+    """Put the office's own value in the place of Klubba's; None goes back to Klubba's."""
+    tool, value = _locked(session, name), queries.value(session, name, year, key)
+    if own != value.kept.own:
+        _row(session, name, year, key).own = own
+        did = "tog bort det egna värdet" if own is None else "skrev ett eget värde"
+        replaced = [(value.field.label, value.text)]
+        _note(session, actor, tool, "own", f"{did} för {value.called} {year}", replaced=replaced)
+
+
+def arrange(session: Session, *, actor: Actor, name: str, keys: Sequence[str]) -> None:
+    """Put the blocks, or the fields of one block, in another order.
+
+    Raises:
+        DomainError: ``export.order`` when the keys are not just those.
+    """
+    tool = _locked(session, name)
+    before = siblings(TOOLS[name], queries.layout(session, name), next(iter(keys), ""))
+    if not before or sorted(keys) != sorted(before):
+        raise DomainError("export.order")
+    if list(keys) != before:
+        tool.key_order = [*(key for key in tool.key_order if key not in keys), *keys]
+        _note(session, actor, tool, "arranged", f"ändrade ordningen för {TOOLS[name].title}")
+
+
+def set_unit(session: Session, *, actor: Actor, name: str, thousands: bool) -> None:
+    """Let amounts be given in kronor, or in thousands of them."""
+    tool = _locked(session, name)
+    if tool.thousands != thousands:
+        tool.thousands, unit = thousands, "tusental kronor" if thousands else "kronor"
+        _note(session, actor, tool, "unit", f"valde {unit} för {TOOLS[name].title}")

@@ -1,0 +1,24 @@
+"""The archive package of a year, and the page that shows what has been verified."""
+
+from flask import Flask
+
+from app.kernel.core import errors, hooks
+from app.kernel.http import menu
+from app.site.archive import cli, domain, routes
+
+
+def init_app(app: Flask) -> None:
+    """Register the capability with the application."""
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.cli.add_command(cli.commands)
+    hooks.tasks.subscribe(routes.trust_tasks)
+    menu.add_item(
+        app,
+        "Diarium",
+        "Arkiv och kontroll",
+        "archive.index",
+        order=69,
+        permission=domain.READ_TRUST,
+        covers=("archive.",),
+    )

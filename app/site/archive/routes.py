@@ -1,0 +1,58 @@
+"""The page of archive and verification, and the office's task when something was found."""
+
+from datetime import date, timedelta
+from textwrap import wrap
+
+from flask import Blueprint, render_template, url_for
+from sqlalchemy.orm import Session
+
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Task
+from app.kernel.database import audit_chain, db
+from app.kernel.http.authz import requires
+from app.kernel.http.web import ViewResponse
+from app.kernel.text.swedish import pluralize
+from app.site.archive import domain, queries
+
+pages = Blueprint("archive", __name__, url_prefix="/arkiv")
+
+_LATE = timedelta(days=2)
+_GROUP = 8  # letters of a SHA-256 that are read together
+
+
+@pages.get("")
+@requires(domain.READ_TRUST)
+def index() -> ViewResponse:
+    """Show the last verification, the newest seal, and the packages that have been made."""
+    session = db.session()
+    check, head = audit_chain.get_last_check(session), audit_chain.get_head(session)
+    return render_template(
+        "site/archive/index.html",
+        check=check,
+        late=check is None or clock.now() - check.checked_at > _LATE,
+        head=head,
+        groups=wrap(head.sha256, _GROUP) if head else [],
+        packages=queries.exports(session),
+        years=queries.years(session),
+    )
+
+
+def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """Return one task, late from the start, when the last verification found something."""
+    if not actor.may(domain.MEND):
+        return []
+    last = audit_chain.get_last_check(session)
+    if last is None or not last.findings:
+        return []
+    fault = pluralize(len(last.findings), "ett fel", "fel")
+    # It should never have become so: the task is late already the day it is found.
+    due = clock.local_date(last.checked_at) - timedelta(days=1)
+    return [
+        Task(
+            f"Ta reda på vad som har hänt: kontrollen av handlingar och logg fann {fault}",
+            url_for("archive.index"),
+            due,
+            "något är ändrat utanför systemet",
+        )
+    ]

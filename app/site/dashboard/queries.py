@@ -1,0 +1,228 @@
+"""What the overview asks the other capabilities' rows."""
+
+from collections.abc import Sequence
+from datetime import date, datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import (
+    ColumnElement,
+    Select,
+    String,
+    and_,
+    case,
+    cast,
+    exists,
+    func,
+    or_,
+    select,
+    true,
+)
+from sqlalchemy.orm import Session, aliased, joinedload
+
+from app.association.accounts.models import User
+from app.association.organisation.models import Association, Body, Seat
+from app.association.register.models import Case
+from app.documents.files.models import Stationery
+from app.finance.books.models import Book
+from app.finance.budget.models import BudgetYear, Consultation, ContributionYear
+from app.funding.applications.domain import WRITERS_ACTS
+from app.funding.applications.models import Application
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.models import PaymentRequest
+from app.funding.reports.models import ProgressReport
+from app.kernel.core.actor import BOARD_ROLES, Actor, is_auditor, is_office
+from app.kernel.core.days import MeetingDate
+from app.kernel.database import audit_log, db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.counters import Counter
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda.domain import NOT_OVER, UNSENT, MeetingEvent, MeetingState
+from app.meetings.agenda.models import Meeting
+from app.reporting.annual_report.domain import KIND_WORDS
+from app.reporting.annual_report.models import YearDocument, YearSection
+from app.site.dashboard.domain import Happening
+
+_COMING = 3
+_READ = 200  # rows, before the same thing done over and over becomes one
+
+# What those in a body want to know of its meetings; drafts and logins are nobody else's business.
+_TOLD = [
+    f"meeting.{event}"
+    for event in (
+        MeetingEvent.SUMMON,
+        MeetingEvent.CANCEL,
+        MeetingEvent.FREEZE,
+        MeetingEvent.ATTEST,
+        MeetingEvent.POST,
+    )
+]
+_UNTOLD = (
+    "accounts.login",
+    "accounts.logout",
+    "accounts.change_password",
+    "documents.stored",
+    "report.saved",
+    *WRITERS_ACTS,  # a draft is its writers' own
+)
+
+
+def sees_everything(actor: Actor) -> bool:
+    """Say whether the person works at the office or audits it."""
+    return is_office(actor, None) or is_auditor(actor, None)
+
+
+def own_bodies(actor: Actor) -> list[int]:
+    """Return the bodies whose meetings the person goes to."""
+    return sorted({body for role, body in actor.seats if body is not None and role in BOARD_ROLES})
+
+
+def coming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
+    """Return the next meetings that concern the person, today's included until it is over."""
+    concerns = true() if sees_everything(actor) else Meeting.body_id.in_(own_bodies(actor))
+    return session.scalars(
+        select(Meeting)
+        .where(
+            or_(Meeting.held_on >= today, Meeting.ends_on >= today),
+            Meeting.state.in_(NOT_OVER),
+            concerns,
+        )
+        .options(joinedload(Meeting.body))
+        .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)
+        .limit(_COMING)
+    ).all()
+
+
+class Beginning(NamedTuple):
+    """What a new association has done of what comes first."""
+
+    people: bool
+    letterhead: bool
+    meeting: bool
+    logins: bool
+    mail: bool
+    numbers: bool
+    look: bool
+
+
+_FEWEST = 3  # in a board
+
+
+def beginning(session: Session) -> Beginning | None:
+    """Return how far a new association has come; nothing once it has sent a summons."""
+    board = select(Seat.person_id).where(Seat.role.in_(BOARD_ROLES)).distinct()
+    logins = select(User.id).where(User.person_id.in_(board))
+    found = session.execute(
+        select(
+            select(func.count()).select_from(board.subquery()).label("seats"),
+            exists().where(Association.postal_address != "").label("address"),
+            exists().where(Meeting.id.is_not(None)).label("meeting"),
+            select(func.count()).select_from(logins.subquery()).label("users"),
+            exists().where(OutboxMessage.sent_at.is_not(None)).label("sent"),
+            exists().where(Meeting.state.not_in((*UNSENT, MeetingState.CANCELLED))).label("met"),
+            exists().where(Counter.said + Counter.brought > 0).label("numbers"),
+            exists().where(Stationery.file_version_id.is_not(None)).label("look"),
+        )
+    ).one()
+    if found.met:
+        return None
+    people, logged_in = found.seats >= _FEWEST, found.users >= _FEWEST
+    return Beginning(
+        people, found.address, found.meeting, logged_in, found.sent, found.numbers, found.look
+    )
+
+
+def bodies(session: Session, addresses: set[str]) -> dict[str, str]:
+    """Return the names of the bodies that meet, by what the meetings' addresses have."""
+    if not addresses:
+        return {}
+    days = [MeetingDate.from_slug(one) for one in sorted(addresses)]
+    rows = session.execute(
+        select(Meeting.day, Body.name)
+        .join(Body, Body.id == Meeting.body_id)
+        .where(Meeting.day.in_(days))
+    )
+    return {day.slug: name for day, name in rows}
+
+
+def _about(model: Any) -> ColumnElement[bool]:
+    return and_(AuditEntry.subject_type == model.__tablename__, AuditEntry.subject_id == model.id)
+
+
+def _of_the_year() -> list[Any]:
+    """Return what each thing of a year is called, for the log rows about it."""
+    later = aliased(AuditEntry)
+    # SQLite gives a removed row's id to the next one.
+    gone = (
+        exists()
+        .where(
+            later.subject_type == AuditEntry.subject_type,
+            later.subject_id == AuditEntry.subject_id,
+            later.id >= AuditEntry.id,
+            later.details["gone"].as_boolean(),
+        )
+        .correlate(AuditEntry)
+    )
+    kind = case(*((YearDocument.kind == one, f"{words} ") for one, words in KIND_WORDS.items()))
+    title = select(kind + cast(YearDocument.year, String))
+    named = {
+        YearDocument: title,
+        YearSection: title.join_from(YearDocument, YearSection),
+        BudgetYear: select("Budget " + cast(BudgetYear.year, String)),
+        Consultation: select("Samråd " + cast(Consultation.year, String)),
+        ContributionYear: select("Medlemsbidrag " + cast(ContributionYear.year, String)),
+        Book: select(Book.filename),
+    }
+    return [name.where(_about(model), ~gone).scalar_subquery() for model, name in named.items()]
+
+
+def _logged(*more: Any) -> Select[*tuple[Any, ...]]:
+    sent = Application.submitted_at.is_not(None)
+    return select(
+        AuditEntry.at,
+        AuditEntry.actor_name.label("who"),
+        AuditEntry.sentence,
+        Meeting.day.label("meeting_on"),
+        func.coalesce(
+            select(Application.name).where(_about(Application), sent).scalar_subquery(),
+            select(Initiative.name).where(_about(Initiative)).scalar_subquery(),
+            select(Initiative.name)
+            .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
+            .where(_about(ProgressReport))
+            .scalar_subquery(),
+            select(Initiative.name + ", rekvisition " + cast(PaymentRequest.number, String))
+            .join(PaymentRequest, PaymentRequest.initiative_id == Initiative.id)
+            .where(_about(PaymentRequest))
+            .scalar_subquery(),
+            select(Case.number).where(_about(Case)).scalar_subquery(),
+            *more,
+            "",
+        ).label("about"),
+    ).outerjoin(Meeting, _about(Meeting))
+
+
+def happenings(session: Session, actor: Actor, since: datetime) -> list[Happening]:
+    """Return what others have done since a moment that this person may know of, newest first."""
+    told = (
+        AuditEntry.action.not_in(_UNTOLD)
+        if sees_everything(actor)
+        else and_(AuditEntry.action.in_(_TOLD), Meeting.body_id.in_(own_bodies(actor)))
+    )
+    statement = (
+        _logged()
+        .where(
+            AuditEntry.at > since,
+            AuditEntry.user_id != actor.user_id,  # what follows by itself stands in the log alone
+            told,
+        )
+        # By time, which has an index: by number, the whole log would be gone through.
+        .order_by(AuditEntry.at.desc(), AuditEntry.id.desc())
+        .limit(_READ)
+    )
+    return db.fetch_all(session, Happening, statement)
+
+
+def log(session: Session, year: int) -> list[Happening]:
+    """Return all that was done during a year, oldest first (rule O4)."""
+    told = AuditEntry.action.not_in(_UNTOLD)
+    statement = _logged(*_of_the_year()).where(*audit_log.in_year(year), told)
+    return db.fetch_all(session, Happening, statement.order_by(AuditEntry.at, AuditEntry.id))

@@ -1,0 +1,85 @@
+"""Files and pasted text, read by their content into the one shape of ``domain.source``."""
+
+import zipfile
+from io import BytesIO
+
+from app.documents.files.domain import MAX_UPLOAD_SIZE, clean_filename, get_extension
+from app.kernel.core.errors import DomainError
+from app.kernel.text import table_reader
+from app.site.imports.documents import plain, word
+from app.site.imports.domain.source import Source, SourceFormat, kept
+
+PASTED = "Inklistrad text"
+
+_PICTURES = (b"\x89PNG", b"\xff\xd8\xff", b"GIF8", b"II*\x00", b"<svg")
+_MOST_UNPACKED = 50 * 1024 * 1024  # bytes of XML
+_AS_WORD, _AS_EXCEL = "Word-dokument (.docx)", "Excel-arbetsbok (.xlsx)"
+_INSTEAD = {
+    **dict.fromkeys(("doc", "dot", "rtf", "odt", "pages"), _AS_WORD),
+    **dict.fromkeys(("xls", "xlsb", "ods", "numbers"), _AS_EXCEL),
+}
+
+
+def read(filename: str, content: bytes) -> Source:
+    """Return what a file says.
+
+    Raises:
+        DomainError: empty, too large, locked by a password, broken, or of a kind that is not read.
+    """
+    name = kept(clean_filename(filename))
+    if not content:
+        raise DomainError("documents.empty", name=name)
+    if len(content) > MAX_UPLOAD_SIZE:
+        raise too_large(name, len(content))
+    try:
+        source = _by_content(name, content)
+    except DomainError:
+        raise
+    except Exception as error:  # a broken file breaks its readers in any way
+        raise DomainError("moving_in.not_a_document", name=name) from error
+    if source is None:
+        if get_extension(name) in {"zip", "7z", "rar"}:
+            raise DomainError("moving_in.packed", name=name)
+        if instead := _INSTEAD.get(get_extension(name)):
+            raise DomainError("moving_in.other_format", name=name, instead=instead)
+        raise DomainError("moving_in.not_a_document", name=name)
+    if source.form is not SourceFormat.PDF and not source.text.strip():
+        raise DomainError("moving_in.empty", name=name)
+    return source
+
+
+def too_large(name: str, size: int) -> DomainError:
+    """Return the refusal of a file of so many bytes."""
+    return DomainError("documents.too_large", name=name, size=-(-size // 1024**2))
+
+
+def is_left_over(filename: str) -> bool:
+    """Say whether a file in a folder is one that Windows, a Mac or Office keeps there."""
+    name = filename.replace("\\", "/").rpartition("/")[2].lower()
+    return name.startswith((".", "~$")) or name in {"thumbs.db", "desktop.ini"}
+
+
+def _by_content(name: str, content: bytes) -> Source | None:
+    if content.startswith(table_reader.OLE_MAGIC):
+        if table_reader.ENCRYPTED_MARKER in content:
+            raise DomainError("documents.locked", name=name)
+        return None
+    if content.startswith(_PICTURES) or get_extension(name) == "svg":
+        raise DomainError("moving_in.picture", name=name)
+    if content.startswith(table_reader.ZIP_MAGIC):
+        return _packed(name, content)
+    if b"%PDF-" in content[:1024]:
+        from app.site.imports.documents import pdf  # noqa: PLC0415 -- only PDFs pay for its library
+
+        return pdf.read(name, content)
+    return plain.read(name, content)
+
+
+def _packed(name: str, content: bytes) -> Source | None:
+    with zipfile.ZipFile(BytesIO(content)) as archive:
+        parts = {part.filename: part.file_size for part in archive.infolist()}
+        if sum(size for part, size in parts.items() if "/media/" not in part) > _MOST_UNPACKED:
+            raise DomainError("moving_in.too_long", name=name, most=50, unit="MB text")
+        if "xl/workbook.xml" in parts:
+            return plain.read_workbook(name, content)
+        return word.read(name, archive)

@@ -1,0 +1,50 @@
+"""What offices' files say, in plain shapes, and the rules that read facts out of them. Pure."""
+
+from app.kernel.core.actor import is_office, permission
+from app.site.imports.domain import calendar, initiatives, minutes, people, register
+
+MOVE_IN = permission("moving_in.move_in", is_office)
+
+SENTENCES = {
+    **calendar.SENTENCES,
+    **initiatives.SENTENCES,
+    **minutes.SENTENCES,
+    **register.SENTENCES,
+    **people.SENTENCES,
+    "moving_in.scanned": (
+        "{name} är inskannad och har ingen text som kan läsas. Är det ett protokoll väljer du det "
+        "under Vad det är, och fyller i uppgifterna själv."
+    ),
+    "moving_in.not_recognised": (
+        "Klubba känner inte igen {name} som ett protokoll eller en lista som kan flyttas in. Är "
+        "det ändå det, välj sorten under Vad det är och försök igen."
+    ),
+    "moving_in.no_rows": "{name} går inte att läsa som {what}. Det här väntas: {hint}",
+    "moving_in.other_kind": "{name} går inte att läsa som {what}. Filen ser ut att vara {other}.",
+    "moving_in.packed": "{name} är en packad mapp. Packa upp den och välj mappen eller filerna.",
+    "moving_in.too_many": "Flytta in högst {most} filer åt gången.",
+    "moving_in.no_draft": "Inflyttningen är redan sparad och kan inte ändras.",
+    "moving_in.rows_refused": (
+        "Ingenting har sparats. Rätta raderna som är märkta, eller välj att inte ta med dem."
+    ),
+    "moving_in.nothing_to_save": "Det finns ingenting att spara, eftersom ingen rad tas med.",
+    "moving_in.failed": "Ingenting har sparats, på grund av ett fel i Klubba. Försök igen.",
+    "moving_in.not_saved": "Inflyttningen är inte sparad, så den kan inte tas tillbaka.",
+    "moving_in.built_on": "Inflyttningen kan inte tas tillbaka. {reasons}",
+    "moving_in.nothing": "Välj minst en fil, eller klistra in text.",
+    "moving_in.empty": "{name} innehåller ingen text.",
+    "moving_in.other_format": (
+        "{name} är i ett format som inte kan läsas här. Öppna filen och spara den som {instead}."
+    ),
+    "moving_in.not_a_document": (
+        "{name} går inte att läsa. Filen kan vara skadad eller av ett annat slag. Det som kan "
+        "läsas är Excel (.xlsx), Word (.docx), PDF, kalender (.ics) och text (.csv, .txt)."
+    ),
+    "moving_in.picture": (
+        "{name} är en bild och innehåller ingen text som kan läsas. Logotypen läggs in under "
+        "Förbundet, Logotyp och brevmall."
+    ),
+    "moving_in.too_long": (
+        "{name} har fler än {most} {unit}. Dela upp filen, till exempel med ett år i varje."
+    ),
+}

@@ -1,0 +1,296 @@
+"""The days of a table with named columns, or of lines that each name a day. Pure."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date, time
+from itertools import pairwise
+
+from app.site.imports.domain import flow, times
+from app.site.imports.domain.heads import Head, find_head, parted, synonyms, upright
+from app.site.imports.domain.icalendar_file import CalendarEntry
+from app.site.imports.domain.source import Source, SourceFormat, SourceLine, SourceTable
+
+_COLUMNS = synonyms(
+    day="startdatum, start date, datum, mötesdatum, sammanträdesdag, start, dag",
+    starts_at="starttid, start time, tid, klockan, klockslag, kl, från, start, börjar",
+    ends_on="slutdatum, end date",
+    ends_at="sluttid, end time, slut, slutar, till, end",
+    what="ämne, subject, vad, möte, aktivitet, händelse, typ, organ, rubrik, sammanträde, "
+    "mötestyp, forum, instans, titel",
+    place="plats, location, lokal, var, adress, ort",
+    street="adress",
+    town="ort",
+    month="månad",
+    year="år",
+    remark="anmärkning, kommentar, anm, notering, övrigt",
+    board="styrelsemöte, styrelse, styrelsen, styrelsesammanträde",
+)
+_AROUND = " \t,;:.-|•*"
+_PLACE_OF_ALL = re.compile(
+    r"(?:\b(?:plats|lokal):\s*|\b(?:hålls|äger rum|sammanträder|ses|träffas|alla möten)"
+    r"\b.*?\b(?:på|i|hos) )"
+    r"(.+?)(?:,? (?:om|där) (?:inte|inget|ej)\b.*)?$",
+    re.IGNORECASE,
+)
+_INVITATION = re.compile(r"(?m)^Ämne: (.*)\n(?:När|Tid): (.*?)(?: \(UTC.*)?\n(?:Plats|Var): (.*)")
+_WITH_A_POINT = re.compile(r"(?m)(?:^|(?<=dag ))(\d\d?)\.(0?[1-9]|1[0-2])\.? ")  # "13.2"
+_LINE_OR_SENTENCE = re.compile(
+    r"\n|(?:(?<=\d\.)|(?<=[a-zåäö]{3}\.)) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])"
+)
+_ANOTHER_S_DAY = re.compile(
+    rf"(?im) ?\(((?:presidi|bered|au\b|handlingar)[^()]*?{times.DAY.pattern})\)$"
+)
+_IN_A_MONTH = re.compile(
+    r"(?<![\d.:-])(?:\d{4}-\d\d-)?(?P<day>\d\d?)(?:/\d\d?)?\b(?P<rest>(?:[^,]*\bkl[^,]*)?)"
+)
+_A_MONTH_S_HEADING = re.compile(rf"{times.MONTH.pattern}(?: 20\d\d)?:?", re.IGNORECASE)
+_BESIDE_THE_POINT = re.compile(
+    rf"{_A_MONTH_S_HEADING.pattern}|(?:ärenden?|tema|innehåll|dagordning):.*", re.IGNORECASE
+)
+_WITHOUT_ITS_MONTH = re.compile(r"(?i)^\W*(?:\w+dag(?:en)? (?:den )?)?\d\d?(?![\d/-]|[.:]\d)")
+_AFTER_A_TITLE = re.compile(r"(?i)(?:datum|dag|när):")
+_LABEL = re.compile(r"(?i)^(?:[-•]\s+)?(?:datum|dag|när|tid|plats|lokal|var|möte \d\d?):\s*")
+_CARD = 5  # lines
+_TITLES = 10  # rows above a head
+_A_TERM = 4  # months
+_ABOUT_THE_LIST = re.compile(
+    r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§|protokoll"
+)
+
+
+def read(source: Source) -> list[CalendarEntry]:
+    """Return the days of the tables that name their columns, or else of all lines."""
+    titles = [one.text for one in source.paragraphs if not times.DAY.search(times.flat(one.text))]
+    found = [
+        entry
+        for table in source.tables
+        for part in parted(upright(table, _COLUMNS), _COLUMNS)
+        if (head := _head(part))
+        if not head.table.hidden and head.columns.keys() & {"day", "board"}
+        if not times.DAY.search(times.flat(head.line.text))
+        for entry in _of_table(head, [*titles, source.name])
+    ]
+    found = found or [
+        entry for table in source.tables for entry in _of_months(table, [*titles, source.name])
+    ]
+    if found and source.form is not SourceFormat.TEXT:  # "Presidiet: 29 maj" below the table
+        lines = _of_lines(replace(source, blocks=tuple(source.paragraphs)))
+        known = {one.day for one in found}
+        found += [one for one in lines if one.day not in known and not source.separated]
+    return found or list(_of_lines(source))
+
+
+def _head(table: SourceTable) -> Head | None:
+    """Return the head; a column called "Sammanträde" may hold the days themselves."""
+    head = find_head(table, _COLUMNS)
+    if head and "month" in head.columns:  # then "Start" is an hour
+        head = find_head(table, _COLUMNS | {"day": ("datum", "startdatum", "mötesdatum", "dag")})
+    if head is None or head.columns.keys() & {"day", "board"}:
+        return head
+    if all(_has_a_day(head.text(line, "what")) for line in head.below if line.filled[1:]):
+        named = {"board" if name == "what" else name: n for name, n in head.columns.items()}
+        return replace(head, columns=named)
+    return head
+
+
+def _has_a_day(line: str) -> bool:
+    return times.DAY.search(times.flat(line)) is not None
+
+
+def _is_another(_above: str, line: str) -> bool:
+    """Say whether a line of a PDF is about another day; "12" and "juni" may have been parted."""
+    return _has_a_day(line) and not (line[0].islower() and times.MONTH.match(line))
+
+
+def _lines(source: Source) -> list[str]:
+    """Return the text with all that is said of a day on one line."""
+    text = flow.flowed(flow.unwrapped(source), _is_another).text
+    text = _WITH_A_POINT.sub(r"\1/\2 ", _INVITATION.sub(r"\1, \2, \3", text))
+    text = _ANOTHER_S_DAY.sub(r"\n\1", text)
+    lines, month = [], ""
+    for line in _LINE_OR_SENTENCE.split(text):
+        month = line.split()[0] if _A_MONTH_S_HEADING.fullmatch(line) else month
+        lacks = month and not _has_a_day(line)
+        lines.append(_WITHOUT_ITS_MONTH.sub(rf"\g<0> {month}", line) if lacks else line)
+    return _cards(lines)
+
+
+def _cards(lines: list[str]) -> list[str]:
+    """Join each day with the lines below it, where those are what tells the hours."""
+    days = [n for n, line in enumerate(lines) if _has_a_day(line)]
+    starts = [n - 1 if n and _AFTER_A_TITLE.match(lines[n]) else n for n in days]
+    cards = [lines[start:end][:_CARD] for start, end in pairwise([*starts, len(lines)])]
+    below = [card for card in cards if any(_only_hours(line) for line in card)]
+    if len(below) < max(2, len(cards) / 3):
+        return lines
+    own = ([one for one in card if not _BESIDE_THE_POINT.fullmatch(one)] for card in cards)
+    joined = ("\t".join(_LABEL.sub("", line) for line in card) for card in own)
+    return [*lines[: starts[0]], *joined]
+
+
+def _only_hours(line: str) -> bool:
+    return not _has_a_day(line) and isinstance(times.hours(times.flat(line))[0], time)
+
+
+def _of_months(table: SourceTable, titles: list[str]) -> Iterator[CalendarEntry]:
+    """Yield the days of a table with a column for each month and a row for each body."""
+    for place, head in enumerate(table.lines[:_TITLES]):
+        months = [n for n, one in enumerate(head.cells) if times.MONTH.fullmatch(one.text)]
+        if len(months) < _A_TERM:
+            continue
+        year = times.year_in(*(one.text for one in table.lines[: place + 1]), table.name, *titles)
+        for line in table.lines[place + 1 :]:
+            beside = [times.flat(one.text) for n, one in enumerate(line.cells) if n not in months]
+            starts_at, ends_at, words = times.hours("\t".join(beside))
+            for column in months:
+                for found in _IN_A_MONTH.finditer(times.flat(line.at(column).text)):
+                    day = f"{found['day']} {head.at(column).text}"
+                    entry = CalendarEntry(times.day(day, year), "", *times.hours(found["rest"])[:2])
+                    if not entry.starts_at:
+                        entry.starts_at, entry.ends_at = starts_at, ends_at
+                    entry.what, entry.loose = words.strip(_AROUND), True
+                    if re.search(r"[*†)¹²]", line.at(column).text):
+                        entry.doubt = "Dagen har en not. Gäller annan tid eller plats?"
+                    entry.read, entry.where = f"{day}: {line.text}", table.where(line)
+                    yield entry
+        return
+
+
+def usual(source: Source) -> CalendarEntry:
+    """Return the hours and the place that a list says once, for all its meetings."""
+    found = CalendarEntry("")
+    hours, places = set(), set()
+    for line in map(times.flat, _lines(source)):
+        if not times.DAY.search(line) and not re.search(r"[\t;]", line):
+            starts_at, ends_at, rest = times.hours(line)
+            if isinstance(starts_at, time):
+                hours.add((starts_at, ends_at))
+            if place := _PLACE_OF_ALL.search(rest):
+                places.add(place[1].strip(_AROUND))
+    if len(hours) == 1:
+        found.starts_at, found.ends_at = hours.pop()
+    found.place = places.pop() if len(places) == 1 else ""
+    return found
+
+
+def _of_table(head: Head, titles: list[str]) -> Iterator[CalendarEntry]:
+    year = times.year_in(*(one.text for one in head.above), head.table.name, *titles)
+    own = "day" if "day" in head.columns else "board"
+    in_english = head.text(head.line, own).lower() == "start date" and not any(
+        re.match(r"(?:1[3-9]|[23]\d)/", head.text(line, own)) for line in head.below
+    )
+    under = ""
+    sheet = "" if re.match(r"(?i)blad|sheet|\d", head.table.name) else head.table.name
+    for line in head.below:
+        cells = {name: times.flat(head.text(line, name)) for name in _COLUMNS}
+        if re.fullmatch(r"(?:\w+ )?\d\d?", cells[own]):
+            between = "/" if cells["month"].isdecimal() else " "
+            cells[own] = f"{cells[own]}{between}{cells['month']} {cells['year']}".strip()
+        cells = {name: re.sub(r"(?<=\d)T(?=\d\d:)", " ", text) for name, text in cells.items()}
+        if in_english:
+            cells |= {name: _month_first(cells[name]) for name in ("day", "ends_on")}
+        if len(set(line.filled)) == 1 and not times.DAY.search(cells[own]):
+            year, under = times.year_in(line.text) or year, line.text
+        elif re.search(r"\d", cells[own]):
+            entry = _of_cells(cells[own], cells, year)
+            entry.what = head.text(line, "what") or _crossed(head, line)
+            entry.cancelled, entry.doubt = line.struck, _odd(entry, cells[own], year)
+            if not entry.starts_at:  # a meeting's remark is about it; another day's is its name
+                entry.what = entry.what or head.text(line, "remark")
+            place = filter(None, (head.text(line, name) for name in ("place", "street", "town")))
+            entry.place = " ".join("\n".join(place).replace("\n", ", ").split()) or entry.place
+            entry.under, entry.read, entry.where = under or sheet, line.text, head.table.where(line)
+            yield entry
+        if own == "board":
+            yield from _beside(head, line, year)
+
+
+def _odd(entry: CalendarEntry, written: str, year: int | None) -> str:
+    """Ask about a cell with two days, and about a year that Excel may have put in by itself."""
+    if len(times.DAY.findall(written)) > 1:
+        return "Rutan har flera dagar. Vilken gäller?"
+    earlier = year and isinstance(entry.day, date) and entry.day.year < year
+    return f"Rubriken gäller {year}. Har Excel lagt till fel år?" if earlier else ""
+
+
+def _crossed(head: Head, line: SourceLine) -> str:
+    """Return the name of the column that has a cross; without one, that of the board's column."""
+    crosses = (n for n, one in enumerate(line.cells) if one.text.lower() in {"x", "✓", "✔"})
+    return ", ".join(head.line.at(n).text for n in crosses) or head.text(head.line, "board")
+
+
+def _month_first(text: str) -> str:
+    return re.sub(r"^(\d\d?)/(\d\d?)/(\d{4})", r"\3-\1-\2", text)
+
+
+def _of_cells(when: str, cells: dict[str, str], year: int | None) -> CalendarEntry:
+    found = times.DAY.search(when)
+    entry = (
+        _entry(found, when[found.end() :], year) if found else CalendarEntry(times.day(when, year))
+    )
+    entry.place, entry.what = entry.what, ""
+    for name in ("starts_at", "ends_at"):  # 15.30 is the number 15,3 to Excel
+        cells[name] = re.sub(r"^(\d\d?),3$", r"\1.30", cells[name])
+    if re.fullmatch(r"\d{4}-\d\d-\d\d", cells["starts_at"]):  # 9-12 is a day to Excel
+        entry.starts_at = cells["starts_at"]
+    elif cells["starts_at"]:
+        starts_at, ends_at, _ = times.hours("kl " + cells["starts_at"].lower().lstrip("kl. "))
+        entry.starts_at, entry.ends_at = starts_at, ends_at
+    last = times.DAY.search(f"{cells['ends_on']} {cells['ends_at']}")
+    if ends_at := times.DAY.sub("", cells["ends_at"]).strip():
+        entry.ends_at = times.clock(ends_at)
+    if entry.starts_at == entry.ends_at == time():  # Outlook's whole day
+        entry.starts_at = entry.ends_at = ""
+    elif last and entry.starts_at and times.day(last["day"], year) != entry.day:
+        entry.ends_on = times.day(last["day"], year)
+    return entry
+
+
+def _beside(head: Head, line: SourceLine, year: int | None) -> Iterator[CalendarEntry]:
+    """Yield the other days of a table that has a column for each body or deadline."""
+    for column, cell in enumerate(line.cells):
+        month = head.text(line, "month") if cell.text.isdecimal() else ""
+        found = times.DAY.search(times.flat(f"{cell.text} {month}"))
+        if found and column not in head.columns.values():
+            what = head.line.at(column).text
+            if not re.match(r"(?i)vecka|v\.?$|nr", what):
+                yield CalendarEntry(times.day(found["day"], year), what, read=line.text)
+
+
+def _of_lines(source: Source) -> Iterator[CalendarEntry]:
+    year, under = times.year_in(source.name), ""
+    for line in _lines(source):
+        text = times.flat(line)
+        days = list(times.DAY.finditer(text))
+        if not days:
+            year = times.year_in(text) or year
+            under = under if times.hours(text)[0] else text
+        if not days or (not days[1:] and _ABOUT_THE_LIST.search(text[: days[0].start()])):
+            continue
+        before = re.sub(r"(?i)\bv(?:ecka|\.)? ?\d\d?\b", "", text[: days[0].start()])
+        before = re.sub(r" (?:är|träffas|hålls|sammanträder) $", "", before)
+        year = times.year_in(before) or year
+        before = "" if re.match(r"(?i)att |.*beslut.* att ", before) else before
+        ends = [one.start() for one in days[1:]] + [len(text)]
+        rests = [text[one.end() : end] for one, end in zip(days, ends, strict=True)]
+        if not any(re.sub(r"\W|och|samt", "", one) for one in rests[:-1]):
+            rests = rests[-1:] * len(days)  # "13/2, 24/4 och 12/6 kl 9–12"
+        for found, rest in zip(days, rests, strict=True):
+            entry = _entry(found, f"{before}\t{rest}", times.year_in(days[-1][0]) or year)
+            entry.under, entry.read, entry.loose = under, line, True
+            yield entry
+
+
+def _entry(found: re.Match[str], rest: str, year: int | None) -> CalendarEntry:
+    """Return a day with the hours beside it; all else that is said stands as ``what``."""
+    starts_at, ends_at, rest = times.hours(rest)
+    words = "\t".join(filter(None, (one.strip(_AROUND) for one in re.split(r"[\t\n]", rest))))
+    weekday = "" if found["first"] else (found["weekday"] or "").replace(",", "")
+    entry = CalendarEntry(times.day(weekday + found["day"], year), words, starts_at, ends_at)
+    if isinstance(entry.day, str) and year and not times.YEAR.search(entry.day[-5:]):
+        entry.day = f"{entry.day} {year}" if weekday else entry.day  # so that its fault is told
+    if found["first"] and isinstance(entry.day, date):  # "11–12 juni"
+        first = times.day(f"{entry.day:%Y-%m}-{found['first']}")
+        entry.day, entry.ends_on = first, entry.day
+    return entry

@@ -1,0 +1,156 @@
+"""What a sentence or a cell says of a grant: kronor by year, the decision, the case. Pure."""
+
+import re
+from dataclasses import dataclass, field
+from datetime import date
+
+from app.kernel.text import parsing
+from app.site.imports.domain import times
+
+Amount = tuple[int | None, int | str]
+"""A calendar year, if one is named, and öre or the text that could not be read as such."""
+
+_PROPER = r"[A-ZÅÄÖ][\w-]+"
+A_PARTY = re.compile(
+    rf"{_PROPER} (?:kommun|stad)\b|Region {_PROPER}|Arbetsförmedlingen|Försäkringskassan"
+)
+_UNITS = r"tkr|kkr|ksek|tsek|mkr|mnkr|msek|tusen(?:tals?)?|miljon(?:er)?"
+_MONEY = re.compile(
+    r"(?<![\d,.])(?:(?:\d{1,3}(?:[ .]\d{3})+|\d+)(?:[,.]\d+)?"
+    rf" ?(?:(?:{_UNITS})\b(?: kr(?:onor)?\b)?|(?:kr|kronor|sek)\b|:-)"
+    r"|\d{1,3}(?: \d{3})+(?!\d))",
+    re.IGNORECASE,
+)
+_UNIT = re.compile(rf"\b(?:{_UNITS})\b", re.IGNORECASE)
+_A_SUM = re.compile(r"\b(?:total\w*|sammanlagt|summa|tillsammans)\W*(?:\w+ )?$", re.IGNORECASE)
+_NOT_OURS = re.compile(r"\b(?:sökt\w*|utbetal\w*|förbruk\w*)\W*(?:\w+ )?$", re.IGNORECASE)
+_YEARLY = re.compile(r"per år|/ ?år\b|årligen|om året|vardera", re.IGNORECASE)
+_CASE = re.compile(
+    r"\b(?:dnr|diarienr|diarienummer|ärende(?:nr|nummer)?)\b[.:\s]*"
+    r"((?-i:[A-ZÅÄÖ]{1,6}[ .-]?)?\d+(?:[-/:.]\d+)*)",
+    re.IGNORECASE,
+)
+_PARAGRAPH = re.compile(
+    r"(?:§|\b(?:paragraf|punkt|pkt\b\.?|p\.))[:\s]*(?:20\d\d[/:])?(\d+)(?:[/:]\d+)?"
+    r"|(?<![-/.:\d])(\d{1,3})\s?§(?![:\s]*\d)",
+    re.IGNORECASE,
+)
+_DELEGATED = re.compile(r"deleg|\bdel\b\.|ordförande|\bordf\b|förbundschef", re.IGNORECASE)
+_IN_A_LIST = re.compile(r"och|samt|för|år|under|varav|totalt|beviljat|belopp|budget")
+_DECIDED = re.compile(r"beslut|styrelse|bevilja|delega", re.IGNORECASE)
+
+
+@dataclass(slots=True)
+class Facts:
+    """What has been read of one initiative so far; a day that is text could not be read."""
+
+    name: str = ""
+    owner: str = ""
+    amounts: list[Amount] = field(default_factory=list)
+    starts_on: date | str = ""
+    ends_on: date | str = ""
+    decided_on: date | str = ""
+    paragraph: str = ""
+    delegated: bool = False
+    case: str = ""
+    direction: str = ""
+    refused: bool = False  # the list says that it was not granted
+    doubt: str = ""  # about its amounts
+    read: str = ""
+    where: str = ""
+
+    @property
+    def years(self) -> range:
+        """Return the calendar years of its period; none when that is not known."""
+        if isinstance(self.starts_on, date) and isinstance(self.ends_on, date):
+            return range(self.starts_on.year, self.ends_on.year + 1)
+        return range(0)
+
+
+def unit_in(*texts: str) -> str:
+    """Return "tkr" or "mkr" as the first text to name a unit has it, or else nothing."""
+    for text in texts:
+        if found := _UNIT.search(text):
+            return "mkr" if found[0].lower().startswith("m") else "tkr"
+        if re.search(r"\b(?:kr|kronor|sek)\b", text, re.IGNORECASE):
+            break
+    return ""
+
+
+def ore(text: str, unit: str = "") -> int | str:
+    """Return an amount; ``unit`` is what a bare number is in."""
+    return times.or_text(
+        parsing.parse_ore, f"{text} {unit}" if unit and text[-1].isdigit() else text
+    )
+
+
+def has_money(text: str) -> bool:
+    """Say whether an amount stands in a text."""
+    return _MONEY.search(text) is not None
+
+
+def has_words_between(text: str) -> bool:
+    """Say whether a text's amounts are parted by more than the words of a list of years."""
+    between = " ".join(_MONEY.split(text)[1:-1])
+    return not all(map(_IN_A_LIST.fullmatch, re.findall(r"[^\W\d]+", between.lower())))
+
+
+def first_fact(text: str) -> int:
+    """Return where the first day, amount, § or case number stands, or else the length."""
+    found = (one.search(text) for one in (times.PERIOD, times.DAY, _MONEY, _PARAGRAPH, _CASE))
+    return min((one.start() for one in found if one), default=len(text))
+
+
+def _without(text: str, found: re.Match[str]) -> str:
+    return f"{text[: found.start()]};{text[found.end() :]}"
+
+
+def take_decision(facts: Facts, text: str) -> str:
+    """Note the case, the § and whether it was by delegation; return the rest of the text."""
+    if found := _CASE.search(text):
+        facts.case, text = found[1], _without(text, found)
+    if found := _PARAGRAPH.search(text):
+        facts.paragraph, text = found[1] or found[2], _without(text, found)
+    facts.delegated |= _DELEGATED.search(text) is not None
+    return text
+
+
+def take_period(facts: Facts, text: str) -> str:
+    """Note the period, one with days before one of bare years; return the rest of the text."""
+    periods = [
+        one for one in times.PERIOD.finditer(text) if not re.search(r"\d och \d{4}$", one[0])
+    ]
+    if found := max(periods, key=lambda one: len(one[0]), default=None):
+        facts.starts_on, facts.ends_on = times.period(found)
+        return _without(text, found)
+    return text
+
+
+def take_day(facts: Facts, text: str) -> str:
+    """Note the day that follows a word about the decision, or the only one; return the rest."""
+    days = list(times.DAY.finditer(text))
+    said = (one for one in days if _DECIDED.search(text[max(0, one.start() - 30) : one.start()]))
+    if found := next(said, days[0] if len(days) == 1 else None):
+        facts.decided_on = times.day(found["day"])
+    return times.DAY.sub(";", text)
+
+
+def amounts_in(text: str, years: range, unit: str = "") -> list[Amount]:
+    """Return the amounts of a text without days, each with the year before or after it."""
+    every = [one for one in _MONEY.finditer(text) if not _NOT_OURS.search(text[: one.start()])]
+    parts = [
+        one
+        for one in every
+        if not _A_SUM.search(text[: one.start()]) and not re.match(r"\W*varav", text[one.end() :])
+    ] or every
+    amounts = [ore(one[0], unit) for one in parts]
+    blanked = _MONEY.sub(lambda one: " " * len(one[0]), text)
+    named = list(times.YEAR.finditer(blanked))
+    if len(parts) == 1 and _YEARLY.search(text):
+        return [(year, amounts[0]) for year in [int(one[0]) for one in named] or years]
+    if not parts or len(named) < len(parts):
+        return [(None, amount) for amount in amounts]
+    after = [next((y for y in named if y.start() >= one.end()), None) for one in parts]
+    before = [next((y for y in named[::-1] if y.end() <= one.start()), None) for one in parts]
+    paired = after if None not in after and len(set(after)) == len(after) else before
+    return [(int(y[0]) if y else None, amount) for y, amount in zip(paired, amounts, strict=True)]

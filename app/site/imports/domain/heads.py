@@ -1,0 +1,137 @@
+"""The row that names a table's columns, whatever an office calls them. Pure."""
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import lru_cache
+from itertools import pairwise
+from operator import contains, eq
+
+from app.site.imports.domain.source import (
+    Source,
+    SourceCell,
+    SourceLine,
+    SourceTable,
+    key,
+    table_of,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Head:
+    """The row that names a table's columns, what stands above it, and the rows below it."""
+
+    table: SourceTable
+    line: SourceLine
+    columns: Mapping[str, int]
+    above: tuple[SourceLine, ...]
+    below: tuple[SourceLine, ...]
+
+    def cell(self, line: SourceLine, name: str) -> SourceCell:
+        """Return a row's cell in a named column, an empty one if the table lacks the column."""
+        return line.at(self.columns.get(name))
+
+    def text(self, line: SourceLine, name: str) -> str:
+        """Return what that cell shows."""
+        return self.cell(line, name).text
+
+
+Synonyms = Mapping[str, Sequence[str]]
+"""For each column, what offices call it, the likeliest first; "sekretess*" is in any such name."""
+
+
+def synonyms(**columns: str) -> dict[str, list[str]]:
+    """Return the names of columns, which are written with commas between."""
+    return {column: names.split(", ") for column, names in columns.items()}
+
+
+_TITLES = 30  # rows that may stand above a head
+_WIDE = 3  # columns that make a row further down a head of its own
+_NO_NAME = re.compile(r"(?i)[ _-]id$| - (?:label|type)$|@")
+_DITTO = re.compile(r"[-– ]*[\"”″〃][-– ]*|d:o|dito", re.IGNORECASE)
+_SHORTENED = re.compile(r"(?i)^dok(?!ument)\.?")
+_DOTLESS = str.maketrans("åäö", "aao")
+_LONGEST_NAME = 50  # characters of a column's name
+
+
+def find_head(table: SourceTable, called: Synonyms, *, at_least: int = 2) -> Head | None:
+    """Return the first row that names the most columns; a head that comes again is left out."""
+    named = [(_columns(line, called), line) for line in table.lines[:_TITLES]]
+    columns, line = max(named, key=lambda one: len(one[0]), default=({}, None))
+    if line is None or len(columns) < at_least:
+        return None
+    place = table.lines.index(line)
+    below = (one for one in table.lines[place + 1 :] if one.filled != line.filled)
+    return Head(table, line, columns, table.lines[:place], _without_dittos(below))
+
+
+def _without_dittos(given: Iterable[SourceLine]) -> tuple[SourceLine, ...]:
+    """Write out what a ditto mark repeats."""
+    lines: list[SourceLine] = []
+    for line in given:
+        same = [bool(lines) and _DITTO.fullmatch(one.text) for one in line.cells]
+        cells = (lines[-1].at(n) if again else line.at(n) for n, again in enumerate(same))
+        lines.append(replace(line, cells=tuple(cells)) if any(same) else line)
+    return tuple(lines)
+
+
+def heads(source: Source, called: Synonyms, *, at_least: int = 2) -> Iterator[Head]:
+    """Yield the head of each table that has one."""
+    for table in (part for whole in source.tables for part in parted(whole, called)):
+        if head := find_head(table, called, at_least=at_least):
+            yield head
+
+
+def parted(table: SourceTable, called: Synonyms) -> list[SourceTable]:
+    """Return the lists that stand below each other, each with its own head and titles."""
+    starts, last = [0], None
+    for place, line in enumerate(table.lines):
+        if len(line.filled) < _WIDE or re.search(r"@|\d[-/ ]\d", line.text):
+            continue
+        if len(_columns(line, called)) >= max(_WIDE, len(line.filled) * 0.6):
+            if last is not None and place > last + 1 and line.filled != table.lines[last].filled:
+                own = (n for n in range(place, last + 1, -1) if table.lines[n - 1].filled[1:])
+                starts.append(next(own, place))
+            last = place
+    spans = pairwise([*starts, len(table.lines)])
+    return [replace(table, lines=table.lines[start:end]) for start, end in spans]
+
+
+def _columns(line: SourceLine, called: Synonyms) -> dict[str, int]:
+    """Give each column one name: whole names first, then first words, then parts of words."""
+    texts = {n: one.text for n, one in enumerate(line.cells) if 0 < len(one.text) <= _LONGEST_NAME}
+    whole = {n: _bare(text) for n, text in texts.items()}
+    short = {n: text for n, text in texts.items() if not _NO_NAME.search(text)}
+    first = {n: _bare(re.split(r"[\s(/,:_]", text)[0]) for n, text in short.items()}
+    parts = {n: whole[n] for n in short}
+    found: dict[str, int] = {}
+    for keys, fits in ((whole, eq), (first, eq), (parts, contains)):
+        for name, words in called.items():
+            sought = (_bare(one) for one in words if fits is eq or one.endswith("*"))
+            free = [n for word in sought for n in keys if word and fits(keys[n], word)]
+            free = [n for n in free if n not in found.values()]
+            if free and name not in found:
+                same = (n for n in free if keys[n] == keys[free[0]])  # "Roll 2024", "Roll 2025"
+                found[name] = max(same, key=lambda n: re.findall(r"\b20\d\d\b", texts[n]))
+    return found
+
+
+@lru_cache(maxsize=4096)
+def _bare(name: str) -> str:
+    """Return a column's name as a database would have it too: "fornamn"."""
+    return key(_SHORTENED.sub("dokument", name)).translate(_DOTLESS)
+
+
+def upright(table: SourceTable, called: Synonyms, *, at_least: int = _WIDE) -> SourceTable:
+    """Return a table that has its head in the first column as one that has it in the first row."""
+    lines = [line for line in table.lines[:_TITLES] if line.filled[1:]]
+    side = SourceLine(0, tuple(line.cells[0] for line in lines))
+    named = len(_columns(side, called))
+    across = max((len(_columns(line, called)) for line in lines), default=0)
+    if named < max(at_least, across + 1) or len(set(side.filled)) < len(side.filled):
+        return table
+    lines = [line for line in table.lines if line.filled[1:]]
+    titles = [line.cells for line in table.lines if not line.filled[1:]]
+    columns = range(max(len(line.cells) for line in lines))
+    turned = table_of([*titles, *([line.at(n) for line in lines] for n in columns)], table.name)
+    return replace(turned, hidden=table.hidden)

@@ -1,0 +1,134 @@
+"""The days of a calendar file, in Swedish time and with each repetition by itself. Pure."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import date, datetime, time, timedelta
+from itertools import islice
+from typing import Any
+
+from dateutil.rrule import rrulestr
+from icalendar import Calendar, vRecur
+
+from app.kernel.core.clock import STOCKHOLM, today
+from app.kernel.core.errors import DomainError
+
+_MOST = 200  # repetitions of one event
+_OFTEN = {"SECONDLY", "MINUTELY", "HOURLY"}
+
+
+@dataclass(slots=True)
+class CalendarEntry:
+    """One day of a calendar or a list; a day or a clock that is text could not be read."""
+
+    day: date | str
+    what: str = ""
+    starts_at: time | str = ""
+    ends_at: time | str = ""
+    ends_on: date | str = ""
+    place: str = ""
+    under: str = ""  # the heading above it
+    loose: bool = False  # ``what`` is all the words of a line, the place among them
+    cancelled: bool = False
+    doubt: str = ""
+    read: str = ""
+    where: str = ""
+
+
+def is_one(text: str) -> bool:
+    """Say whether a text is a calendar file."""
+    return text.lstrip().upper().startswith("BEGIN:VCALENDAR")
+
+
+def read(name: str, text: str) -> list[CalendarEntry]:
+    """Return every event; raises DomainError when the file is damaged."""
+    trimmed = re.sub(r"(?<! ) +\n(?![ \t])", "\n", text)  # but not where a line goes on below
+    try:
+        calendars = Calendar.from_ical(trimmed.strip().encode(), multiple=True)
+        events: list[Any] = [
+            event for one in calendars for event in one.walk("VEVENT") if "DTSTART" in event
+        ]
+        newest = {_which(one): _sequence(one) for one in sorted(events, key=_sequence)}
+        events = [
+            one for one in events if "UID" not in one or _sequence(one) == newest[_which(one)]
+        ]
+        moved = {
+            (one.get("UID"), _swedish(one["RECURRENCE-ID"].dt).date())
+            for one in events
+            if "RECURRENCE-ID" in one
+        }
+        found = [
+            _entry(event, start)
+            for event in events
+            for start in _starts(event)
+            if "RECURRENCE-ID" in event or (event.get("UID"), start.date()) not in moved
+        ]
+    except (ValueError, TypeError, AttributeError, KeyError, OverflowError) as error:
+        raise DomainError("moving_in.damaged_calendar", name=name) from error
+    if not calendars:
+        raise DomainError("moving_in.damaged_calendar", name=name)
+    return found
+
+
+def _which(event: Any) -> tuple[str, object]:
+    """Return what an event has in common with its earlier versions."""
+    return str(event.get("UID")), event["RECURRENCE-ID"].dt if "RECURRENCE-ID" in event else None
+
+
+def _sequence(event: Any) -> int:
+    return int(event.get("SEQUENCE", 0))
+
+
+def _moment(value: date) -> datetime:
+    """Return a day as its midnight, and a time without a zone as Swedish."""
+    moment = value if isinstance(value, datetime) else datetime.combine(value, time())
+    return moment if moment.tzinfo else moment.replace(tzinfo=STOCKHOLM)
+
+
+def _swedish(value: date) -> datetime:
+    return _moment(value).astimezone(STOCKHOLM)
+
+
+def _listed(event: Any, name: str) -> list[datetime]:
+    given = event.get(name, [])
+    lists = given if isinstance(given, list) else [given]
+    return [_swedish(one.dt) for each in lists for one in each.dts]
+
+
+def _starts(event: Any) -> list[datetime]:
+    first = _moment(event["DTSTART"].dt)
+    starts = {_swedish(one) for one in (first, *_repeated(event, first), *_listed(event, "RDATE"))}
+    struck = {one.date() for one in _listed(event, "EXDATE")}
+    return sorted(one for one in starts if one.date() not in struck)
+
+
+def _repeated(event: Any, first: datetime) -> Iterator[datetime]:
+    """Yield the repetitions; a series without an end is followed through next year."""
+    rule: Any = vRecur(event.get("RRULE", {}))
+    if not rule or _OFTEN & set(rule["FREQ"]):
+        return
+    until = rule.pop("UNTIL", [date(max(first.year, today().year) + 1, 12, 31)])[0]
+    last = _swedish(until if isinstance(until, datetime) else datetime.combine(until, time.max))
+    for one in islice(rrulestr(rule.to_ical().decode(), dtstart=first), _MOST):
+        if one > last:
+            return
+        yield one
+
+
+def _entry(event: Any, start: datetime) -> CalendarEntry:
+    what, place = (" ".join(str(event.get(name, "")).split()) for name in ("SUMMARY", "LOCATION"))
+    first = event["DTSTART"].dt
+    lasts = event["DURATION"].dt if "DURATION" in event else timedelta()
+    if "DTEND" in event:
+        lasts = _swedish(event["DTEND"].dt) - _swedish(first)
+    end = start + lasts
+    entry = CalendarEntry(
+        start.date(), what, place=place, cancelled=event.get("STATUS") == "CANCELLED"
+    )
+    when = f"{start:%Y-%m-%d}"
+    if start.time() != time() or end.time() != time():
+        entry.starts_at, entry.ends_at = start.time(), end.time() if lasts else ""
+        entry.ends_on = end.date() if end.date() != start.date() else ""
+        when = f"{start:%Y-%m-%d %H.%M}–{end:%H.%M}"
+    entry.read = " | ".join(filter(None, (when, what, place)))
+    return entry

@@ -1,0 +1,231 @@
+"""Granted initiatives with kronor by year, as rows to look through. Pure."""
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import date
+from typing import Any
+
+from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.applications.domain import DIRECTION_WORDS, InitiativeDirection
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+from app.site.imports.domain import grant_tables, grant_texts
+from app.site.imports.domain.grant_facts import Amount, Facts
+from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, plain, taken
+from app.site.imports.domain.source import Source, key
+
+INITIATIVE = Group(
+    "initiative",
+    "Insatser",
+    (
+        Field("name", "Insats", required=True),
+        Field("owner", "Huvudman", required=True, suggests="members"),
+        Field("starts_on", "Första dag", Type.DAY),
+        Field("ends_on", "Sista dag", Type.DAY),
+        Field("decided_on", "Beslutsdag", Type.DAY),
+        Field("paragraph", "Paragraf", Type.WHOLE),
+        Field("delegated", "På delegation", Type.YES),
+        Field("case", "Diarienummer"),
+        Field("direction", "Inriktning", Type.CHOICE, choices=DIRECTION_WORDS),
+    ),
+    title=("name",),
+    adds={"amount": "ett år"},
+    note=(
+        "En insats utan angiven inriktning blir individinriktad. Inriktning och mål går att ange "
+        "på insatsens sida efteråt."
+    ),
+)
+AMOUNT = Group(
+    "amount",
+    "Beviljat per år",
+    (
+        Field("year", "År", Type.WHOLE, required=True),
+        Field("ore", "Belopp", Type.MONEY, required=True),
+    ),
+    title=("year", "ore"),
+)
+GROUPS = (INITIATIVE, AMOUNT)
+
+SENTENCES = {
+    "moving_in.no_amount": "{name} har inget beviljat belopp. Utelämna insatsen, eller fyll i ett.",
+    "moving_in.amount_year": "{name} har ett belopp för år {year}. Skriv året med fyra siffror.",
+    "moving_in.amount_below_zero": "Beloppet för {year} är mindre än noll. Skriv det som gäller.",
+    "moving_in.ends_before_start": "Insatsen slutar innan den börjar. Kontrollera dagarna.",
+    "moving_in.decided_later": "Beslutsdagen har inte varit ännu. Kontrollera dagen.",
+}
+
+_YEARS = range(2000, 2100)
+_FEW_ORE = 500_000
+_FILLED = ("owner", "decided_on", "paragraph", "delegated", "case", "direction")
+_MINUTES = re.compile(r"justera|närvarande|tjänstgörande", re.IGNORECASE)
+
+
+def read(source: Source, _context: Context) -> list[ImportRow]:
+    """Return each initiative once, however many rows and sheets it stands in."""
+    tables = _with_money(list(grant_tables.read(source)))
+    same: dict[tuple[str, str, bool], list[Facts]] = {}
+    for table in tables or [list(grant_texts.read(source))]:
+        earlier = {
+            name: {year for one in rows for year, _ in one.amounts} for name, rows in same.items()
+        }
+        for facts in table:
+            name = key(facts.name), key(facts.owner), facts.refused
+            # Another sheet may say the same again; within one, two rows add up.
+            facts.amounts = [one for one in facts.amounts if one[0] not in earlier.get(name, ())]
+            same.setdefault(name, []).append(facts)
+    return [_row(rows) for rows in same.values()]
+
+
+def _with_money(tables: Sequence[list[Facts]]) -> list[list[Facts]]:
+    """Return the tables that have amounts, and what other sheets say of the same initiatives."""
+    paid = {key(row.name) for one in tables for row in one if row.amounts}
+    owners = {(key(row.name), row.owner) for one in tables for row in one if row.owner}
+    for row in (row for one in tables for row in one if not row.owner):
+        said = [owner for name, owner in owners if name == key(row.name)]
+        row.owner = said[0] if len(said) == 1 else ""
+    kept = (
+        one if any(row.amounts for row in one) else [r for r in one if key(r.name) in paid]
+        for one in tables
+    )
+    return list(filter(None, kept))
+
+
+def recognise(source: Source) -> float:
+    """Return how sure it is that a source lists granted initiatives."""
+    if any(row.amounts for table in grant_tables.read(source) for row in table):
+        return 0.9
+    dated = sum(bool(one.years) for one in grant_texts.read(source))
+    return 0.6 if dated and not _MINUTES.search(source.text) else 0.0
+
+
+def _row(rows: Sequence[Facts]) -> ImportRow:
+    facts = rows[0]
+    decisions = {(one.decided_on, one.paragraph) for one in rows if one.decided_on or one.paragraph}
+    for more in rows[1:]:
+        for name in _FILLED:
+            setattr(facts, name, getattr(facts, name) or getattr(more, name))
+        facts.amounts += more.amounts
+    facts.starts_on = min(_days(one.starts_on for one in rows), default=facts.starts_on)
+    facts.ends_on = max(_days(one.ends_on for one in rows), default=facts.ends_on)
+    values = {one.name: getattr(facts, one.name) for one in INITIATIVE.fields}
+    doubts = dict(_doubts(facts))
+    if len(decisions) > 1:
+        doubts["decided_on"] = "Insatsen har flera beslut. Beloppen räknas till det första."
+    return ImportRow(
+        INITIATIVE.name,
+        values | {"direction": _direction(facts.direction)},
+        read="\n".join(one.read for one in rows),
+        where=facts.where,
+        doubts=doubts,
+        children=tuple(_amounts(facts)),
+        left_out=facts.refused,
+    )
+
+
+def _days(found: Iterable[date | str]) -> list[date]:
+    return [one for one in found if isinstance(one, date)]
+
+
+def _direction(text: str) -> str:
+    if re.search("struktur", text, re.IGNORECASE):
+        return InitiativeDirection.STRUCTURAL.value
+    return InitiativeDirection.INDIVIDUAL.value if re.search("individ", text, re.IGNORECASE) else ""
+
+
+def _doubts(facts: Facts) -> Iterator[tuple[str, str]]:
+    if facts.refused:
+        yield "", "Det står att den inte är beviljad, eller så är raden struken eller dold."
+    elif facts.doubt:
+        yield "", facts.doubt
+    if not facts.starts_on:
+        yield "starts_on", "Står inte i underlaget. Utan dag gäller första årets början."
+    if not facts.ends_on:
+        yield "ends_on", "Står inte i underlaget. Utan dag gäller sista årets slut."
+    if not facts.decided_on:
+        yield "decided_on", "Står inte i underlaget."
+    if not facts.paragraph and not facts.delegated:
+        yield "paragraph", "Varken paragraf eller delegation står i underlaget."
+
+
+def _amounts(facts: Facts) -> Iterator[ImportRow]:
+    """Yield a row for each amount; one for several years is never split by guessing."""
+    years = facts.years
+    amounts: list[Amount] = facts.amounts or [(None, "")]
+    for year, ore in amounts:
+        if year is None and len(years) > 1:
+            whole = format_kronor(ore) if isinstance(ore, int) else ore or "beloppet"
+            doubts = {"ore": f"Fördela {whole} på åren."}
+            yield from (ImportRow(AMOUNT.name, {"year": one}, doubts=doubts) for one in years)
+            continue
+        doubts = {}
+        if isinstance(ore, int) and ore < _FEW_ORE:
+            doubts["ore"] = "Beloppet är litet. Menas tusental kronor?"
+        if isinstance(ore, int) and ore < 0:
+            doubts["ore"] = (
+                "Beloppet står med minustecken. Ta bort det om det bara betyder kostnad."
+            )
+        if year and [one for one, _ in amounts].count(year) > 1:
+            doubts["ore"] = "Året har flera belopp, som läggs ihop."
+        if year and years and year not in years:
+            doubts["year"] = "Året ligger utanför insatsens period."
+        yield ImportRow(
+            AMOUNT.name, {"year": year or next(iter(years), None), "ore": ore}, doubts=doubts
+        )
+
+
+def _by_year(row: ImportRow) -> dict[int, int]:
+    found: dict[int, int] = {}
+    for one in row.of(AMOUNT.name):
+        if one["year"] is not None and one["ore"]:
+            found[one["year"]] = found.get(one["year"], 0) + one["ore"]
+    return {year: ore for year, ore in sorted(found.items()) if ore}
+
+
+def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
+    """Return the initiatives with whole kronor as whole numbers."""
+    found = taken(rows, INITIATIVE.name)
+    named = ("name", "owner", "decided_on", "paragraph", "case", "starts_on", "ends_on")
+    listed = [
+        {name: plain(row[name]) or None for name in named}
+        | {
+            "kronor_by_year": {
+                str(y): ore / 100 if ore % 100 else ore // 100 for y, ore in _by_year(row).items()
+            }
+        }
+        for row in found
+    ]
+    notes = [
+        f"{row['name']} beviljades på delegation: ingen paragraf."
+        for row in found
+        if row["delegated"] and row["paragraph"] is None
+    ]
+    return {"initiatives": listed} | ({"note": " ".join(notes)} if notes else {})
+
+
+def grant_of(row: ImportRow, today: date) -> EarlierGrant:
+    """Return a settled row as a grant; raises DomainError for what cannot be one."""
+    ore = _by_year(row)
+    if not ore:
+        raise DomainError("moving_in.no_amount", name=row["name"])
+    for year, amount in ore.items():
+        if year not in _YEARS:
+            raise DomainError("moving_in.amount_year", name=row["name"], year=year)
+        if amount < 0:
+            raise DomainError("moving_in.amount_below_zero", year=year)
+    starts_on = row["starts_on"] or date(min(ore), 1, 1)
+    ends_on = row["ends_on"] or date(max(ore), 12, 31)
+    if ends_on < starts_on:
+        raise DomainError("moving_in.ends_before_start", field="ends_on")
+    if row["decided_on"] and row["decided_on"] > today:
+        raise DomainError("moving_in.decided_later", field="decided_on")
+    return EarlierGrant(
+        name=row["name"],
+        owner=row["owner"],
+        ore=ore,
+        starts_on=starts_on,
+        ends_on=ends_on,
+        direction=InitiativeDirection(row["direction"] or InitiativeDirection.INDIVIDUAL),
+        decided_on=row["decided_on"],
+        paragraph=row["paragraph"],
+        delegated=row["delegated"],
+    )

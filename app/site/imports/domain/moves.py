@@ -1,0 +1,160 @@
+"""One import from its draft until it is saved or taken back, and its rows while they wait. Pure."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from typing import Any
+
+from app.kernel.text.cleaning import clean_text
+from app.site.imports.domain.rows import Field, Group, ImportRow, Type, settled, texts
+
+
+class MoveState(StrEnum):
+    """How far an import has come."""
+
+    DRAFT = "draft"
+    SAVING = "saving"  # by the worker
+    SAVED = "saved"
+    TAKEN_BACK = "taken_back"
+
+
+STATE_WORDS = {
+    MoveState.DRAFT: ("draft", "Inte sparad"),
+    MoveState.SAVING: ("current", "Sparas"),
+    MoveState.SAVED: ("done", "Sparad"),
+    MoveState.TAKEN_BACK: ("skipped", "Tillbakatagen"),
+}
+MOST_FILES = 300
+AT_ONCE = 400  # rows that are saved while somebody waits; more are left to the worker
+DRAFT_DAYS = 14
+_ON_A_PAGE = 150  # rows, children counted
+
+
+def stored(groups: Mapping[str, Group], row: ImportRow) -> dict[str, Any]:
+    """Return a settled row as a draft keeps it: every value as the text of its field."""
+    return {
+        "group": row.group,
+        "values": texts(groups[row.group], row),
+        "read": row.read,
+        "where": row.where,
+        "doubts": dict(row.doubts),
+        "left_out": row.left_out,
+        "extra": dict(row.extra),
+        "children": [stored(groups, child) for child in row.children],
+    }
+
+
+def _unsettled(data: Mapping[str, Any]) -> ImportRow:
+    own = {name: value for name, value in data.items() if name not in {"refused", "children"}}
+    return ImportRow(**own, children=tuple(map(_unsettled, data["children"])))
+
+
+def restored(groups: Mapping[str, Group], data: Mapping[str, Any]) -> ImportRow:
+    """Return a row of a draft, with what it was refused for when it was last to be saved."""
+    row = settled(groups, _unsettled(data))
+    return replace(row, faults={**row.faults, **data.get("refused", {})})
+
+
+@dataclass(frozen=True, slots=True)
+class RowCorrection:
+    """What stood in a row's fields when the page was sent."""
+
+    values: Mapping[str, str]
+    left_out: bool | None  # None: as the page showed it
+    untouched: frozenset[str] = frozenset()  # which keep what a colleague has corrected since
+
+
+def corrected(
+    groups: Mapping[str, Group],
+    data: Mapping[str, Any],
+    place: str,
+    given: Mapping[str, RowCorrection],
+) -> dict[str, Any]:
+    """Return a row of a draft with its corrections; a field that is changed is in doubt no more."""
+
+    def one(row: ImportRow, at: str) -> ImportRow:
+        if at not in given:
+            return row
+        unticked = {f.name: "" for f in groups[row.group].fields if f.type is Type.YES}
+        typed = {
+            name: clean_text(text) for name, text in given[at].values.items() if name in row.values
+        }
+        sent = {k: text for k, text in (unticked | typed).items() if k not in given[at].untouched}
+        changed = {name for name, text in sent.items() if text != row.values[name]}
+        doubts = {name: text for name, text in row.doubts.items() if name not in changed}
+        left_out = row.left_out if (ticked := given[at].left_out) is None else ticked
+        return replace(row, values={**row.values, **sent}, doubts=doubts, left_out=left_out)
+
+    if place not in given:
+        return dict(data)
+    row = _unsettled(data)
+    children = tuple(one(child, f"{place}-{n}") for n, child in enumerate(row.children))
+    return stored(groups, settled(groups, replace(one(row, place), children=children)))
+
+
+def asked_of_all(group: Group, row: ImportRow) -> set[str]:
+    """Return the fields that a row is asked about, and that are as a rule the same in all rows."""
+    asked = row.doubts.keys() | row.faults.keys() if not row.left_out else set()
+    return {one.name for one in group.fields if one.shared} & asked
+
+
+def filled_in(
+    groups: Mapping[str, Group], rows: Sequence[Mapping[str, Any]], model: Mapping[str, Any]
+) -> list[dict[str, Any]]:
+    """Return the rows of a draft with the model's answers, wherever they are asked the same."""
+    found = []
+    for data in rows:
+        names = asked_of_all(groups[data["group"]], restored(groups, data))
+        answers = {name: text for name in names if (text := model["values"].get(name))}
+        doubts = {name: text for name, text in data["doubts"].items() if name not in answers}
+        found.append({**data, "values": data["values"] | answers, "doubts": doubts})
+    return found
+
+
+def to_save(groups: Mapping[str, Group], row: ImportRow) -> bool:
+    """Say whether a row is meant to be saved."""
+    return groups[row.group].saved and not row.left_out
+
+
+def faults(groups: Mapping[str, Group], row: ImportRow) -> Iterator[tuple[int | None, str, str]]:
+    """Yield what stops a row from being saved: which child if any, the field, and the sentence."""
+    if to_save(groups, row):
+        for child, one in ((None, row), *enumerate(row.children)):
+            if to_save(groups, one):
+                yield from ((child, name, sentence) for name, sentence in one.faults.items())
+
+
+def title(group: Group, row: ImportRow) -> str:
+    """Return what a row is called."""
+    shown = texts(group, row)
+    fields = {one.name: one for one in group.fields}
+    words = "".join(_in_a_title(fields[name], shown[name]) for name in group.title if shown[name])
+    return " ".join(words.split())[:120] or row.where or group.label
+
+
+def _in_a_title(one: Field, text: str) -> str:
+    if one.type is Type.YES:
+        return f" ({one.label.lower()})"
+    return f"{':' if one.type is Type.MONEY else ''} {one.choices.get(text, text)}"
+
+
+def page_numbers(sizes: Sequence[int]) -> list[int]:
+    """Return the page, from 1, that each row stands on; a row stays with its children."""
+    numbers, page, room = [], 1, _ON_A_PAGE
+    for size in sizes:
+        if size > room < _ON_A_PAGE:
+            page, room = page + 1, _ON_A_PAGE
+        room -= size
+        numbers.append(page)
+    return numbers
+
+
+def marked(row: ImportRow) -> bool:
+    """Say whether somebody should look at a row before it is saved."""
+    return bool(row.faults or row.doubts) and not row.left_out
+
+
+def outcome(saved: int, known: int) -> str:
+    """Return what came of one file."""
+    new = {0: "Inget nytt", 1: "1 ny"}.get(saved, f"{saved} nya")
+    return f"{new}, {known} fanns redan." if known else f"{new}."

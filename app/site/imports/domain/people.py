@@ -1,0 +1,211 @@
+"""People and their seats as rows to look through, with what the list leaves out. Pure.
+
+A person's own facts go before those of the heading above, and those before what the file says once.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any
+
+from app.association.organisation.domain import ROLE_WORDS, BodyKind, PartyType
+from app.kernel.core.actor import Role
+from app.kernel.text.cleaning import clean_line, fold_for_search
+from app.kernel.text.swedish import join_words
+from app.site.imports.domain import mentions as told
+from app.site.imports.domain import people_lists
+from app.site.imports.domain.mentions import About
+from app.site.imports.domain.people_lists import OUTSIDE, Facts, Mentioned
+from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, taken
+from app.site.imports.domain.source import Source, key
+
+_ROLES = {
+    role.value: ROLE_WORDS[role].capitalize()
+    for role in (
+        *(Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE),
+        *(Role.MEMBER, Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR),
+    )
+}
+_PLACE = (
+    Field("body", "Organ", suggests="bodies"),
+    Field("role", "Uppdrag", Type.CHOICE, choices=_ROLES),
+    Field("member_organisation", "Medlem", suggests="members"),
+    Field("order_of_call", "Ordning", Type.WHOLE),
+)
+SEATS = Group(
+    "seats",
+    "Personer",
+    (
+        Field("given_name", "Förnamn", required=True),
+        Field("family_name", "Efternamn", required=True),
+        Field("email", "E-postadress", Type.EMAIL),
+        Field("telephone", "Telefon", Type.TELEPHONE),
+        *_PLACE,
+        Field("valid_from", "Från och med", Type.DAY, shared=True),
+        Field("valid_to", "Till och med", Type.DAY, shared=True),
+    ),
+    title=("given_name", "family_name"),
+)
+VACANT = Group(
+    "vacant",
+    "Vakanta platser",
+    _PLACE,
+    title=("member_organisation",),
+    saved=False,
+    note="Platsen är vakant, så ingen person läggs in.",
+)
+
+SENTENCES = {
+    "moving_in.no_such_member": (
+        "{name} finns inte bland förbundets medlemmar. Välj en medlem i listan, eller skriv "
+        "kommunens eller regionens hela namn."
+    ),
+}
+
+_A_FEW = 2
+_OPEN_ENDED = {"", "tv", "tillsvidare", "pågående"}
+
+
+def read(source: Source, context: Context) -> Iterator[ImportRow]:
+    """Yield a row for each person and each vacant seat."""
+    entries, once = people_lists.entries(source, context)
+    bare = [(one.above | one.own).keys() == {About.NAME} and not one.where for one in entries]
+    lost = _lost(source, entries)
+    for entry, only_a_name in zip(entries, bare, strict=True):
+        row = _row(entry, once, context)
+        if lost and not row.left_out and row.group == SEATS.name:
+            row, lost = replace(row, doubts={"": lost, **row.doubts}), ""
+        # Two words with capitals may be anything, when the others have more to them.
+        if only_a_name and not all(bare):
+            row = replace(row, doubts={"": "Det här är kanske inte en person."}, left_out=True)
+        yield row
+
+
+def _lost(source: Source, entries: Sequence[Mentioned]) -> str:
+    """Name the addresses in a file's tables that nobody has got: somebody may have been missed."""
+    got = " ".join(one.own.get(About.EMAIL, "") for one in entries).lower()
+    text = " ".join(line.text for table in source.tables for line in table.lines).lower()
+    found = [
+        one for one in dict.fromkeys(re.findall(r"[\w.'+-]+@[\w.-]*\w", text)) if one not in got
+    ]
+    return (
+        f"Filen har också {join_words(found[:5])}, som ingen har fått. Saknas någon?"
+        if found
+        else ""
+    )
+
+
+def _row(entry: Mentioned, once: Facts, context: Context) -> ImportRow:
+    facts, doubts = once | entry.above | entry.own, dict(entry.doubts)
+    role = facts.get(About.ROLE, "")
+    if role == told.SECOND_VICE:
+        role, doubts["role"] = Role.REGULAR, "Andre vice ordförande läggs in som ledamot."
+    if not role and facts.get(About.ORDER) and About.ORDER in entry.own:
+        role = Role.SUBSTITUTE
+    body = told.body_named(facts.get(About.BODY, context.board), context)
+    body = "" if role in OUTSIDE or not role else body
+    member = told.member_named(clean_line(fold_for_search(facts.get(About.MEMBER, ""))), context)
+    email = facts.get(About.EMAIL, "")
+    given, family, sure = told.name_parts(clean_line(facts.get(About.NAME, "")), email)
+    values: dict[str, Any] = {
+        "given_name": given,
+        "family_name": family,
+        "email": email,
+        "telephone": facts.get(About.TELEPHONE, ""),
+        "body": body,
+        "role": role,
+        "member_organisation": "" if role in OUTSIDE else member,
+        "order_of_call": facts.get(About.ORDER) if role == Role.SUBSTITUTE else None,
+        **_term(facts, entry.own, doubts),
+    }
+    read = "\n".join(entry.read)
+    if facts.get(About.NAME) == told.VACANT:
+        return ImportRow(VACANT.name, values, read, entry.where)
+    if not sure:
+        doubts |= dict.fromkeys(("given_name", "family_name"), "Är namnet delat på rätt ställe?")
+    if "former" in facts:
+        doubts[""] = f"”{facts['former']}”: tas bara med om du väljer det."
+    doubts = dict(_lacking(values, context)) | doubts
+    return ImportRow(SEATS.name, values, read, entry.where, doubts, left_out="former" in facts)
+
+
+def _term(facts: Facts, own: Facts, doubts: dict[str, str]) -> dict[str, Any]:
+    days = {about: facts.get(about, "") for about in (About.FROM, About.TO)}
+    if years := facts.get(About.YEARS):
+        whole = {About.FROM: years[:4], About.TO: f"20{years[-2:]}"}
+        days = {a: own.get(a) or (About.YEARS not in own and days[a]) or whole[a] for a in days}
+    for about, day in ((About.FROM, "01-01"), (About.TO, "12-31")):
+        if re.fullmatch(r"\d{4}", days[about]):
+            days[about] += f"-{day}"
+            doubts[about] = "Bara året står i filen. Kontrollera dagen."
+    return {about: "" if key(text) in _OPEN_ENDED else text for about, text in days.items()}
+
+
+def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, str]]:
+    """Say what the file leaves out, and what follows from it."""
+    body, member = values["body"], values["member_organisation"]
+    if not values["email"]:
+        yield "email", "Står inte i filen. Utan adress går det inte att kalla personen med mejl."
+    if not values["role"]:
+        yield "role", "Står inte i filen. Utan uppdrag läggs personen bara in i personregistret."
+        if not member:
+            yield "member_organisation", "Behövs för en plats i styrelsen."
+        return
+    if not values["valid_from"]:
+        yield "valid_from", "Står inte i filen. Lämnas det tomt gäller uppdraget från i dag."
+        if not values["valid_to"]:
+            yield "valid_to", "Lämnas det tomt gäller uppdraget tills vidare."
+    if values["role"] == Role.SUBSTITUTE and not values["order_of_call"]:
+        yield "order_of_call", "Ordningen för inkallelse står inte i filen."
+    if body == context.board and not member:
+        yield "member_organisation", "Står inte i filen. En plats i styrelsen hör till en medlem."
+    if context.members and body and member and member not in context.members:
+        new = "ännu och läggs till" if party_type(member) else "i förbundet. Välj i listan"
+        yield "member_organisation", f"{member} är inte medlem {new}."
+    if context.bodies and body and body not in context.bodies:
+        yield "body", f"{body} finns inte ännu och läggs till som organ."
+
+
+def party_type(member: str) -> PartyType | None:
+    """Return what a member is, as far as its name tells."""
+    words = {
+        "arbetsförmedling": PartyType.STATE_AF,
+        "försäkringskassa": PartyType.STATE_FK,
+        r"region|landsting": PartyType.REGION,
+        r" (kommun|stad)$": PartyType.MUNICIPALITY,
+    }
+    return next((party for word, party in words.items() if re.search(word, member.lower())), None)
+
+
+def body_kind(body: str) -> BodyKind:
+    """Return what a body other than the board is, as far as its name tells."""
+    words = {"presidi": BodyKind.PRESIDIUM, "utskott": BodyKind.COMMITTEE}
+    return next(
+        (kind for word, kind in words.items() if word in body.lower()), BodyKind.PREPARATORY
+    )
+
+
+def recognise(source: Source) -> float:
+    """Return how much a source looks like a list of people; minutes name people and roles too."""
+    text = source.text
+    if "BEGIN:VCALENDAR" in text or text.count("§") > _A_FEW > text.count("@"):
+        return 0
+    if people_lists.has_columns(source):
+        return 0.85
+    rows = [row for row in read(source, Context()) if not row.left_out]
+    known = sum(bool(row["email"] or row["role"]) for row in rows)
+    return 0.6 * known / len(rows) if rows else 0
+
+
+def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
+    """Return the seats in the order of rank and call, and the vacant ones."""
+    rank = [*_ROLES, None]
+
+    def in_order(group: Group) -> list[dict[str, Any]]:
+        found = sorted(
+            taken(rows, group.name),
+            key=lambda row: (rank.index(row["role"]), row["order_of_call"] or 0),
+        )
+        return [row.as_json() | {"order_of_call": row["order_of_call"] or 0} for row in found]
+
+    return {group.name: in_order(group) for group in (SEATS, VACANT)}

@@ -1,0 +1,508 @@
+"""Whom a list names, and what it says: by columns, side by side, or in running text. Pure."""
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import pairwise
+
+from app.kernel.core.actor import Role
+from app.site.imports.domain import flow
+from app.site.imports.domain import mentions as told
+from app.site.imports.domain.grant_facts import A_PARTY
+from app.site.imports.domain.heads import Head, find_head, parted, synonyms, upright
+from app.site.imports.domain.mentions import About, Mention, mentions
+from app.site.imports.domain.rows import Context
+from app.site.imports.domain.source import (
+    Source,
+    SourceFormat,
+    SourceLine,
+    SourceParagraph,
+    SourceTable,
+    key,
+)
+
+OUTSIDE = {Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR}
+_COLUMNS = synonyms(
+    given="förnamn, tilltalsnamn, first name, fnamn",
+    family="efternamn, last name, enamn",
+    name="namn, för- och efternamn, fullständigt namn, name, visningsnamn, person, "
+    "förtroendevald, representant, kontaktperson",
+    email="e-post, e-postadress, e-mail, mejl, mejladress, mail, mailadress, epost*",
+    mobile="mobil, mobiltelefon, mobilnummer, mobilnr, mobile, mobil*",
+    telephone="direkt, telefon, tel, tfn, telefonnummer, telefonnr, telnr, arbetstelefon, phone, "
+    "telefon*",
+    role="uppdrag, roll, funktion, post, ord/ers, o/e, ordinarie/ersättare, ledamot/ersättare, "
+    "uppdragstyp",
+    title="uppdrag, roll, funktion, presidium, befattning, titel, title*",
+    note="anm, anmärkning, kommentar, notering, anteckning*, övrigt, status",
+    order="ordning, inkallelseordning, inkallandeordning, turordning, inträdesordning, "
+    "rangordning, ersättarordning, ersättare nr, ers nr, plats nr, ordningsnummer, prio, "
+    "kallas in, inkallas, ordning*",
+    number="nr, #, plats, löpnr",
+    member="medlem, huvudman, part, medlemsorganisation, förbundsmedlem, representerar, "
+    "företräder, utsedd av, vald av, nominerad av, organisation, myndighet, kommun, företag, "
+    "company, organization name, uppdragsgivare, arbetsgivare",
+    active="aktiv, aktuell, sittande",
+    body="organ, grupp, nämnd",
+    starts="fr.o.m., från och med, från, start, startdatum, tillträde, vald från, gäller från, "
+    "mandat från, mandat fr.o.m., uppdrag från, mandatstart, vald, invald, tillträdde, "
+    "från datum, uppdraget börjar, börjar, fr, giltig från, giltig fr.o.m.",
+    ends="t.o.m., till och med, till, slut, slutdatum, vald till, gäller till, mandat till, "
+    "mandat t.o.m., uppdrag till, mandatslut, end, avgår, frånträde, till datum, "
+    "uppdraget slutar, slutar, giltig till, giltig t.o.m.",
+    term="mandatperiod, mandattid, period, mandat, uppdragstid",
+    # Called as the roles that they stand for.
+    regular="ordinarie, ledamot, ordinarie ledamot, ledamöter, ordinarie ledamöter",
+    substitute="ersättare, personlig ersättare, suppleant, suppleanter",
+)
+_SIDES = (Role.REGULAR, Role.SUBSTITUTE)
+_NAMING = ("name", "family", *_SIDES)
+_FORMER = re.compile(
+    r"(?i)avgång|avgått|tidigare|slutat|f\.? ?d\b|före detta|gamla|historik|avslut"
+)
+_IN_A_NOTE = re.compile(
+    r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|mandat|vald|tillträd|slut|avg[åi]|(?:v\.|vice)? ?ordf"
+)
+_HAS_LEFT = re.compile(r"(?i)(?:har )?(?:slutat|avgått|avgick|entledigad|avliden|avslutad|inaktiv)")
+_ABOUT_THE_LIST = re.compile(
+    r"(?i)(?:från|from|skickat|sent|ämne|subject):|(?:senast )?(?:uppdaterad|reviderad|upprättad)"
+    r"|samordningsförbundet[^@]*(?:kansli|info)\w*@"
+)
+_SUM = re.compile(r"(?i)(?:summa|totalt?|antal)\b")
+_NOT_OF_THE_SEAT = re.compile(
+    r"(?i)fax|växel|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra"
+)
+_REACHES = {About.EMAIL, About.TELEPHONE}
+_BROKEN = re.compile(r"@\S*\n(?:[a-z]{1,3}|[a-z-]*\.[a-z]+)$")
+_NO_SEATS = re.compile(r"(?i)kontaktpersoner|adjungerade|tjänste(?:män|personer)")
+_UNDECIDED = re.compile(r"(?i)nominer|föreslag|(?:ej|inte) vald|ledig|paus|vilande|tillträder|\?")
+_TICKS = {"x", "ja"}
+_SHARED = {About.ROLE, About.MEMBER, About.BODY}
+_TERM = {About.FROM, About.TO, About.YEARS}
+_LONGEST_HEADING = 60  # characters
+_LONGEST_LINE = 20_000
+
+Facts = dict[str, str]
+
+
+@dataclass(slots=True)
+class Mentioned:
+    """Somebody who is mentioned, with what is said of this one and what is said above."""
+
+    own: Facts
+    above: Facts
+    read: list[str]
+    where: str = ""
+    doubts: dict[str, str] = field(default_factory=dict)
+
+    def learn(self, found: Iterable[Mention]) -> None:
+        """Keep what is mentioned, unless it has been said already."""
+        for one in found:
+            if one.about is About.ROLE and self.own.get(one.about) == Role.REGULAR:
+                del self.own[one.about]  # "ledamot och ordförande"
+            self.own.setdefault(one.about, one.value)
+
+
+class _Reader:
+    """Goes through a source from the top, remembering the headings that it has passed."""
+
+    def __init__(self, context: Context) -> None:
+        self.context = context
+        self.entries: list[Mentioned] = []
+        self.once: Facts = {}  # the term, when it is said for all
+        self.above: Facts = {}
+        self.sides: dict[Role, Mentioned] = {}  # the last ones, of two columns of names
+        self.latest = 0  # the last year that a sheet is named after
+
+    def _heading(self, text: str) -> None:
+        found = {one.about: one.value for one in reversed(mentions(text, self.context))}
+        if About.FROM not in found or About.TO in found or "mandat" in text.lower():
+            self.once |= {about: found[about] for about in _TERM & found.keys()}
+        if len(text) > _LONGEST_HEADING:
+            return
+        if About.BODY in found or self.above.get(About.ROLE) in OUTSIDE or _NO_SEATS.match(text):
+            self.above = {}
+        self.above |= {about: found[about] for about in _SHARED & found.keys()}
+        if len({one.value for one in mentions(text, self.context) if one.about is About.ROLE}) > 1:
+            del self.above[About.ROLE]  # "Ledamöter och ersättare"
+        if About.ORDER in found and re.fullmatch(r"(?i)ers\w+ \d\d?:?", text):  # of the next one
+            self.above[About.ORDER] = found[About.ORDER]
+        if _FORMER.search(text):
+            self.above["former"] = text
+
+    def table(self, table: SourceTable, *, aside: bool = False, loose: bool = False) -> None:
+        """Read a table by its columns, or else each row by what stands in it.
+
+        A ``loose`` one is made with tabs, where an empty cell leaves no trace.
+        """
+        before = dict(self.above)
+        self._heading(table.name)
+        if years := re.fullmatch(r"\D*(20\d\d ?[-–] ?(20\d\d))\D*", table.name):
+            self.above[About.YEARS] = years[1]
+            aside = aside or int(years[2]) < self.latest
+        if aside or table.hidden:
+            self.above["former"] = table.name
+        for part in parted(_upright(table), _COLUMNS):
+            self._list(part, loose=loose)
+        self.above = before
+
+    def _list(self, table: SourceTable, *, loose: bool) -> None:
+        self.sides = {}
+        if head := _head(table):
+            for line in head.above:
+                self._heading(line.text)
+            for line in head.below:
+                sides = self.sides and not self._names(line.text)
+                if loose and len(line.cells) != len(head.line.cells) and not sides:
+                    self.text([SourceParagraph("\t".join(line.filled))])
+                else:
+                    self._line(head, line)
+        else:
+            rows = (one.replace("\n", "\t") for line in table.lines for one in self._cards(line))
+            self.text([SourceParagraph(row) for row in rows], where=table.name)
+
+    def _names(self, text: str) -> bool:
+        return any(
+            one.about is About.NAME for one in mentions(text.replace("\n", "\t"), self.context)
+        )
+
+    def _cards(self, line: SourceLine) -> list[str]:
+        """Return a row as one line, or a line for each cell when each is a person's own."""
+        own = all("\n" in text and self._names(text) for text in line.filled)
+        return line.filled if own else ["\t".join(line.filled)]
+
+    def _line(self, head: Head, line: SourceLine) -> None:
+        first = line.filled[0]
+        alone = len(set(line.filled)) == 1
+        if _SUM.match(first) or self._adds(head, line):
+            return
+        if alone and not self._names(first):
+            self._heading(first)
+            return
+        own = self._columns(head, line)
+        where, count = head.table.where(line), len(self.entries)
+        if head.columns.keys() & {"name", "family"} or not head.columns.keys() & {Role.SUBSTITUTE}:
+            self._named(head, line, own)
+        else:
+            for role in _SIDES:
+                self._side(head, line, role, own)
+        for entry in self.entries[count:]:
+            entry.where = where
+            self._number(head, line, entry)
+            if _UNDECIDED.search(note := head.text(line, "note")):
+                entry.doubts[""] = f"Det står ”{note[:80]}”. Ska personen ha platsen nu?"
+            if "name" in head.columns and (other := _another_name(head, line)):
+                entry.doubts[""] = f"På samma rad står {other}, som inte har lästs in."
+            earlier = self.entries[count - 1].own.get(About.MEMBER) if count else None
+            lacks = About.MEMBER not in entry.above | entry.own and "member" in head.columns
+            if earlier and lacks and entry.own.get(About.ROLE) not in OUTSIDE:
+                entry.own[About.MEMBER] = earlier
+                entry.doubts[About.MEMBER] = "Rutan är tom. Medlemmen är hämtad från raden ovanför."
+
+    def _adds(self, head: Head, line: SourceLine) -> bool:
+        """Take a row of addresses or numbers as more about those above it, if it is one."""
+        found = mentions("\t".join(line.filled), self.context)
+        reaches = {one.about for one in found} & _REACHES
+        if self.sides and reaches and not self._names(line.text):
+            for role, entry in self.sides.items():
+                entry.learn(mentions(head.text(line, role), self.context))
+            return True
+        if self.entries and reaches and not re.search(r"[^\W\d]", line.text):
+            ends = (one._replace(about=About.TO) for one in found if one.about is About.FROM)
+            self.entries[-1].learn([*found, *ends])
+            return True
+        return False
+
+    def _number(self, head: Head, line: SourceLine, entry: Mentioned) -> None:
+        """Take numbers that only substitutes have for their order, and say so."""
+        unnamed = "" if head.line.at(0).text else line.at(0).text
+        theirs = self.above.get(About.ROLE) == Role.SUBSTITUTE or (
+            entry.own.get(About.ROLE) == Role.SUBSTITUTE and not head.text(head.below[0], "number")
+        )
+        number = re.fullmatch(r"(\d\d?)\.?", head.text(line, "number") or unnamed)
+        if number and theirs and About.ORDER not in entry.own:
+            entry.own[About.ORDER] = number[1]
+            entry.doubts[About.ORDER] = "Det är radens nummer i listan. Är det också ordningen?"
+
+    def _columns(self, head: Head, line: SourceLine) -> Facts:
+        """Return what the row's columns say, but for the name."""
+        said = Mentioned({}, {}, [])
+        earlier = re.search(r"20\d\d", head.text(head.line, "title"))  # "Roll 2024", of two
+        for column in ("role", "term") if earlier else ("role", "title", "term"):
+            found = mentions(head.text(line, column), self.context)
+            said.learn(one for one in found if one.about is not About.NAME)
+        if _IN_A_NOTE.match(note := head.text(line, "note")):
+            said.learn(one for one in mentions(note, self.context) if one.about is not About.NAME)
+        role = head.text(line, "role")
+        order = re.search(r"\d+", head.text(line, "order")) or re.search(r"(?<=^[Ee])\d+", role)
+        number = head.text(line, "mobile") or head.text(line, "telephone")
+        whole = {
+            About.ROLE: said.own.get(About.ROLE) or told.role_letter(role) or role,
+            About.ORDER: order[0] if order else "",
+            About.EMAIL: head.text(line, "email"),
+            About.TELEPHONE: re.split(r"[,;\n]| / | eller ", number)[0],
+            About.MEMBER: head.text(line, "member"),
+            About.BODY: head.text(line, "body"),
+            About.FROM: head.text(line, "starts"),
+            About.TO: head.text(line, "ends"),
+        }
+        said.own |= {about: text for about, text in whole.items() if key(text)}
+        if line.struck or (_HAS_LEFT.match(note) and About.TO not in said.own):
+            said.own["former"] = "Struken eller dold rad" if line.struck else note
+        if key(head.text(line, "active")) in {"nej", "n", "0", "falskt", "false"}:
+            said.own["former"] = "Inte aktiv"
+        found = mentions("\t".join(line.filled), self.context)
+        if not head.columns.keys() & {Role.SUBSTITUTE}:
+            said.learn(one for one in found if one.about is About.EMAIL)
+        said.learn(self._unnamed(head, line))
+        return said.own
+
+    def _unnamed(self, head: Head, line: SourceLine) -> Iterable[Mention]:
+        """Yield what columns of unknown names say unmistakably."""
+        sides = Role.SUBSTITUTE in head.columns and not head.columns.keys() & {"name", "family"}
+        shared = line.cells[: head.columns.get(Role.REGULAR)] if sides else line.cells
+        for column, cell in enumerate(shared):
+            name = head.line.at(column).text
+            if column in head.columns.values() or _NOT_OF_THE_SEAT.search(name):
+                continue
+            text = name if key(cell.text) in _TICKS else cell.text.replace("\n", "\t")
+            found = mentions(text, self.context)
+            rest = key("".join(told.gaps(text, found)))
+            for one in found:
+                if one.about is About.TELEPHONE or (one.about in _SHARED and not rest):
+                    yield one
+
+    def _named(self, head: Head, line: SourceLine, own: Facts) -> None:
+        given, family = (head.text(line, column) for column in ("given", "family"))
+        given = given or (head.text(line, "name") if family else "")
+        cell = head.text(line, "name") or head.text(line, Role.REGULAR) or f"{given} {family}"
+        entry = Mentioned(own, dict(self.above), [line.text])
+        found = mentions(cell.replace("\n", "\t"), self.context)
+        if all(one.value != told.VACANT for one in found) and given and family:
+            own[About.NAME] = f"{family}, {given}"
+        entry.learn(found)
+        for role in _SIDES:  # a column that is ticked
+            if (mark := key(head.text(line, role))) in _TICKS or mark.isdecimal():
+                own.setdefault(About.ROLE, role)
+                own.setdefault(About.ORDER, mark.strip("xja"))
+        if key(cell) or About.ROLE in own or About.EMAIL in own:
+            own.setdefault(About.NAME, cell if key(cell) or About.EMAIL in own else told.VACANT)
+            self.entries.append(entry)
+
+    def _side(self, head: Head, line: SourceLine, role: Role, shared: Facts) -> None:
+        """Read the column of the ordinary or of the substitutes, with the addresses beside it."""
+        start = head.columns.get(role)
+        if start is None:
+            return
+        ends = [head.columns.get(other, 0) for other in _SIDES]
+        end = min((one for one in ends if one > start), default=len(line.cells))
+        beside = "\t".join(line.at(n).text for n in range(start + 1, end))
+        inner = _Reader(self.context)
+        two = key(head.line.at(start + 1).text) in {"förnamn", "efternamn"}
+        name = [line.at(start).text, line.at(start + 1).text if two else ""]
+        between = ", " if key(head.line.at(start + 1).text) == "förnamn" else " "
+        inner.text([SourceParagraph(between.join(filter(None, name)))], titled=False)
+        for entry in inner.entries:
+            found = mentions(beside, self.context)
+            entry.learn(one for one in found if one.about is not About.NAME)
+            of_all = {about: text for about, text in shared.items() if about not in _REACHES}
+            entry.above = self.above | of_all | {About.ROLE: role} | entry.above
+            entry.read += filter(None, [head.text(line, "member")])
+            self.entries.append(entry)
+            self.sides[role] = entry
+
+    def text(
+        self, paragraphs: Sequence[SourceParagraph], where: str = "", *, titled: bool = True
+    ) -> None:
+        """Read running text: a line without a name is a heading, or more about the one above."""
+        lines = [
+            (sentence, paragraph, mentions(sentence, self.context))
+            for paragraph in paragraphs
+            for sentence in re.split(
+                r"\n|(?<=[^\W\d_]{5}\.|.{4}[)\d]\.) (?=[A-ZÅÄÖ])", paragraph.whole
+            )
+            if 0 < len(sentence.strip()) < _LONGEST_LINE and not _ABOUT_THE_LIST.match(sentence)
+        ]
+        terms = sum("mandat" in text.lower() for text, _, _ in lines)
+        last: Mentioned | None = None
+        for text, paragraph, found in lines:
+            abouts = {one.about for one in found}
+            alone = About.EMAIL in abouts and (last is None or About.EMAIL in last.own)
+            if About.NAME in abouts or alone:
+                last = self._people(text, found, where)
+            elif last is None or (titled and self._heads(text, paragraph, abouts, last, terms)):
+                self._heading(text)
+                last = None
+            else:
+                last.learn(found)
+                last.read += [text] if found else []
+
+    def _heads(
+        self, text: str, paragraph: SourceParagraph, abouts: set[About], last: Mentioned, terms: int
+    ) -> bool:
+        if abouts & _REACHES:
+            return False
+        if abouts & _TERM:
+            return "mandat" in text.lower() and terms == 1
+        marked = paragraph.bold or paragraph.heading or text.rstrip().endswith(":")
+        plural = re.search(r"(?i)ledamöter|suppleanter|revisorer", text) or _FORMER.search(text)
+        again = abouts & _SHARED & (last.own.keys() | self.above.keys())
+        return bool(marked or plural or _NO_SEATS.match(text) or again or About.BODY in abouts)
+
+    def _people(self, text: str, found: list[Mention], where: str) -> Mentioned | None:
+        """Part a line among those who are named in it; return the last of them."""
+        gaps = told.gaps(text, found)
+        ahead, made = dict(self.above), list[Mentioned]()
+        self.above.pop(About.ORDER, None)
+        starts: list[int] = []
+        for at, one in enumerate(found):
+            new_address = one.about is About.EMAIL and (not made or one.about in made[-1].own)
+            if one.about is About.NAME or new_address:
+                made.append(Mentioned({one.about: one.value}, dict(ahead), [text], where))
+                starts.append(one.start if starts else 0)
+                ahead.pop(About.ORDER, None)
+                if ahead.get(About.ROLE) in {Role.CHAIR, Role.VICE_CHAIR}:
+                    del ahead[About.ROLE]
+            elif not made or _leads(found[at:], gaps[at:]):
+                ahead[one.about] = one.value
+            else:
+                made[-1].learn([one])
+        if len(text) > _LONGEST_HEADING * 4:  # an address line: each one is shown its own part
+            for entry, start, end in zip(made, starts, [*starts[1:], None], strict=True):
+                entry.read = [text[start:end]]
+        self.entries += made
+        return made[-1]
+
+
+def _another_name(head: Head, line: SourceLine) -> str:
+    """Return who stands in a second column of names, as when two lists lie side by side."""
+    own = head.columns["name"]
+    same = (n for n, one in enumerate(head.line.cells) if one.text == head.line.at(own).text)
+    return next((line.at(n).text for n in same if n != own), "")
+
+
+def _leads(found: Sequence[Mention], gaps: Sequence[str]) -> bool:
+    """Say whether it belongs to the next name: "…, ersättare Björn", not "… som ersättare"."""
+    at = next((n for n, one in enumerate(found) if one.about is About.NAME), None)
+    if at is None or found[0].about not in {*_SHARED, About.ORDER}:
+        return False
+    between = "".join(gaps[1 : at + 1])
+    return ":" in between or not re.search(r"[,;)\t]| och | med | samt ", between)
+
+
+def _upright(table: SourceTable) -> SourceTable:
+    """Turn a table that has a column for each person, or for each member."""
+    members = any(sum(map(bool, map(A_PARTY.fullmatch, line.filled))) > 1 for line in table.lines)
+    if members:
+        return upright(table, _COLUMNS, at_least=2)
+    return upright(table, {name: words for name, words in _COLUMNS.items() if name not in _SIDES})
+
+
+def _head(table: SourceTable) -> Head | None:
+    head = find_head(table, _COLUMNS)
+    if head is None or not head.columns.keys() & set(_NAMING):
+        return None
+    head = _side_by_side(head)
+    # A first person who is "Ordinarie" and has a "Tel. 070…" is no head.
+    return None if re.search(r"@|\d{3}[- ]\d\d|: \w+ [A-ZÅÄÖ]", head.line.text) else head
+
+
+def _side_by_side(head: Head) -> Head:
+    """Name two columns of names after "Ordinarie" and "Ersättare" in the row above, or beside."""
+    rows = [*head.above[-1:], head.line, *head.below[:1]]
+    for upper, lower in pairwise(rows):
+        names = [n for n, one in enumerate(lower.cells) if key(one.text) in {"namn", "förnamn"}]
+        over = find_head(SourceTable((upper,)), _COLUMNS)
+        if len(names) > 1 and over and over.columns.keys() >= {Role.REGULAR, Role.SUBSTITUTE}:
+            below = tuple(one for one in head.below if one is not lower)
+            above = tuple(one for one in head.above if one is not upper)
+            return replace(head, line=lower, columns=over.columns, above=above, below=below)
+    return head
+
+
+def has_columns(source: Source) -> bool:
+    """Say whether a source has a table with the columns that only lists of people have."""
+    telling = {"role", "email", "given", Role.SUBSTITUTE}
+    return any(
+        head and head.columns.keys() & telling for head in map(_head, map(_upright, source.tables))
+    )
+
+
+def entries(source: Source, context: Context) -> tuple[list[Mentioned], Facts]:
+    """Return everybody who is named, and what is said once for all of them."""
+    reader, source = _Reader(context), flow.flowed(flow.unwrapped(_rejoined(source)), _another)
+    tables = [block for block in source.blocks if isinstance(block, SourceTable)]
+    years = (int(year) for one in tables for year in re.findall(r"20\d\d", one.name))
+    reader.latest = max(years, default=0)
+    listed = [table for table in source.tables if _head(_upright(table))]
+    if listed and not tables:
+        reader.table(listed[0], loose=source.form is not SourceFormat.TEXT)
+    else:
+        run: list[SourceParagraph] = []
+        for block in source.blocks:
+            if isinstance(block, SourceParagraph):
+                run.append(block)
+                continue
+            reader.text(run)
+            run = []
+            reader.table(
+                block,
+                aside=source.form is SourceFormat.WORKBOOK and bool(listed) and block not in listed,
+            )
+        reader.text(run)
+    return _joined(_in_the_board(reader.entries)), reader.once
+
+
+def _in_the_board(entries: list[Mentioned]) -> list[Mentioned]:
+    """Take "Presidium" for a part of the board where substitutes stand below it too."""
+    under = [one for one in entries if "presidi" in one.above.get(About.BODY, "").lower()]
+    if any((one.above | one.own).get(About.ROLE) == Role.SUBSTITUTE for one in under):
+        for one in under:
+            del one.above[About.BODY]
+    return entries
+
+
+def _rejoined(source: Source) -> Source:
+    """Give an address back the last letters, which a narrow column has put on the next line."""
+    blocks: list[SourceParagraph | SourceTable] = []
+    for one in source.blocks:
+        above = blocks[-1] if blocks else None
+        if (
+            isinstance(above, SourceParagraph)
+            and isinstance(one, SourceParagraph)
+            and one.page
+            and _BROKEN.search(f"{above.text}\n{one.text}")
+        ):
+            blocks[-1] = replace(one, text=above.text + one.text)
+        else:
+            blocks.append(one)
+    return replace(source, blocks=tuple(blocks))
+
+
+def _another(line: str, following: str) -> bool:
+    """Say whether a line of a PDF is about somebody else, however full the one above is."""
+    return following[0].isupper() and re.search(r"(?:@\S*|[\d.)])$", line) is not None
+
+
+def _presides(entry: Mentioned) -> bool:
+    """Say whether running text only tells of somebody that she is the chair or the vice chair."""
+    role = entry.own.get(About.ROLE)
+    return role in {Role.CHAIR, Role.VICE_CHAIR} and not (entry.where or About.BODY in entry.own)
+
+
+def _joined(entries: Sequence[Mentioned]) -> list[Mentioned]:
+    """Make one of a person who is named twice, once without a role: in a mail's head and text."""
+    found: list[Mentioned] = []
+    by_name: dict[frozenset[str], Mentioned] = {}
+    for entry in entries:
+        name = entry.own.get(About.NAME, "")
+        first = by_name.setdefault(frozenset(re.findall(r"\w+", name.lower())), entry)
+        roles = [About.ROLE in one.above | one.own for one in (first, entry)]
+        if first.own.get(About.ROLE) == Role.REGULAR and _presides(entry):
+            first.own[About.ROLE], roles = entry.own[About.ROLE], [False]
+        if first is entry or all(roles) or name in {"", told.VACANT} or entry.where:
+            found.append(entry)
+        else:
+            first.own, first.above = entry.own | first.own, entry.above | first.above
+            first.read += entry.read
+    return found

@@ -1,0 +1,233 @@
+"""What was understood of a source: rows of typed fields, each beside its text. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date, time, timedelta
+from enum import StrEnum
+from typing import Any
+
+from app.kernel.core import money
+from app.kernel.text import parsing, sensitive
+from app.kernel.text.cleaning import clean_line, clean_text
+from app.site.imports.domain.source import key
+
+
+class Type(StrEnum):
+    """What a field holds; a settled row has the value that is named, or None when it is empty."""
+
+    TEXT = "text"  # str, "" when empty
+    LONG = "long"  # str of several lines, "" when empty
+    LINES = "lines"  # tuple of str, one a line
+    DAY = "day"  # date
+    CLOCK = "clock"  # time
+    WHOLE = "whole"  # int
+    MONEY = "money"  # int, in öre
+    YES = "yes"  # bool
+    CHOICE = "choice"  # str, a key of ``choices``
+    EMAIL = "email"  # str, "" when empty
+    TELEPHONE = "telephone"  # str, "" when empty
+
+
+@dataclass(frozen=True, slots=True)
+class Field:
+    """One fact of a row, as the page asks for it; ``suggests`` names a list of the Context."""
+
+    name: str
+    label: str
+    type: Type = Type.TEXT
+    required: bool = False
+    choices: Mapping[Any, str] = field(default_factory=dict)
+    suggests: str = ""
+    shared: bool = False  # as a rule the same in every row, so it can be filled in once
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """One sort of row. Rows that are not ``saved`` are only shown, with the ``note`` that says why.
+
+    ``title`` names the fields that tell one row from another.
+    """
+
+    name: str
+    label: str  # in the plural: "Ärenden"
+    fields: tuple[Field, ...]
+    title: tuple[str, ...] = ()
+    saved: bool = True
+    note: str = ""
+    adds: Mapping[str, str] = field(default_factory=dict)  # children to add: "en paragraf"
+    counted: bool = True  # False for a setting that comes along
+    rather: str = ""  # the button that makes it the row which stands in ``extra["rather"]``
+
+
+@dataclass(frozen=True, slots=True)
+class Context:
+    """What the association has already; empty before it is set up."""
+
+    association: str = ""
+    board: str = "Styrelsen"
+    bodies: tuple[str, ...] = ()
+    members: tuple[str, ...] = ()
+    today: date = date.min
+
+
+@dataclass(frozen=True, slots=True)
+class ImportRow:
+    """One thing that was understood.
+
+    A reader gives each value typed or as the text that it found. ``settled`` makes all of them
+    typed; text that cannot be read goes to ``unread``, and why to ``faults``. A doubt marks a field
+    ("" the whole row) and stops nothing. ``extra`` is JSON that comes along without being shown.
+    """
+
+    group: str
+    values: Mapping[str, Any]
+    read: str = ""  # the text that it was read from
+    where: str = ""  # "Blad1, rad 7"
+    doubts: Mapping[str, str] = field(default_factory=dict)
+    children: tuple[ImportRow, ...] = ()  # one level: a case's records
+    left_out: bool = False
+    extra: Mapping[str, Any] = field(default_factory=dict)
+    unread: Mapping[str, str] = field(default_factory=dict)
+    faults: Mapping[str, str] = field(default_factory=dict)
+
+    def __getitem__(self, name: str) -> Any:
+        return self.values[name]
+
+    def of(self, group: str) -> list[ImportRow]:
+        """Return the children of one sort that are not left out."""
+        return taken(self.children, group)
+
+    def doubted(self, doubts: Mapping[str, str]) -> ImportRow:
+        """Return it with more doubts."""
+        return replace(self, doubts={**self.doubts, **doubts})
+
+    def as_json(self, *names: str) -> dict[str, Any]:
+        """Return some of its values, or else all, as JSON has them."""
+        return {name: plain(self[name]) for name in names or self.values}
+
+    def family(self) -> Iterator[ImportRow]:
+        """Yield the row and its children."""
+        yield self
+        yield from self.children
+
+
+def taken(rows: Sequence[ImportRow], group: str) -> list[ImportRow]:
+    """Return the rows of one sort that are not left out."""
+    return [row for row in rows if row.group == group and not row.left_out]
+
+
+def plain(value: Any) -> Any:
+    """Return a value as JSON has it: 2025-02-14, 09:00, a list."""
+    if isinstance(value, time):
+        return f"{value:%H:%M}"
+    if isinstance(value, date):
+        return value.isoformat()
+    return list(value) if isinstance(value, tuple) else value
+
+
+def written(one: Field, value: Any) -> str:
+    """Return a value as it stands in a field of the page."""
+    if value is None or isinstance(value, str):
+        return value or ""
+    if one.type is Type.YES:
+        return "ja" if value else ""
+    if one.type is Type.MONEY:
+        return money.format_kronor(value)
+    return "\n".join(map(clean_line, value)) if one.type is Type.LINES else str(plain(value))
+
+
+def texts(group: Group, row: ImportRow) -> dict[str, str]:
+    """Return every field of a row as it stands on the page."""
+    return {
+        one.name: row.unread.get(one.name) or written(one, row.values.get(one.name))
+        for one in group.fields
+    }
+
+
+def day_of(text: str) -> date:
+    """Read a day, also the number that Excel shows for one when it has lost its format."""
+    if re.fullmatch(r"[3-5]\d{4}", text):
+        return date(1899, 12, 30) + timedelta(days=int(text))
+    return parsing.parse_date(text)
+
+
+_EITHER_WAY = re.compile(r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}")  # 10/1/2024
+_CONTROL = re.compile("[\x00-\x08\x0e-\x1f\x7f\ufffe\uffff]")
+_NO = {"", "nej", "n", "no", "false", "falskt", "0"}
+_EMPTY: Mapping[Type, Any] = {
+    **dict.fromkeys((Type.TEXT, Type.LONG, Type.EMAIL, Type.TELEPHONE), ""),
+    Type.LINES: (),
+    Type.YES: False,
+}
+_READERS: Mapping[Type, Callable[[str], Any]] = {
+    Type.TEXT: clean_line,
+    Type.LONG: clean_text,
+    Type.LINES: lambda text: tuple(filter(None, map(clean_line, text.split("\n")))),
+    Type.DAY: day_of,
+    Type.CLOCK: parsing.parse_time,
+    Type.WHOLE: lambda text: parsing.parse_integer(text.strip("§ ")),
+    Type.MONEY: parsing.parse_ore,
+    Type.YES: lambda text: key(text) not in _NO,
+    Type.EMAIL: parsing.parse_email,
+    Type.TELEPHONE: parsing.parse_phone,
+}
+
+
+def _typed(one: Field, text: str) -> Any:
+    if one.type is not Type.CHOICE:
+        return _READERS[one.type](text)
+    for value, words in one.choices.items():
+        if key(text) in {key(value), key(words)}:
+            return str(value)
+    raise parsing.ParseError(f"Det står ”{text}”. Välj i listan vad som menas.")
+
+
+def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
+    """Return a row with typed values, its faults named and no personnummer left (rule GDPR)."""
+    group = groups[row.group]
+    values, unread, faults, telephones = {}, {}, {}, []
+    doubts = dict(row.doubts)
+    for one, given in zip(group.fields, texts(group, row).values(), strict=True):
+        text = clean_text(_CONTROL.sub("", clean_text(given)))
+        if one.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
+            telephones.append(text)
+        else:
+            text = sensitive.mask_personal_numbers(text)
+        if one.type is Type.DAY and _EITHER_WAY.fullmatch(text):
+            doubts[one.name] = f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
+        values[one.name] = _EMPTY.get(one.type)
+        try:
+            if text:
+                values[one.name] = _typed(one, text)
+            elif one.required:
+                faults[one.name] = f"Fyll i {one.label[0].lower()}{one.label[1:]}."
+        except parsing.ParseError as error:
+            unread[one.name], faults[one.name] = text, str(error)
+    return replace(
+        row,
+        values=values,
+        unread=unread,
+        faults=faults,
+        read=_masked(row.read, telephones),
+        doubts=_masked_data(doubts),
+        extra=_masked_data(dict(row.extra)),
+        children=tuple(settled(groups, child) for child in row.children),
+    )
+
+
+def _masked(text: str, telephones: Sequence[str]) -> str:
+    for start, end in reversed(sensitive.personal_number_spans(text)):
+        if text[start:end] not in telephones:
+            text = f"{text[:start]}{sensitive.MASKED}{text[end:]}"
+    return text
+
+
+def _masked_data(data: Any) -> Any:
+    if isinstance(data, dict):
+        return {name: _masked_data(value) for name, value in data.items()}
+    if isinstance(data, list | tuple):
+        return [_masked_data(value) for value in data]
+    return sensitive.mask_personal_numbers(data) if isinstance(data, str) else data

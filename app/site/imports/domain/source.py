@@ -1,0 +1,232 @@
+"""Any file or pasted text in one plain shape: tables of cells, and paragraphs. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime, time
+from enum import StrEnum
+
+from app.kernel.text.cleaning import clean_text, fold_for_search
+from app.kernel.text.sensitive import MASKED, personal_number_spans
+
+Stored = str | int | float | bool | date | datetime | time | None
+SECRECY = re.compile(
+    r"\(sekretess|^sekretess(?:ärende)?(?:$|[:,.]| [-–])|sekretess(?:belag|marker|skydd|pröv)"
+    r"|(?:omfattas av|under|med) sekretess|sekretess (?:enligt|gäller|råder)|\bOSL\b"
+    r"|sekretesslag|2009:400|\bhemlig(?:t|a|stämpl\w*)?\b|konfidentiell"
+    r"|(?:ej|inte|icke) offentlig\b|[-–\[] ?sekretess\]?$"
+    r"|(?:lyckta|stängda) dörrar|skyddade? (?:identitet|personuppgift)|får (?:inte|ej) lämnas ut",
+    re.IGNORECASE | re.MULTILINE,
+)
+"""The ways in which offices say that something is secret (rule O3)."""
+_TELLING = 80  # rows; a document may have several pages before its first §
+
+
+class SourceFormat(StrEnum):
+    """What a source came as."""
+
+    WORKBOOK = "workbook"
+    WORD = "word"
+    PDF = "pdf"
+    TEXT = "text"  # also CSV, a calendar, and what is pasted
+
+
+@dataclass(frozen=True, slots=True)
+class SourceParagraph:
+    """A paragraph of Word, or one line of a PDF or of plain text; tabs and line breaks are kept.
+
+    ``label`` is what Word's numbering puts in front ("§ 4", "att", "-" for any bullet). ``wrapped``
+    says of a line in a PDF that it is so long that the next one may be the rest of it.
+    """
+
+    text: str
+    label: str = ""
+    bold: bool = False
+    heading: bool = False  # by its style
+    page: int = 0  # of a PDF, from 1
+    wrapped: bool = False
+    starts: tuple[float, ...] = ()  # in a PDF: where it begins, and each part after a tab
+
+    @property
+    def whole(self) -> str:
+        """Return it as it is read, a tab between label and text."""
+        return f"{self.label}\t{self.text}" if self.label else self.text
+
+
+@dataclass(frozen=True, slots=True)
+class SourceCell:
+    """``text`` is what a cell shows and ``value`` what a workbook stores in it.
+
+    A day is shown as 2025-02-14 whatever its format, but as 2025-02 where the format has no day.
+    """
+
+    text: str = ""
+    value: Stored = None
+    bold: bool = False
+    struck: bool = False  # through, or in a hidden row
+    paragraphs: tuple[SourceParagraph, ...] = ()  # in Word
+
+
+@dataclass(frozen=True, slots=True)
+class SourceLine:
+    """A row of a table that is not empty; ``number`` is its row in the file, from 1."""
+
+    number: int
+    cells: tuple[SourceCell, ...]
+
+    def at(self, column: int | None) -> SourceCell:
+        """Return the cell of a column, an empty one where there is none."""
+        return (
+            self.cells[column] if column is not None and column < len(self.cells) else SourceCell()
+        )
+
+    @property
+    def filled(self) -> list[str]:
+        """Return the texts of the cells that have one."""
+        return [cell.text for cell in self.cells if cell.text]
+
+    @property
+    def struck(self) -> bool:
+        """Say whether its first or second text is struck through, or the row is hidden."""
+        return any(cell.struck for cell in [one for one in self.cells if one.text][:2])
+
+    @property
+    def text(self) -> str:
+        """Return the row as people are shown what was read."""
+        return " | ".join(self.filled)
+
+
+@dataclass(frozen=True, slots=True)
+class SourceTable:
+    """A sheet, a table in Word, or text with separators. Cells merged downwards are repeated."""
+
+    lines: tuple[SourceLine, ...]
+    name: str = ""  # of a sheet
+    hidden: bool = False
+
+    def where(self, line: SourceLine) -> str:
+        """Return how people find a row: "Blad1, rad 7"."""
+        return f"{self.name}, rad {line.number}" if self.name else f"Rad {line.number}"
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """One file or one paste; no personnummer stands in its texts.
+
+    ``blocks`` are in the order of reading. Plain text is there line by line, and once more as a
+    table in ``separated`` when it has separators. A scanned PDF has no blocks.
+    """
+
+    name: str
+    form: SourceFormat
+    blocks: tuple[SourceParagraph | SourceTable, ...]
+    separated: SourceTable | None = None
+    margins: tuple[SourceParagraph, ...] = ()  # Word's headers and footers
+    raw: str = field(default="", repr=False)  # plain text with its white space, for a calendar
+
+    @property
+    def paragraphs(self) -> list[SourceParagraph]:
+        """Return what stands outside tables."""
+        return [block for block in self.blocks if isinstance(block, SourceParagraph)]
+
+    @property
+    def tables(self) -> list[SourceTable]:
+        """Return every table, and last the one that separators or tabs make of the paragraphs."""
+        found = [block for block in self.blocks if isinstance(block, SourceTable)]
+        if self.separated is not None:
+            return [*found, self.separated]
+        if any("\t" in one.text for one in self.paragraphs):
+            found.append(table_of(re.split(r"\t+", one.text) for one in self.paragraphs))
+        return found
+
+    @property
+    def text(self) -> str:
+        """Return all of it, a line for each paragraph and row, tabs between cells."""
+        return "\n".join(
+            block.whole
+            if isinstance(block, SourceParagraph)
+            else "\n".join("\t".join(line.filled) for line in block.lines)
+            for block in self.blocks
+        )
+
+    def beginning(self) -> Source:
+        """Return enough of it to tell what it is."""
+
+        def cut(table: SourceTable) -> SourceTable:
+            return replace(table, lines=table.lines[:_TELLING])
+
+        blocks = self.blocks[: _TELLING if self.form is SourceFormat.TEXT else _TELLING * 4]
+        return replace(
+            self,
+            blocks=tuple(cut(one) if isinstance(one, SourceTable) else one for one in blocks),
+            separated=self.separated and cut(self.separated),
+        )
+
+
+_A_NUMBER_S_NAME = re.compile(r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s?-?nr|födelsedat\w+)\b")
+_AS_A_TELEPHONE = re.compile(r"0\d{9}")
+_AT = re.compile(r"(?<=\w) ?[(\[](?:at|snabel-?a)[)\]] ?(?=[\w-]+\.\w)")  # as on the web
+_NEAR = 20  # characters in which a word names the number after it
+_SLASHED = re.compile(r"^(\d\d?)/(\d\d?)/(\d{4})\b")
+_MONTHS = 12
+_WHOLE = re.compile(r"^(\d+)\.0$")  # as programs write a whole number
+_HARD_SPACES = str.maketrans("\u00a0\u2007\u202f", "   ")
+
+
+def kept(text: str) -> str:
+    """Return text as a source has it: clean, and without personnummer (rule GDPR).
+
+    One mobile number in ten passes for a personnummer when it is written in one piece. Those stay
+    until it is known which field they belong to.
+    """
+    text = _AT.sub("@", clean_text(text))
+    for start, end in reversed(personal_number_spans(text)):
+        named = _A_NUMBER_S_NAME.search(text[max(0, start - _NEAR) : start].lower())
+        if named or not _AS_A_TELEPHONE.fullmatch(text, start, end):
+            text = f"{text[:start]}{MASKED}{text[end:]}"
+    return text
+
+
+def table_of(
+    rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, hidden: bool = False
+) -> SourceTable:
+    """Return rows as a table; a column of personnummer is masked however they are written."""
+    lines: list[SourceLine] = []
+    masked: set[int] = set()
+    for number, row in enumerate(rows, start=1):
+        cells = [_kept_cell(one, masked=column in masked) for column, one in enumerate(row)]
+        masked |= {n for n, one in enumerate(cells) if _A_NUMBER_S_NAME.match(one.text.lower())}
+        if any(one.text for one in cells):
+            lines.append(SourceLine(number, tuple(cells)))
+    return SourceTable(_days_in_order(lines), kept(name), hidden)
+
+
+def _days_in_order(lines: Sequence[SourceLine]) -> tuple[SourceLine, ...]:
+    """Put the year first where some days can only be month first, and none only day first."""
+    days = [found for line in lines for one in line.cells if (found := _SLASHED.match(one.text))]
+    first, second = (max((int(one[n]) for one in days), default=0) for n in (1, 2))
+    if not first <= _MONTHS < second:
+        return tuple(lines)
+
+    def turned(cell: SourceCell) -> SourceCell:
+        text = _SLASHED.sub(lambda day: f"{day[3]}-{day[1]:0>2}-{day[2]:0>2}", cell.text)
+        return cell if text == cell.text else replace(cell, text=text, value=text)
+
+    return tuple(replace(line, cells=tuple(map(turned, line.cells))) for line in lines)
+
+
+def _kept_cell(given: SourceCell | str, *, masked: bool) -> SourceCell:
+    cell = SourceCell(given) if isinstance(given, str) else given
+    digits = sum(map(str.isdecimal, cell.text))
+    if masked and digits >= len("800101"):
+        return SourceCell(MASKED)
+    text = kept(_WHOLE.sub(r"\1", cell.text)).translate(_HARD_SPACES)
+    same = MASKED not in text and not isinstance(cell.value, str | None)
+    return replace(cell, text=text, value=cell.value if same else text or None)
+
+
+def key(text: str) -> str:
+    """Return a name as names are compared: "Fr.o.m." and "FR O M" are both "from"."""
+    return re.sub(r"[^\w§]|_", "", fold_for_search(text).casefold())

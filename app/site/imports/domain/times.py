@@ -1,0 +1,114 @@
+"""Days, periods and hours where they stand in running text. Pure.
+
+The patterns are for text that has been through :func:`flat`; ``kernel.reading`` reads their finds.
+"""
+
+import re
+from calendar import monthrange
+from collections.abc import Callable
+from datetime import date, time
+from typing import TypeVar
+
+from app.kernel.text import parsing
+from app.kernel.text.cleaning import fold_for_search
+
+T = TypeVar("T")
+
+_YEAR = r"20\d\d"
+_MONTH = (
+    r"(?:jan(?:uari)?|feb(?:r|ruari)?|mars?|apr(?:il)?|ma[jy]|juni?|juli?|aug(?:usti)?"
+    r"|sep(?:t|tember)?|o[kc]t(?:ober)?|nov(?:ember)?|dec(?:ember)?)\b"
+)
+_DAY = (
+    rf"{_YEAR}[-./]\d\d?[-./]\d\d?|\d\d?[./]\d\d?[./]{_YEAR}"
+    rf"|\d\d?/\d\d?(?:[ -]{_YEAR}(?![-/:]\d\d?\b(?!/))|(?: -|-|/)\d\d(?![/.:\d]))?"
+    r"|[12]\d-[01]\d-[0-3]\d|(?:20)?[12]\d(?:0[1-9]|1[0-2])[0-3]\d(?! ?(?:t?kr|:-))"
+    rf"|\d\d?(?::[ae])?[ -]?{_MONTH}(?:\.?[ -]{_YEAR})?"
+)
+_WEEKDAY = r"(?:mån?|tis?|ons?|to(?:rs?)?|fre?|lör?|sön?)(?:dag(?:en)?)?\b\.?,? (?:den )?"
+_UNTIL = r" ?(?:--?|till och med|t\.? ?o\.? ?m\.?|till|och) ?(?:den )?"
+_POINT = rf"{_DAY}|{_MONTH}(?:\.? {_YEAR})?|{_YEAR}-[01]\d|{_YEAR}"
+_CLOCK = r"\d\d?(?:[.:]\d\d){0,2}(?: ?[ap]m\b)?"
+
+YEAR = re.compile(rf"(?<![\d/-]){_YEAR}(?![\d/-])")
+MONTH = re.compile(rf"{_MONTH}\.?", re.IGNORECASE)
+DAY = re.compile(
+    rf"(?<![\w/])(?P<weekday>{_WEEKDAY})?(?:den )?(?:(?P<first>\d\d?)-(?=\d\d?[ /]))?"
+    rf"(?P<day>{_DAY})(?!\d)",
+    re.IGNORECASE,
+)
+PERIOD = re.compile(rf"(?<![\w/])({_POINT}){_UNTIL}({_POINT})(?![\d/])", re.IGNORECASE)
+_HOURS = re.compile(
+    rf"(?:\bkl(?:ockan)?\.? ?|(?<![\w.:])(?=\d\d?[.:]\d\d|\d\d? ?- ?\d\d?\b(?! år)))"
+    rf"({_CLOCK}|\d{{4}})(?:(?: ?(?:-|till) ?|\t(?=\d\d?[.:]))"
+    rf"(?:ca\.? )?({_CLOCK}|\d{{4}}))?(?!\d)",
+    re.IGNORECASE,
+)
+_A_HOUSE = re.compile(r"(?:gatan|vägen|gränd|torget|plan|rum|sal) $", re.IGNORECASE)
+_BEFORE_IT = re.compile(r"\b(?:kaffe|fika|samling)(?: från)? $", re.IGNORECASE)
+_NOON = 12
+
+
+def flat(text: str) -> str:
+    """Return text with one sort of dash and of space; tabs and line breaks are kept."""
+    return re.sub(r"[^\S\t\n]+", " ", fold_for_search(text)).strip()
+
+
+def or_text(read: Callable[[str], T], text: str) -> T | str:
+    """Return what a reader makes of a text, or the text, whose fault the page will name."""
+    try:
+        return read(text)
+    except parsing.ParseError:
+        return text
+
+
+def year_in(*texts: str) -> int | None:
+    """Return the year that the first text to name just one names."""
+    named = (set(YEAR.findall(text.replace("_", " "))) for text in texts)
+    return next((int(*years) for years in named if len(years) == 1), None)
+
+
+def day(text: str, year: int | None = None) -> date | str:
+    """Return the day that a text is, in ``year`` when it names none."""
+    whole = f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text  # as Excel shows it
+    return or_text(lambda typed: parsing.parse_date(typed, year=year), whole)
+
+
+def bound(text: str, *, last: bool, year: int | None = None) -> date | str:
+    """Return a day, or the first or the ``last`` day of a month or a year."""
+    if re.fullmatch(_YEAR, text):
+        return date(int(text), 12, 31) if last else date(int(text), 1, 1)
+    in_digits = re.fullmatch(rf"{_YEAR}-\d\d", text)
+    if not in_digits and not re.match(_MONTH, text, re.IGNORECASE):
+        return day(text, year)
+    first = day(f"{text}-01" if in_digits else f"1 {text}", year)
+    if isinstance(first, str):
+        return text
+    return first.replace(day=monthrange(first.year, first.month)[1]) if last else first
+
+
+def period(found: re.Match[str]) -> tuple[date | str, date | str]:
+    """Return the first and the last day of what PERIOD has found; one year may stand for both."""
+    ends_on = bound(found[2], last=True, year=year_in(found[1]))
+    year = ends_on.year if isinstance(ends_on, date) else None
+    return bound(found[1], last=False, year=year), ends_on
+
+
+def clock(text: str) -> time | str:
+    """Return the time of day that a text is, also as Outlook in English writes it."""
+    typed, half = re.subn(r" ?[ap]m$", "", text.lower())
+    read = or_text(parsing.parse_time, typed)
+    if half and isinstance(read, time):
+        return read.replace(hour=read.hour % _NOON + _NOON * text.lower().endswith("pm"))
+    return read
+
+
+def hours(text: str) -> tuple[time | str, time | str, str]:
+    """Return from when and to when a text says, "" for what it does not, and the rest of it."""
+    for found in _HOURS.finditer(text):
+        if _BEFORE_IT.search(text[: found.start()]):
+            continue
+        if not _A_HOUSE.search(text[: found.start()]) or not found[0][0].isdigit():
+            rest = f"{text[: found.start()]}\t{text[found.end() :]}"
+            return clock(found[1]), clock(found[2]) if found[2] else "", rest
+    return "", "", text

@@ -1,0 +1,117 @@
+"""Forms of moving in: what is brought, and the fields of one row that was understood."""
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from flask import request
+from wtforms import BooleanField, MultipleFileField, SelectField, StringField, TextAreaField
+from wtforms.form import BaseForm
+from wtforms.validators import Optional
+
+from app.kernel.database import editing
+from app.kernel.http.forms import Form
+from app.kernel.text.cleaning import clean_text
+from app.site.imports import documents
+from app.site.imports.domain.moves import RowCorrection
+from app.site.imports.domain.rows import Field, Group, ImportRow, Type, texts
+from app.site.imports.services import KINDS
+
+LEFT_OUT = "left_out"
+_PREFIX = "r"
+
+
+class BringForm(Form):
+    """Files, a folder, or pasted text."""
+
+    files = MultipleFileField(
+        "Filer", description="Excel, Word, PDF, CSV, text eller kalender, högst 25 MB var."
+    )
+    folder = MultipleFileField("Eller en hel mapp")
+    text = TextAreaField(
+        "Eller klistra in",
+        description="Rader från Excel, en tabell från Word eller adressraden från Outlook.",
+    )
+    kind = SelectField(
+        "Vad det är",
+        [Optional()],
+        choices={"": "Låt Klubba känna igen det"} | {k.name: k.label for k in KINDS.values()},
+    )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.kind.flags.optional = False  # it has an answer from the start
+
+    def brought(self) -> Iterator[tuple[str, bytes]]:
+        """Yield name and content of each file, and of the pasted text."""
+        for file in (*request.files.getlist("files"), *request.files.getlist("folder")):
+            if file.filename and not documents.is_left_over(file.filename):
+                yield file.filename, file.read()
+        if (self.text.data or "").strip():
+            yield documents.PASTED, (self.text.data or "").encode()
+
+    def left_behind(self) -> Iterator[tuple[str, int]]:
+        """Yield name and size of a file that the script found too large to send."""
+        if said := re.fullmatch(r"([0-9]{1,15}) (.+)", request.form.get("too_large", "")):
+            yield said[2], int(said[1])
+
+
+def _control(one: Field, text: str, doubt: str) -> Any:
+    told: dict[str, Any] = {"label": one.label, "description": doubt}
+    if one.type is Type.YES:
+        return BooleanField(default=bool(text), render_kw={"value": "ja"}, **told)
+    if one.type is Type.CHOICE:
+        unread = {} if text in {"", *one.choices} else {text: f"Står i filen: {text}"}
+        return SelectField(
+            choices={"": "Inte angivet", **one.choices, **unread}, default=text, **told
+        )
+    if one.type in {Type.LONG, Type.LINES}:
+        return TextAreaField(default=text, render_kw={"rows": 2}, **told)
+    suggests = {"list": f"forslag-{one.suggests}"} if one.suggests else {}
+    return StringField(default=text, render_kw={"autocomplete": "off", **suggests}, **told)
+
+
+def field_id(place: str, name: str = "") -> str:
+    """Return the id of a row's field on the page, or of the row."""
+    return f"{_PREFIX}{place}.{name}" if name else f"{_PREFIX}{place}"
+
+
+def row_form(group: Group, row: ImportRow, place: str) -> BaseForm:
+    """Return a row's fields as the draft has them, with doubts as help and faults as errors."""
+    shown = texts(group, row)
+    fields = {
+        one.name: _control(one, shown[one.name], row.doubts.get(one.name, ""))
+        for one in group.fields
+    }
+    fields[LEFT_OUT] = BooleanField("Ta inte med", default=row.left_out)
+    form = BaseForm(fields, prefix=field_id(place) + ".")
+    form.process()
+    for name in row.faults.keys() & shown.keys():
+        form[name].errors = [row.faults[name]]
+    return form
+
+
+def corrections(sent: Mapping[str, str]) -> dict[str, RowCorrection]:
+    """Return what was sent for each row, by its place; a box that is not ticked sends nothing."""
+    rows: dict[str, dict[str, str]] = {}
+    for name, text in sent.items():
+        place, dot, field = name.removeprefix(_PREFIX).partition(".")
+        if dot:
+            rows.setdefault(place, {})[field] = text
+    return {place: _correction(values) for place, values in rows.items()}
+
+
+def marks(group: Group, row: ImportRow) -> str:
+    """Return what tells later which of a row's fields were left as the page showed them."""
+    shown = texts(group, row) | {LEFT_OUT: "y" * row.left_out}
+    return " ".join(_mark(name, text) for name, text in shown.items())
+
+
+def _mark(name: str, text: str) -> str:
+    return f"{name}:{editing.content_version(clean_text(text)):x}"
+
+
+def _correction(values: Mapping[str, str]) -> RowCorrection:
+    shown = {mark.partition(":")[0]: mark for mark in values.get("shown", "").split()}
+    same = frozenset(k for k, mark in shown.items() if _mark(k, values.get(k, "")) == mark)
+    return RowCorrection(values, None if LEFT_OUT in same else LEFT_OUT in values, same)

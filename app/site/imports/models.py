@@ -1,0 +1,52 @@
+"""Rows about imports: each one with what it made, and its files until it is saved."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import ForeignKey, LargeBinary
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.kernel.database.counters import prevent_id_reuse
+from app.kernel.database.db import Base, enum_check
+from app.site.imports.domain.moves import MoveState
+
+
+class Move(Base):
+    """One import: some files that are saved together."""
+
+    __tablename__ = "move"
+    __table_args__ = (enum_check("state", MoveState),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    state: Mapped[MoveState] = mapped_column(default=MoveState.DRAFT)
+    user_id: Mapped[int | None] = mapped_column(ForeignKey("user_account.id"))  # None: a command
+    changed_at: Mapped[datetime]
+    trouble: Mapped[str] = mapped_column(default="")  # why the worker could not save it
+    # The keys of the rows that it added, by table; those of the log too.
+    made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
+
+    parts: Mapped[list[MovePart]] = relationship(
+        order_by="MovePart.id", cascade="all, delete-orphan"
+    )
+
+
+class MovePart(Base):
+    """One file or paste. ``rows`` and ``content`` are emptied when the import is saved."""
+
+    __tablename__ = "move_part"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    move_id: Mapped[int] = mapped_column(ForeignKey("move.id"), index=True)
+    name: Mapped[str]
+    kind: Mapped[str]  # empty when nothing could be read
+    refusal: Mapped[str] = mapped_column(default="")  # why not
+    rows: Mapped[list[Any]] = mapped_column(default=list, deferred=True)
+    content: Mapped[bytes] = mapped_column(LargeBinary, default=b"", deferred=True)
+    saved: Mapped[int] = mapped_column(default=0)
+    known: Mapped[int] = mapped_column(default=0)  # rows that were there already
+    made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)  # its share
+
+
+prevent_id_reuse(Move)

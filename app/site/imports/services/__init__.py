@@ -1,0 +1,14 @@
+"""Everything that can be done with an import, and the kinds that there are."""
+
+from app.site.imports.services import calendar, initiatives, minutes, people, register
+from app.site.imports.services.kind import Kind
+
+# In the order in which they are saved: the later ones refer to the earlier.
+_IN_ORDER: tuple[Kind, ...] = (
+    people.KIND,
+    register.KIND,
+    minutes.KIND,
+    initiatives.KIND,
+    calendar.KIND,
+)
+KINDS = {kind.name: kind for kind in _IN_ORDER}

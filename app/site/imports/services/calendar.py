@@ -1,0 +1,58 @@
+"""The year's meetings go into the year's plan; they take no case number until it is adopted."""
+
+from collections.abc import Iterator
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.meetings.calendar import queries as plans
+from app.meetings.calendar import services as calendar_services
+from app.meetings.legacy_minutes import queries as legacy_minutes
+from app.site.imports.domain import calendar
+from app.site.imports.domain.rows import ImportRow
+from app.site.imports.services.kind import Kind, Made, Saving
+
+
+def _known(saving: Saving, row: ImportRow) -> str:
+    session, year = saving.session, row["held_on"].year
+    board = association.board(session).id
+    if any(
+        (one.body_id, one.held_on) == (board, row["held_on"])
+        for one in legacy_minutes.listed(session)
+    ):
+        return f"Sammanträdet {row['held_on']} har hållits, och protokollet är inflyttat."
+    plan = plans.plan(session, body_id=board, year=year)
+    for day in plans.days(session, plan, body_id=board, year=year):
+        hours = day.hours
+        if hours.held_on == row["held_on"] and (
+            hours.starts_at == row["starts_at"]
+            or max(hours.starts_at, row["starts_at"]) < min(hours.ends_at, row["ends_at"])
+        ):
+            return f"Sammanträdet {hours.held_on} finns redan i årsplanen."
+    return ""
+
+
+def _save(saving: Saving, row: ImportRow) -> None:
+    board = association.board(saving.session).id
+    facts = calendar_services.DayFacts(**row.values)
+    calendar_services.bring_day(saving.session, actor=saving.actor, body_id=board, facts=facts)
+
+
+def _in_the_way(session: Session, made: Made) -> Iterator[str]:
+    for day in plans.become_meetings(session, made.get("planned_meeting", ())):
+        yield f"Dagen {day} har blivit ett sammanträde. Ställ in det om det inte ska hållas."
+
+
+KIND = Kind(
+    name="calendar",
+    label="Årets sammanträden",
+    hint="En kalender från Outlook, eller en lista med dag, tid och plats.",
+    groups=calendar.GROUPS,
+    read=calendar.read,
+    recognise=calendar.recognise,
+    as_json=calendar.as_json,
+    known=_known,
+    save=_save,
+    in_the_way=_in_the_way,
+    shown_at="planning.latest",
+)

@@ -1,0 +1,71 @@
+"""What one kind of thing to move in consists of. Page, command and taking back are common."""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.site.imports.domain.rows import Context, Group, ImportRow, settled
+from app.site.imports.domain.source import Source
+
+Made = Mapping[str, Sequence[int]]
+"""The ids of the rows that an import has added, by table."""
+
+
+@dataclass(frozen=True, slots=True)
+class Saving:
+    """With whom and from where a row is saved; ``content`` is the file, if the kind keeps it."""
+
+    session: Session
+    actor: Actor | None
+    name: str
+    content: bytes = b""
+
+
+@dataclass(frozen=True, slots=True)
+class Kind:
+    """People, minutes, the register, initiatives or the calendar.
+
+    Attributes:
+        name: the word after ``klubba import``.
+        label: what the page calls it.
+        hint: one sentence on what such a file is.
+        groups: its sorts of rows, children too.
+        read: the rows that a source gives; none when it holds nothing of the kind.
+        recognise: how sure it is, from 0 to 1, that a source is of this kind.
+        as_json: what ``--check --json`` prints of one source's settled rows.
+        known: says in a sentence that a row is there already, and it is skipped; else "".
+        save: saves one settled row with its children, or raises DomainError. Every row that it
+            adds to the database is noted, and is removed when the import is taken back.
+        keeps_file: whether the file itself is handed to ``save``.
+        in_the_way: sentences on what builds on an import, beyond the rows that refer to what it
+            made and what the log says has been done with it since.
+        take_back: what must be done before those rows are removed, such as turning a counter back.
+        shown_at: the endpoint where the result is seen.
+    """
+
+    name: str
+    label: str
+    hint: str
+    groups: tuple[Group, ...]
+    read: Callable[[Source, Context], Iterable[ImportRow]]
+    recognise: Callable[[Source], float]
+    as_json: Callable[[Sequence[ImportRow]], dict[str, Any]]
+    known: Callable[[Saving, ImportRow], str]
+    save: Callable[[Saving, ImportRow], None]
+    keeps_file: bool = False
+    in_the_way: Callable[[Session, Made], Iterable[str]] = lambda *_: ()
+    take_back: Callable[[Session, Actor | None, Made], None] = lambda *_: None
+    shown_at: str = ""
+
+    @property
+    def by_name(self) -> dict[str, Group]:
+        """Return the groups by their names."""
+        return {group.name: group for group in self.groups}
+
+    def rows(self, source: Source, context: Context) -> list[ImportRow]:
+        """Return what a source gives, settled."""
+        groups = self.by_name
+        return [settled(groups, row) for row in self.read(source, context)]

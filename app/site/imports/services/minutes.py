@@ -1,0 +1,83 @@
+"""Earlier minutes: the file goes into the register, and the series of §§ goes on after it."""
+
+from functools import partial
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import counters
+from app.meetings.legacy_minutes import queries as legacy_minutes
+from app.meetings.legacy_minutes import services as keeping
+from app.meetings.minutes import queries as own
+from app.meetings.minutes.domain.terms import counter_name, series_of
+from app.site.imports.domain import minutes, source
+from app.site.imports.domain.rows import ImportRow
+from app.site.imports.services.kind import Kind, Made, Saving
+
+
+def _body_id(session: Session, row: ImportRow) -> int:
+    bodies = association.bodies(session)
+    for body in bodies:
+        if source.key(body.name) == source.key(row["body"]):
+            return body.id
+    known = ", ".join(body.name for body in bodies)
+    raise DomainError("moving_in.minutes_body", field="body", body=row["body"], known=known)
+
+
+def _known(saving: Saving, _row: ImportRow) -> str:
+    found = legacy_minutes.with_file(saving.session, saving.content)
+    return f"Filen finns redan, som protokoll från {found.held_on}." if found else ""
+
+
+def _save(saving: Saving, row: ImportRow) -> None:
+    session, facts = saving.session, minutes.facts_of(row)
+    body_id, year = _body_id(session, row), facts.held_on.year
+    series = counter_name(series_of(body_id, year))
+    counters.lock(session, series)  # no § is given between the question and the answer
+    numbers = {one.number for one in facts.paragraphs}
+    if given := numbers & own.numbers_in(session, body_id, year):
+        raise DomainError(
+            "moving_in.minutes_number", number=min(given), body=row["body"], year=year
+        )
+    keeping.keep(
+        session,
+        actor=saving.actor,
+        body_id=body_id,
+        facts=facts,
+        filename=saving.name,
+        content=saving.content,
+    )
+    counters.continue_from(session, series, _highest(session, body_id, year))
+
+
+def _highest(session: Session, body_id: int, year: int) -> int:
+    borne = legacy_minutes.numbers(session, body_id, year) | own.numbers_in(session, body_id, year)
+    return max(borne, default=0)
+
+
+def _take_back(session: Session, _actor: Actor | None, made: Made) -> None:
+    found = [legacy_minutes.minutes(session, one) for one in made.get("earlier_minutes", ())]
+    series = sorted({(one.body_id, one.held_on.year) for one in found})
+    for one in found:
+        session.delete(one)
+    for body_id, year in series:
+        name = counter_name(series_of(body_id, year))
+        counters.release_imported(session, name, partial(_highest, session, body_id, year))
+
+
+KIND = Kind(
+    name="minutes",
+    label="Tidigare protokoll",
+    hint="Justerade protokoll i Word eller PDF, en fil för varje sammanträde.",
+    groups=minutes.GROUPS,
+    read=minutes.read,
+    recognise=minutes.recognise,
+    as_json=minutes.as_json,
+    known=_known,
+    save=_save,
+    keeps_file=True,
+    take_back=_take_back,
+    shown_at="minutes.latest_decisions",
+)

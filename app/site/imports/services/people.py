@@ -1,0 +1,113 @@
+"""People and seats: saved through the same services as when they are typed one by one."""
+
+from collections.abc import Iterator
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts.services import PersonFacts
+from app.association.organisation import queries as association
+from app.association.organisation import services as associations
+from app.association.organisation.domain import BodyKind
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.site.imports.domain import mentions, people
+from app.site.imports.domain.rows import ImportRow
+from app.site.imports.queries import context
+from app.site.imports.services.kind import Kind, Made, Saving
+
+
+def _facts(row: ImportRow) -> PersonFacts:
+    return PersonFacts(row["given_name"], row["family_name"], row["email"], row["telephone"])
+
+
+def _body_name(session: Session, row: ImportRow) -> str | None:
+    if row["role"] in people.OUTSIDE:
+        return None
+    known = context(session)
+    return mentions.body_named(row["body"] or known.board, known)
+
+
+def _known(saving: Saving, row: ImportRow) -> str:
+    """Say that the person is there, with a seat in the same body on some of the same days."""
+    session, facts = saving.session, _facts(row)
+    person = accounts.same_person(session, facts.name, facts.email)
+    if person is None:
+        return ""
+    if not row["role"]:
+        return f"{person.name} finns redan i personregistret."
+    body, first = _body_name(session, row), row["valid_from"] or clock.today()
+    first = min(first, row["valid_to"] or first)
+    for seat in association.every_seat_of(session, person.id):
+        meets = first <= (seat.valid_to or first) and seat.valid_from <= (
+            row["valid_to"] or seat.valid_from
+        )
+        if meets and seat.body_name == body and (body or seat.role == row["role"]):
+            return f"{person.name} är redan {seat.role_word} {seat.span}. Det ändras inte."
+    return ""
+
+
+def _save(saving: Saving, row: ImportRow) -> None:
+    session, actor = saving.session, saving.actor
+    person_id = associations.person_for(session, actor=actor, facts=_facts(row))
+    if not row["role"]:
+        return
+    role, body_id = Role(row["role"]), None
+    if name := _body_name(session, row):
+        there = (body for body in association.bodies(session) if body.name == name)
+        body = next(there, None) or associations.add_body(
+            session, actor=actor, name=name, kind=people.body_kind(name)
+        )
+        body_id = body.id
+        if body.kind is BodyKind.PREPARATORY and role is Role.REGULAR:
+            role = Role.MEMBER
+    values = associations.SeatValues(
+        person_id,
+        role,
+        valid_from=row["valid_from"] or clock.today(),
+        valid_to=row["valid_to"],
+        body_id=body_id,
+        member_organisation_id=_member(saving, row["member_organisation"]),
+        order_of_call=max(row["order_of_call"] or 0, 0),
+    )
+    try:
+        associations.add_seat(session, actor=actor, values=values)
+    except DomainError as error:
+        error.field = error.field and error.field.removesuffix("_id")
+        raise
+
+
+def _member(saving: Saving, written: str) -> int | None:
+    if not written:
+        return None
+    name = mentions.member_named(written, context(saving.session))
+    for member in association.members(saving.session):
+        if member.name == name:
+            return member.id
+    party = people.party_type(name)
+    if party is None:
+        raise DomainError("moving_in.no_such_member", field="member_organisation", name=name)
+    return associations.add_member(
+        saving.session, actor=saving.actor, name=name, party_type=party
+    ).id
+
+
+def _in_the_way(session: Session, made: Made) -> Iterator[str]:
+    for name in associations.used_seats(session, made.get("seat", ())):
+        yield f"{name} har kallats, deltagit eller arbetat med stöd av sitt uppdrag."
+
+
+KIND = Kind(
+    name="people",
+    label="Personer och platser",
+    hint="En lista över styrelsen, med namn, uppdrag, medlem och e-postadress.",
+    groups=(people.SEATS, people.VACANT),
+    read=people.read,
+    recognise=people.recognise,
+    as_json=people.as_json,
+    known=_known,
+    save=_save,
+    in_the_way=_in_the_way,
+    shown_at="accounts.people",
+)

@@ -1,0 +1,203 @@
+"""Saving an import, all or nothing, with a note of every row that it adds."""
+
+import logging
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+from sqlalchemy import event
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts.services.sessions import actor_of
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, format_error, format_reasons
+from app.kernel.core.settings import settings
+from app.kernel.database import audit_log, db, outages, storage
+from app.kernel.text.swedish import join_words, pluralize
+from app.site.imports import queries
+from app.site.imports.domain import moves
+from app.site.imports.models import Move, MovePart
+from app.site.imports.services.drafting import draft, in_order
+from app.site.imports.services.kind import Kind, Saving
+
+log = logging.getLogger(__name__)
+note = audit_log.Recorder("moving_in")
+
+Refusals = Mapping[tuple[int, int], Mapping[str, str]]
+"""By part and row: the sentence for each field, "" for the whole row."""
+
+_TOLD_EVERY = 25  # rows
+
+
+class RowsRefusedError(DomainError):
+    """Some rows cannot be saved, so none is."""
+
+    def __init__(self, refusals: Refusals) -> None:
+        super().__init__("moving_in.rows_refused")
+        self.refusals = refusals
+
+
+@contextmanager
+def noting(session: Session) -> Iterator[dict[str, list[Any]]]:
+    """Give the keys, by table, of the rows that are added inside the block."""
+    made: dict[str, list[Any]] = {}
+
+    def notice(_session: Session, _context: object) -> None:
+        for row in session.new:
+            if not queries.follows_by_itself(row.__table__.name):
+                made.setdefault(row.__table__.name, []).append(queries.key_of(row))
+
+    session.flush()
+    event.listen(session, "after_flush", notice)
+    try:
+        yield made
+        session.flush()
+    finally:
+        event.remove(session, "after_flush", notice)
+
+
+def size(move: Move) -> int:
+    """Return how many rows a draft has, children not counted."""
+    return sum(len(part.rows) for part in move.parts)
+
+
+def ask(session: Session, *, actor: Actor, move_id: int) -> None:
+    """Save a draft at once, or leave a long one to the worker.
+
+    Raises:
+        DomainError: it is no draft, or has nothing to save.
+        RowsRefusedError: with every row that cannot be saved.
+    """
+    move = draft(session, move_id)
+    move.user_id = actor.user_id
+    work = sum(1 + len(row["children"]) for part in move.parts for row in part.rows)
+    if work <= moves.AT_ONCE:
+        save(session, actor=actor, move=move)
+    else:
+        move.state = moves.MoveState.SAVING
+
+
+def save(
+    session: Session,
+    *,
+    actor: Actor | None,
+    move: Move,
+    advanced: Callable[[int], None] = lambda _done: None,
+) -> None:
+    """Save every row that is not left out or there already; ``advanced`` hears of each."""
+    queries.move(session, move.id, locked=True)
+    refusals: dict[tuple[int, int], Mapping[str, str]] = {}
+    done, shares = count(1), {}
+    with noting(session) as made:
+        for part, kind in in_order(move):
+            with noting(session) as part_made:
+                refusals |= _save_part(session, actor, part, kind, lambda: advanced(next(done)))
+            shares[part] = part_made
+        if refusals:
+            raise RowsRefusedError(refusals)
+        if not any(part.saved or part.known for part in move.parts):
+            raise DomainError("moving_in.nothing_to_save")
+        saved = sum(part.saved for part in move.parts)
+        note(session, actor, move, "save", f"flyttade in {brought(move)}", rows=saved)
+    move.state, move.made = moves.MoveState.SAVED, made
+    for part in move.parts:
+        part.rows, part.content, part.made = [], b"", shares.get(part, {})
+
+
+def _save_part(
+    session: Session, actor: Actor | None, part: MovePart, kind: Kind, advance: Callable[[], None]
+) -> Refusals:
+    """Save a file's rows; all are tried, so that every refusal is told at once."""
+    saving, groups = Saving(session, actor, part.name, part.content), kind.by_name
+    refusals: dict[tuple[int, int], Mapping[str, str]] = {}
+    for n, data in enumerate(part.rows):
+        advance()
+        row = moves.restored(groups, {**data, "refused": {}})
+        if not moves.to_save(groups, row):
+            continue
+        try:
+            if any(moves.faults(groups, row)):
+                refusals[part.id, n] = {}
+            elif kind.known(saving, row):
+                part.known += groups[row.group].counted
+            else:
+                kind.save(saving, row)
+                part.saved += groups[row.group].counted
+        except DomainError as error:
+            name = error.field if error.field in row.values else ""
+            refusals[part.id, n] = {name or "": " ".join(format_reasons(error))}
+    return refusals
+
+
+def brought(move: Move) -> str:
+    """Return what an import held, for the log; a file's name may tell too much."""
+    rows: Counter[str] = Counter()
+    for part, kind in in_order(move):
+        rows[kind.label.lower()] += part.saved
+    return join_words(
+        [f"{label} ({pluralize(n, 'en ny rad', 'nya rader')})" for label, n in rows.items()]
+    )
+
+
+def keep_refusals(session: Session, *, move_id: int, error: DomainError) -> None:
+    """Make it a draft again that shows why it was not saved."""
+    move = queries.move(session, move_id, locked=True)
+    if move.state not in {moves.MoveState.DRAFT, moves.MoveState.SAVING}:
+        return
+    refusals = error.refusals if isinstance(error, RowsRefusedError) else {}
+    move.state, move.trouble = moves.MoveState.DRAFT, format_error(error)
+    for part in move.parts:
+        part.rows = [
+            {**row, "refused": refusals.get((part.id, n), {})} for n, row in enumerate(part.rows)
+        ]
+
+
+def _progress_file(move_id: int) -> Path:
+    """Return where the worker says how far it has come: its transaction shows nothing yet."""
+    return settings().storage_dir / f".move-{move_id}"
+
+
+def progress(move_id: int) -> int:
+    """Return how many rows the worker has been through."""
+    with suppress(OSError, ValueError):
+        return int(_progress_file(move_id).read_text())
+    return 0
+
+
+def save_next() -> None:
+    """Save the import that has waited longest. A worker that is killed has saved none of it."""
+    with db.new_session(read_only=True) as session:
+        waiting = [one.id for one in queries.moves(session, moves.MoveState.SAVING)]
+    if not waiting:
+        return
+    move_id = waiting[-1]
+    try:
+        _save_waiting(move_id)
+    except Exception as error:
+        if outages.explain_error(error, None):  # the server lacks something: tried again next round
+            raise
+        if not isinstance(error, DomainError):
+            log.exception("Inflyttning %s kunde inte sparas.", move_id)
+        why = error if isinstance(error, DomainError) else DomainError("moving_in.failed")
+        with db.new_transaction() as session:
+            keep_refusals(session, move_id=move_id, error=why)
+    finally:
+        _progress_file(move_id).unlink(missing_ok=True)
+
+
+def _save_waiting(move_id: int) -> None:
+    def advanced(done: int) -> None:
+        if done % _TOLD_EVERY == 0:
+            with suppress(OSError):
+                storage.make_directory(settings().storage_dir)  # a new installation has none
+                _progress_file(move_id).write_text(str(done))
+
+    with db.new_transaction() as session:
+        move = queries.move(session, move_id, locked=True)
+        if move.state is moves.MoveState.SAVING:
+            actor = actor_of(accounts.user(session, db.or_404(move.user_id)))
+            save(session, actor=actor, move=move, advanced=advanced)

@@ -1,0 +1,315 @@
+"""Where a person is named in what is stored, and what the copy says of it (rule GDPR). Pure."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from app.association.organisation.domain import ROLE_WORDS
+from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS
+from app.funding.applications import domain
+from app.funding.applications.domain import PART_WORDS, form
+from app.kernel.core.actor import is_office, is_signed_in, permission
+from app.meetings.agenda.domain import ANSWER_WORDS
+from app.meetings.minutes.domain.ballots import CHOICE_WORDS
+from app.meetings.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Held:
+    """Rows about somebody: a table, the column that says who, and what is told of each row.
+
+    ``fields`` gives columns their Swedish names. ``about`` names tables that say what a row belongs
+    to. ``private`` is what nobody else may read, the office neither.
+    """
+
+    table: str
+    by: str
+    fields: Mapping[str, str]
+    about: tuple[str, ...] = ()
+    private: bool = False
+    alone: str = ""  # what the first of ``about`` is called when nothing else is told
+
+
+@dataclass(frozen=True, slots=True)
+class Told:
+    """One row of the copy: the part it stands under, and what it says, each with its name."""
+
+    heading: str
+    facts: tuple[tuple[str, Any], ...]
+
+
+ABOUT = {  # what names a row, and what it is called before the name
+    "meeting": ("held_on", "Sammanträde"),
+    "paragraph": ("heading", "Paragraf"),
+    "agenda_item": ("heading", "Punkt på dagordningen"),
+    "application": ("name", "Ansökan"),
+    "initiative": ("name", "Insats"),
+    "case_file": ("number", "Ärende"),
+    "motion": ("text", "Yrkande"),
+    "body": ("name", "Organ"),
+    "member_organisation": ("name", "Medlem"),
+    "per_capsulam_decision": ("heading", "Beslut"),
+    "application_call": ("title", "Utlysning"),
+    "year_document": ("year", "Årets dokument för"),
+}
+APPLICATIONS = "Ansökningar"
+CONTACT = ("contacts", "role")
+CONTACT_FIELDS = {  # of the answers about a contact person in an application
+    "role": "Uppgift",
+    "name": "Namn",
+    "title": "Befattning",
+    "telephone": "Telefon",
+    "email": "E-postadress",
+}
+WORDS: Mapping[tuple[str, str], Mapping[Any, str]] = {
+    ("seat", "role"): ROLE_WORDS,
+    ("attendance", "capacity"): CAPACITY_WORDS,
+    ("signer", "role"): SIGNER_WORDS,
+    ("attestation", "method"): METHOD_WORDS,
+    ("reply", "answer"): ANSWER_WORDS,
+    ("vote", "choice"): CHOICE_WORDS,
+    ("application_collaborator", "part"): PART_WORDS | domain.FORMER_WORDS,
+    ("per_capsulam_answer", "form"): FORM_WORDS,
+    ("per_capsulam_answer", "matter"): MATTER_WORDS,
+    ("opinion", "stance"): domain.STANCE_WORDS,
+    CONTACT: form.CONTACT_ROLES,
+}
+_MEETING = ("meeting",)
+_AT_PARAGRAPH = ("meeting", "paragraph")
+_APPLICATION = ("application",)
+
+PARTS: Mapping[str, tuple[Held, ...]] = {
+    "Namn och kontaktuppgifter": (
+        Held(
+            "person",
+            "id",
+            {
+                "given_name": "Förnamn",
+                "family_name": "Efternamn",
+                "title": "Titel",
+                "organisation": "Arbetsplats",
+                "email": "E-postadress",
+                "telephone": "Telefon",
+            },
+        ),
+    ),
+    "Inloggning": (
+        Held(
+            "user_account",
+            "person_id",
+            {"email": "Loggar in med", "created_at": "Tillagd", "closed_at": "Stängd"},
+        ),
+        Held("invitation", "user_id", {"created_at": "Inbjudan", "consumed_at": "Använd"}),
+        Held("totp", "user_id", {"created_at": "Kodapp tillagd"}),
+        Held(
+            "passkey",
+            "user_id",
+            {"name": "Passnyckel", "created_at": "Tillagd", "last_used_at": "Använd senast"},
+        ),
+        Held("recovery_code", "user_id", {"created_at": "Reservkod", "used_at": "Använd"}),
+        Held(
+            "login_session",
+            "user_id",
+            {
+                "user_agent": "Webbläsare",
+                "created_at": "Inloggad",
+                "last_seen_at": "Använd senast",
+                "revoked_at": "Avslutad",
+            },
+        ),
+    ),
+    "Uppdrag": (
+        Held(
+            "seat",
+            "person_id",
+            {
+                "role": "Roll",
+                "appointed_by": "Utsedd av",
+                "valid_from": "Från och med",
+                "valid_to": "Till och med",
+            },
+            ("body", "member_organisation"),
+        ),
+        Held("case_file", "responsible_id", {"number": "Ansvarar för ärende", "heading": "Rubrik"}),
+        Held(
+            "commission",
+            "person_id",
+            {"what": "Uppdrag från styrelsen", "due_on": "Redovisas", "report": "Redovisning"},
+            _AT_PARAGRAPH,
+        ),
+    ),
+    "Kallelser": (
+        Held("meeting", "convener_id", {"held_on": "Sammankallande till"}),
+        Held("invitee", "person_id", {}, _MEETING, alone="Inbjuden till"),
+        Held("item_author", "person_id", {}, ("agenda_item",), alone="Skriver punkten"),
+        Held("summons_recipient", "person_id", {"name": "Kallad", "email": "Adress"}, _MEETING),
+        Held("summons_opening", "person_id", {"first_at": "Öppnade kallelsen"}, _MEETING),
+        Held(
+            "reply",
+            "person_id",
+            {"answer": "Svar", "comment": "Kommentar", "answered_at": "Svarade"},
+            _MEETING,
+            alone="Inte svarat på kallelsen till",
+        ),
+        Held("reply", "serves_for_id", {}, _MEETING, alone="Ersättare tillfrågad till"),
+        Held("calendar_feed", "person_id", {"made_at": "Egen kalenderadress"}),
+    ),
+    "Sammanträden och protokoll": (
+        Held(
+            "attendance",
+            "person_id",
+            {
+                "capacity": "Deltog som",
+                "title": "Titel",
+                "organisation": "Organisation",
+                "present": "Närvarande",
+            },
+            _MEETING,
+        ),
+        Held("attendance_change", "attendance_id", {"ground": "Ändring, skäl"}, _MEETING),
+        Held("attendance_change", "replaces_id", {"clock": "Ersattes"}, _MEETING),
+        Held("attendance_change", "raised_by_id", {"ground": "Tog upp jäv"}, _MEETING),
+        Held("non_participation", "attendance_id", {}, _AT_PARAGRAPH, alone="Deltog inte i beslut"),
+        Held("motion_mover", "attendance_id", {}, ("meeting", "motion"), alone="Yrkade"),
+        Held("vote", "attendance_id", {"choice": "Röst"}, _AT_PARAGRAPH),
+        Held("dissent", "attendance_id", {"motivation": "Reservation"}, _AT_PARAGRAPH),
+        Held("statement", "attendance_id", {"text": "Anteckning"}, _AT_PARAGRAPH),
+        Held("signer", "person_id", {"role": "Skriver under som", "name": "Namn"}, _MEETING),
+        Held(
+            "attestation",
+            "person_id",
+            {"method": "Underskrift", "attested_on": "Justerade"},
+            _MEETING,
+        ),
+        Held("signing_request", "person_id", {"started_at": "Bad om underskrift"}, _MEETING),
+        Held("review_reading", "person_id", {"read_at": "Läste protokollet"}, _MEETING),
+        Held("review_mark", "person_id", {"marked_at": "Klar med granskningen"}, _MEETING),
+        Held(
+            "review_comment",
+            "person_id",
+            {"text": "Kommentar", "written_at": "Skriven"},
+            _AT_PARAGRAPH,
+        ),
+        Held("review_refusal", "person_id", {"reason": "Skriver inte under"}, _MEETING),
+        Held("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
+        Held("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),
+        Held("delegated_decision", "decided_by_id", {"heading": "Beslut på delegation"}),
+        Held(
+            "per_capsulam_voter",
+            "person_id",
+            {"name": "Tillfrågad", "role": "Roll"},
+            ("per_capsulam_decision",),
+        ),
+        Held(
+            "per_capsulam_answer",
+            "voter_id",
+            {"form": "Svar", "matter": "Röst", "statement": "Yttrande", "answered_at": "Svarade"},
+            ("per_capsulam_decision",),
+        ),
+    ),
+    "Årsredovisningar": (
+        Held(
+            "year_signature",
+            "person_id",
+            {"function": "Skrev under som", "signed_on": "Dag", "how": "Sätt, vittne eller skäl"},
+            ("year_document",),
+        ),
+    ),
+    "Betalningar som du har velat stryka": (
+        Held(
+            "payment", "doubted_by_id", {"made_on": "Registrerad", "doubt": "Skäl"}, ("initiative",)
+        ),
+    ),
+    "Goda exempel": tuple(
+        Held("good_example", by, {"year": word})
+        for by, word in (
+            ("written_by_id", "Skrev ett exempel för år"),
+            ("changed_by_id", "Ändrade senast ett exempel för år"),
+            ("read_by_id", "Läste ett exempel för år"),
+        )
+    ),
+    "Rekvisitioner": tuple(
+        Held("payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",))
+        for by, day, word in (
+            ("written_by_id", "sent_on", "Inskickad"),
+            ("checked_by_id", "checked_on", "Granskad"),
+            ("approved_by_id", "approved_on", "Attesterad"),
+        )
+    ),
+    APPLICATIONS: (
+        Held(
+            "application_sign_up",
+            "email",
+            {"given_name": "Förnamn", "family_name": "Efternamn", "created_at": "Började"},
+            ("application_call",),
+        ),
+        Held(
+            "application_collaborator",
+            "person_id",
+            {"part": "Uppgift", "added_at": "Tillagd"},
+            _APPLICATION,
+        ),
+        Held(
+            "section_comment",
+            "person_id",
+            {"text": "Kommentar", "written_at": "Skriven"},
+            _APPLICATION,
+        ),
+        Held(
+            "application_question",
+            "asked_by_id",
+            {"text": "Fråga till kansliet", "asked_at": "Ställd"},
+            _APPLICATION,
+        ),
+        Held(
+            "opinion",
+            "given_by_id",
+            {
+                "stance": "Ställningstagande",
+                "ore": "Belopp",
+                "text": "Synpunkt",
+                "ground": "Skäl till jäv",
+                "sent_at": "Skickad",
+            },
+            _APPLICATION,
+        ),
+    ),
+    "Brev och handlingar": (
+        Held("outbox_message", "recipient", {"heading": "Brev", "sent_at": "Skickat"}),
+        Held("dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}),
+        Held("year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)),
+        Held("notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post"}),
+    ),
+    "Egna anteckningar och val": (
+        Held(
+            "private_note",
+            "person_id",
+            {"heading": "Anteckning om", "text": "Text"},
+            _MEETING,
+            private=True,
+        ),
+        Held("read_mark", "person_id", {"read_at": "Läste handlingarna"}, _MEETING, private=True),
+        Held("application_view", "person_id", {"name": "Sparat urval"}, private=True),
+        Held("unsaved_text", "user_id", {"text": "Osparad text"}, _AT_PARAGRAPH, private=True),
+    ),
+    "Händelser i loggen": (Held("audit_entry", "user_id", {"at": "När", "sentence": "Vad"}),),
+    "Ändringar av uppgifterna om dig": (
+        Held("audit_entry", "subject_id", {"at": "När", "actor_name": "Vem", "sentence": "Vad"}),
+    ),
+}
+
+LEFT: Mapping[str, str] = {
+    "association": "the association's own address and telephone",
+    "contribution": "the address at which a member organisation takes its post",
+    "login_attempt": "counts wrong passwords by a key for some minutes",
+    "member_view": "a member organisation's address and answer, which the register holds",
+    "move": "who saved an import; the log tells the same with a sentence",
+    "passkey_challenge": "what a passkey was asked, for minutes; the log tells what came of it",
+    "pending_login": "a login between password and code, for minutes",
+    "state_change": "the log tells the same with a sentence",
+}
+"""Tables that name somebody and are not in the copy, and why."""
+
+
+READ_OWN_DATA = permission("personal_data.read_own", is_signed_in)
+GIVE_OUT_DATA = permission("personal_data.give_out", is_office)

@@ -1,0 +1,129 @@
+"""How the association treats personal data, and the copy of one's own (rule GDPR)."""
+
+from collections.abc import Iterable, Iterator
+from datetime import date, datetime
+from itertools import groupby
+from typing import Any
+
+from flask import Blueprint, Response, render_template, request
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries as association
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.http import ui
+from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.forms import EmailField, Form, TextField
+from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx
+from app.kernel.text.table_writer import Cell, to_xlsx
+from app.site.personal_data import queries, services
+from app.site.personal_data.domain import GIVE_OUT_DATA, READ_OWN_DATA, Told
+
+pages = Blueprint("personal_data", __name__, url_prefix="/personuppgifter")
+
+
+class WhoForm(Form):
+    """Whom the office looks for."""
+
+    name = TextField("Namn", "Fyll i namnet på den som frågar.")
+    email = EmailField("E-postadress")
+
+
+_HEAD = ("Del", "Rad", "Uppgift", "Innehåll")
+_SHOWN = 50  # rows of one part; the file has all
+_FILE = "fil"
+
+
+@pages.get("")
+@requires(PUBLIC)
+def notice() -> ViewResponse:
+    """Tell who is responsible, why, how long, and whom to ask."""
+    return render_template(
+        "site/personal_data/notice.html", charter=association.charter(db.session())
+    )
+
+
+@pages.get("/mina")
+@requires(READ_OWN_DATA)
+def own() -> ViewResponse:
+    """Show all that is stored about the one who asks."""
+    return render_template("site/personal_data/own.html", parts=_parts(_own()), shown=_SHOWN)
+
+
+@pages.get("/mina.xlsx")
+@requires(READ_OWN_DATA)
+def own_file() -> Response:
+    """Give the same as a file."""
+    return _file(_own(), require_actor().name)
+
+
+def _own() -> list[Told]:
+    session = db.session()
+    person = accounts.person_entity(session, require_actor().person_id)
+    return queries.about(session, person, themselves=True)
+
+
+@pages.route("/om/<int:person_id>", methods=GET_POST)
+@requires(GIVE_OUT_DATA)
+def about(person_id: int) -> ViewResponse:
+    """Let the office take out the copy for somebody who has no login."""
+    person = accounts.person(db.session(), person_id)
+    form = Form()
+    told: list[Told] = []
+    if form.validate_on_submit():
+        with db.transaction() as session:
+            told = services.copy_for(session, actor=require_actor(), person_id=person_id)
+        if request.form.get("som") == _FILE:
+            return _file(told, person.name)
+    return render_template(
+        "site/personal_data/about.html", person=person, form=form, parts=_parts(told), shown=_SHOWN
+    )
+
+
+@pages.route("/om", methods=GET_POST)
+@requires(GIVE_OUT_DATA)
+def about_others() -> ViewResponse:
+    """Let the office take out the copy for somebody who is only named, as in an application."""
+    form = WhoForm()
+    told: list[Told] | None = None
+    who = form.service_kwargs
+    if form.validate_on_submit():
+        with db.transaction() as session:
+            told = services.copy_for_others(session, actor=require_actor(), **who)
+        if told and request.form.get("som") == _FILE:
+            return _file(told, who["name"])
+    return form.render(
+        "site/personal_data/others.html",
+        people=queries.people(db.session(), **who) if told is not None else (),
+        parts=None if told is None else _parts(told),
+        shown=_SHOWN,
+    )
+
+
+def _parts(told: Iterable[Told]) -> list[tuple[str, list[list[tuple[str, str]]]]]:
+    """Return each part of the copy with its rows, as they are read."""
+    return [
+        (heading, [[(label, _words(value)) for label, value in one.facts] for one in rows])
+        for heading, rows in groupby(told, key=lambda one: one.heading)
+    ]
+
+
+def _words(value: Any) -> str:
+    if isinstance(value, bool):
+        return "Ja" if value else "Nej"
+    if isinstance(value, datetime):
+        return ui.date_and_time(value)
+    return ui.iso_date(value) if isinstance(value, date) else str(value)
+
+
+def _file(told: Iterable[Told], name: str) -> Response:
+    today = clock.today()
+    content = to_xlsx("Personuppgifter", _HEAD, _cells(told), made_on=today)
+    return download_xlsx(content, f"Personuppgifter {name} {today}")
+
+
+def _cells(told: Iterable[Told]) -> Iterator[tuple[Cell, ...]]:
+    for number, one in enumerate(told, start=1):
+        for label, value in one.facts:
+            plain = type(value) is date
+            yield one.heading, number, label, value if plain else _words(value)

@@ -1,0 +1,33 @@
+"""Giving somebody a copy of what is stored about them, with a trace when the office does it."""
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.queries import person_entity
+from app.association.organisation import queries as association
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log
+from app.site.personal_data import queries
+from app.site.personal_data.domain import Told
+
+_note = audit_log.Recorder("personal_data")
+_TOOK = "tog fram en kopia av det som finns lagrat om"
+
+
+def copy_for(session: Session, *, actor: Actor, person_id: int) -> list[Told]:
+    """Return what the office hands over to somebody who asks; the log says who took it out.
+
+    Raises:
+        NotFound: when there is no such person.
+    """
+    person = person_entity(session, person_id)
+    told = queries.about(session, person, themselves=False)
+    _note(session, actor, person, "copied", f"{_TOOK} {person.name}")
+    return told
+
+
+def copy_for_others(session: Session, *, actor: Actor, name: str, email: str) -> list[Told]:
+    """Return the same about somebody who is no person here, only named or written to."""
+    told = queries.about_others(session, name=name, email=email)
+    who = ", ".join(filter(None, (name, email)))
+    _note(session, actor, association.get_association(session), "copied", f"{_TOOK} {who}")
+    return told

@@ -1,0 +1,130 @@
+"""What the public meets of a decision: a line, who got what, how long it can be appealed. Pure."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import date, timedelta
+from typing import Any, NamedTuple
+
+from app.decisions.public_minutes.domain import MASK, anchor, plain
+from app.funding.applications import domain
+from app.funding.applications.domain import ApplicationOutcome
+from app.funding.rulings.domain import open_data
+from app.kernel.core.money import format_kronor
+from app.kernel.text.swedish import capfirst
+
+ASKING_LASTS = timedelta(days=3)
+"""How long the link in the first letter can be used; then the address is forgotten."""
+ASKING_WINDOW = timedelta(hours=1)
+ASKED_PER_PLACE = 10
+
+SENTENCES: Mapping[str, str] = {
+    "decisions.by_mail_off": "Förbundet skickar inte beslut med e-post.",
+    "decisions.asked_too_often": (
+        "Många adresser har anmälts härifrån den senaste timmen. Försök igen om en stund."
+    ),
+}
+
+
+class Award(NamedTuple):
+    """What a § made of one application."""
+
+    name: str
+    organisation: str
+    outcome: ApplicationOutcome
+    granted_ore: int
+    applied_ore: int
+    summary: str = ""  # of what was granted, in the applicant's words
+    change: str = ""  # what it changes in an earlier grant: "Avslut i förtid"
+
+    @property
+    def headline(self) -> str:
+        """Return "Växtplats får 450 000 kr av sökta 600 000 kr"; nothing where nothing is told."""
+        to = f" till {self.change.lower()}" if self.change else ""
+        if self.outcome not in domain.GRANTED:
+            return f"{self.name} får nej{to}"
+        if self.granted_ore <= 0:
+            partly = "delvis " if self.outcome is ApplicationOutcome.GRANTED_IN_PART else ""
+            return f"{self.name} får {partly}ja{to}" if to else ""
+        part = (
+            f" av sökta {format_kronor(self.applied_ore)}"
+            if self.applied_ore > self.granted_ore
+            else ""
+        )
+        return f"{self.name} får {format_kronor(self.granted_ore)}{part}"
+
+
+def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:
+    """Return the awards that a published § itself tells of, as far as it does (rule GDPR).
+
+    The application knows what somebody has masked in the §: that is told by no other way.
+    """
+    text = _flat(plain(paragraph))
+
+    def tells(ore: int) -> bool:
+        return not MASK.search(text) or open_data.amount_stands(ore, text)
+
+    return [
+        one._replace(
+            summary=one.summary if _flat(one.summary) in text else "",
+            applied_ore=one.applied_ore if tells(one.applied_ore) else 0,
+        )
+        for one in awards
+        if _flat(one.name) in text and _flat(one.organisation) in text and tells(one.granted_ore)
+    ]
+
+
+def _flat(text: str) -> str:
+    return " ".join(text.split())
+
+
+_REASON = "med motiveringen att "
+_NOTE = 170  # letters: two lines on a wide page
+
+
+def title_of(heading: str, awards: Sequence[Award]) -> str:
+    """Return what a decision is called: who got what, when it is about one application."""
+    return (awards[0].headline if len(awards) == 1 else "") or heading
+
+
+def note_of(decided: Sequence[str], awards: Sequence[Award]) -> str:
+    """Return what stands under the title: who applied, and for what or why not; else the matter."""
+    if len(awards) != 1 or not awards[0].headline:
+        return _shortened("; ".join(decided))
+    reason = next((one.partition(_REASON)[2] for one in decided if _REASON in one), "")
+    rest = _shortened(f"Skälet är att {reason}" if reason else awards[0].summary)
+    return " ".join(filter(None, [f"{awards[0].organisation}.", rest]))
+
+
+def _shortened(text: str) -> str:
+    """Return a text as a sentence, cut between two words when it is long."""
+    text = text.strip().rstrip(".")
+    if len(text) > _NOTE:
+        text = f"{text[:_NOTE].rpartition(' ')[0].rstrip(',;')} …"
+    elif text:
+        text += "."
+    return capfirst(text)
+
+
+class Appeal(NamedTuple):
+    """Until when a decision can be appealed, in words, with its mark."""
+
+    state: str = ""
+    kind: str = ""
+
+
+def appeal(last_day: date | None, today: date, *, posted: bool, written: str) -> Appeal:
+    """Return what is told of the time to appeal (rule K20); ``written`` is the day in words.
+
+    Nothing is known of minutes that were announced before they came here.
+    """
+    if last_day is None:
+        return Appeal("Tiden att överklaga börjar om", "warning") if posted else Appeal()
+    if last_day < today:
+        return Appeal("Tiden att överklaga är slut")
+    if last_day == today:
+        return Appeal("Sista dagen att överklaga är i dag", "warning")
+    return Appeal(f"Kan överklagas till {written}", "current")
+
+
+def place_of(label: str) -> str:
+    """Return a § in an address: "62" of "§ 62", "63-2026" of "§ 63/2026"."""
+    return anchor(label).removeprefix("p-")

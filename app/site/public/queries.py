@@ -1,0 +1,238 @@
+"""Questions about decisions as the public meets them, and who wants them by mail.
+
+They start from published minutes, or from grants whose notice has been up: a draft has no way
+here (rule O5).
+"""
+
+from collections.abc import Collection, Sequence
+from datetime import date, datetime
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Label, and_, func, or_, select
+from sqlalchemy.orm import Session, aliased
+
+from app.association.organisation.models import Body, NoticeBoard
+from app.association.register.models import Case, RecordFile
+from app.decisions.notice_board.models import Posting
+from app.decisions.public_minutes.models import PublishedVersion
+from app.decisions.public_minutes.queries import shown
+from app.funding.applications import domain
+from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
+from app.funding.applications.models import Application, Submission
+from app.funding.applications.queries import TOPIC
+from app.funding.rulings.queries.open_data import goes_on_from_marked
+from app.kernel.database import db
+from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.text import sensitive
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.site.public.domain import Award
+from app.site.public.models import Subscription
+
+
+class AwardRow(NamedTuple):
+    """What an attested § made of an application."""
+
+    record_id: int  # of the decision
+    meeting_id: int
+    meeting_on: date
+    body_name: str
+    label: str  # "§ 62"
+    immediate: int | None  # its number, when it was attested at once
+    name: str
+    organisation: str
+    outcome: domain.ApplicationOutcome
+    granted_ore: int
+    applied_ore: int
+    summary: str | None
+    published: bool  # the minutes have been at some time, though they may be taken away
+    application_id: int
+    kind: domain.ApplicationKind
+    topic: str | None
+    former_owner: str | None
+
+    @property
+    def award(self) -> Award:
+        """Return what everybody may be told of it."""
+        return Award(
+            sensitive.mask_personal_numbers(self.name),
+            sensitive.mask_personal_numbers(self.former_owner or self.organisation),
+            self.outcome,
+            self.granted_ore,
+            self.applied_ore,
+            sensitive.mask_personal_numbers(self.summary or "")
+            if self.outcome in domain.GRANTED
+            else "",
+            self.change,
+        )
+
+    @property
+    def change(self) -> str:
+        """Return what it changes in an earlier grant, or nothing."""
+        if self.topic:
+            return TOPIC_WORDS[Topic(self.topic)]
+        return domain.KIND_WORDS[self.kind] if self.kind in domain.INHERITING else ""
+
+    @property
+    def public_immediately(self) -> bool:
+        """Say whether it is told without the minutes: a grant is public once it is announced.
+
+        Minutes that have been published decide what is told, also when they were taken away.
+        """
+        return not self.published and self.outcome in domain.GRANTED and bool(self.award.headline)
+
+
+def _published(*conditions: ColumnElement[bool]) -> Label[bool]:
+    """Hold, in a statement about meetings, for one whose minutes have been published."""
+    frozen = aliased(MinutesVersion)
+    found = select(PublishedVersion.id).join(
+        frozen, frozen.id == PublishedVersion.minutes_version_id
+    )
+    return found.where(frozen.meeting_id == Meeting.id, *conditions).exists().label("published")
+
+
+def awards(
+    session: Session,
+    *,
+    since: date | None = None,
+    until: date | None = None,
+    records: Collection[int] | None = None,
+) -> list[AwardRow]:
+    """Return what meetings of some days made of applications, the latest first.
+
+    ``records`` are those of the decisions asked for, when it is not all.
+
+    Nothing is told of a case with a confidentiality mark, nor of changes to it (rules O2, O3).
+    """
+    sent_last = (
+        select(func.max(Submission.number))
+        .where(Submission.application_id == Application.id)
+        .correlate(Application)
+        .scalar_subquery()
+    )
+    statement = (
+        select(
+            RecordFile.record_id,
+            Meeting.id.label("meeting_id"),
+            Meeting.day.label("meeting_on"),
+            Body.name.label("body_name"),
+            Application.paragraph_label.label("label"),
+            Paragraph.number.label("immediate"),
+            Application.name.label("name"),
+            Application.organisation,
+            Application.outcome,
+            func.coalesce(Application.granted_ore, 0).label("granted_ore"),
+            Application.applied_ore,
+            Submission.content["sections"]["initiative"]["summary"].as_string().label("summary"),
+            _published(),
+            Application.id.label("application_id"),
+            Application.kind,
+            TOPIC.label("topic"),
+            Application.own_form[("change", "owner")].as_string().label("former_owner"),
+        )
+        .join(Case, Case.id == Application.case_id)
+        .join(RecordFile, RecordFile.record_id == Application.decision_record_id)
+        .join(MinutesVersion, MinutesVersion.file_version_id == RecordFile.file_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .join(Body, Body.id == Meeting.body_id)
+        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .outerjoin(
+            Submission,
+            and_(Submission.application_id == Application.id, Submission.number == sent_last),
+        )
+        .where(
+            Application.outcome.is_not(None),
+            Case.confidentiality_provision == "",
+        )
+        .order_by(Meeting.held_on.desc(), Meeting.id.desc(), Application.id)
+    )
+    if since is not None:
+        statement = statement.where(Meeting.held_on >= since)
+    if records is not None:
+        statement = statement.where(RecordFile.record_id.in_(records))
+    if until is not None:
+        statement = statement.where(Meeting.held_on <= until)
+    return [
+        row
+        for row in db.fetch_all(session, AwardRow, statement)
+        if not (
+            row.change and goes_on_from_marked(session.get_one(Application, row.application_id))
+        )
+    ]
+
+
+class NoticedRow(NamedTuple):
+    """What a notice is about, and whether the minutes can be read by everybody now."""
+
+    posting_id: int
+    meeting_id: int
+    meeting_on: date
+    paragraphs: str
+    immediate: bool
+    published: bool
+
+
+def noticed(session: Session, postings: Collection[int], today: date) -> list[NoticedRow]:
+    """Return what notices are about."""
+    statement = (
+        select(
+            Posting.id.label("posting_id"),
+            Meeting.id.label("meeting_id"),
+            Meeting.day.label("meeting_on"),
+            Posting.paragraphs,
+            MinutesVersion.paragraph_id.is_not(None).label("immediate"),
+            _published(shown(today)),
+        )
+        .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .where(Posting.id.in_(postings))
+        .order_by(Posting.id)
+    )
+    return db.fetch_all(session, NoticedRow, statement)
+
+
+def subscription(session: Session, key: str) -> Subscription | None:
+    """Return the subscription that a letter's link is about."""
+    return session.scalar(select(Subscription).where(Subscription.key == key))
+
+
+def subscription_of(session: Session, email: str) -> Subscription | None:
+    """Return what an address has asked for, locked until the commit."""
+    return session.scalar(select(Subscription).where(Subscription.email == email).with_for_update())
+
+
+def asked_since(session: Session, moment: datetime, *, place: str) -> int:
+    """Return how many addresses have been given from one place since a moment."""
+    since = select(func.count()).where(Subscription.place == place, Subscription.asked_at >= moment)
+    return session.scalar(since) or 0
+
+
+def behind(session: Session) -> Sequence[Subscription]:
+    """Return the confirmed subscriptions that some notice is newer than, locked until the commit.
+
+    Two workers never tell the same: the second one waits, and then finds nothing.
+    """
+    newest = select(func.max(Posting.posted_at)).join(NoticeBoard).where(NoticeBoard.digital)
+    return session.scalars(
+        select(Subscription)
+        .where(Subscription.told_until < newest.scalar_subquery())
+        .order_by(Subscription.id)
+        .with_for_update()
+        .execution_options(populate_existing=True)
+    ).all()
+
+
+def lapsed(session: Session, since: datetime | None) -> Sequence[Subscription]:
+    """Return those asked for before a moment and never confirmed, and those that refuse letters.
+
+    Without a moment, every one.
+    """
+    statement = select(Subscription)
+    if since is not None:
+        refused = select(OutboxMessage.subject_id).where(
+            OutboxMessage.subject_type == Subscription.__tablename__,
+            OutboxMessage.failed_at.is_not(None),
+        )
+        never = and_(Subscription.told_until.is_(None), Subscription.asked_at < since)
+        statement = statement.where(or_(never, Subscription.id.in_(refused)))
+    return session.scalars(statement).all()

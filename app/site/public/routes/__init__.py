@@ -1,0 +1,348 @@
+"""What the board has decided, for everybody: the start page, year by year, one by one."""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from datetime import date, datetime, timedelta
+from typing import Any
+
+from flask import Blueprint, redirect, render_template, url_for
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as association
+from app.association.organisation.domain import PartyType
+from app.association.register.domain import DecisionCited
+from app.decisions.notice_board import queries as notice_board
+from app.decisions.notice_board.domain import DecisionLine
+from app.decisions.public_minutes import queries as public_minutes
+from app.decisions.public_minutes.domain import anchor, masking, matters
+from app.decisions.public_minutes.queries import NewestRow
+from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
+from app.kernel.core.hooks import PanelLink
+from app.kernel.database import db
+from app.kernel.http import ui
+from app.kernel.http.authz import PUBLIC, current_actor, requires
+from app.kernel.http.web import ViewResponse
+from app.site.public import domain, queries
+
+# Two, so that the menu does not mark "Beslut" on the start page.
+front = Blueprint("front", __name__)
+pages = Blueprint("decisions", __name__, url_prefix="/beslut")
+
+_OVERVIEW = "/oversikt"
+_LATEST = 6  # lines on the start page
+_MEETINGS = 4  # that they are taken from
+_YEAR = "int(fixed_digits=4)"
+
+
+@front.get("/")
+@requires(PUBLIC)
+def start() -> ViewResponse:
+    """Show the association and its latest decisions; who is signed in goes on to the overview."""
+    if current_actor() is not None:
+        return redirect(_OVERVIEW, 303)  # type: ignore[return-value]
+    session, today = db.session(), clock.today()
+    minutes = public_minutes.newest(session, today, most=_MEETINGS)
+    since = min((one.meeting_on for one in minutes), default=date(today.year, 1, 1))
+    found = lines(session, today, minutes, queries.awards(session, since=since))
+    return render_template(
+        "site/public/start.html", lines=found[:_LATEST], **_beside(session, today)
+    )
+
+
+@pages.get("")
+@requires(PUBLIC)
+def index() -> ViewResponse:
+    """Show what has been decided in the newest year that has anything to show."""
+    session, today = db.session(), clock.today()
+    years = _years(session, today)
+    return _year(session, today, years, years)
+
+
+@pages.get(f"/<{_YEAR}:year>")
+@requires(PUBLIC)
+def of_year(year: int) -> ViewResponse:
+    """Show what was decided in a year."""
+    session, today = db.session(), clock.today()
+    years = _years(session, today)
+    if year not in years:
+        raise NotFound
+    return _year(session, today, [year], years)
+
+
+def _years(session: Session, today: date) -> list[int]:
+    """Return the years with published minutes, and this one, where grants may be announced."""
+    return sorted({today.year, *public_minutes.years(session, today)}, reverse=True)
+
+
+def _year(
+    session: Session, today: date, among: Sequence[int], years: Sequence[int]
+) -> ViewResponse:
+    """Show the first of some years that has anything: in January, December can be appealed."""
+    for year in among:
+        minutes = public_minutes.newest(session, today, year=year)
+        awards = queries.awards(session, since=date(year, 1, 1), until=date(year, 12, 31))
+        if minutes or awards:
+            break
+    return render_template(
+        "site/public/index.html",
+        year=year,
+        years=years,
+        lines=lines(session, today, minutes, awards),
+        **_beside(session, today),
+    )
+
+
+def _beside(session: Session, today: date) -> dict[str, Any]:
+    """Return what stands beside the decisions: the board's notices, who may appeal, by mail."""
+    members = association.members(session, today)
+    return {
+        "notices": [
+            (one.title, url_for("notices.show", posting_id=one.id), one.last_day)
+            for one in notice_board.notices(session, today)
+        ],
+        "meetings": notice_board.coming_meetings(session, today),
+        "members": members,
+        "places": [
+            one.name
+            for kind in (PartyType.MUNICIPALITY, PartyType.REGION)
+            for one in members
+            if one.party_type is kind
+        ],
+        "by_mail": association.charter(session).decisions_by_mail,
+    }
+
+
+@pages.get("/<day:day>/<place>")
+@requires(PUBLIC)
+def show(day: date, place: str) -> ViewResponse:
+    """Show one decision: what, who got it, until when and how it can be appealed."""
+    session, today = db.session(), clock.today()
+    rows = queries.awards(session, since=day, until=day)
+    minutes = next(
+        (one for one in public_minutes.newest(session, today, day=day) if one.meeting_on == day),
+        None,
+    )
+    if minutes is not None:
+        return _published(session, minutes, place, rows)
+    for row in announced(rows, ends_of(session, {row.meeting_id for row in rows})):
+        if (row.meeting_on, domain.place_of(row.label)) == (day, place):
+            return _page(row, row.label, row.immediate, [row.award])
+    # Taken away: the minutes' own page says since when.
+    if public_minutes.published_on_day(session, day):
+        return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
+    raise NotFound
+
+
+def _published(
+    session: Session, minutes: NewestRow, place: str, rows: Sequence[queries.AwardRow]
+) -> ViewResponse:
+    for paragraph in minutes.data["paragrafer"]:
+        if domain.place_of(paragraph["nummer"]) == place and paragraph["beslut"]:
+            break
+    else:
+        raise NotFound
+    corrected = public_minutes.corrected_since(
+        session, minutes.minutes_version_id, minutes.published_at
+    )
+    return _page(
+        minutes,
+        paragraph["nummer"],
+        paragraph["tal"],
+        awards_in(minutes.meeting_id, paragraph, rows),
+        paragraph=paragraph,
+        corrected=next((at for number, at in corrected if number == paragraph["tal"]), None),
+    )
+
+
+def _page(
+    met: NewestRow | queries.AwardRow,
+    label: str,
+    number: int | None,
+    awards: Sequence[domain.Award],
+    paragraph: dict[str, Any] | None = None,
+    corrected: datetime | None = None,
+) -> ViewResponse:
+    session, today, day = db.session(), clock.today(), met.meeting_on
+    ends = ends_of(session, [met.meeting_id])
+    whole = url_for("published.newest", year=day.year, day=day, _anchor=anchor(label))
+    return render_template(
+        "site/public/decision.html",
+        title=domain.title_of(paragraph["rubrik"] if paragraph else label, awards),
+        day=day,
+        body_name=met.body_name,
+        label=label,
+        awards=awards,
+        paragraph=paragraph,
+        reasons=masking.reasons_for_masks({"paragrafer": [paragraph]}) if paragraph else (),
+        corrected=corrected,
+        minutes=whole if paragraph else "",
+        appeal=appeal_of(ends, met.meeting_id, number, today),
+        last_day=last_day_of(ends, met.meeting_id, number),
+        today=today,
+        how=association.charter(session).how_to_appeal,
+    )
+
+
+def read_at(session: Session, postings: Collection[int]) -> dict[int, PanelLink]:
+    """Return where everybody reads what notices are about: a §, or the whole minutes."""
+    rows = queries.noticed(session, postings, clock.today())
+    unpublished = [row.meeting_on for row in rows if row.immediate and not row.published]
+    granted = queries.awards(session, since=min(unpublished)) if unpublished else []
+    known = {(row.meeting_id, row.label) for row in granted if row.public_immediately}
+    found = {}
+    for row in rows:
+        if row.immediate and (row.published or (row.meeting_id, row.paragraphs) in known):
+            found[row.posting_id] = PanelLink(
+                "Läs beslutet", address_of(row.meeting_on, row.paragraphs)
+            )
+        elif row.published:
+            address = url_for("published.newest", year=row.meeting_on.year, day=row.meeting_on)
+            found[row.posting_id] = PanelLink("Läs protokollet", address)
+    return found
+
+
+def decided_at(session: Session, posting_id: int) -> tuple[DecisionLine, ...]:
+    """Return the published decisions that a notice is about, a line each."""
+    today = clock.today()
+    row = next(iter(queries.noticed(session, [posting_id], today)), None)
+    if row is None:
+        return ()
+    minutes = [
+        one
+        for one in public_minutes.newest(session, today, day=row.meeting_on)
+        if one.meeting_id == row.meeting_id
+    ]
+    found = _lines_of(session, row.meeting_id, row.meeting_on, minutes)
+    immediate = address_of(row.meeting_on, row.paragraphs) if row.immediate else ""
+    return tuple(line for line in found if not immediate or line.href == immediate)
+
+
+def decided_in(session: Session, minutes: NewestRow) -> tuple[DecisionLine, ...]:
+    """Return the decisions in published minutes, a line each."""
+    return tuple(_lines_of(session, minutes.meeting_id, minutes.meeting_on, [minutes]))
+
+
+def _lines_of(
+    session: Session, meeting_id: int, day: date, minutes: Sequence[NewestRow]
+) -> list[DecisionLine]:
+    """Return the lines of one meeting, and of none that was held the same day."""
+    awards = queries.awards(session, since=day, until=day)
+    own = [one for one in awards if one.meeting_id == meeting_id]
+    return lines(session, clock.today(), minutes, own)
+
+
+def announced_grants(session: Session) -> list[DecisionLine]:
+    """Return the last year's grants that no published minutes tell of."""
+    today = clock.today()
+    return lines(session, today, (), queries.awards(session, since=today - timedelta(days=366)))
+
+
+def granted_pages(session: Session, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
+    """Return where everybody reads of grants whose minutes are not published yet."""
+    rows = queries.awards(session, records={one.record_id for one in cited}) if cited else []
+    ends = ends_of(session, {row.meeting_id for row in rows})
+    return {
+        key: address_of(row.meeting_on, row.label)
+        for row in announced(rows, ends)
+        if (key := DecisionCited(row.record_id, row.label)) in cited
+    }
+
+
+Ends = Mapping[tuple[int, int | None], date | None]
+
+
+def ends_of(session: Session, meetings: Collection[int]) -> Ends:
+    """Return the last day to appeal by meeting, and by the number of a § attested at once."""
+    rows = notice_board.last_days(session, meetings)
+    return {(row.meeting_id, row.number): row.last_day for row in rows}
+
+
+def last_day_of(ends: Ends, meeting_id: int, number: int | None) -> date | None:
+    """Return the last day to appeal a §: its own notice goes before that of the minutes."""
+    return ends.get((meeting_id, number), ends.get((meeting_id, None)))
+
+
+def appeal_of(ends: Ends, meeting_id: int, number: int | None, today: date) -> domain.Appeal:
+    """Return until when a § can be appealed, in words."""
+    last_day = last_day_of(ends, meeting_id, number)
+    posted = (meeting_id, number) in ends or (meeting_id, None) in ends
+    return domain.appeal(last_day, today, posted=posted, written=ui.day_and_month(last_day))
+
+
+def announced(rows: Iterable[queries.AwardRow], ends: Ends) -> list[queries.AwardRow]:
+    """Return the grants whose notice has gone up before any minutes were published."""
+    return [
+        row for row in rows if row.public_immediately and (row.meeting_id, row.immediate) in ends
+    ]
+
+
+def lines(
+    session: Session, today: date, minutes: Sequence[NewestRow], awards: Sequence[queries.AwardRow]
+) -> list[DecisionLine]:
+    """Return a line for each decision, the latest meeting first and then in the order of the §§."""
+    meetings = {one.meeting_id for one in minutes} | {one.meeting_id for one in awards}
+    ends = ends_of(session, meetings)
+    found = [
+        (one.meeting_on, one.meeting_id, paragraph["tal"], line)
+        for one in minutes
+        for paragraph in one.data["paragrafer"]
+        if (line := _line(one, paragraph, awards, ends, today))
+    ]
+    found += [
+        (row.meeting_on, row.meeting_id, row.immediate or 0, _granted(row, ends, today))
+        for row in announced(awards, ends)
+    ]
+    found.sort(key=lambda one: (-one[0].toordinal(), -one[1], one[2]))
+    return [line for *_, line in found]
+
+
+def _line(
+    minutes: NewestRow,
+    paragraph: dict[str, Any],
+    awards: Iterable[queries.AwardRow],
+    ends: Ends,
+    today: date,
+) -> DecisionLine | None:
+    decided = matters(paragraph)
+    if not decided:
+        return None
+    own = awards_in(minutes.meeting_id, paragraph, awards)
+    corrected = "Paragrafen har rättats, läs rättelsen. " if paragraph.get("rattelser") else ""
+    return DecisionLine(
+        when=_when(minutes.meeting_on, paragraph["nummer"], today),
+        text=domain.title_of(paragraph["rubrik"], own),
+        href=address_of(minutes.meeting_on, paragraph["nummer"]),
+        note=corrected + domain.note_of(decided, own),
+        **appeal_of(ends, minutes.meeting_id, paragraph["tal"], today)._asdict(),
+    )
+
+
+def awards_in(
+    meeting_id: int, paragraph: dict[str, Any], rows: Iterable[queries.AwardRow]
+) -> list[domain.Award]:
+    """Return what a published § made of applications, as far as it tells of them itself."""
+    here = (meeting_id, paragraph["nummer"])
+    return domain.awards_in(
+        paragraph, [row.award for row in rows if (row.meeting_id, row.label) == here]
+    )
+
+
+def _granted(row: queries.AwardRow, ends: Ends, today: date) -> DecisionLine:
+    return DecisionLine(
+        when=_when(row.meeting_on, row.label, today),
+        text=row.award.headline,
+        href=address_of(row.meeting_on, row.label),
+        note=domain.note_of((), [row.award]),
+        **appeal_of(ends, row.meeting_id, row.immediate, today)._asdict(),
+    )
+
+
+def _when(day: date, label: str, today: date) -> str:
+    """Return "18 dec § 62", with the year when it is another."""
+    year = f" {day.year}" if day.year != today.year else ""
+    return f"{ui.day_and_month(day)}{year} {label}"
+
+
+def address_of(day: date, label: str) -> str:
+    """Return the address of one decision."""
+    return url_for("decisions.show", day=day, place=domain.place_of(label))

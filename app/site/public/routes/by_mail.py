@@ -1,0 +1,82 @@
+"""New decisions by mail: one asks, confirms by the letter's link, and leaves by the same link."""
+
+from collections.abc import Callable
+from http import HTTPStatus
+
+from flask import render_template, request
+
+from app.association.organisation import queries as association
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, requires
+from app.kernel.http.forms import EmailField, Form
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.site.public import queries, routes, services
+
+
+class AskForm(Form):
+    """Where the letters should go."""
+
+    email = EmailField("Din e-postadress", "Skriv din e-postadress.")
+
+
+@routes.pages.route("/med-e-post", methods=GET_POST)
+@requires(PUBLIC)
+def ask() -> ViewResponse:
+    """Take an address; the answer is the same whoever has asked before."""
+    if not association.charter(db.session()).decisions_by_mail:
+        raise NotFound
+    form, refused = AskForm(), HTTPStatus.UNPROCESSABLE_ENTITY
+    if form.validate_on_submit():
+        try:
+            with db.transaction() as session:
+                services.ask(session, email=form.email.data or "", place=request.remote_addr or "")
+        except DomainError as error:
+            form.add_domain_error(error)
+            if error.code == "decisions.asked_too_often":
+                refused = HTTPStatus.TOO_MANY_REQUESTS
+        else:
+            return redirect_to("decisions.asked")
+    page = render_template("site/public/ask.html", form=form)
+    return page, refused if form.summary_errors else HTTPStatus.OK
+
+
+@routes.pages.get("/med-e-post/brevet")
+@requires(PUBLIC)
+def asked() -> ViewResponse:
+    """Say that a letter is on its way."""
+    return render_template("site/public/asked.html")
+
+
+@routes.pages.get("/med-e-post/<key>")
+@requires(PUBLIC)
+def answer(key: str) -> ViewResponse:
+    """Ask before anything happens: mail scanners open the link too."""
+    found = queries.subscription(db.session(), key)
+    page = render_template("site/public/answer.html", found=found, key=key, form=Form())
+    return page, HTTPStatus.OK if found else HTTPStatus.GONE
+
+
+@routes.pages.post("/med-e-post/<key>/bekrafta")
+@requires(PUBLIC)
+def confirm(key: str) -> ViewResponse:
+    """Begin to send the letters."""
+    return _does(
+        services.confirm, key, "Klart. Du får ett brev nästa gång ett protokoll är justerat."
+    )
+
+
+@routes.pages.post("/med-e-post/<key>/sluta")
+@requires(PUBLIC)
+def leave(key: str) -> ViewResponse:
+    """Forget the address."""
+    return _does(services.leave, key, "Du får inga fler brev, och din adress är borttagen.")
+
+
+def _does(act: Callable[..., None], key: str, told: str) -> ViewResponse:
+    """Do what the button says; a link that has been used up says so itself."""
+    if not Form().validate_on_submit() or queries.subscription(db.session(), key) is None:
+        return answer(key)
+    with db.transaction() as session:
+        act(session, key=key)
+    return flash_and_redirect(told, "decisions.index")

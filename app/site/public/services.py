@@ -1,0 +1,109 @@
+"""New decisions by mail: asked for, confirmed, left, told.
+
+The log keeps what it is told for ever, so nothing here is told to it: an address is kept as long as
+somebody wants the letters, and no longer.
+"""
+
+import secrets
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.domain import fold_email
+from app.association.organisation import queries as association
+from app.decisions.notice_board import queries as notice_board
+from app.decisions.notice_board.domain import DecisionLine
+from app.decisions.notice_board.services.proving import board_address
+from app.kernel.core import clock, settings
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db
+from app.kernel.mail import outbox
+from app.site.public import domain, notifications, queries
+from app.site.public.models import Subscription
+
+PATH = "/beslut/med-e-post/{key}"
+
+announced_grants: Hook[[Session], list[DecisionLine]] = Hook("decisions.announced_grants")
+"""Answers with the last year's grants that no published minutes tell of; the search asks."""
+
+
+def ask(session: Session, *, email: str, place: str) -> None:
+    """Send a letter that asks the owner of an address whether she wants new decisions.
+
+    The caller cannot tell whether the address has asked before, nor that it has had its letter for
+    now: the answer is the same. ``place`` is the network address that the question comes from.
+
+    Raises:
+        DomainError: ``decisions.by_mail_off``, ``decisions.asked_too_often``.
+    """
+    if not association.charter(session).decisions_by_mail:
+        raise DomainError("decisions.by_mail_off")
+    now = clock.now()
+    since = now - domain.ASKING_WINDOW
+    if queries.asked_since(session, since, place=place) >= domain.ASKED_PER_PLACE:
+        raise DomainError("decisions.asked_too_often")
+    folded = fold_email(email)
+    found = queries.subscription_of(session, folded)
+    if found is None:
+        found = Subscription(email=folded, key=secrets.token_urlsafe(32), told_until=None)
+        session.add(found)
+    elif found.asked_at >= since:
+        return  # nobody fills another's mailbox from here
+    found.asked_at = now
+    found.place = place if found.told_until is None else ""
+    session.flush()
+    name = association.get_association(session).name
+    notifications.send_question(session, found, link=_link(found), association=name)
+
+
+def _link(subscription: Subscription) -> str:
+    return settings.absolute_url(PATH.format(key=subscription.key))
+
+
+def confirm(session: Session, *, key: str) -> None:
+    """Begin to send letters to an address, whose owner has said yes; raises NotFound."""
+    found = db.or_404(queries.subscription(session, key))
+    if found.told_until is None:
+        found.told_until, found.place = clock.now(), ""
+
+
+def leave(session: Session, *, key: str) -> None:
+    """Forget an address, and the letters that went there; raises NotFound."""
+    session.delete(db.or_404(queries.subscription(session, key)))
+    _forget_letters(session)
+
+
+def _forget_letters(session: Session) -> None:
+    session.flush()
+    left = select(Subscription.id)
+    outbox.delete_orphans(session, subject_type=Subscription.__tablename__, existing_ids=left)
+
+
+def tidy(session: Session) -> None:
+    """Forget the addresses that nobody confirmed, and those that refuse letters; by the worker.
+
+    When the association no longer sends decisions by mail, all of them.
+    """
+    wanted = association.charter(session).decisions_by_mail
+    for one in queries.lapsed(session, clock.now() - domain.ASKING_LASTS if wanted else None):
+        session.delete(one)
+    _forget_letters(session)
+
+
+def queue_letters(session: Session) -> None:
+    """Send a letter about each notice that has gone up to all who want them; by the worker."""
+    waiting = queries.behind(session)
+    if not waiting:
+        return
+    notices = sorted(notice_board.notices(session, clock.today()), key=lambda one: one.posted_at)
+    name = association.get_association(session).name
+    for one in waiting:
+        since = one.told_until or clock.now()
+        for notice in notices:
+            if notice.posted_at > since:
+                address = f"{board_address()}/{notice.id}"
+                notifications.send_notice(
+                    session, one, notice, address=address, link=_link(one), association=name
+                )
+        one.told_until = max([since, *(notice.posted_at for notice in notices)])

@@ -1,0 +1,221 @@
+"""Looking for things: every word must be there, and the person may read what is found."""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from datetime import date
+from enum import Enum, auto
+from functools import reduce
+from itertools import islice
+from operator import add
+from typing import Any, NamedTuple
+
+import sqlalchemy as sa
+from sqlalchemy import ColumnElement, Subquery, and_, case, func, or_, select, union_all
+from sqlalchemy.orm import Session
+
+from app.association.organisation.models import Body
+from app.association.register import queries as register
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import db
+from app.kernel.database.db import Statement, prepared
+from app.kernel.text.lemmas import WordToken, tokenize
+from app.site.search.domain import Kind, Span, Told
+from app.site.search.models import SearchEntry, SearchFilling, SearchWord
+from app.site.search.queries import sources
+from app.site.search.queries.readable import readable
+
+PAGE = 30
+_MOST_WORDS = 8
+_SHORTEST_BEGINNING = 3
+_FORMS = 4  # of one word that a thing seldom has more of
+
+
+class Found(NamedTuple):
+    """A page of hits, and how many there are of each kind."""
+
+    hits: list[tuple[Kind, Told]]
+    numbers: Counter[Kind]
+
+
+def wanted(session: Session, text: str) -> list[WordToken]:
+    """Return the words that are looked for; a case number as the register writes it."""
+    return list(islice(tokenize(register.sought(session, text)), _MOST_WORDS))
+
+
+def find(
+    session: Session,
+    actor: Actor | None,
+    words: Sequence[WordToken],
+    kinds: Collection[Kind] = (),
+    *,
+    page: int = 1,
+) -> Found:
+    """Return a page of what somebody may read that holds every word, the most exact first.
+
+    Those that are alike come with the latest day first. ``kinds`` narrows the hits and not their
+    numbers.
+    """
+    if not words:
+        return Found([], Counter())
+    bodies = tuple(session.scalars(select(Body.id).order_by(Body.id)))
+    shape, today = (actor, bodies, tuple(map(_way, words))), clock.today()
+    said = {name: value for place, word in enumerate(words) for name, value in _values(place, word)}
+    ((every,),) = db.fetch_rows(session, _kinds_found(*shape, today=today, **said))
+    numbers = Counter({Kind(kind): n for kind, n in Counter((every or "").split()).items()})
+    end = most = page * PAGE
+    while True:
+        most *= _FORMS
+        rows = list(
+            db.fetch_rows(session, _hits(*shape, tuple(kinds), today=today, most=most, **said))
+        )
+        things = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
+        if len(things) >= end or len(rows) < most:
+            return Found(list(_summaries(session, things[end - PAGE : end])), numbers)
+
+
+class _Way(Enum):
+    """How a word is looked for."""
+
+    SAME = auto()  # in any of its forms
+    BEGINS = auto()  # and in what begins with it, as all of its forms do
+    EITHER = auto()  # the same, when some form does not
+
+
+def _way(word: WordToken) -> _Way:
+    first = word.keys[0]
+    if not word.begins or len(first) < _SHORTEST_BEGINNING:
+        return _Way.SAME
+    return _Way.BEGINS if all(key.startswith(first) for key in word.keys) else _Way.EITHER
+
+
+def _values(place: int, word: WordToken) -> Iterator[tuple[str, Any]]:
+    """Yield the values of a word by the names that the statement has for them."""
+    first = word.keys[0]
+    yield f"keys_{place}", word.keys
+    if _way(word) is not _Way.SAME:
+        yield f"from_{place}", first
+        yield f"to_{place}", first[:-1] + chr(ord(first[-1]) + 1)
+
+
+@prepared
+def _kinds_found(
+    actor: Actor | None,
+    bodies: tuple[int, ...],
+    ways: tuple[_Way, ...],
+    *,
+    today: date,
+    **said: Any,
+) -> Statement:
+    """Ask for the kind of every hit in one text: to count by GROUP BY would sort them all."""
+    kinds = select(func.aggregate_strings(SearchEntry.kind, " "))
+    return kinds.where(*_contains_all(ways, said), _may_read(actor, bodies, today))
+
+
+@prepared
+def _hits(
+    actor: Actor | None,
+    bodies: tuple[int, ...],
+    ways: tuple[_Way, ...],
+    kinds: tuple[Kind, ...],
+    *,
+    today: date,
+    most: int,
+    **said: Any,
+) -> Statement:
+    """Ask for the best hits.
+
+    What holds a lone word in several forms comes once for each: to make them one here would sort
+    all that is found, which takes longer than the rest of the search.
+    """
+    entry = SearchEntry
+    statement = select(entry.kind, entry.subject_id).where(_may_read(actor, bodies, today, kinds))
+    forms = [_forms(way, place, said) for place, way in enumerate(ways)]
+    rank: ColumnElement[int]
+    if len(forms) == 1:
+        found = _newest_first(forms[0])
+        statement, rank = statement.join(found, found.c.entry_id == entry.id), found.c.rank
+    else:
+        statement, rank = (
+            statement.where(*_contains_all(ways, said)),
+            reduce(add, map(_best, forms)),
+        )
+    order = rank.desc(), entry.day.desc().nulls_last(), entry.kind, entry.subject_id.desc()
+    return statement.order_by(*order).limit(most)
+
+
+def _may_read(
+    actor: Actor | None, bodies: tuple[int, ...], today: date, kinds: Collection[Kind] = ()
+) -> ColumnElement[bool]:
+    # As an OR, SQLite could look up all that may be read instead of checking what is found.
+    ways = [
+        (SearchEntry.kind == kind, sa.true() if ids is None else SearchEntry.subject_id.in_(ids))
+        for kind, ids in readable(actor, bodies, today).items()
+        if kind in kinds or not kinds
+    ]
+    return case(*ways, else_=sa.false()) if ways else sa.false()
+
+
+class _Forms(NamedTuple):
+    """The stretches of the index that hold a word, and how much a row there tells."""
+
+    stretches: list[ColumnElement[bool]]
+    rank: ColumnElement[int]
+
+
+def _forms(way: _Way, place: int, said: Mapping[str, Any]) -> _Forms:
+    word, weight = SearchWord.word, SearchWord.weight
+    same = word.in_(said[f"keys_{place}"])
+    stretches: list[ColumnElement[bool]] = [] if way is _Way.BEGINS else [same]
+    if way is not _Way.SAME:
+        stretches.append(and_(word >= said[f"from_{place}"], word < said[f"to_{place}"]))
+    return _Forms(stretches, case((same, weight), else_=weight - 1))  # a beginning tells less
+
+
+def _contains_all(ways: Iterable[_Way], said: Mapping[str, Any]) -> Iterator[ColumnElement[bool]]:
+    for place, way in enumerate(ways):
+        ids = map(select(SearchWord.entry_id).where, _forms(way, place, said).stretches)
+        yield SearchEntry.id.in_(union_all(*ids))
+
+
+def _best(forms: _Forms) -> ColumnElement[int]:
+    """Ask for the best form in a thing that is found: looking it up costs less than grouping."""
+    own = SearchWord.entry_id == SearchEntry.id
+    return select(func.max(forms.rank)).where(own, or_(*forms.stretches)).scalar_subquery()
+
+
+def _newest_first(forms: _Forms) -> Subquery:
+    """Read the index backwards, so that few rows push another off the page; OFFSET keeps it so."""
+    order = SearchWord.word.desc(), SearchWord.entry_id.desc()
+    rows = select(SearchWord.entry_id, forms.rank.label("rank")).order_by(*order).offset(0)
+    each = (rows.where(one).subquery() for one in forms.stretches)
+    return union_all(*map(select, each)).subquery()
+
+
+def _summaries(session: Session, things: Sequence[tuple[Kind, int]]) -> Iterator[tuple[Kind, Told]]:
+    ids: dict[Kind, list[int]] = defaultdict(list)
+    for kind, subject_id in things:
+        ids[kind].append(subject_id)
+    says = {kind: sources.read(session, kind, some) for kind, some in ids.items()}
+    for kind, subject_id in things:
+        if one := says[kind].get(subject_id):
+            yield kind, one
+
+
+def spans(text: str, words: Sequence[WordToken]) -> list[Span]:
+    """Return where a text holds any of the words."""
+    keys = {key for word in words for key in word.keys}
+    beginnings = tuple(
+        word.keys[0] for word in words if word.begins and len(word.keys[0]) >= _SHORTEST_BEGINNING
+    )
+    return [
+        (one.start, one.end)
+        for one in tokenize(text)
+        if keys.intersection(one.keys + one.parts) or one.keys[0].startswith(beginnings)
+    ]
+
+
+def whole(session: Session) -> bool:
+    """Say whether everything that was there before the index has come into it."""
+    done = select(func.count()).select_from(SearchFilling).where(SearchFilling.whole)
+    return session.scalar(done) == len(Kind)

@@ -1,0 +1,203 @@
+"""Who may find what: the same conditions and policies as the pages have, asked at each search.
+
+A policy that looks at few facts of a row (its body, its state) is itself asked once for every such
+fact, and the answers become the condition: what it says is written nowhere else.
+"""
+
+from collections import defaultdict
+from datetime import date, datetime
+from functools import lru_cache
+from typing import Any
+
+from sqlalchemy import ColumnElement, Select, and_, false, func, not_, or_, select, true
+
+from app.association.accounts.domain import SEE_PEOPLE
+from app.association.accounts.models import Person
+from app.association.register.domain import READ_REGISTER
+from app.decisions.delegated.domain import READ_DELEGATED
+from app.decisions.per_capsulam.models import PerCapsulamDecision
+from app.decisions.per_capsulam.policies import READ_PER_CAPSULAM
+from app.decisions.public_minutes import queries as public_minutes
+from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion
+from app.funding.applications import queries as application_queries
+from app.funding.applications.models import Application, Call
+from app.funding.applications.policies import MANAGE_CALLS
+from app.funding.calls import queries as call_queries
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.domain import READ_INITIATIVE, InitiativeAccess
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries as payments
+from app.funding.payments.models import PaymentRequest
+from app.funding.reports import queries as reports
+from app.funding.reports.models import ProgressReport
+from app.kernel.core.actor import Actor, Permission
+from app.meetings.agenda.domain import UNSENT, MeetingState
+from app.meetings.agenda.models import AgendaItem, Meeting, Summons
+from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
+from app.meetings.legacy_minutes import queries as legacy_minutes
+from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
+from app.meetings.legacy_minutes.policies import READ_EARLIER
+from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.meetings.minutes.policies import READ_MINUTES, taken_by
+from app.site.search.domain import Kind
+
+Ids = Select[int]
+
+
+def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[Kind, Ids | None]:
+    """Return what asks for the ids that somebody may find, by kind; no actor is the public.
+
+    None instead of ids means all of a kind whose rows the database lets nobody remove, so that
+    their thousands are not read at each search. ``bodies`` are all that the association has and
+    has had.
+    """
+    published = (
+        select(PublishedParagraph.id)
+        .join(PublishedVersion, PublishedVersion.id == PublishedParagraph.published_version_id)
+        .where(public_minutes.shown(today))
+    )
+    found: dict[Kind, Ids | None] = {
+        Kind.CALL: select(Call.id).where(call_queries.shown_to_all(today)),
+        Kind.PUBLISHED: published,
+    }
+    if actor is None:
+        return found
+    taken = Meeting.id.in_(taken_by(actor.person_id))
+    minutes = select(Meeting.id).where(or_(_meetings(READ_MINUTES, actor, bodies), taken))
+    own = minutes.cte("minutes_read")
+    read = select(own.c.id)
+    # The same § is found once: where one reads all of it.
+    found[Kind.PUBLISHED] = published.where(
+        PublishedVersion.minutes_version_id.not_in(
+            select(MinutesVersion.id).where(MinutesVersion.meeting_id.in_(read))
+        )
+    )
+    found[Kind.MEETING] = select(Meeting.id).where(_meetings(READ_MEETINGS, actor, bodies))
+    found[Kind.PARAGRAPH] = select(Paragraph.id).where(Paragraph.meeting_id.in_(read))
+    found |= _agendas(actor, _meetings(READ_AGENDA, actor, bodies), read)
+    found |= _earlier(actor, bodies)
+    found[Kind.APPLICATION] = select(Application.id).where(application_queries.visible(actor))
+    found[Kind.INITIATIVE] = select(Initiative.id).where(_initiatives(actor))
+    found |= _of_initiatives(actor)
+    found[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_per_capsulam(actor))
+    for kind, ids, needed in (
+        (Kind.CALL, select(Call.id), MANAGE_CALLS),
+        (Kind.PERSON, select(Person.id), SEE_PEOPLE),
+        (Kind.DELEGATED, None, READ_DELEGATED),
+        (Kind.CASE, None, READ_REGISTER),
+        (Kind.RECORD, None, READ_REGISTER),
+    ):
+        if needed.allows(actor):
+            found[kind] = ids
+    # Most of what there is comes first: a database tries the kinds in their order.
+    return {kind: found[kind] for kind in (Kind.RECORD, *found) if kind in found}
+
+
+def _agendas(actor: Actor, agenda: ColumnElement[bool], read: Ids) -> dict[Kind, Ids]:
+    """Return the items as they are written, and agendas as they were sent: one reads either.
+
+    It is as ``meetings.queries.papers`` gives them. What has become a § that one reads is found
+    there.
+    """
+    unsent = and_(Meeting.state.in_(UNSENT), Meeting.calendar_sequence == 0)
+    writes = PLAN_MEETINGS.allows(actor)
+    treated = select(Paragraph.agenda_item_id).where(
+        Paragraph.agenda_item_id.is_not(None), Paragraph.meeting_id.in_(read)
+    )
+    items = (
+        select(AgendaItem.id)
+        .join(Meeting, Meeting.id == AgendaItem.meeting_id)
+        .where(agenda, true() if writes else unsent, AgendaItem.id.not_in(treated))
+    )
+    if writes:
+        return {Kind.ITEM: items}
+    newest = (
+        select(func.max(Summons.id))
+        .where(Summons.file_version_id.is_not(None))
+        .group_by(Summons.meeting_id)
+    )
+    opened = select(Paragraph.meeting_id).where(Paragraph.meeting_id.in_(read))
+    sent = (
+        select(Summons.id)
+        .join(Meeting, Meeting.id == Summons.meeting_id)
+        .where(agenda, not_(unsent), Summons.id.in_(newest), Meeting.id.not_in(opened))
+    )
+    return {Kind.ITEM: items, Kind.SUMMONS: sent}
+
+
+def _earlier(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
+    read = [one for one in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=one))]
+    minutes = select(EarlierMinutes.id).where(EarlierMinutes.body_id.in_(read))
+    paragraphs = select(EarlierParagraph.id).where(EarlierParagraph.minutes_id.in_(minutes))
+    if not READ_REGISTER.allows(actor):
+        paragraphs = paragraphs.where(EarlierParagraph.minutes_id.not_in(legacy_minutes.marked()))
+    return {Kind.EARLIER_MEETING: minutes, Kind.EARLIER_PARAGRAPH: paragraphs}
+
+
+def _initiatives(actor: Actor) -> ColumnElement[bool]:
+    if READ_INITIATIVE.allows(actor, InitiativeAccess()):  # also when one is on no owner's side
+        return true()
+    return initiatives.owned_by(actor.person_id) if READ_INITIATIVE.allows(actor) else false()
+
+
+def _of_initiatives(actor: Actor) -> dict[Kind, Ids]:
+    """Return sent reports and requests; marked ones to the register's readers and the writers."""
+    opens = (
+        true()
+        if READ_REGISTER.allows(actor)
+        else initiatives.owned_by(actor.person_id, writing=True)
+    )
+    read = _initiatives(actor)
+    return {
+        Kind.REPORT: select(ProgressReport.id)
+        .join(Initiative)
+        .where(read, or_(opens, not_(reports.marked()))),
+        Kind.REQUISITION: select(PaymentRequest.id)
+        .join(Initiative)
+        .where(read, or_(opens, not_(payments.marked()))),
+    }
+
+
+def _per_capsulam(actor: Actor) -> ColumnElement[bool]:
+    if READ_PER_CAPSULAM.allows(actor, PerCapsulamDecision(sent_at=None)):
+        return true()
+    sent = READ_PER_CAPSULAM.allows(actor, PerCapsulamDecision(sent_at=datetime.max))  # noqa: DTZ901 -- any moment
+    return PerCapsulamDecision.sent_at.is_not(None) if sent else false()
+
+
+def _meetings(needed: Permission, actor: Actor, bodies: tuple[int, ...]) -> ColumnElement[bool]:
+    """Hold for the meetings that a policy lets somebody read, by body, state and summons."""
+    ways: list[ColumnElement[bool]] = [false()]
+    for (states, called), held_by in _allowed(needed, actor, bodies).items():
+        way: list[Any] = [Meeting.state.in_(states)]
+        if called is not None:
+            way.append(Meeting.calendar_sequence > 0 if called else Meeting.calendar_sequence == 0)
+        ways.append(and_(Meeting.body_id.in_(held_by), *way))
+    return or_(*ways)
+
+
+@lru_cache(maxsize=1024)
+def _allowed(
+    needed: Permission, actor: Actor, bodies: tuple[int, ...]
+) -> dict[tuple[tuple[MeetingState, ...], bool | None], list[int]]:
+    """Return {(states, summoned to or None for both): bodies} of what the policy lets through."""
+    found: dict[tuple[tuple[MeetingState, ...], bool | None], list[int]] = defaultdict(list)
+    for body_id in bodies:
+        once, before = (
+            {
+                state
+                for state in MeetingState
+                if needed.allows(
+                    actor, Meeting(body_id=body_id, state=state, calendar_sequence=int(called))
+                )
+            }
+            for called in (True, False)
+        )
+        for states, called in (
+            (once & before, None),
+            (once - before, True),
+            (before - once, False),
+        ):
+            if states:
+                found[tuple(sorted(states)), called].append(body_id)
+    return dict(found)

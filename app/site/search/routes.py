@@ -1,0 +1,150 @@
+"""The page of the search, for everybody: each finds what he or she may read."""
+
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from flask import Blueprint, render_template, request, url_for
+
+from app.decisions.notice_board.domain import DecisionLine
+from app.funding.applications.policies import MANAGE_CALLS
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, current_actor, requires
+from app.kernel.http.web import ViewResponse
+from app.kernel.text import cleaning
+from app.kernel.text.lemmas import WordToken
+from app.site.public.services import announced_grants
+from app.site.search import queries
+from app.site.search.domain import GROUP_OF, GROUPS, Group, Kind, Piece, Told, marked, passage
+
+pages = Blueprint("search", __name__)
+
+_MOST_PAGES = 10_000
+
+
+class Hit(NamedTuple):
+    """A row of the page: what it is, what it is called, and a passage, with the hits marked."""
+
+    kind: str
+    href: str
+    name: str
+    heading: list[Piece]
+    passage: list[Piece]
+    told: Told
+
+
+@pages.get("/sok")
+@requires(PUBLIC)
+def index() -> ViewResponse:
+    """Show what somebody may read that holds every word."""
+    session, actor = db.session(), current_actor()
+    text = cleaning.clean_query(request.args.get("q"))
+    page = min(max(1, request.args.get("sida", 1, type=int)), _MOST_PAGES)
+    group = next((one for one in GROUPS if one.key == request.args.get("visa")), None)
+    words = queries.wanted(session, text)
+    found = queries.find(session, actor, words, group.kinds if group else (), page=page)
+    numbers = {one: sum(found.numbers[kind] for kind in one.kinds) for one in GROUPS}
+    total = numbers[group] if group else found.numbers.total()
+    here: dict[str, Any] = {"q": text, "visa": group.key if group else None}
+    return render_template(
+        "site/search/index.html",
+        text=text,
+        asked=bool(words),
+        hits=[_hit(kind, told, words) for kind, told in found.hits],
+        announced=_announced(words) if words and not actor and page == 1 else [],
+        total=total,
+        everywhere=found.numbers.total(),
+        choices=list(_choices(text, group, numbers)),
+        newer=url_for("search.index", sida=page - 1, **here) if page > 1 else None,
+        older=url_for("search.index", sida=page + 1, **here)
+        if total > page * queries.PAGE
+        else None,
+        page=page,
+        whole=queries.whole(session),
+    )
+
+
+def _announced(words: list[WordToken]) -> list[DecisionLine]:
+    """Return the grants that the public reads of before any minutes are published."""
+    return [
+        line
+        for answer in announced_grants(db.session())
+        for line in answer
+        if all(queries.spans(f"{line.when} {line.text} {line.note}", [word]) for word in words)
+    ]
+
+
+def _choices(
+    text: str, chosen: Group | None, numbers: Mapping[Group, int]
+) -> Iterator[dict[str, Any]]:
+    """Yield everything, and each kind that there is any of, to narrow the hits to."""
+    some = [(one, number) for one, number in numbers.items() if number or one is chosen]
+    if len(some) > 1 or chosen:
+        for one, number in [(None, sum(numbers.values())), *some]:
+            yield {
+                "label": one.many if one else "Allt",
+                "count": number,
+                "href": url_for("search.index", q=text, visa=one.key if one else None),
+                "current": one is chosen,
+            }
+
+
+def _hit(kind: Kind, told: Told, words: list[WordToken]) -> Hit:
+    # What the case number or § is stands before the heading; a passage is shown on one line.
+    body = " · ".join(" ".join(line.split()) for line in told.text.splitlines() if line.strip())
+    found = queries.spans(body, words)
+    shown = body if found or not told.note else told.note
+    return Hit(
+        "Utkast" if told.draft else GROUP_OF[kind].one,
+        _ADDRESSES[kind](told),
+        told.name,
+        marked(told.heading, queries.spans(told.heading, words)),
+        passage(shown, found if shown is body else queries.spans(shown, words)),
+        told,
+    )
+
+
+def _minutes(told: Told) -> str:
+    day, name = told.place
+    anchor = name.replace("§", "").strip().replace(" ", "-").replace("/", "-")
+    return url_for("minutes.read", day=day, _anchor=f"p{anchor}" if anchor else None)
+
+
+def _call(told: Told) -> str:
+    writes = MANAGE_CALLS.allows(current_actor())
+    return url_for("applications.call" if writes else "funding.public_call", call_id=told.id)
+
+
+def _agenda(told: Told) -> str:
+    day, *item = told.place
+    return url_for("meetings.workspace", day=day, _anchor=f"rubrik-{item[0]}" if item else None)
+
+
+_ADDRESSES: Mapping[Kind, Callable[[Told], str]] = {
+    Kind.MEETING: lambda told: url_for("meetings.workspace", day=told.place[0]),
+    Kind.PARAGRAPH: _minutes,
+    Kind.EARLIER_MEETING: lambda told: url_for("earlier.read", minutes_id=told.id),
+    Kind.EARLIER_PARAGRAPH: lambda told: url_for(
+        "earlier.read", minutes_id=told.place[0], _anchor=f"p{told.place[1]}"
+    ),
+    Kind.DELEGATED: lambda told: url_for("delegation.decision", decision_id=told.id),
+    Kind.PER_CAPSULAM: lambda told: url_for("per_capsulam.decision", decision_id=told.id),
+    Kind.ITEM: _agenda,
+    Kind.SUMMONS: _agenda,
+    Kind.CASE: lambda told: url_for("registry.case", case_id=told.id),
+    Kind.RECORD: lambda told: url_for(
+        "registry.case", case_id=told.place[0], _anchor=f"handling-{told.place[1]}"
+    ),
+    Kind.APPLICATION: lambda told: url_for("applications.workspace", application_id=told.id),
+    Kind.INITIATIVE: lambda told: url_for("followup.initiative", initiative_id=told.id),
+    Kind.REPORT: lambda told: url_for(
+        "reports.report", initiative_id=told.place[0], number=told.place[1]
+    ),
+    Kind.REQUISITION: lambda told: url_for(
+        "requisitions.show", initiative_id=told.place[0], number=told.place[1]
+    ),
+    Kind.CALL: _call,
+    Kind.PERSON: lambda told: url_for("accounts.person", person_id=told.id),
+    Kind.PUBLISHED: lambda told: url_for(
+        "published.newest", year=told.place[0].year, day=told.place[0], _anchor=told.place[1]
+    ),
+}

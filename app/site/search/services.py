@@ -1,0 +1,169 @@
+"""Keeping the index: what changes is found by its new words in the same transaction."""
+
+import time
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from typing import Any
+
+from sqlalchemy import delete, event, insert, select, tuple_
+from sqlalchemy.orm import Session
+
+from app.kernel.database import db
+from app.kernel.database.db import Base
+from app.kernel.text import lemmas
+from app.site.search.domain import Kind, Told, Weight
+from app.site.search.models import SearchEntry, SearchFilling, SearchWord
+from app.site.search.queries import sources
+
+_AT_ONCE, _IN_A_ROUND = 200, 2000  # things
+_PAUSE = 0.15  # seconds; who waits for SQLite looks ten times a second, and has no place in a queue
+_TOUCHED = "search.touched"
+
+
+def index(session: Session, kind: Kind, ids: Collection[int]) -> None:
+    """Let things of a kind be found by what they say now, and what is gone by nothing."""
+    # Locked before anything is read: of two that change the same thing, the later one sees both.
+    entries = {
+        one.subject_id: one
+        for one in session.scalars(
+            select(SearchEntry)
+            .where(SearchEntry.kind == kind, SearchEntry.subject_id.in_(ids))
+            .order_by(SearchEntry.id)
+            .with_for_update()
+        )
+    }
+    says = sources.read(session, kind, ids)
+    gone = [entry.id for subject_id, entry in entries.items() if subject_id not in says]
+    if gone:
+        session.execute(delete(SearchWord).where(SearchWord.entry_id.in_(gone)))
+        session.execute(delete(SearchEntry).where(SearchEntry.id.in_(gone)))
+    for subject_id, one in says.items():
+        if subject_id not in entries:
+            entries[subject_id] = SearchEntry(kind=kind, subject_id=subject_id)
+            session.add(entries[subject_id])
+        entries[subject_id].day = one.day
+    session.flush()
+    _write(session, {entries[subject_id].id: words_of(one) for subject_id, one in says.items()})
+
+
+def words_of(one: Told) -> dict[str, int]:
+    """Return the words that a thing is found by, and how much each tells of it."""
+    found: dict[str, int] = {}
+    texts = ((one.text, Weight.TEXT), (one.note, Weight.TEXT), (one.heading, Weight.HEADING))
+    day = one.day.isoformat() if one.day else ""
+    for text, weight in (*texts, (day, Weight.TEXT), (one.name, Weight.NAME)):
+        said = list(lemmas.tokenize(text))
+        # "2017/12" is all of a case's number, and a part of that of its records.
+        least = min(len(said) - 1, 2) if weight is Weight.NAME else 0
+        for token in said:
+            first, *others = token.keys
+            for words, told in (((first,), 1), (others, 0), (token.parts, -1)):
+                for word in words:
+                    found[word] = max(found.get(word, 0), weight + told - least)
+    return found
+
+
+def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
+    """Write what is not as wanted: of a text that is being written, some words."""
+    stored = select(SearchWord.entry_id, SearchWord.word, SearchWord.weight)
+    before = {tuple(row) for row in session.execute(stored.where(SearchWord.entry_id.in_(wanted)))}
+    after = {(key, word, weight) for key, words in wanted.items() for word, weight in words.items()}
+    old, new = sorted(before - after), sorted(after - before)
+    for keys in _at_once([(key, word) for key, word, _ in old]):
+        session.execute(
+            delete(SearchWord).where(tuple_(SearchWord.entry_id, SearchWord.word).in_(keys))
+        )
+    if new:
+        names = ("entry_id", "word", "weight")
+        session.execute(insert(SearchWord), [dict(zip(names, row, strict=True)) for row in new])
+
+
+def fill(*, most: int | None = None) -> int:
+    """Take in what was there before the index, a little at a time; return how many things.
+
+    Each time is a transaction of its own: nobody waits, and it goes on where it was stopped.
+    """
+    number = 0
+    for kind in Kind:
+        while most is None or number < most:
+            with db.new_transaction() as session:
+                taken = _fill(session, kind)
+            if not taken:
+                break
+            if most is not None and taken == _AT_ONCE:
+                time.sleep(_PAUSE)
+            number += taken
+    return number
+
+
+def fill_some() -> None:
+    """Take in some things; the worker asks again (``worker.long_jobs``)."""
+    fill(most=_IN_A_ROUND)
+
+
+def _fill(session: Session, kind: Kind) -> int:
+    state = session.get(SearchFilling, kind, with_for_update=True)
+    if state is None:
+        state = SearchFilling(kind=kind, reached=0, whole=False)
+        session.add(state)
+    if state.whole:
+        return 0
+    key = db.get_table(sources.SOURCES[kind].table).c.id
+    ids = session.scalars(
+        select(key).where(key > state.reached).order_by(key).limit(_AT_ONCE)
+    ).all()
+    if ids:
+        index(session, kind, ids)
+        state.reached = ids[-1]
+    else:
+        state.whole = True
+    return len(ids)
+
+
+def _notice(session: Session, _context: object) -> None:
+    """Remember what a flush has changed."""
+    touched: dict[Kind, set[Any]] = session.info.setdefault(_TOUCHED, defaultdict(set))
+    for row in (*session.new, *session.dirty, *session.deleted):
+        for kind, name, column in _MEANT.get(type(row), ()):
+            touched[kind].add((column, getattr(row, name)))
+
+
+def _index_touched(session: Session) -> None:
+    """Index what the transaction has changed, just before it is committed."""
+    session.flush()
+    touched: dict[Kind, set[Any]] = session.info.pop(_TOUCHED, {})
+    for kind in sorted(touched):
+        for ids in _at_once(_subjects(session, kind, touched[kind])):
+            index(session, kind, ids)
+    session.info.pop(_TOUCHED, None)
+
+
+def _subjects(session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]) -> list[int]:
+    own = db.get_table(sources.SOURCES[kind].table).c.id
+    by_column: dict[Any, set[int]] = defaultdict(set)
+    for column, value in touched:
+        by_column[column].add(value)
+    found = by_column.pop(None, set())
+    for column, values in by_column.items():
+        found.update(session.scalars(select(own).where(column.in_(values))))
+    return sorted(found)
+
+
+def _at_once(ids: list[Any]) -> Iterator[list[Any]]:
+    return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
+
+
+def _meant() -> dict[type[Base], list[tuple[Kind, str, Any]]]:
+    """Return {model: [(kind, the row's attribute, the column on that kind's side)]}."""
+    found: dict[type[Base], list[tuple[Kind, str, Any]]] = defaultdict(list)
+    for kind, source in sources.SOURCES.items():
+        found[source.table].append((kind, "id", None))
+        for model, (name, column) in source.parts.items():
+            found[model].append((kind, name, column))
+    return dict(found)
+
+
+_MEANT = _meant()
+# Whoever writes: a service, a command, what is brought in from a file.
+event.listen(Session, "after_flush", _notice)
+event.listen(Session, "before_commit", _index_touched)

@@ -1,0 +1,57 @@
+"""A summons that the receiver's server refused is sent again, in chromium."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from playwright.sync_api import expect
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.kernel.core import clock as kernel_clock
+from app.kernel.core.actor import Role
+from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.mail.statuses import OUTAGE_PREFIX, SAVED_AS_FILE_NOTE, UNCERTAIN_NOTE
+from tests.browser.acts import House
+from tests.factories import meetings as make
+from tests.factories.people import create_world
+
+REFUSED = (
+    "Mottagarens server känner inte adressen. Svaret var: 550 5.1.1 The email account that you "
+    "tried to reach does not exist"
+)
+HELD_BACK = "post.example tar inte emot förbindelser på port 587. Kontrollera SMTP_HOST."
+
+
+def summoned(session: Session) -> None:
+    """Load a summons whose letters have gone in every way."""
+    world = create_world(session)
+    make.send_summons(session, world, make.create_meeting(session, world))
+    letters = session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all()
+    now = kernel_clock.now()
+    for letter in letters[:6]:
+        letter.sent_at = now
+    letters[5].last_error = SAVED_AS_FILE_NOTE
+    letters[6].last_error = OUTAGE_PREFIX + HELD_BACK
+    letters[7].failed_at, letters[7].last_error = now, REFUSED
+    letters[8].failed_at, letters[8].last_error = now, UNCERTAIN_NOTE
+
+
+def test_the_office_corrects_an_address_and_sends_the_letter_again(
+    open_house: Callable[..., House], enter: Callable[..., Any], clock: Any
+) -> None:
+    office = open_house(summoned).visitor()
+    enter(office.page, Role.DIRECTOR)
+    office.goto("/sammantraden/2017-02-24/kallelse", "Kallelsen")
+    expect(office.page.get_by_text("5 av 12 brev har gått iväg")).to_be_visible()
+    office.link("Skicka igen", "Brev som inte kom fram")
+    row = office.page.get_by_role("listitem").filter(has_text="känner inte adressen")
+    row.get_by_role("link", name="Rätta adressen").click()
+    office.arrive()
+    office.fill("E-postadress", "ny.adress@alvbygden.example")
+    office.press("Spara")
+    office.goto("/oversikt")
+    office.link("Skicka om 2 brev som inte kom fram", "Brev som inte kom fram")
+    office.press("Skicka igen till ny.adress@alvbygden.example", "Brev som inte kom fram")
+    expect(office.page.get_by_text("Brevet skickas igen till ny.adress")).to_be_visible()

@@ -1,0 +1,79 @@
+"""The office reminds, an owner reports on a telephone from the letter, the office accepts."""
+
+from __future__ import annotations
+
+import re
+
+from playwright.sync_api import expect
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Role
+from app.kernel.mail.outbox import OutboxMessage
+from tests.browser.reporting import fill_and_send
+from tests.factories import cycle
+from tests.factories.people import PASSWORD, create_login, create_person, create_seat, create_world
+from tests.factories.reports import create_initiative, send_report
+
+PASTE = """(field, text) => {
+  const clipboardData = new DataTransfer();
+  clipboardData.setData("text/plain", text);
+  field.dispatchEvent(new ClipboardEvent("paste", {clipboardData, bubbles: true}));
+}"""
+
+
+def two_are_late(session):
+    """Three initiatives, of which the last has reported."""
+    office = cycle.office(create_world(session))
+    for name, given in {"Bryggan": "Alva", "Steget": "Bo", "Lotsen": "Cia"}.items():
+        person = create_person(session, f"{given} Lund", email=f"{given.lower()}@insats.example")
+        create_seat(session, person, Role.APPLICANT)
+        create_login(session, person)
+        found = create_initiative(session, office, name, owner=person)
+    send_report(session, office, found, accept=True)
+
+
+def test_the_reminder_round(app, live_server, open_page, enter, axe, clock):
+    clock.stop("2017-08-17T10:00")
+    address = live_server(two_are_late)
+    office = open_page(address)
+    enter(office, Role.DIRECTOR)
+    office.goto("/rapporter")
+    axe(office)
+    office.get_by_role("button", name="Påminn om alla 2").click()
+    expect(office.get_by_text("Påmind i dag")).to_have_count(2)
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        sent = session.scalars(
+            select(OutboxMessage).where(OutboxMessage.heading.startswith("Påminnelse"))
+        )
+        letters = {one.recipient: one.body for one in sent}
+    assert set(letters) == {"alva@insats.example", "bo@insats.example"}
+
+    owner = open_page(address, width=320)
+    owner.goto(re.search(r"/insatser/\S+", letters["alva@insats.example"])[0])
+    owner.get_by_label("E-postadress").fill("alva@insats.example")
+    owner.get_by_label("Lösenord", exact=True).fill(PASSWORD)
+    owner.get_by_role("button", name="Logga in", exact=True).click()
+    owner.wait_for_selector(".js-ready .counts")
+    owner.get_by_label("Avslutade, kvinnor").fill("2")
+    expect(owner.get_by_text("2 har avslutats, men bara 0 har deltagit")).to_be_visible()
+    expect(owner.get_by_text("Det fattas 2.")).to_be_visible()
+    axe(owner)
+    owner.get_by_label("Arbete, kvinnor").evaluate(
+        PASTE, "\tMän\tKvinnor\r\nStudier\t0\t2\r\nFlytt\t1\t0\r\n"
+    )
+    expect(owner.get_by_label("Studier, kvinnor")).to_have_value("2")
+    expect(owner.get_by_text("Ingen plats fanns för: Flytt 1 0")).to_be_visible()
+    expect(owner.get_by_text("Summan stämmer.")).to_be_visible()
+    used = owner.get_by_label("Använt: ").first
+    cost = used.evaluate("one => one.labels[0].textContent.match(/Använt: (.*) \\d{4}/)[1]")
+    used.evaluate(PASTE, f"{cost}\t-   kr\r\n")  # without its year
+    expect(used).to_have_value("0")
+    fill_and_send(owner)
+
+    office.reload()
+    expect(office.locator("#vantas tbody tr")).to_have_count(1)
+    office.get_by_role("link", name="Lägesrapport 1: Bryggan").click()
+    axe(office)
+    office.get_by_role("button", name="Godkänn rapporten").click()
+    expect(office.locator("#perioder").get_by_text("Godkänd")).to_have_count(2)

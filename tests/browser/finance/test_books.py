@@ -1,0 +1,44 @@
+"""From a dropped file to the accounts behind a krona."""
+
+from __future__ import annotations
+
+from playwright.sync_api import expect
+
+from app.kernel.core.actor import Role
+from tests.factories.books import sie
+from tests.factories.people import create_world
+
+FILE = """([bytes, size]) => {
+  const dropped = new DataTransfer();
+  dropped.items.add(new File([Uint8Array.from(bytes), new Uint8Array(size)], "bok.se"));
+  return dropped;
+}"""
+
+
+def association(session):
+    create_world(session, logins=False)
+
+
+def drop(page, content: bytes, more: int = 0) -> None:
+    dropped = page.evaluate_handle(FILE, [list(content), more])
+    page.dispatch_event("h1", "drop", {"dataTransfer": dropped})
+
+
+def test_a_dropped_file_is_placed_and_used(live_server, open_page, enter, axe):
+    address = live_server(association)
+    page = open_page(address, width=320)
+    enter(page, Role.DIRECTOR)
+    page.goto(f"{address}/bokforing", wait_until="networkidle")
+
+    drop(page, b"", more=26 * 1024**2)
+    expect(page.locator("[data-told]")).to_contain_text("större än 25 MB")
+    drop(page, sie())
+    page.get_by_role("button", name="Ja, gå vidare").click()
+    page.get_by_label("Rad för 4010").select_option(label="Strukturella insatser")
+    axe(page)
+    page.get_by_role("button", name="Spara placeringen").click()
+    page.get_by_role("button", name="Använd bokföringen").click()
+    page.get_by_role("link", name="−700").click()
+
+    expect(page.locator("h1")).to_have_text("Strukturella insatser 2016")
+    expect(page.locator("main")).to_contain_text("4010 Individinriktade insatser")

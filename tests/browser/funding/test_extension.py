@@ -1,0 +1,123 @@
+"""More time for 0 kr in chromium: from the owner's page through the § to the new days."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+from playwright.sync_api import expect
+
+from app.association.accounts.queries import user_by_email
+from app.devtools.seed_applications import answers_for
+from app.funding.agreements import services
+from app.funding.agreements.domain import SignedBy
+from app.funding.applications.domain import ApplicationState
+from app.kernel.core.actor import Role
+from tests.browser import acts
+from tests.browser.funding import test_application_chain as chain
+from tests.browser.funding.test_application_chain import NAME, SEED
+from tests.factories.applications import create_application
+from tests.factories.meetings import PDF
+from tests.factories.people import actor_for
+
+ASKED = "Förlängning utan nya medel"
+SAME = re.compile(r"480\s000\skr \(oförändrat\)")
+
+
+def with_an_initiative(session):
+    acts.association_only(session)
+    helena, fatima = (user_by_email(session, f"{k}@klubba.example") for k in ("helena", "fatima"))
+    granted = create_application(
+        session, applicant=fatima.person, state=ApplicationState.DECIDED, answers=answers_for(SEED)
+    )
+    own = {"actor": actor_for(helena, (Role.DIRECTOR, None)), "application_id": granted.id}
+    row = services.begin_agreement(session, **own)
+    terms = replace(services.terms_of(row), our_signatory="Ingrid Sandahl")
+    services.save_agreement(session, version=row.version_id, terms=terms, **own)
+    services.offer_agreement(session, **own)
+    signed = {"signed_on": granted.decided_on, "signed_by": SignedBy.ON_PAPER}
+    services.sign_agreement(session, filename="sida.pdf", content=PDF, **signed, **own)
+
+
+def test_an_extension_with_0_kr_moves_the_days_and_no_sum(open_house, clock):
+    clock.stop("2017-02-10T09:00")
+    house = open_house(with_an_initiative)
+    fatima, helena = house.visitor("fatima"), house.visitor("helena")
+    apply(fatima)
+    chain.plan_a_meeting(helena)
+    propose(helena)
+    clock.stop("2017-02-16T13:00")
+    chain.send_summons(helena)
+    clock.stop("2017-02-24T08:55")
+    chain.hold(helena)
+    decide(helena)
+    clock.stop("2017-02-24T14:40")
+    chain.close_and_lock(helena)
+    clock.stop("2017-03-02T10:00")
+    chain.attest(house, helena)
+    open_the_change(helena)
+    helena.link("Skriv beslutsmeddelandet", "Beslutsmeddelande om")
+    helena.told(SAME)
+    helena.press(re.compile("^Skicka till"), "Beslutsmeddelande om")
+    chain.agree(helena)
+
+    fatima.come_back("fatima")
+    open_the_initiative(fatima)
+    fatima.told(re.compile(r"1\smaj\s2017 – 30\sjuni\s2019"))
+    expect(fatima.page.locator("main")).to_contain_text("2019-08-29")  # the final report
+    expect(fatima.page.locator("main")).not_to_contain_text("2019-03-01")
+    fatima.goto("/insatser", "Insatser")
+    fatima.told(re.compile(r"avslutade: 480\s000\skr"))
+
+
+def open_the_initiative(visitor):
+    visitor.goto("/insatser", "Insatser")
+    visitor.link(NAME, NAME)
+
+
+def open_the_change(visitor):
+    open_the_initiative(visitor)
+    visitor.link(ASKED, NAME)
+
+
+def apply(fatima):
+    open_the_initiative(fatima)
+    fatima.link("Ansök om förlängning eller ändring", "Förläng eller ändra")
+    chain.pick(fatima, ASKED)
+    fatima.press("Börja skriva", "Ändringen")
+    fatima.fill("Nytt slutdatum", "2019-06-30")
+    fatima.fill("Skäl för ändringen", "Den sista gruppen behöver en termin till.")
+    fatima.press("Spara och fortsätt", "Pengarna")
+    fatima.fill("Medfinansiering, 2019", "60 000")
+    fatima.told(re.compile(r"60\s000\skr mer"))
+    fatima.fill("Medfinansiering, 2018", "240 000")
+    fatima.told(SAME)
+    fatima.press("Spara och fortsätt", "Kontrollera ansökan")
+    fatima.link("Gå till inskickning", "Skicka in ansökan")
+    fatima.told(SAME)
+    fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
+    fatima.press("Skicka in ansökan", "")
+
+
+def propose(helena):
+    open_the_change(helena)
+    helena.press("Registrera ansökan", NAME)
+    helena.link("Lämna till beredning", "Ge ansökan till en grupp")
+    helena.link("Till styrelsen utan beredning", "Till styrelsen utan beredning")
+    helena.fill("Skäl", "Inga nya medel söks.")
+    helena.press("Lämna ansökan till styrelsen", "")
+    open_the_change(helena)
+    helena.link("Skriv förslag till beslut", "Förslag till beslut")
+    helena.told(SAME)
+    helena.press("Spara förslaget", f"Lägg {NAME} på dagordningen")
+    helena.press("Lägg på dagordningen", "")
+
+
+def decide(helena):
+    helena.link(re.compile(NAME))
+    expect(helena.page.get_by_role("textbox", name="Att-sats 1", exact=True)).to_have_value(
+        re.compile("slutar den 30 juni 2019 i stället för den 31 december 2018")
+    )
+    helena.link("Ange vad styrelsen beslutade", "Styrelsens beslut om")
+    helena.press("Spara beslutet", "")
+    chain.read_every_paragraph(helena)

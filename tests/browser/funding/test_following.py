@@ -1,0 +1,53 @@
+"""From the start page to a decision, and new ones by mail, on a telephone."""
+
+from __future__ import annotations
+
+import re
+
+from playwright.sync_api import expect
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.kernel.mail.outbox import OutboxMessage
+from tests.factories import board
+from tests.factories.people import create_world
+
+
+def granted(session):
+    """A grant that has been announced today."""
+    board.decided(session, create_world(session))
+
+
+def test_a_citizen_finds_a_decision_and_follows_those_to_come(
+    app, live_server, open_page, axe, clock
+):
+    clock.stop("2017-02-24T12:00")
+    page = open_page(live_server(granted), width=320)
+    page.goto("/")
+    axe(page)
+    assert page.context.cookies() == []
+    page.get_by_role("link", name=re.compile("^Vägen vidare får 600")).click()
+    expect(page.get_by_role("heading", level=1)).to_have_text(re.compile("^Vägen vidare får 600"))
+    expect(page.get_by_text("Överklagandet ska ha kommit in till")).to_be_visible()
+    axe(page)
+    page.goto("/beslut")
+    page.get_by_role("link", name="Prenumerera").click()
+    page.get_by_label("Din e-postadress").fill("eva@post.example")
+    page.get_by_role("button", name="Prenumerera").click()
+    expect(page.get_by_role("heading", level=1)).to_have_text("Vi har skickat ett brev")
+
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        [body] = session.scalars(
+            select(OutboxMessage.body).where(OutboxMessage.recipient == "eva@post.example")
+        )
+    link = re.search(r"/beslut/med-e-post/\S+", body)[0]
+    for button, told in (
+        ("Bekräfta", "Klart. Du får ett brev"),
+        ("Sluta prenumerera", "Du får inga fler brev"),
+    ):
+        page.goto(link)
+        axe(page)
+        page.get_by_role("button", name=button).click()
+        expect(page.get_by_text(told)).to_be_visible()
+    page.goto(link)
+    expect(page.get_by_role("heading", level=1)).to_have_text("Länken gäller inte längre")

@@ -1,0 +1,23 @@
+"""Earlier minutes in a browser: brought in, found by a word, read on a telephone."""
+
+from __future__ import annotations
+
+from app.kernel.core.actor import Role
+from tests.factories import moving
+
+
+def test_minutes_are_brought_in_and_found_by_a_word(live_server, open_page, enter, axe, clock):
+    clock.stop("2025-11-03T09:00")
+    page = open_page(live_server(moving.new_association), width=320)
+    enter(page, Role.DIRECTOR)
+    page.goto(moving.START)
+    file = moving.DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.pdf"
+    page.locator("input[type=file]").first.set_input_files(file)
+    page.get_by_role("button", name="Läs").click()
+    page.get_by_role("button", name="Spara allt").first.click()
+
+    page.goto("/sok?q=vägval")
+    page.get_by_role("link", name="Ansökan om medel").click()
+
+    page.wait_for_url("**/tidigare-protokoll/*#p5")
+    axe(page)

@@ -1,0 +1,177 @@
+"""A year in chromium, by the roles that do it: from an empty budget to a signed årsredovisning."""
+
+from __future__ import annotations
+
+import re
+
+from playwright.sync_api import expect
+
+from tests.browser import acts
+from tests.browser.meetings.test_chain import text_of
+from tests.factories.year_documents import SCAN, sie
+
+PLAN, REPORT = "Verksamhetsplan och budget 2017", "Årsredovisning 2017"
+
+
+def test_a_year_goes_from_an_empty_budget_to_a_signed_annual_report(open_house, clock):
+    house = open_house(acts.association_only)
+    clock.stop("2016-11-01T09:00")
+    helena = house.visitor("helena")
+    write_budget(helena)
+    begin(helena, PLAN)
+    write_what_is_missing(helena)
+    freeze(helena, PLAN)
+    decide(house, helena, clock, PLAN, "2016-11-18")
+    helena.goto("/budget/2017", "Budget 2017")
+    helena.told(re.compile("Fastställd"))
+
+    clock.stop("2018-02-20T09:00")
+    helena.come_back("helena")
+    read_in_books(helena)
+    begin(helena, REPORT)
+    write_with_a_field(helena)
+    write_what_is_missing(helena)
+    freeze(helena, REPORT)
+    decide(house, helena, clock, REPORT, "2018-03-16")
+    clock.move(minutes=5)
+    the_board_signs(house, helena)
+
+    with helena.page.expect_download() as taken:
+        helena.page.get_by_role("link", name="Hämta som Word").click()
+    words = " ".join(text_of(taken.value.path().read_bytes()).split())
+    for expected in (
+        "Resultatet blev 100 000 kr",
+        "950 000",  # what was typed in the budget
+        "Fastställd av styrelsen",
+        "Skrev under 2018-03-16 digitalt",
+        "Skrev under 2018-03-16 på papper",
+    ):
+        assert expected in words
+
+
+def write_budget(helena):
+    helena.goto("/budget/2017", "Budget 2017")
+    helena.press("Påbörja budgeten för 2017")
+    if "Ändra budgeten" not in helena.page.title():
+        helena.link("Ändra beloppen", "Ändra budgeten för 2017")
+    helena.fill("Driftbidrag från staten 2017", "1 000 000")
+    helena.fill("Lokalhyra 2017", "950000")
+    helena.press("Spara budgeten", "Budget 2017")
+
+
+def read_in_books(helena):
+    helena.place("Ekonomi", "Bokföring", "Bokföring")
+    file = {"name": "2017.se", "mimeType": "text/plain", "buffer": sie(2017)}
+    helena.field("Fil från den som bokför").set_input_files(file)
+    helena.press("Läs filen", "Är det här förbundets bok")
+    helena.press("Ja, gå vidare", "vart hör de?")
+    helena.press("Spara placeringen")
+    helena.press("Använd bokföringen", "Bokföring")
+
+
+def open_document(helena, title):
+    helena.place("Året", "Dokument", "Årets dokument")
+    helena.link(title, title)
+
+
+def begin(helena, title):
+    open_document(helena, title)
+    helena.press("Börja skriva", title)
+
+
+def write_with_a_field(helena):
+    helena.link(re.compile("^Händelser av väsentlig"), "Händelser av väsentlig betydelse")
+    text = helena.field("Text")
+    text.fill("Resultatet blev , som {{budgeten}} sade.")
+    helena.told("Fältet {{budgeten}} finns inte.")
+    text.fill("Resultatet blev .")
+    text.press("ArrowLeft")
+    helena.field("Tal ur tabellerna").select_option("{{resultat}}")
+    helena.page.get_by_role("button", name="Sätt in").click()
+    expect(text).to_have_value("Resultatet blev {{resultat}}.")
+    helena.press("Spara och visa")
+    helena.told(re.compile(r"Resultatet blev 100\s000\skr\."))
+    helena.page.get_by_role("link", name=REPORT, exact=True).click()
+    helena.arrive(REPORT)
+
+
+def write_what_is_missing(helena):
+    title = helena.page.get_by_role("heading", level=1).inner_text()
+    while helena.page.get_by_role("link", name="Skriv: ").count():
+        helena.link("Skriv: ")
+        helena.fill("Text", "Så var det under {{ar}}.")
+        helena.press(re.compile("^Klart"))
+        helena.page.get_by_role("link", name=title, exact=True).click()
+        helena.arrive(title)
+
+
+def freeze(helena, title):
+    helena.link("Granska och lås", "Granska och lås")
+    helena.press("Lås dokumentet", title)
+    helena.told("Låst förslag")
+
+
+def decide(house, helena, clock, title, day):
+    """Plan a meeting, put the document on its agenda, hold it and have the minutes attested."""
+    helena.menu("Möten", "Sammanträden")
+    helena.link("Planera sammanträde", "Planera sammanträde")
+    for label, text in {"Dag": day, "Börjar": "9", "Slutar": "12", "Plats": "Kansliet"}.items():
+        helena.fill(label, text)
+    helena.press("Planera sammanträdet", "Styrelsen")
+    open_document(helena, title)
+    helena.link("Sätt upp på dagordningen", "Sätt upp på dagordningen")
+    helena.press("Sätt upp ärendet", title)
+    helena.link("Gå till sammanträdet", "Styrelsen")
+    helena.link("Granska och skicka kallelsen", "Granska kallelsen")
+    helena.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
+    clock.stop(f"{day}T09:00")
+    hold(helena, day)
+    clock.stop(f"{day}T13:00")
+    close(helena)
+    helena.goto(f"/sammantraden/{day}/efter", "Efter mötet")
+    helena.link("Lås protokollet", "Lås protokollet")
+    helena.press(re.compile("^Lås protokollet och numrera"), "Justering av protokollet")
+    for signer in (house.visitor("ingrid"), house.visitor("karin"), helena):
+        signer.goto(f"/sammantraden/{day}/justering", "Justering av protokollet")
+        signer.confirm()
+        signer.press(re.compile("^Godkänn protokollet §"))
+
+
+def hold(helena, day):
+    helena.come_back("helena")
+    helena.goto(f"/sammantraden/{day}", "Styrelsen")
+    helena.link("Öppna sammanträdet", "Öppna sammanträdet")
+    helena.press("Öppna sammanträdet", "Närvaro")
+    helena.link("Ändra uppdrag och tider", "Uppdrag och tider")
+    helena.choose("Karin Wallmark")
+    helena.fill("Justeringens plats", "kansliet")
+    helena.fill("Justeringens dag", day)
+    helena.fill("Justeringens tid", "13:00")
+    helena.press("Spara uppdrag och tider", "Närvaro")
+    helena.link("Skriv protokollet", "Protokoll")
+    while helena.page.get_by_role("button", name="Spara och gå till nästa").count():
+        helena.press("Spara och gå till nästa")
+    helena.press("Spara")
+
+
+def close(helena):
+    helena.link("Avsluta sammanträdet", "Avsluta sammanträdet")
+    helena.fill("Sammanträdet avslutas kl.", "11:30")
+    helena.press("Avsluta sammanträdet", "Protokoll")
+
+
+def the_board_signs(house, helena):
+    ingrid = house.visitor("ingrid", width=320)
+    ingrid.link("Läs och skriv under", "Skriv under årsredovisning 2017")
+    ingrid.told("Ingrid Sandahl, ordförande")
+    ingrid.confirm()
+    ingrid.press("Skriv under", REPORT)
+    open_document(helena, REPORT)
+    helena.link("För in underskrifter på papper", "För in underskrifter på papper")
+    for box in helena.page.get_by_role("checkbox").all():
+        box.check()
+    helena.fill("Dag då den sista av dem skrev under", "2018-03-16")
+    scan = {"name": SCAN.filename, "mimeType": "application/pdf", "buffer": SCAN.content}
+    helena.field("Skannad underskriven sida").set_input_files(scan)
+    helena.press("För in underskrifterna", REPORT)
+    helena.told("Nu är årsredovisningen underskriven")

@@ -1,0 +1,70 @@
+"""The first page in chromium when much is late and something stands still."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+from playwright.sync_api import expect
+from sqlalchemy import insert
+from sqlalchemy.orm import Session
+
+from app.decisions.assignments import services
+from app.decisions.assignments.models import Commission
+from app.kernel.core.actor import Role
+from app.kernel.health import heartbeat
+from app.kernel.health.conditions import CheckResult, HealthState
+from app.meetings.minutes.services import freezing
+from tests.browser.looks import Looks
+from tests.factories import cycle
+from tests.factories.people import create_world
+
+FOUND = [
+    CheckResult("Databas", HealthState.RIGHT, "PostgreSQL 16.4 svarar och har rätt schema (002)."),
+    CheckResult(
+        "LibreOffice",
+        HealthState.STOPPED,
+        "LibreOffice saknas: inga PDF:er kan göras.",
+        "Installera libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui.",
+    ),
+    CheckResult("Disk", HealthState.WARNING, "900 MB är ledigt i /srv/klubba.", "Ge mer plats."),
+]
+
+
+def late_commissions(session: Session) -> None:
+    """Load an office with four thousand commissions that nobody has reported in time."""
+    world = create_world(session)
+    actor, meeting = cycle.office(world), cycle.drafted(session, world)
+    first = cycle.facts(session, meeting).paragraphs[-1]
+    given = {"what": "ta fram en plan", "to_words": "kansliet", "due_on": date(2017, 1, 31)}
+    services.give(session, actor=actor, meeting=meeting, paragraph_id=first.id, **given)
+    version = freezing.freeze(session, actor=actor, meeting=meeting)
+    for user in cycle.signers(world):
+        cycle.sign(session, meeting, version, user)
+    session.flush()
+    more = {"paragraph_id": first.id, "given_at": cycle.AFTERNOON, "given_by": "Maj", **given}
+    rows = [{**more, "what": f"ta fram en plan {number}"} for number in range(3999)]
+    session.execute(insert(Commission), rows)
+
+
+def test_the_office_takes_in_what_is_late_and_what_stands_still(
+    live_server: Any, open_page: Any, enter: Any, looks_with_scripts: Looks, clock: Any, app: Any
+) -> None:
+    address = live_server(late_commissions)
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        heartbeat.save_report(session, FOUND)
+        session.commit()
+    page = open_page(address)
+    enter(page, Role.DIRECTOR)
+
+    page.goto("/oversikt")
+    expect(page.get_by_text("LibreOffice saknas: inga PDF:er kan göras.")).to_be_visible()
+    looks_with_scripts(page)
+    page.get_by_role("link", name="Se hur resten fungerar").click()
+    expect(page.get_by_role("button", name="Kontrollera nu")).to_be_visible()
+    looks_with_scripts(page)
+
+    page.goto("/oversikt")
+    page.get_by_role("link", name="Redovisa uppdraget: ta fram en plan …").click()
+    expect(page.get_by_text("Sida 1 av 80")).to_be_visible()
+    looks_with_scripts(page)

@@ -1,0 +1,35 @@
+"""The installation tells when the key that authenticator apps are kept with is another."""
+
+from __future__ import annotations
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.models import User
+from app.association.accounts.services import strong
+from app.association.accounts.services.strong import authenticator_apps
+from app.kernel.database.encryption import get_fernet
+from app.kernel.health.conditions import HealthState
+from tests.factories import people as factory
+from tests.support.second_factor import SECRET, enrol
+
+
+def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
+    db_session: Session, asa: User
+) -> None:
+    totp = enrol(db_session, asa)
+    db_session.commit()
+    (right,) = authenticator_apps()
+    assert right.state is HealthState.RIGHT
+
+    totp.secret = get_fernet("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
+    db_session.commit()
+    (stopped,) = authenticator_apps()
+    assert stopped.state is HealthState.STOPPED
+    assert stopped.sentence.startswith("1 av 1 kodappar kan inte kontrolleras")
+    assert "Sätt tillbaka den förra SECRET_KEY" in stopped.advice
+
+    bo = factory.create_person(db_session, "Bo Berg", email="bo@alvbygden.example")
+    enrol(db_session, factory.create_login(db_session, bo))
+    db_session.commit()
+    (warned,) = authenticator_apps()
+    assert (warned.state, warned.sentence[:6]) == (HealthState.WARNING, "1 av 2")

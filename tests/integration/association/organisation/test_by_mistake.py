@@ -1,0 +1,74 @@
+"""What was entered by mistake can be taken away; what something follows from stays."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from sqlalchemy import select
+
+from app.association.accounts import queries
+from app.association.accounts.models import Person, User
+from app.association.organisation.models import Seat
+from app.kernel.core.actor import Role
+from tests.factories import cycle
+from tests.factories import people as factory
+
+REGISTER = "/forbundet/personer"
+
+
+@pytest.fixture
+def world(db_session, clock):
+    clock.stop(cycle.AFTERNOON)
+    return factory.create_world(db_session)
+
+
+@pytest.fixture
+def office(new_client, sign_in, world):
+    made = new_client()
+    sign_in(made, world.director)
+    return made
+
+
+def test_a_person_with_a_seat_and_an_invitation_by_mistake_is_removed_seat_first(
+    db_session, world, office
+):
+    bo = factory.create_person(db_session, "Bo Berg", email="bo@alvbygden.example")
+    seat = factory.create_seat(db_session, bo, Role.ADMINISTRATOR, valid_from=date(2016, 11, 1))
+    place, person = f"/forbundet/platser/{seat.id}", f"{REGISTER}/{bo.id}"
+    office.post(f"{person}/bjud-in", data={"email": bo.email})
+
+    refused = office.post(f"{person}/ta-bort")
+    assert refused.status_code == 422
+    assert "Bo Berg har ett uppdrag" in refused.words
+    assert f"{place}/ta-bort" in office.get(place).text
+    assert office.post(f"{place}/ta-bort").status_code == 303
+    assert f"{person}/ta-bort" in office.get(person).text
+    assert office.post(f"{person}/ta-bort").status_code == 303
+
+    assert "Bo Berg" not in [one.name for one in queries.people(db_session)]
+    assert db_session.scalar(select(User).where(User.email == "bo@alvbygden.example")) is None
+
+
+def test_a_seat_in_the_board_by_mistake_is_removed(db_session, world, office):
+    held = select(Seat.id).where(Seat.person_id == world.board_users[2].person_id)
+    seat_id = db_session.scalars(held).one()
+
+    assert office.post(f"/forbundet/platser/{seat_id}/ta-bort").status_code == 303
+    assert db_session.scalars(held).all() == []
+
+
+def test_who_has_been_called_or_has_worked_keeps_the_seat_and_the_place_in_the_register(
+    db_session, world, office
+):
+    cycle.summoned(db_session, world)
+    member = db_session.get_one(Person, world.board_users[2].person_id)
+    seats = db_session.scalars(select(Seat).where(Seat.person_id == member.id)).all()
+    own = db_session.scalars(select(Seat).where(Seat.person_id == world.director.person_id)).one()
+
+    for one in (*seats, own):
+        refused = office.post(f"/forbundet/platser/{one.id}/ta-bort")
+        assert refused.status_code == 422
+        assert "Avsluta det med en sista dag i stället." in refused.words
+    used = office.post(f"{REGISTER}/{member.id}/ta-bort")
+    assert "Stäng inloggningen i stället." in used.words

@@ -1,0 +1,113 @@
+"""The page where the office says which number comes next (rule NUM)."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+
+import pytest
+
+from app.association.organisation import queries, services
+from app.association.register import services as register
+from app.kernel.core.errors import DomainError
+from app.kernel.database import counters, db
+from tests.factories import cycle
+from tests.factories.people import create_world
+
+PAGE = "/forbundet/nummer"
+
+
+@pytest.fixture
+def world(db_session, clock):
+    clock.stop(cycle.AFTERNOON)
+    return create_world(db_session)
+
+
+def save(client, page=None, **typed):
+    return client.post(PAGE, data=(page or client.get(PAGE)).form() | typed)
+
+
+def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(
+    db_session, world, client, sign_in
+):
+    sign_in(client, world.director)
+    field = f"paragraph_{world.board.id}_2016"
+
+    assert save(client, **{field: "560"}).status_code == 303
+    assert save(client, **{field: "§ 57"}).status_code == 303
+    _meeting, version = cycle.frozen(db_session, world)
+
+    assert version.file_version.data["paragrafspann"] == "§§ 57–64"
+    refused = save(client, **{field: "64"})
+    assert refused.status_code == 422
+    assert "§ 64 finns redan, och inget nummer ges två gånger. Skriv 65 eller" in refused.words
+    assert "ändrade nästa § för Styrelsen från § 560 till § 57" in refused.words
+
+
+def test_rule_num_cases_and_decisions_outside_meetings_go_on_where_the_office_says(
+    db_session, world, client, sign_in
+):
+    charter = replace(queries.charter(db_session), per_capsulam=True)
+    services.change_settings(db_session, actor=cycle.office(world), charter=charter)
+    sign_in(client, world.director)
+
+    save(client, case_2016="2016-14", delegation_urgent_2016="3", per_capsulam_2016="2/16")
+
+    told = "Nästa nummer blir 2016/0014, Ordförandebeslut 3/2016, Per capsulam 2/2016."
+    assert told in client.get(PAGE).words
+    assert register.open_case(db_session, actor=None, heading="Budget").number == "2016/0014"
+    assert "Nästa blir 2017/0001" in client.get(f"{PAGE}?ar=2017").words
+    assert client.get(f"{PAGE}?ar=1999").status_code == 404
+
+
+def test_rule_num_a_series_that_went_on_while_the_page_was_open_is_left_alone(
+    db_session, world, client, sign_in
+):
+    sign_in(client, world.director)
+    page = client.get(PAGE)
+    register.open_case(db_session, actor=None, heading="Budget")
+
+    assert save(client, page, delegation_delegated_2016="9").status_code == 303
+    assert counters.get_last(db_session, "case:2016") == 1
+
+
+def test_rule_num_all_numbers_are_kept_or_none(db_session, world, client, sign_in):
+    counters.continue_from(db_session, "case:2016", 13)
+    sign_in(client, world.director)
+
+    refused = save(client, case_2016="13", **{f"paragraph_{world.board.id}_2016": "57"})
+
+    assert "2016/0013 finns redan" in refused.words
+    assert "Nästa blir § 57" not in client.get(PAGE).words
+    unread = save(client, case_2016="2015-20").words
+    assert "Skriv löpnumret för 2016" in unread
+    assert "Skriv ett nummer från 1" not in unread
+
+
+def test_the_auditor_reads_and_changes_nothing(world, client, sign_in):
+    sign_in(client, world.auditor)
+
+    assert "Nästa § för Styrelsen § 1" in client.get(PAGE).words
+    assert client.post(PAGE, data={}).status_code == 403
+
+
+@pytest.mark.both_databases
+def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_session, world):
+    actor = cycle.office(world)
+    series = services.series_of_year(db_session, 2016)[0]
+    db_session.commit()
+
+    def work(turn: int) -> int | None:
+        try:
+            with app.app_context(), db.new_session() as session, db.committing(session):
+                if turn % 2:
+                    return counters.allocate(session, series.counter)
+                services.set_next_numbers(session, actor=actor, wanted=[(series, turn // 3 + 1)])
+        except DomainError:
+            pass
+        return None
+
+    with ThreadPoolExecutor(6) as pool:
+        taken = [number for number in pool.map(work, range(60)) if number]
+
+    assert len(set(taken)) == 30

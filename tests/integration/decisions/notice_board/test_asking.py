@@ -1,0 +1,305 @@
+"""Whether a notice was shown is asked of the office, and only a person's word breaks it (K20)."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import pytest
+
+from app.association.organisation.models import Setting
+from app.decisions.notice_board import queries, services
+from app.decisions.notice_board.models import BoardWatch
+from app.decisions.notice_board.routes import public
+from app.decisions.notice_board.routes.public import window
+from app.kernel.core import clock as kernel_clock
+from app.kernel.core import clock_jumps
+from app.kernel.core.hooks import tasks
+from app.kernel.database import audit_log
+from app.kernel.jobs import worker
+from app.kernel.mail.outbox import messages_about
+from app.kernel.mail.transport import FolderMailer
+from app.meetings.agenda.domain import MeetingState
+from tests.factories import cycle
+
+BOARD = "/sammantraden/2016-11-18/anslag"
+QUESTION = (
+    "Svara på om anslaget visades på Digital anslagstavla för protokollet från den 18 november 2016"
+)
+ASKED = "Visades anslaget under den tiden?"
+
+
+@pytest.fixture(autouse=True)
+def nobody_has_looked(app):
+    """What other tests have read of the board is forgotten, as by a server that starts."""
+    public.init_app(app)
+
+
+@pytest.fixture
+def posted(db_session, world):
+    """A meeting whose notice went up on the Monday at 14.00, seen until 17.00."""
+    meeting, _ = cycle.attested(db_session, world)
+    seen(db_session, cycle.AFTERNOON, cycle.AFTERNOON + timedelta(hours=3))
+    return meeting
+
+
+def seen(session, begins, ends):
+    session.add(BoardWatch(first_seen_at=begins, last_seen_at=ends, longest_pause=300))
+    session.commit()
+
+
+def the_notice(session, meeting):
+    session.expire_all()
+    return queries.postings_of(session, meeting.id)[-1]
+
+
+def work(app, session):
+    session.commit()
+    settings = app.extensions["settings"]
+    worker.run_round(settings, FolderMailer(settings.storage_dir / "mail"))
+
+
+def asked_of(app, session, actor):
+    with app.test_request_context():
+        found = tasks(session, actor, kernel_clock.today())
+        return [(t.text, t.rule) for some in found for t in some if "anslag" in t.text.lower()]
+
+
+def test_rule_k20_a_worker_whose_clock_is_ahead_changes_nothing(
+    app, db_session, world, posted, clock, client
+):
+    before = clock.stop("2016-11-21T17:00")
+    clock.move(hours=14)
+    work(app, db_session)
+    clock.stop("2016-12-20T08:00")
+    work(app, db_session)
+    clock.stop(before)
+
+    assert the_notice(db_session, posted).broken_at is None
+    assert the_notice(db_session, posted).taken_down_at is None
+    assert asked_of(app, db_session, cycle.office(world)) == []
+    assert "är justerat" in client.get("/anslagstavla").words
+
+
+def test_rule_k20_a_worker_that_was_down_for_days_finds_what_the_web_has_noted(
+    app, db_session, world, posted, clock
+):
+    seen(db_session, clock.stop("2016-11-21T17:05"), clock.stop("2016-11-28T08:00"))
+
+    work(app, db_session)
+
+    assert the_notice(db_session, posted).broken_at is None
+    assert asked_of(app, db_session, cycle.office(world)) == []
+
+
+def test_rule_k20_the_office_is_asked_and_the_public_reads_nothing_of_it(
+    app, db_session, world, posted, clock, as_user, client
+):
+    clock.stop("2016-11-22T04:00")
+    assert asked_of(app, db_session, cycle.office(world)) == []
+    clock.stop("2016-11-23T09:00")
+    work(app, db_session)
+
+    assert asked_of(app, db_session, cycle.office(world)) == [
+        (
+            QUESTION,
+            "inte sett mellan 2016-11-21 kl. 17.00 och 2016-11-23 kl. 09.00",
+        )
+    ]
+    assert "Svara på om anslaget på Digital anslagstavla visades hela tiden" in (
+        as_user(world.director).get("/sammantraden/2016-11-18").words
+    )
+    assert ASKED in as_user(world.director).get(BOARD).words
+    auditor = as_user(world.auditor).get(BOARD).words
+    assert ASKED not in auditor
+    assert "vet inte om anslaget visades" in auditor
+    for page in ("/anslagstavla", "/anslagstavla/flode.xml"):
+        assert "inte har visats" not in client.get(page).text
+        assert "inte visats" not in client.get(page).text
+
+
+def test_rule_k20_a_notice_that_somebody_answers_for_counts_and_its_proof_says_who(
+    app, db_session, world, posted, clock, as_user
+):
+    seen(db_session, clock.stop("2016-11-23T09:00"), clock.stop("2016-12-12T23:55"))
+    clock.stop("2016-12-13T00:05")
+    work(app, db_session)
+    notice = the_notice(db_session, posted)
+    assert notice.taken_down_at is None  # it waits for the answer
+
+    browser = as_user(world.director)
+    assert "Svara på om anslaget" in browser.post(f"{BOARD}/{notice.id}/visades", data={}).words
+    name = f"visades-{notice.id}-answer"
+    answered = browser.post(
+        f"{BOARD}/{notice.id}/visades", data={name: "visades"}, follow_redirects=True
+    )
+    assert "Överklagandetiden gäller" in answered.words
+    assert ASKED not in answered.words
+    again = browser.post(f"{BOARD}/{notice.id}/visades", data={name: "visades-inte"})
+    assert "redan besvarad" in again.words
+    work(app, db_session)
+
+    notice = the_notice(db_session, posted)
+    assert notice.broken_at is None
+    assert notice.closing_proof.data["visning"][-1] == (
+        f"{world.director.person.name} har den 13 december 2016 intygat att anslaget visades "
+        "mellan 2016-11-21 kl. 17.00 och 2016-11-23 kl. 09.00."
+    )
+    assert notice.minutes_version.meeting.state is MeetingState.FINAL
+
+
+def test_rule_k20_a_notice_that_was_not_shown_is_put_up_anew_by_the_answer(
+    db_session, world, posted, clock, as_user
+):
+    clock.stop("2016-11-23T09:00")
+    first = the_notice(db_session, posted)
+
+    page = as_user(world.director).post(
+        f"{BOARD}/{first.id}/visades",
+        data={f"visades-{first.id}-answer": "visades-inte"},
+        follow_redirects=True,
+    )
+
+    assert "med en ny överklagandetid" in page.words
+    second = the_notice(db_session, posted)
+    db_session.refresh(first)
+    assert first.broken_at == first.taken_down_at == kernel_clock.now()
+    assert (second.posted_on, second.last_day) == (date(2016, 11, 23), date(2016, 12, 14))
+
+
+def test_rule_k20_the_tolerance_is_the_associations_own(db_session, world, posted, clock):
+    clock.stop("2016-11-23T09:00")
+    notice = the_notice(db_session, posted)
+    assert services.unanswered(db_session, [notice])
+
+    now = kernel_clock.now()
+    db_session.add(Setting(name="board_shown_tolerance_hours", value=48, changed_at=now))
+    db_session.flush()
+    assert not services.unanswered(db_session, [notice])
+
+
+def test_nothing_is_asked_or_taken_down_while_the_clock_has_just_jumped(
+    app, db_session, world, posted, clock, monkeypatch
+):
+    monkeypatch.setattr(clock_jumps, "is_steady", lambda: False)
+    clock.stop("2016-12-20T09:00")
+    work(app, db_session)
+
+    assert asked_of(app, db_session, cycle.office(world)) == []
+    assert the_notice(db_session, posted).taken_down_at is None
+
+
+@pytest.mark.parametrize("shown", [True, False])
+def test_rule_k20_what_the_first_release_took_for_broken_is_asked_about_too(
+    db_session, world, posted, clock, client, shown
+):
+    marked = the_notice(db_session, posted)
+    marked.broken_at = clock.stop("2016-11-22T05:01")
+    audit_log.record(
+        db_session,
+        actor=None,
+        action="publication.broken",
+        subject=posted,
+        sentence="märkte att anslaget på Digital anslagstavla inte har visats",
+        posting=marked.id,
+    )
+    db_session.commit()
+    clock.stop("2016-11-24T09:00")
+    assert "inte har visats" not in client.get("/anslagstavla").words
+    assert services.unanswered(db_session, [the_notice(db_session, posted)])
+
+    services.answer(
+        db_session,
+        actor=cycle.office(world),
+        meeting_id=posted.id,
+        posting_id=marked.id,
+        shown=shown,
+    )
+    db_session.commit()
+
+    (notice,) = queries.notices(db_session, kernel_clock.today())
+    assert notice.posted_on == (date(2016, 11, 21) if shown else date(2016, 11, 24))
+    assert services.unanswered(db_session, [the_notice(db_session, posted)]) == {}
+    assert len(queries.postings_of(db_session, posted.id)) == (1 if shown else 2)
+
+
+def test_the_office_is_asked_to_look_until_somebody_has_read_the_board(
+    app, db_session, world, posted, clock, client
+):
+    clock.stop("2016-11-21T17:00")
+    window().looked(in_vain=True)
+    assert asked_of(app, db_session, cycle.office(world)) == []
+
+    clock.move(minutes=20)
+    window().looked(in_vain=True)
+    assert asked_of(app, db_session, cycle.office(world)) == [
+        (
+            "Se efter att anslagstavlan går att läsa på http://127.0.0.1:8000/anslagstavla",
+            "servern når inte sidan sedan 2016-11-21 kl. 17.00",
+        )
+    ]
+
+    client.get("/anslagstavla")
+    clock.move(hours=2)
+    window().looked(in_vain=True)
+    assert asked_of(app, db_session, cycle.office(world)) == []
+
+
+def letters(session):
+    session.expire_all()
+    found = messages_about(session, subject_type="notice_board", subject_id=1)
+    return [(one.recipient, one.body) for one in found]
+
+
+def test_the_office_gets_one_letter_within_the_hour_when_nobody_sees_the_board(
+    app, db_session, world, posted, clock, monkeypatch
+):
+    monkeypatch.setattr(clock_jumps, "is_settled", lambda: False)
+    clock.stop("2016-11-21T17:50")
+    work(app, db_session)
+    assert letters(db_session) == []  # the worker has just begun, and so may the web have
+
+    monkeypatch.setattr(clock_jumps, "is_settled", lambda: True)
+    clock.stop("2016-11-21T17:40")
+    work(app, db_session)
+    assert letters(db_session) == []
+
+    clock.stop("2016-11-21T17:50")
+    work(app, db_session)
+    work(app, db_session)
+    told = dict(letters(db_session))
+    assert len(letters(db_session)) == len(told)
+    assert "visas sedan 2016-11-21 kl. 17.00" in told[world.director.person.email]
+
+    seen(db_session, clock.stop("2016-11-21T19:00"), clock.stop("2016-11-21T19:30"))
+    clock.stop("2016-11-21T20:30")
+    work(app, db_session)
+    assert len(letters(db_session)) == 2 * len(told)
+
+
+@pytest.mark.both_databases
+def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
+    db_session, physical, posted, clock
+):
+    about = {"actor": None, "meeting_id": posted.id}
+    digital = the_notice(db_session, posted)
+
+    def told():
+        (row,) = queries.last_days(db_session, [posted.id])
+        assert queries.last_day(db_session, digital.minutes_version_id) == row.last_day
+        return row.last_day
+
+    clock.stop("2016-11-22T12:00")
+    services.register_posting(
+        db_session, **about, board_id=physical.id, posted_on=date(2016, 11, 22)
+    )
+    assert told() == date(2016, 12, 12)
+    clock.stop("2016-12-13T12:00")
+    assert told() == date(2016, 12, 13)
+
+    clock.stop("2016-12-14T12:00")
+    services.mark_broken(db_session, **about, posting_id=digital.id)
+    assert told() is None
+    services.post_anew(db_session, **about, posting_id=digital.id, posted_on=date(2016, 12, 14))
+    assert told() == date(2017, 1, 4)
+    clock.stop("2017-02-01T12:00")
+    assert told() == date(2017, 1, 4)

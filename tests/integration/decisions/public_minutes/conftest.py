@@ -1,0 +1,79 @@
+"""An association with attested minutes that hold what may not be published."""
+
+from __future__ import annotations
+
+from functools import partial
+
+import pytest
+
+from app.decisions.public_minutes import services
+from app.decisions.public_minutes.domain import Kind, Verdict
+from tests.factories import cycle
+from tests.factories.people import create_world
+from tests.integration.decisions.public_minutes.minutes import attested_with
+from tests.support.kept import kept
+
+
+@pytest.fixture
+def world(db_session, clock):
+    """A whole association on the Monday after the meeting of 2016-11-18."""
+    clock.stop(cycle.AFTERNOON)
+    return create_world(db_session)
+
+
+@pytest.fixture
+def office(world):
+    return cycle.office(world)
+
+
+@pytest.fixture
+def browser(new_client, sign_in, world):
+    """A browser of the director."""
+    made = new_client()
+    sign_in(made, world.director)
+    return made
+
+
+@pytest.fixture
+def minutes(db_session, world):
+    """``minutes(background)`` returns a meeting whose first decision § has that background."""
+
+    def make(background="", **values):
+        return attested_with(db_session, world, background, **values)
+
+    return make
+
+
+@kept
+def _decide_all(session, office, meeting):
+    for one in services.gather(session, meeting.id).left:
+        services.decide(
+            session,
+            actor=office,
+            meeting_id=meeting.id,
+            key=one.key,
+            verdict=Verdict.MASK,
+            provision="26 kap. 1 § OSL" if one.kind is Kind.CONFIDENTIALITY else "",
+        )
+
+
+@kept
+def _publish(session, office, meeting, unpublish_on=None):
+    sha256 = services.gather(session, meeting.id).sha256
+    made = services.publish(
+        session, actor=office, meeting_id=meeting.id, sha256=sha256, unpublish_on=unpublish_on
+    )
+    session.flush()
+    return made
+
+
+@pytest.fixture
+def decide_all(db_session, office):
+    """Mask everything that is found in a meeting's minutes."""
+    return partial(_decide_all, db_session, office)
+
+
+@pytest.fixture
+def publish(db_session, office):
+    """Publish a meeting's minutes as they would be previewed."""
+    return partial(_publish, db_session, office)

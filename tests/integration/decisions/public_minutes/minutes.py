@@ -1,0 +1,72 @@
+"""Minutes of these tests, attested by everybody."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy.orm import Session
+
+from app.decisions.public_minutes import services as public_minutes
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.services import outcomes, writing
+from tests.factories import cycle
+from tests.factories.people import World
+from tests.support.kept import kept
+
+SECRET = "811228-9874"
+TELLING = (
+    f"Anna Persson, {SECRET}, nås på 070-123 45 67 eller anna.persson@post.example. "
+    "Hon bor på Strandvägen 4."
+)
+PLACE = 4  # the index of the § that the tests write in
+
+
+def written_with(
+    session: Session, world: World, background: str, held_on=cycle.HELD, *, doors: bool = False
+) -> Meeting:
+    """Hold a meeting and write a background in its fifth §."""
+    meeting = cycle.drafted(session, world, held_on)
+    one = cycle.facts(session, meeting).paragraphs[PLACE]
+    actor = cycle.office(world)
+    if doors:
+        outcomes.set_closed_doors(
+            session, actor=actor, meeting=meeting, paragraph_id=one.id, closed=True
+        )
+        one = cycle.facts(session, meeting).paragraphs[PLACE]
+    writing.save_paragraph(
+        session,
+        actor=actor,
+        meeting=meeting,
+        paragraph_id=one.id,
+        version=one.version,
+        heading=one.heading,
+        background=background,
+        clauses=one.clauses,
+        notes=one.notes,
+        confirmed=True,
+    )
+    return meeting
+
+
+@kept
+def attested_with(
+    session: Session, world: World, background: str, held_on=cycle.HELD, *, doors: bool = False
+) -> Meeting:
+    """Freeze such minutes and let everybody sign them."""
+    meeting = written_with(session, world, background, held_on, doors=doors)
+    cycle.freeze_and_sign(session, world, meeting)
+    return meeting
+
+
+def refusal(act, *args, **values):
+    with pytest.raises(DomainError) as refused:
+        act(*args, **values)
+    return refused.value.code, refused.value.field
+
+
+def decide(session, office, meeting, kind, verdict, **words):
+    found = public_minutes.gather(session, meeting.id)
+    key = next(one.key for one in found.left if one.kind is kind)
+    public_minutes.decide(
+        session, actor=office, meeting_id=meeting.id, key=key, verdict=verdict, **words
+    )

@@ -1,0 +1,389 @@
+"""What anybody reads of published minutes (rules O5, GDPR, DOS)."""
+
+from __future__ import annotations
+
+import re
+from datetime import date
+
+import pytest
+
+from app.association.register import queries as register
+from app.association.register.domain import Confidentiality, DecisionCited
+from app.association.register.services import decisions_published, mark_case
+from app.decisions.notice_board import queries as notice_board
+from app.decisions.notice_board.services.proving import Look, look
+from app.decisions.public_minutes import queries, services
+from app.decisions.public_minutes.domain import Kind
+from app.decisions.public_minutes.routes import minutes_markup
+from app.documents.files import services as documents
+from app.documents.files.domain import PDF
+from app.documents.sealing import queries as sealing
+from app.kernel.core import clock as kernel_clock
+from app.kernel.core.actor import Role
+from app.kernel.core.state_machine import JobState
+from app.meetings.corrections.models import Correction
+from app.meetings.minutes import queries as minutes_queries
+from tests.factories import cycle
+from tests.integration.decisions.notice_board.test_watch import answering
+from tests.integration.decisions.public_minutes.minutes import PLACE, SECRET, TELLING
+from tests.unit.decisions.public_minutes.data import paragraph, public
+
+PAGE = "/protokoll/2016/2016-11-18"
+OFFICE = "/sammantraden/2016-11-18/publicering"
+
+
+@pytest.fixture
+def published(minutes, decide_all, publish):
+    """Minutes that are published with everything masked."""
+
+    def make(background=TELLING, **values):
+        meeting = minutes(background)
+        decide_all(meeting)
+        return meeting, publish(meeting, **values)
+
+    return make
+
+
+def test_rule_o5_nobody_reaches_minutes_that_are_not_published(client, db_session, world, minutes):
+    cycle.drafted(db_session, world, date(2016, 9, 8))
+    cycle.frozen(db_session, world, date(2016, 10, 18))
+    minutes("Hemligt än så länge.")
+
+    for day in ("2016-09-08", "2016-10-18", "2016-11-18", "2016-12-24"):
+        for end in ("", "/version/1", "/version/1/protokoll.docx", "/version/1/protokoll.pdf"):
+            assert client.get(f"/protokoll/2016/{day}{end}").status_code == 404
+    assert client.get("/protokoll/2016").status_code == 404
+    archive = client.get("/protokoll")
+    assert "Inga protokoll är publicerade" in archive.words
+    assert "Inget publicerat protokoll innehåller" in client.get("/protokoll?sok=än").words
+
+
+@pytest.mark.both_databases
+def test_the_archive_leads_to_the_minutes_and_they_to_every_paragraph(client, published):
+    published()
+
+    archive = client.get("/protokoll")
+    page = client.get(PAGE)
+
+    assert archive.heading == "Protokoll"
+    assert "Styrelsens protokoll fredag 18 november 2016" in archive.words
+    assert PAGE in {a.get("href") for a in archive.tree.iter("a")}
+    assert page.heading == "Styrelsens protokoll den 18 november 2016"
+    hrefs = {a.get("href") for a in page.tree.iter("a")}
+    ids = {element.get("id") for element in page.tree.iter()}
+    assert {"#p-5", "#narvarande", "#justering", "#maskade-uppgifter"} <= hrefs
+    assert {"p-1", "p-5", "p-8"} <= ids
+    assert client.get("/protokoll/2016").status_code == 200
+    assert client.get("/protokoll/2015").status_code == 404
+    assert client.get("/protokoll/2015/2016-11-18").status_code == 404
+    assert client.get(f"{PAGE}/version/2").status_code == 404
+
+
+def test_rule_gdpr_the_page_says_that_something_is_masked_and_why(client, published):
+    published()
+
+    page = client.get(PAGE)
+
+    assert SECRET not in page.text
+    assert "[maskat: personnummer]" in page.words
+    assert "3 kap. 10 § lagen (2018:218)" in page.words
+    assert 'class="masked"' in page.text
+
+
+def test_word_and_pdf_are_fetched_when_they_are_there(client, db_session, published):
+    _, made = published()
+
+    page = client.get(PAGE)
+    assert "PDF-filen är inte klar än" in page.words
+    assert client.get(f"{PAGE}/version/1/protokoll.pdf").status_code == 404
+    word = client.get(f"{PAGE}/version/1/protokoll.docx")
+    assert word.data[:2] == b"PK"
+
+    export = sealing.find_export(db_session, made.word_id, sealed=True)
+    file = documents.store(
+        db_session,
+        actor=None,
+        kind="pdf",
+        title="Protokoll",
+        filename="protokoll.pdf",
+        media_type=PDF,
+        content=b"%PDF-1.7 tagged",
+    )
+    db_session.flush()
+    export.file_version_id, export.state = file.id, JobState.DONE
+    db_session.flush()
+
+    answer = client.get(f"{PAGE}/version/1/protokoll.pdf")
+    assert answer.data.startswith(b"%PDF")
+    assert "protokoll-2016-11-18-version-1.pdf" in answer.headers["Content-Disposition"]
+    assert "Hämta som PDF" in client.get(PAGE).words
+
+
+def test_an_older_version_keeps_its_address_and_leads_to_the_newer(
+    client, db_session, office, published, publish
+):
+    meeting, _ = published("Ring 0910-12 34 50.")
+    key = services.gather(db_session, meeting.id).found[0].key
+    services.undo(db_session, actor=office, meeting_id=meeting.id, key=key)
+    services.decide(
+        db_session,
+        actor=office,
+        meeting_id=meeting.id,
+        key=key,
+        verdict="stand",
+        reason="Kansliets växel",
+    )
+    publish(meeting)
+
+    older, newest = client.get(f"{PAGE}/version/1"), client.get(PAGE)
+
+    assert "Det här är en äldre version" in older.words
+    assert older.headers["X-Robots-Tag"] == "noindex"
+    assert "X-Robots-Tag" not in newest.headers
+    assert "0910-12 34 50" in newest.words
+    assert f"{PAGE}/version/1" in {a.get("href") for a in newest.tree.iter("a")}
+    assert "version 2" in client.get("/protokoll").words
+
+
+def test_rule_gdpr_what_is_no_longer_published_says_since_when_and_shows_nothing(
+    client, db_session, office, published, clock
+):
+    meeting, _ = published()
+    services.unpublish(db_session, actor=office, meeting_id=meeting.id, reason="Fel namn")
+
+    for end in ("", "/version/1", "/version/1/protokoll.docx", "/version/1/protokoll.pdf"):
+        gone = client.get(PAGE + end)
+        assert gone.status_code == 410
+        assert "inte publicerat sedan den 21 november 2016" in gone.words
+        assert gone.headers["X-Robots-Tag"] == "noindex"
+        assert not [word for word in ("Aktivitetscoach", "Fel namn", "maskat") if word in gone.text]
+    assert "Inga protokoll är publicerade" in client.get("/protokoll").words
+    assert "innehåller ”sammanträdet”" in client.get("/protokoll?sok=sammanträdet").words
+    assert client.get("/protokoll/2016").status_code == 404
+
+
+def test_a_replaced_version_that_showed_more_leads_to_the_newer(
+    client, db_session, office, published, publish
+):
+    meeting, _ = published()
+    services.mask_by_hand(
+        db_session,
+        actor=office,
+        meeting_id=meeting.id,
+        place=PLACE,
+        part="",
+        text="Anna Persson",
+        kind=Kind.PERSONAL_DATA,
+    )
+    publish(meeting)
+
+    gone = client.get(f"{PAGE}/version/1")
+
+    assert gone.status_code == 410
+    assert "Den har ersatts av en nyare." in gone.words
+    assert "Anna" not in gone.text
+    assert "Anna" not in client.get(PAGE).text
+
+
+def test_minutes_are_gone_at_midnight_of_their_last_day_before_the_worker_comes(
+    client, published, clock
+):
+    published(unpublish_on=date(2016, 12, 1))
+    assert client.get(PAGE).status_code == 200
+
+    clock.stop("2016-12-01T00:01")
+
+    assert client.get(PAGE).status_code == 410
+    assert "Inga protokoll är publicerade" in client.get("/protokoll").words
+
+
+@pytest.mark.both_databases
+def test_the_search_finds_words_in_masked_minutes_and_marks_them(client, published):
+    published(TELLING + " Ärendet rör ÅTERGÅNG i arbete.")
+
+    found = client.get("/protokoll?sok=återgång")
+
+    assert "1 paragraf innehåller ”återgång”." in found.words
+    assert "<mark>ÅTERGÅNG</mark>" in found.text
+    assert f"{PAGE}#p-5" in {a.get("href") for a in found.tree.iter("a")}
+    for secret in (SECRET, "070-123", "anna.persson"):
+        assert (
+            "Inget publicerat protokoll innehåller"
+            in client.get("/protokoll", query_string={"sok": secret}).words
+        )
+    assert client.get("/protokoll?sok=%20").heading == "Protokoll"
+    assert "innehåller ”återgång”" in client.get("/protokoll?sok=%00återgång").words
+
+
+@pytest.mark.both_databases
+def test_the_search_takes_words_in_any_order_and_sums_and_numbers_as_people_write_them(
+    client, published
+):
+    _, made = published(
+        "Hyran är 480\u00a0000 kr om året från den 3 maj 2016, och lokalen ligger vid torget."
+    )
+    year, serial = made.data["dnr"].split("/")
+
+    for typed, anchor in (
+        ("torget lokalen", "p-5"),
+        ("480000 kr", "p-5"),
+        ("480.000", "p-5"),
+        ("480 tkr, lokalen", "p-5"),
+        ("480 000:-", "p-5"),
+        ("den 3 maj 2016", "p-5"),
+        ("2016-05-03", "p-5"),
+        ("18/11 2016", "p-1"),
+        ('"vid torget"', "p-5"),
+        ("§5", "p-5"),
+        (made.data["dnr"], "p-1"),
+        (f"Dnr {year}/{int(serial)}", "p-1"),
+    ):
+        found = client.get("/protokoll", query_string={"sok": typed})
+        assert f"1 paragraf innehåller ”{typed}”." in found.words
+        assert f"{PAGE}#{anchor}" in {a.get("href") for a in found.tree.iter("a")}
+    missed = client.get("/protokoll", query_string={"sok": '"torget vid"'})
+    assert "Inget publicerat protokoll innehåller" in missed.words
+
+
+def test_many_hits_are_cut_and_the_page_says_so(client, published, monkeypatch):
+    published()
+    monkeypatch.setattr(queries, "MOST_HITS", 2)
+
+    found = client.get("/protokoll?sok=e").words
+
+    assert "Fler än 2 paragrafer innehåller ”e”." in found
+
+
+def test_the_pages_ask_a_fixed_number_of_questions(client, published, counting):
+    published()
+    for address, most in (("/protokoll", 3), (PAGE, 6), ("/protokoll?sok=insats", 2)):
+        client.get(address)
+        with counting() as statements:
+            client.get(address)
+        asked = [one for one in statements if one.lstrip().upper().startswith("SELECT")]
+        assert len(asked) <= most, (address, asked)
+
+
+def test_the_start_page_and_the_public_menu_lead_to_the_archive(client, published):
+    published()
+
+    assert "/protokoll" in {a.get("href") for a in client.get("/").tree.iter("a")}
+
+
+def test_a_notice_leads_to_the_minutes_once_they_are_published(client, db_session, published):
+    meeting, _ = published()
+    (notice,) = notice_board.postings_of(db_session, meeting.id)
+    address = f"/anslagstavla/{notice.id}"
+
+    assert PAGE in {a.get("href") for a in client.get(address).tree.iter("a")}
+
+    services.unpublish(db_session, actor=None, meeting_id=meeting.id, reason="Fel namn")
+    assert "Läs protokollet" not in client.get(address).words
+
+
+def test_rule_k20_the_watch_sees_a_notice_whose_minutes_are_published(app, db_session, published):
+    meeting, _ = published()
+    (notice,) = notice_board.postings_of(db_session, meeting.id)
+    db_session.commit()
+
+    with answering(app) as server:
+        assert look(f"http://127.0.0.1:{server.server_port}", [notice.id]) is Look.SHOWN
+
+
+def test_rule_unl_a_correction_is_told_at_once_and_stands_at_its_paragraph_in_the_next_version(
+    client, db_session, office, published, publish, clock
+):
+    meeting, _ = published("Ingenting.")
+    clock.stop("2016-12-05T10:00")
+    correct(db_session, office, meeting, 5, was="31 mars 2017", should_be="31 mars 2018")
+    correct(db_session, office, meeting, 5, was="Maj Lindell", should_be="Maj Lindel", serial=2)
+
+    (waiting,) = queries.waiting(db_session, date(2017, 1, 1))
+    assert waiting.published
+    told = client.get(PAGE).words
+    assert "§ 5 rättades måndag 5 december 2016." in told
+    assert "31 mars 2018" not in told
+
+    publish(meeting)
+    assert queries.waiting(db_session, date(2017, 1, 1)) == []
+    page = client.get(PAGE)
+    assert "Rättelse den 5 december 2016 av Maj Lindell, förbundschef" in page.words
+    assert "”31 mars 2017” ska vara ”31 mars 2018”. Skäl: Skrivfel" in page.words
+    assert "rättades" not in page.words
+    assert client.get(f"{PAGE}/version/1").status_code == 200
+
+
+def correct(session, office, meeting, number, *, was, should_be, **values):
+    """Put a rättelse where the correcting puts it."""
+    version = minutes_queries.current_version(session, meeting.id)
+    paragraph = next(
+        one for one in minutes_queries.paragraphs_of(session, meeting.id) if one.number == number
+    )
+    session.add(
+        Correction(
+            meeting_id=meeting.id,
+            paragraph_id=paragraph.id,
+            minutes_version_id=version.id,
+            number=values.get("serial", 1),
+            was=was,
+            should_be=should_be,
+            reason="Skrivfel",
+            made_by_id=office.person_id,
+            made_by="Maj Lindell, förbundschef",
+            made_at=kernel_clock.now(),
+            file_version_id=version.file_version_id,
+            sha256=version.sha256,
+            assurance="password",
+        )
+    )
+    session.flush()
+
+
+@pytest.mark.both_databases
+def test_what_cites_a_decision_gets_the_address_of_its_published_paragraph(
+    app, db_session, minutes, decide_all, publish
+):
+    meeting = minutes("Utan personuppgifter.")
+    case_id = next(
+        one.case_id for one in cycle.facts(db_session, meeting).paragraphs if one.case_id
+    )
+    [record] = [one for one in register.records(db_session, case_id) if "Beslut" in one.content]
+    label = record.content.partition("Beslut ")[2].partition(",")[0]
+    cited = {DecisionCited(record.id, label)}
+
+    def pages():
+        with app.test_request_context():
+            answers = decisions_published(db_session, cited)
+            return {one: place for found in answers for one, place in found.items()}
+
+    assert pages() == {}
+    decide_all(meeting)
+    publish(meeting)
+    [address] = pages().values()
+    assert address == f"{PAGE}#p-{label.removeprefix('§ ')}"
+
+
+def test_rule_o3_a_case_that_is_marked_afterwards_tells_the_office_what_is_published(
+    db_session, client, sign_in, published
+):
+    meeting, _ = published("Utan personuppgifter.")
+    sign_in(client, Role.ADMINISTRATOR)
+    case_id = next(
+        one.case_id for one in cycle.facts(db_session, meeting).paragraphs if one.case_id
+    )
+    assert OFFICE not in client.get(f"/diarium/{case_id}").text
+
+    mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", kernel_clock.today())
+    mark_case(db_session, actor=None, case_id=case_id, mark=mark)
+
+    assert OFFICE in client.get(f"/diarium/{case_id}").text
+
+
+def test_a_bracket_left_open_marks_nothing_and_hides_no_mask(app):
+    headings = {1: "Om [maskat: a", 2: "Om b] och [maskat: c [maskat: personnummer]"}
+    data = public(*(paragraph(number, rubrik=one) for number, one in headings.items()))
+
+    with app.test_request_context():
+        text = minutes_markup(data)
+
+    assert set(re.findall(r'"masked">(.*?)</span>', text, re.DOTALL)) == {"[maskat: personnummer]"}

@@ -1,0 +1,142 @@
+"""Published versions: which stay, which are taken away and when, and what verifies them."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from sqlalchemy import select
+
+from app.decisions.public_minutes import services
+from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.models import PublishedVersion
+from app.documents.sealing import queries as sealing
+from tests.integration.decisions.public_minutes.minutes import (
+    PLACE,
+    TELLING,
+    decide,
+    refusal,
+    written_with,
+)
+
+
+def test_a_new_version_that_masks_more_takes_the_earlier_one_away(
+    db_session, office, minutes, publish, decide_all
+):
+    meeting = minutes(TELLING)
+    decide_all(meeting)
+    first = publish(meeting)
+    assert refusal(publish, meeting) == ("disclosure.same", None)
+    services.mask_by_hand(
+        db_session,
+        actor=office,
+        meeting_id=meeting.id,
+        place=PLACE,
+        part="",
+        text="Anna Persson",
+        kind=Kind.PERSONAL_DATA,
+    )
+    second = publish(meeting)
+
+    assert (second.number, second.supersedes_id) == (2, first.id)
+    assert first.unpublish_reason == "Ersatt av version 2, som maskar mer."
+    assert second.word.document_id == first.word.document_id
+
+
+def test_a_new_version_that_shows_more_lets_the_earlier_one_stay(
+    db_session, office, minutes, publish, decide_all
+):
+    meeting = minutes("Ring 0910-12 34 50.")
+    decide_all(meeting)
+    first = publish(meeting)
+    key = services.gather(db_session, meeting.id).found[0].key
+    services.undo(db_session, actor=office, meeting_id=meeting.id, key=key)
+    decide(db_session, office, meeting, Kind.TELEPHONE, Verdict.STAND, reason="Kansliets växel")
+    publish(meeting)
+
+    assert first.unpublished_at is None
+
+
+def test_the_pdf_is_asked_for_when_the_minutes_are_published(db_session, minutes, publish):
+    made = publish(minutes("Ingenting."))
+
+    assert sealing.find_export(db_session, made.word_id, sealed=True) is not None
+
+
+def test_minutes_are_taken_away_with_a_reason_all_versions_at_once(
+    db_session, office, minutes, publish
+):
+    meeting = minutes("Ingenting.")
+
+    def act(reason):
+        return services.unpublish(db_session, actor=office, meeting_id=meeting.id, reason=reason)
+
+    assert refusal(act, "Fel") == ("disclosure.not_published", None)
+    made = publish(meeting)
+    assert refusal(act, "  ") == ("disclosure.no_unpublish_reason", "reason")
+    act("Publicerat av misstag")
+    assert made.unpublish_reason == "Publicerat av misstag"
+    assert made.unpublished_by == office.name
+    again = publish(meeting)
+    assert (again.number, again.unpublished_at) == (2, None)
+
+
+def test_the_worker_takes_away_what_has_been_published_for_its_time(
+    db_session, minutes, publish, clock
+):
+    made = publish(minutes("Ingenting."), unpublish_on=date(2016, 12, 1))
+    services.unpublish_ended(db_session)
+    assert made.unpublished_at is None
+
+    clock.stop("2016-12-01T00:05")
+    services.unpublish_ended(db_session)
+    ended = made.unpublished_at
+    clock.stop("2016-12-02T00:05")
+    services.unpublish_ended(db_session)
+
+    assert ended is not None
+    assert made.unpublished_at == ended
+    assert made.unpublished_by == "Klubba"
+
+
+def test_the_charter_says_how_long_minutes_are_published(db_session, world, minutes):
+    assert services.default_end(db_session) == date(2021, 11, 21)
+
+
+def test_what_was_published_is_verified_against_the_log(db_session, minutes, publish, decide_all):
+    meeting = minutes(TELLING)
+    decide_all(meeting)
+    publish(meeting)
+
+    (verified,) = services.verify_published(db_session)
+
+    assert (verified.what, verified.findings) == ("1 publicerade versioner", ())
+
+
+def test_published_versions_are_those_of_the_frozen_minutes(db_session, minutes, publish):
+    meeting = minutes("Ingenting.")
+    made = publish(meeting)
+
+    row = db_session.scalars(select(PublishedVersion)).one()
+    assert row.minutes_version.file_version.data["paragrafer"][PLACE]["bakgrund"] == [
+        {"stycke": "Ingenting."}
+    ]
+    assert made.paragraphs == "§§ 1–8"
+    assert len(made.published_paragraphs) == 8
+
+
+def test_an_unwritten_meeting_is_not_gathered(db_session, world):
+    meeting = written_with(db_session, world, "Ingenting.")
+
+    assert refusal(services.gather, db_session, meeting.id) == ("disclosure.not_attested", None)
+
+
+def test_what_was_published_without_a_seal_gets_one(db_session, minutes, publish):
+    made = publish(minutes("Ingenting."))
+    asked = sealing.find_export(db_session, made.word_id, sealed=True)
+    asked.sealed = False  # as earlier versions asked
+    db_session.flush()
+
+    services.seal_published(db_session)
+    services.seal_published(db_session)
+
+    assert sealing.find_export(db_session, made.word_id, sealed=True) is not None

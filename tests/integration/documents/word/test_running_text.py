@@ -1,0 +1,132 @@
+"""Tables, lists, links and emphasis in Word, also in templates that know nothing of them."""
+
+from __future__ import annotations
+
+import json
+import zipfile
+from datetime import UTC, datetime
+from functools import cache
+from io import BytesIO
+from pathlib import Path
+from typing import Any
+
+import docx
+import pytest
+from openxml_audit import OpenXmlValidator
+
+from app.documents.kinds import KALLELSE, PROTOKOLL
+from app.documents.word import Properties, parse_prose, parse_prose_lines, render
+from tests.unit.documents.word.small_word import filled, p, texts, word, xpath
+
+ROOT = Path(__file__).parents[4]
+RELEASED = ROOT / "tests/releases/1.templates.zip"
+TEXT = """Se **budgeten** på [webben](https://forbundet.example/budget).
+Post\tBudget\tUtfall
+Insatser\t6 200\t5 870
+_Kansli_\t1 080\t1 065
+
+3. Tredje
+4. Fjärde
+  - under fjärde
+- En punkt"""
+
+
+@cache
+def made(kind: Any, released: bool, field: str) -> Any:
+    """Return minutes or a summons with the text in its second part."""
+    with zipfile.ZipFile(RELEASED) as kept:
+        template = kept.read(str(kind.template))
+    if not released:
+        template = (ROOT / "docs_templates" / kind.template).read_bytes()
+    data = json.loads((ROOT / "docs_templates" / kind.sample).read_text())
+    rows = data["paragrafer"] if kind is PROTOKOLL else data["arenden"]
+    for row in rows:
+        row[field] = []
+    laid_out = parse_prose if field == "bakgrund" else parse_prose_lines
+    rows[1][field] = laid_out(TEXT, marked=True)
+    about = Properties("", "", "", "", datetime(2020, 1, 1, tzinfo=UTC))
+    return render(template, data, properties=about, vocabulary=kind.vocabulary).content
+
+
+every_template = pytest.mark.parametrize(
+    ("kind", "released", "field"),
+    [
+        (PROTOKOLL, True, "bakgrund"),
+        (PROTOKOLL, False, "bakgrund"),
+        (PROTOKOLL, True, "anteckningar"),
+        (PROTOKOLL, False, "anteckningar"),
+        (KALLELSE, True, "bakgrund"),
+        (KALLELSE, False, "bakgrund"),
+    ],
+    ids=["minutes 1", "minutes", "notes 1", "notes", "summons 1", "summons"],
+)
+
+
+@every_template
+def test_the_document_is_valid_and_a_table_is_a_table(kind, released, field, tmp_path):
+    content = made(kind, released, field)
+    file = tmp_path / "made.docx"
+    file.write_bytes(content)
+    assert OpenXmlValidator().validate(file).errors == []
+
+    found = "//w:tbl[w:tblPr/w:tblCaption/@w:val='Tabell: Post, Budget, Utfall']/w:tr"
+    rows = docx.Document(BytesIO(content)).element.xpath(found)
+    assert [[cell.xpath("string(.)") for cell in row.xpath("./w:tc")] for row in rows] == [
+        ["Post", "Budget", "Utfall"],
+        ["Insatser", "6 200", "5 870"],
+        ["Kansli", "1 080", "1 065"],
+    ]
+    assert [bool(row.xpath("./w:trPr/w:tblHeader")) for row in rows] == [True, False, False]
+    assert rows[2].xpath("string(./w:tc[1]//w:r[w:rPr/w:i])") == "Kansli"
+
+
+@every_template
+def test_links_lead_on_and_words_are_bold(kind, released, field):
+    document = docx.Document(BytesIO(made(kind, released, field)))
+    [line] = document.element.xpath("//w:p[starts-with(string(.), 'Se budgeten')]")
+
+    assert line.xpath("string(./w:r[w:rPr/w:b])") == "budgeten"
+    [link] = line.xpath("./w:hyperlink")
+    assert link.xpath("string(.)") == "webben"
+    [name] = link.xpath("./@r:id")
+    assert document.part.rels[name].target_ref == "https://forbundet.example/budget"
+
+
+@every_template
+def test_numbered_points_are_a_list_that_starts_where_it_was_typed(kind, released, field):
+    document = docx.Document(BytesIO(made(kind, released, field)))
+    points = {
+        word: document.element.xpath(f"//w:p[string(.)='{word}']/w:pPr/w:numPr")
+        for word in ("Tredje", "Fjärde", "under fjärde", "En punkt")
+    }
+    listed = {word: found[0].numId.val for word, found in points.items() if found}
+
+    assert listed["Tredje"] == listed["Fjärde"] != listed["under fjärde"]
+    assert points["under fjärde"][0].ilvl.val == 1
+    own = field == "bakgrund"  # then the style's own list, else one that the engine adds
+    assert bool(points["En punkt"]) is not own
+    numbering = document.part.numbering_part.element
+    starts = f"./w:num[@w:numId={listed['Tredje']}]/w:lvlOverride/w:startOverride/@w:val"
+    assert numbering.xpath(starts) == ["3"]
+
+
+def test_words_keep_the_look_that_the_template_gives_them():
+    look = '<w:rPr><w:rFonts w:ascii="Arial"/><w:color w:val="AA0000"/><w:sz w:val="20"/></w:rPr>'
+    template = word(f"<w:p><w:r>{look}<w:t>Om: {{{{text.stycke}}}}!</w:t></w:r></w:p>")
+    content = filled(template, {"text": parse_prose("en **fet** sak", marked=True)}).content
+
+    assert texts(content)[0] == "Om: en fet sak!"
+    runs = "//w:p[1]/w:r/w:rPr"
+    assert xpath(content, f"{runs}/w:sz/@w:val") == ["20"] * 3
+    assert xpath(content, f"{runs}[w:b]/*/@w:val | {runs}[w:b]/*/@w:ascii") == [
+        "Arial",
+        "AA0000",
+        "20",
+    ]
+
+
+def test_a_number_is_told_in_a_template_without_lists():
+    template = word(p("{{text.punkt}}"), numbered=False)
+    assert (
+        texts(filled(template, {"text": parse_prose("7. Sju", marked=True)}).content)[0] == "7. Sju"
+    )

@@ -1,0 +1,112 @@
+"""Medlemssamråd: by link, by letter, and on to the board's item."""
+
+import io
+import re
+
+import docx
+from sqlalchemy import select
+
+from app.finance.budget import queries
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.models import Annex
+from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.services import writing
+from tests.factories.meetings import create_meeting
+
+HOME, ACT = "/samrad/2018", "/samrad/2018/andra"
+
+
+def link_in(mail):
+    return re.search(r"/samrad/svar/\S+", mail.body)[0]
+
+
+def answer(client, link, **typed):
+    data = client.get(link).form() | {"stance": "remarks", "answered_by": "Siv Alm, chef"} | typed
+    return client.post(link, data=data, follow_redirects=True)
+
+
+def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
+    desk, new_client, outbox
+):
+    meeting, member = create_meeting(desk.session, desk.world), new_client()
+    desk.draft()
+    desk.fill(HOME, {f"email-{desk.ids[-1]}": "kansli@norrsele.example"})
+    assert "redan utskickat" in desk.send(HOME, desk.sent).words
+    (mail,) = outbox()
+    link = link_in(mail)
+    desk.fill("/budget/2018/1/andra", {"individual-0": "1"})
+    assert "har ändrats sedan förslaget gick ut" in desk.client.get(HOME).words
+    assert "utskickad på samråd" in desk.press("ta-bort").words
+
+    assert "5 000 000" in " ".join(member.get(link).words.split())
+    assert member.get(f"{link}/forslag.docx").data == desk.client.get(f"{HOME}/forslag.docx").data
+    assert "Skriv medlemmens synpunkter" in answer(member, link).words
+    assert "personnummer" in answer(member, link, text="Om 19121212-1212").words
+    answer(member, link, text="Mer till kusten.")
+    answer(member, link, text="Mer till kusten.", version=0)
+    assert "Svaret har ändrats" in answer(member, link, text="Sent", version=0).words
+    answer(member, link, text="Mer till inlandet.")
+    assert [one.heading[:8] for one in outbox()[1:]] == ["Ert svar"] * 2
+    typed = f"{HOME}/medlemmar/{desk.ids[0]}"
+    assert (
+        "skickades ut" in answer(desk.client, typed, stance="agrees", answered_on="1/2 2017").words
+    )
+    assert "har varit" in answer(desk.client, typed, stance="agrees", answered_on="16/2 2017").words
+    answer(desk.client, typed, stance="agrees")
+    assert "redan svarat" in desk.send(ACT, {"do": "ta-tillbaka"}).words
+    assert desk.client.get(f"{HOME}/svar.docx").data.startswith(b"PK")
+
+    assert "2 av 5 medlemmar har svarat" in desk.send(ACT, {"do": "avsluta"}).words
+    assert [*desk.duties()] == ["consultation"]
+    assert "är redan avslutat." in desk.send(ACT, {"do": "avsluta"}).words
+    late = {"stance": "agrees", "answered_by": "Siv"}
+    assert "Samrådet är avslutat" in member.post(link, data=late).words
+    desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)
+    case_id = queries.budget_year(desk.session, 2018).case_id
+    item = meetings.item_about(desk.session, meeting_id=meeting.id, case_id=case_id)
+    titles = desk.session.scalars(select(Annex.title).order_by(Annex.id))
+    assert [one[:13] for one in titles] == ["Förslag till ", "Medlemssamråd"]
+    assert "2 av 5 medlemmar har svarat" in item.background
+    annex = docx.Document(io.BytesIO(desk.client.get(f"{HOME}/svar.docx").data))
+    assert [one.text for one in annex.paragraphs if "Mer till" in one.text] == [
+        "Mer till inlandet."
+    ]
+
+
+def test_a_link_ends_with_a_new_one_and_the_samrad_with_the_decision(desk, client, outbox):
+    assert "inget budgetförslag" in desk.send(HOME, {"due_on": "2017-03-01"}).words
+    desk.draft()
+    assert "i dag eller senare" in desk.fill(HOME, due_on="2017-02-14").words
+    desk.fill(HOME)
+    for _ in range(2):
+        desk.fill(f"{HOME}/medlemmar/{desk.ids[0]}/lank", email="af@example.se")
+    old, new = map(link_in, outbox())
+    assert [client.get(one).status_code for one in (old, new)] == [404, 200]
+    desk.send(ACT, {"do": "ta-tillbaka"})
+    assert client.get(new).status_code == 404
+
+    desk.fill(HOME)
+    desk.send(ACT, {"do": "avsluta"})
+    desk.send(ACT, {"do": "oppna"})
+    assert desk.duties() == {}
+    desk.enter()
+    assert [*desk.duties()] == ["consultation", "budget"]
+    assert "har ändrats" in desk.send(ACT, {"do": "oppna"}).words
+
+
+def test_the_whole_verksamhetsplan_goes_out_once_nothing_stops_it(desk, outbox):
+    desk.share()
+    desk.draft()
+    found = writing.begin(desk.session, actor=desk.actor, kind=PaperKind.PLAN, year=2018)
+
+    def write(text):
+        for one in found.sections:
+            own = {"section_id": one.id, "version": one.version_id, "heading": one.heading}
+            writing.write(desk.session, actor=desk.actor, document_id=found.id, text=text, **own)
+
+    write("Om 19121212-1212.")
+    assert "Bara budgeten går ut" in desk.client.get(HOME).words
+    write("Förbundet fortsätter som förut.")
+    desk.fill(HOME, {f"email-{desk.ids[0]}": "af@example.se"})
+
+    assert outbox()[0].attachments[0]["filename"].startswith("Verksamhetsplan och budget 2018")

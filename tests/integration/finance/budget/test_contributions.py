@@ -1,0 +1,114 @@
+"""Members' contributions from the key to the money on the account."""
+
+import io
+
+import docx
+import pytest
+
+from app.association.register import queries as register
+from app.finance.budget import queries
+
+XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+
+
+def standing(desk, at=-1):
+    desk.session.expire_all()
+    return queries.contributions(desk.session, 2018)[at]
+
+
+def test_contributions_are_requested_in_parts_registered_mailed_and_received(desk, outbox):
+    desk.share()
+    first, last = desk.ids[3:]
+    typed = {f"email-{last}": "kassa@norrsele.example", f"ore-{first}": "", "giro": "670-6600"}
+
+    page = desk.fill("/bidrag/2018/begar?delar=2", typed, message="Första halvåret.")
+
+    assert "diarieförd för 3 medlemmar. 2 saknar e-post" in page.words
+    assert "har ändrats" in desk.send("/bidrag/2018/begar", desk.sent).words
+    (mail,) = outbox()
+    assert (mail.recipient, len(mail.attachments)) == ("kassa@norrsele.example", 1)
+    assert "100\xa0000\xa0kr" in mail.body
+    found = queries.contribution_year(desk.session, 2018)
+    assert [one.direction for one in register.records(desk.session, found.case_id)] == ["out"] * 3
+    home, entry = f"/bidrag/2018/medlemmar/{last}", found.contributions[-1].entries[0]
+    letter = docx.Document(
+        io.BytesIO(desk.client.get(f"{home}/poster/{entry.id}/begaran.docx").data)
+    )
+    cells = [cell.text for table in letter.tables for row in table.rows for cell in row.cells]
+    assert {"Norrsele kommun", "Bankgiro 670-6600", "8\xa0000\xa0000\xa0kr"} <= set(cells)
+
+    desk.fill(home, ore="60 000")
+    assert "har ändrats" in desk.send(home, desk.sent).words
+    assert desk.client.get(home).value("ore") == "40\xa0000"
+    assert (standing(desk).requested, standing(desk).received) == (100_000_00, 60_000_00)
+    desk.send(f"{home}/poster/{entry.id}", desk.client.get(home).form())
+    assert (standing(desk).requested, standing(desk).to_request) == (0, 140_000_00)
+    assert "återkallad" in outbox()[-1].heading
+    assert desk.client.get("/bidrag/2018/bidrag.xlsx").mimetype == XLSX
+
+
+def test_what_does_not_fit_is_refused_with_its_cause(desk):
+    last = desk.ids[-1]
+    home, asking = f"/bidrag/2018/medlemmar/{last}", "/bidrag/2018/begar"
+    assert "blir 99,5" in desk.share(keys=("90", "9,5")).words
+    assert "Norrsele kommun: Skriv andelen" in desk.share(keys=("90", "4 100")).words
+    desk.share(keys=("36 900", "4 100"), basis="inhabitants")
+    nobody = {f"ore-{one}": "" for one in desk.ids[1:]}
+
+    for typed, told in (
+        ({f"ore-{last}": "200 001"}, "återstår 200"),
+        ({"due_on": "2017-02-14"}, "i dag eller senare"),
+        (nobody, "minst en medlem"),
+    ):
+        assert told in desk.fill(asking, typed, giro="670-6600").words
+    assert "Skriv högst det" in desk.fill(home, ore="200 001").words
+    assert "över noll" in desk.fill(home, ore="0").words
+    assert "Kontrollera årtalet" in desk.fill(home, day="2015-02-14").words
+    assert "som har varit" in desk.fill(home, day="2017-02-16").words
+    assert "varför det avviker" in desk.fill(f"{home}/beslut", decided="150 000").words
+    assert "hela kronor" in desk.fill(f"{home}/beslut", decided="-5").words
+    desk.fill(home)
+    assert "kan inte vara lägre" in desk.share(total="4 000 000", basis="per_cent").words
+    assert (standing(desk).decided, standing(desk).requested) == (200_000_00, 0)
+
+
+def test_a_draft_follows_the_contributions_and_next_year_has_the_key(desk):
+    desk.draft()
+    desk.share()
+    decision = f"/bidrag/2018/medlemmar/{desk.ids[-1]}/beslut"
+    desk.fill(decision, decided="150 000", reference="KF § 112")
+
+    assert desk.plan().contributions(2020) == 7_950_000_00
+    desk.enter()
+    desk.share(total="8 400 000")
+    assert standing(desk).decided == 150_000_00
+    assert "men budgeten har 7" in desk.client.get("/budget/2018").words
+    assert desk.client.get("/bidrag/2019/nyckel").value(f"key-{desk.ids[-1]}") == "10"
+
+
+@pytest.mark.both_databases
+def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(
+    desk, clock, sign_in, outbox
+):
+    desk.share()
+    last = desk.ids[-1]
+    home, task = f"/bidrag/2018/medlemmar/{last}", "Påminn Norrsele kommun om bidraget för 2018"
+    typed = {f"ore-{one}": "" for one in desk.ids[1:-1]} | {f"email-{last}": "k@norrsele.example"}
+    desk.fill("/bidrag/2018/begar", typed, giro="670-6600", due_on="2017-02-15")
+    desk.fill(home, ore="50 000")
+    assert task not in desk.client.get("/oversikt").words
+    clock.move(days=1)
+    sign_in(desk.client, desk.world.director)
+    assert task in desk.client.get("/oversikt").words
+
+    desk.fill(f"{home}/paminn")
+    desk.send(f"{home}/paminn", desk.sent)
+
+    _, mail = outbox()
+    assert (mail.recipient, len(mail.attachments)) == ("k@norrsele.example", 1)
+    assert "150\xa0000\xa0kr av ert bidrag" in mail.body
+    desk.fill(home)
+    assert task not in desk.client.get("/oversikt").words
+    desk.send(f"{home}/paminn", desk.sent | {"version": 5, "email": "k@norrsele.example"})
+    assert len(outbox()) == 2
+    assert queries.addresses(desk.session) == {last: "k@norrsele.example"}

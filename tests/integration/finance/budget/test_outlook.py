@@ -1,0 +1,233 @@
+"""Ekonomi from real §§, payments, reports and books."""
+
+import io
+from datetime import date
+
+import openpyxl
+import pytest
+
+from app.finance.books import queries as books
+from app.finance.books import services as bookkeeping
+from app.finance.books.domain import AccountChart
+from app.finance.books.domain.lines import StatementSection
+from app.finance.budget import queries
+from app.finance.budget.domain.outlook import OutlookColumn
+from app.finance.budget.queries import outlook
+from app.funding.payments import queries as payments
+from app.funding.payments.services import adjusting
+from app.funding.rulings.queries import frame as frame_queries
+from tests.factories.economy import KR, RENT, STAFF, financed
+from tests.factories.reports import create_initiative, send_report
+
+SIE = """#FLAGGA 0
+#FORMAT PC8
+#SIETYP 3
+#RAR 0 {year}0101 {year}1231
+#KONTO 1930 Bank
+#KONTO 4010 "Individinriktade insatser"
+#KONTO 5010 Lokalhyra
+#KONTO 3980 "Driftbidrag från staten"
+#DIM 6 Projekt
+#OBJEKT 6 1 "Vägen vidare"
+#UB 0 1930 48000
+#RES 0 3980 -100000
+#RES 0 4010 45000
+#RES 0 5010 7000
+#PSALDO 0 {year}06 4010 {{6 1}} 40000
+#PSALDO 0 {year}06 5010 {{6 1}} 2000
+"""
+
+
+def book(desk, ends_on):
+    session, who = desk.session, {"actor": desk.actor}
+    brought = bookkeeping.read("bok.se", SIE.format(year=ends_on.year).encode("cp437"))
+    made = bookkeeping.add(session, brought=brought, **who)
+    period = bookkeeping.Period(ends_on, AccountChart.BAS, made.dimension)
+    bookkeeping.confirm(session, book=made, version=made.version_id, period=period, **who)
+    places = books.suggestions(session, made)
+    bookkeeping.place(session, book=made, version=made.version_id, places=places, **who)
+    bookkeeping.use(session, book=made, version=made.version_id, **who)
+
+
+@pytest.fixture
+def found(desk, clock, sign_in):
+    """Vägen vidare in August 2017: 100 000 kr granted, 50 000 paid and 5 000 given back."""
+    made, _ = financed(desk.session, desk.world)
+    clock.stop("2017-08-10T12:00")
+    sign_in(desk.client, desk.world.director)
+
+    def entry():
+        return adjusting.Adjusting(desk.actor, made, payments.version(desk.session, made), "")
+
+    paid = {STAFF: 40_000 * KR, RENT: 10_000 * KR}
+    adjusting.enter_earlier(desk.session, entry(), amounts=paid, day=date(2017, 4, 3))
+    adjusting.release(desk.session, entry(), amounts={RENT: 5_000 * KR})
+    return made
+
+
+def cells(page, label):
+    row = next(one for one in page.tree.iter("tr") if "".join(one[0].itertext()).strip() == label)
+    return [" ".join("".join(one.itertext()).split()) for one in row[1:]]
+
+
+@pytest.mark.both_databases
+def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(desk, found):
+    desk.fill("/ansokningar/ram?ar=2017", ore="300 000")
+    desk.share(2017, total="400 000")
+    desk.fill(f"/bidrag/2017/medlemmar/{desk.ids[1]}", ore="100 000")
+    desk.send("/budget/2017", {})
+    desk.fill("/budget/2017/1/andra", {"rent-0": "12 000"})
+    book(desk, date(2017, 6, 30))
+
+    page = desk.client.get("/ekonomi")
+
+    assert cells(page, "Vägen vidare") == ["95 000", "95 000", "50 000", "42 000", "95 000", "0"]
+    assert cells(page, "Lokalhyra") == ["12 000", "–", "–", "5 000", "12 000", "7 000"]
+    assert cells(page, "Summa insatser")[0::5] == ["300 000", "200 000"]
+    assert cells(page, "Resultat")[3] == "48 000"
+    whole = outlook.outlook(desk.session, 2017)
+    assert (
+        whole.total(StatementSection.COST, OutlookColumn.GRANTED)
+        == frame_queries.frame_facts(desk.session).decided[2017]
+    )
+    opened = {}
+    for link in page.tree.iterfind(".//td//a"):
+        path, _, column = link.get("href").partition("#")
+        if path not in opened:
+            opened[path] = desk.client.get(path).tree
+        last = opened[path].findall(f".//section[@id='{column}']//tr")[-1][-1]
+        assert "".join(last.itertext()).strip() == f"{link.text}\xa0kr"
+    assert len(opened) > 10
+    content = desk.client.get("/ekonomi/2017/budgetuppfoljning.xlsx").data
+    table, grounds = (list(one.values) for one in openpyxl.load_workbook(io.BytesIO(content)))
+    assert ("Vägen vidare", 95_000, 95_000, 50_000, 42_000, 95_000, 0) in table
+    assert ("Vägen vidare", "Beviljat", "Återföring till ramen", "2017-08-10", -5_000) in grounds
+    assert desk.client.get("/ekonomi/2017/rader/audit").status_code == 404
+
+
+def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found, clock, sign_in):
+    send_report(desk.session, desk.actor, found, {STAFF: 30_000 * KR}, accept=True)
+    clock.stop("2018-02-20T12:00")
+    send_report(desk.session, desk.actor, found, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
+    own = [one for one in outlook.outlook(desk.session, 2017).entries if one.item.initiative_id]
+    assert [(one.item.initiative_id, one.sum(OutlookColumn.FORECAST)) for one in own] == [
+        (found.id, 50_000 * KR)
+    ]
+    book(desk, date(2017, 12, 31))
+    clock.stop("2018-08-20T12:00")
+    sign_in(desk.client, desk.world.director)
+    desk.send("/budget/2018", {})
+
+    told = " ".join(desk.client.get("/ekonomi").words.split())
+
+    assert "den 20 augusti 2017 blir prognosen för kostnaderna det året 95 000 kr" in told
+    assert "Bokfört blev 52 000 kr. Prognosen var 43 000 kr eller 83 % för hög" in told
+    assert desk.plan().by_line() == {
+        "state": 100_000 * KR,
+        "individual": 45_000 * KR,
+        "rent": 7_000 * KR,
+    }
+    assert queries.line_used(desk.session, "rent") == "budgeten för 2018"
+    assert queries.line_used(desk.session, "audit") == ""
+
+
+def test_the_statements_of_the_page_do_not_grow_with_years_or_rows(desk, found, counting):
+    def add(year):
+        desk.share(year)
+        desk.draft(year)
+        desk.enter(year, day=f"{year - 1}-11-20")
+        book(desk, date(year, 6, 30))
+        for name in ("Ett", "Två"):
+            create_initiative(desk.session, desk.actor, f"{name} {year}", year=year)
+
+    def statements():
+        desk.client.get("/ekonomi")
+        with counting() as counted:
+            desk.client.get("/ekonomi")
+        return len(counted)
+
+    add(2017)
+    add(2016)
+    few = statements()
+    for year in (2015, 2014):
+        add(year)
+    for member in desk.ids[1:]:
+        desk.fill(f"/bidrag/2017/medlemmar/{member}", ore="1")
+    desk.draft(2017, rent="1", audit="2")
+    desk.enter(2017, 2)
+
+    assert statements() == few
+
+
+def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_new_paragraph(
+    desk, found
+):
+    desk.draft(2017, frame="")
+    planned = {"new-0-name": "Vägen", "new-0-line": "individual", "new-0-0": "90 000"}
+    desk.fill("/budget/2017/1/andra", planned | {f"individual-{found.id}-0": ""})
+    desk.enter(2017)
+    page = desk.client.get("/ekonomi")
+    assert cells(page, "Summa insatser")[4] == "185 000"
+    (link,) = page.tree.xpath("//a[.='Lägg ihop raderna']/@href")
+
+    page = desk.send(link.partition("#")[0], {"same_as": "Vägen vidare"})
+
+    assert cells(page, "Summa insatser") == ["90 000", "95 000", "50 000", "–", "95 000", "−5 000"]
+    row = f"/ekonomi/2017/rader/individual-{found.id}"
+    desk.send(row, desk.sent)
+    assert desk.send(row, {"same_as": "Något annat"}).request.path == row
+    assert cells(desk.send(row, {"same_as": ""}), "Summa insatser")[4] == "185 000"
+
+
+def test_a_revision_tells_what_it_changes_and_what_is_already_spent(desk, found):
+    desk.draft(2017, rent="12 000")
+    desk.enter(2017)
+    book(desk, date(2017, 6, 30))
+
+    page = desk.draft(2017, rent="100")
+
+    assert cells(page, "Lokalhyra") == ["12 000", "100", "−11 900"]
+    told = "Lokalhyra har 100 kr i budgeten, men 5 000 kr är redan bokfört"
+    assert told in " ".join(desk.client.get("/budget/2017/2/beslut").words.split())
+
+
+@pytest.mark.parametrize(
+    ("ends_on", "opening"),
+    [(date(2016, 12, 31), "är 48 000 kr"), (date(2016, 6, 30), "prognosen vara 48 000 kr")],
+)
+def test_a_draft_tells_what_becomes_of_the_equity(desk, ends_on, opening):
+    book(desk, ends_on)
+
+    told = " ".join(desk.draft(2017, frame="150 000", state="100 000", rent="").words.split())
+
+    assert (
+        f"{opening} när 2017 börjar. Med budgeten och planen blir det −2 000 kr efter 2017" in told
+    )
+    assert "tar det egna kapitalet slut 2017" in told
+
+
+@pytest.mark.both_databases
+def test_a_forecast_from_an_older_page_is_told_of_the_one_that_was_saved(desk, found):
+    book(desk, date(2017, 6, 30))
+    address = "/ekonomi/2017/rader/rent/prognos"
+    older = desk.client.get("/ekonomi/2017/rader/rent").form(address)
+    desk.send(address, older | {"ore": "80 000", "why": "Ny lokal"})
+    page = desk.send(address, older | {"ore": "90 000", "why": "Höjd hyra"})
+    assert "”Prognos för hela året” har ändrats till ”80 000”" in page.words
+    assert cells(desk.send(address, page.form(address)), "Lokalhyra")[4] == "90 000"
+
+
+def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, found):
+    book(desk, date(2017, 6, 30))
+    address, why = "/ekonomi/2017/rader/rent/prognos", "Två halvår"
+    assert "lägre än det bokförda" in desk.send(address, {"ore": "4 000", "why": why}).words
+    assert "bygger på." in desk.send(address, {"ore": "10 000"}).words
+
+    desk.send(address, {"ore": "10 000", "why": why})
+
+    assert cells(desk.send(address, desk.sent), "Lokalhyra")[3:5] == ["5 000", "10 000"]
+    assert len(outlook.own_forecasts(desk.session, 2017)) == 1
+    assert f"bedömning 2017-08-10: {why}" in desk.client.get("/ekonomi/2017/rader/rent").words
+    desk.send(address, {})
+    assert cells(desk.send(address, {}), "Lokalhyra")[4] == "5 000"
+    assert desk.send("/ekonomi/2017/rader/kostnader/prognos", {}).status_code == 404

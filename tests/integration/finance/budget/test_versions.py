@@ -1,0 +1,222 @@
+"""A budget from its first draft to the board's §, and the frame that follows from it."""
+
+from datetime import date
+
+import pytest
+
+from app.association.register import services as register
+from app.association.register.domain import DecisionRecorded
+from app.finance.budget import queries
+from app.finance.budget.domain.plan import BudgetItem
+from app.finance.budget.services import adopting
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from tests.factories import board
+from tests.factories.meetings import create_meeting
+
+WRITE = "/budget/2018/1/andra"
+
+
+def proposed(desk):
+    meeting = create_meeting(desk.session, desk.world)
+    desk.draft(state="6 000 000")
+    page = desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)
+    assert "står på dagordningen för sammanträdet den 24 februari" in page.words
+    return meeting
+
+
+def decide(desk, *clauses, case_id=None, day=date(2017, 2, 15)):
+    return register.record_decision(
+        desk.session,
+        actor=None,
+        case_id=case_id or queries.budget_year(desk.session, 2018).case_id,
+        meeting_on=day,
+        body_name="Styrelsen",
+        paragraph_label="§ 9",
+        clauses=clauses,
+    )
+
+
+def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(desk, clock, sign_in):
+    meeting = proposed(desk)
+    assert desk.client.get(WRITE).status_code == 303
+    assert "inte längre ett utkast" in desk.send(WRITE, {"individual-0": "1"}).words
+    assert "inte längre ett utkast" in desk.enter().words
+    assert desk.frames() == {}
+
+    clock.stop("2017-02-24T15:00")
+    board.attested(desk.session, desk.world, board.opened(desk.session, desk.world, meeting))
+
+    plan = desk.plan()
+    assert (plan.adopted, plan.decided_on) == (True, date(2017, 2, 24))
+    assert desk.frames() == {2018: 5_000_000}
+    assert desk.duties() == {"budget": plan.reference}
+    sign_in(desk.client, desk.world.director)
+    link = desk.client.get("/budget/2018").tree.find(".//div[@class='lead']//a")
+    assert link.text == plan.reference
+    assert "kan tas tillbaka" in desk.press("ta-tillbaka").words
+    typed = desk.fill("/ansokningar/ram?ar=2018", ore="1")
+    assert "följer den fastställda budgeten" in typed.words
+    desk.fill("/ansokningar/ram?ar=2019", ore="7")
+    assert desk.frames() == {2018: 5_000_000, 2019: 7}
+
+
+def test_a_proposal_that_the_board_turns_down_is_a_draft_again(desk):
+    proposed(desk)
+    decide(desk, "avslå förslaget")
+
+    assert "står på dagordningen" not in desk.press("faststall-inte").words
+    assert desk.plan().state == "draft"
+    decide(desk, "avslå förslaget igen")
+    assert "andra ord" not in desk.press("faststall-inte").words
+
+
+def test_a_tabled_proposal_says_so_until_it_is_proposed_again(desk):
+    meeting = proposed(desk)
+    decide(desk, "bordlägga ärendet", day=date(2017, 2, 24))
+    told = desk.client.get("/budget/2018").words
+    assert "§ 9, 2017-02-24, att bordlägga ärendet. Förslaget står inte längre" in told
+    again = desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id).words
+    assert ("står på dagordningen för" in again, "beslutade i" in again) == (True, False)
+
+
+def test_a_paragraph_in_other_words_waits_for_the_office_and_a_tabled_one_for_the_board(desk):
+    proposed(desk)
+    decide(desk, "bordlägga ärendet till nästa sammanträde")
+    assert "andra ord" not in desk.client.get("/budget/2018").words
+    assert "har ändrats" in desk.press("faststall").words
+    decide(desk, "fastställa budgeten med 4 miljoner till insatser")
+    assert not desk.plan().adopted
+    assert "Ange om § 9 fastställer budgeten för 2018" in desk.client.get("/oversikt").words
+
+    desk.press("las-upp")
+    assert "har ändrats" in desk.press("las-upp").words
+    desk.fill(WRITE, {"individual-0": "4 miljoner"})
+    desk.press("faststall")
+
+    assert (desk.plan().reference, desk.frames()) == ("§ 9", {2018: 4_000_000})
+    decide(desk, "lägga ärendet till handlingarna")
+    case = desk.client.get("/budget/2018").tree.find(".//main//dl//a").get("href")
+    assert "Budget 2018, version 1" in desk.client.get(case, follow_redirects=True).words
+
+
+def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
+    desk.send("/budget/2018", {})
+    assert "inga belopp" in desk.enter().words
+    assert "redan ett utkast" in desk.send("/budget/2018", {}).words
+    desk.fill(WRITE, {"individual-0": "500", "structural-0": "100", "individual-1": "700"})
+    assert "som har varit" in desk.enter(day="2017-02-16").words
+    desk.enter()
+    assert (desk.frames(), desk.duties()) == ({2018: 600, 2019: 700}, {"budget": "§ 4"})
+    assert "har ändrats" in desk.enter().words
+
+    desk.draft(2019, frame="900")
+    desk.enter(2019)
+    desk.draft(frame="300")
+    assert queries.plan(desk.session, 2018).number == 1
+    assert "fastställdes 2017-02-10" in desk.enter(number=2, day="2017-02-09").words
+    desk.enter(number=2, day="2017-02-14", reference="§ 8")
+    assert desk.frames() == {2018: 400, 2019: 900, 2020: 700, 2021: 700}
+    assert "Version 2 gäller nu" in desk.client.get("/budget/2018/1").words
+    assert "kan tas tillbaka" in desk.press("ta-tillbaka").words
+
+    desk.press("ta-tillbaka", number=2)
+    desk.press("ta-bort", number=2)
+    assert (desk.frames()[2018], desk.plan().number) == (600, 1)
+    desk.press("ta-tillbaka")
+    assert (desk.duties(), 2018 in desk.frames()) == ({}, False)
+    assert "är sparad" in desk.fill("/ansokningar/ram?ar=2018", ore="1").words
+
+
+def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(desk):
+    desk.draft(audit="5")
+    table = (
+        "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t75-\t\nVäxtplats\t-300\t1\nResultat\t9"
+    )
+    for heading in ("\t2016", 'Post\t"Budget\r\n2016"', "Post\tUtfall\tBudget"):
+        refused = desk.fill(WRITE, do="paste", pasted=f"{heading}\r\nHyra\t1")
+        assert "nämner inte 2018" in refused.words
+
+    page = desk.fill(WRITE, do="save", pasted=table)  # whichever button: it is shown first
+    assert "Inget är sparat ännu" in page.words
+    assert desk.plan().frame() == 5_000_000_00
+    page = desk.send(WRITE, page.form())
+    assert "vilken rad i årsredovisningen som ”Växtplats”" in page.words
+    page = desk.send(WRITE, page.form() | {"new-0-line": "structural", "new-0-own": "y"})
+
+    assert "hade resultatet 9 000 kr för 2018, men budgeten ger 3 625 000" in " ".join(
+        page.words.split()
+    )
+    assert (desk.plan().for_initiatives(), desk.plan().frame()) == (300_000_00, 0)
+    assert desk.plan().amounts == {
+        BudgetItem("state"): (4_000_000_00, 4_100_000_00, 0),
+        BudgetItem("rent"): (75_000_00, 0, 0),
+        BudgetItem("structural", "Växtplats"): (300_000_00, 1_000_00, 0),
+    }
+    new = {"new-0-0": "1", "new-0-line": "individual"}
+    assert "vad den nya raden heter" in desk.fill(WRITE, new).words
+    assert "finns redan" in desk.fill(WRITE, new | {"new-0-name": "växtplats"}).words
+    assert "personnummer" in desk.fill(WRITE, comment="Lön till 19121212-1212").words
+    assert "Lokalhyra 2019: Skriv hela" in desk.fill(WRITE, {"rent-1": "-1"}).words
+    desk.send(WRITE, desk.fill(WRITE, do="paste", pasted="Växtplats Nord\t7", whole="").form())
+    assert (desk.plan().by_name(), desk.plan().frame()) == ({"Växtplats": 300_007_00}, 0)
+    assert desk.fill(WRITE, do="add").value("new-3-name") is not None
+    for kind in ("xlsx", "docx"):
+        assert desk.client.get(f"/budget/2018/1/budget.{kind}").data.startswith(b"PK")
+
+
+def test_of_two_who_write_the_second_sees_both_amounts(desk):
+    desk.draft()
+    stale = desk.client.get(WRITE).form()
+    desk.fill(WRITE, {"rent-0": "100"}, comment="Ny lokal")
+    assert "är sparad" in desk.send(WRITE, desk.sent).words
+
+    page = desk.send(WRITE, stale | {"rent-0": "200"})
+
+    assert (page.status_code, "Lokalhyra 2018" in page.words) == (409, True)
+    assert "har ändrats" in desk.send("/budget/2018/1", stale | {"do": "ta-bort"}).words
+    assert desk.plan().by_line()["rent"] == 100_00
+
+
+def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_it_held(desk):
+    session, who = desk.session, {"actor": desk.actor}
+    assert adopting.freeze(session, year=2018, **who) is None
+    desk.draft()
+    held = adopting.freeze(session, year=2018, **who)
+    assert "Lås upp dokumentet först" in desk.press("las-upp").words
+    adopting.unlock(session, budget_id=held, **who)
+    assert desk.plan().state == "draft"
+
+    adopting.freeze(session, year=2018, **who)
+    case = register.open_case(session, heading="Verksamhetsplan", **who)
+    record = decide(desk, "anta planen", case_id=case.id)
+    came = DecisionRecorded(case.id, record.id, record.dated, "Styrelsen", "§ 9", ())
+    for _ in range(2):
+        adopting.adopt_by(session, actor=None, budget_id=held, decision=came)
+    adopting.unlock(session, budget_id=held, **who)
+
+    assert (desk.plan().words, desk.frames()) == (
+        "version 1, fastställd 2017-02-15, § 9",
+        {2018: 5_000_000},
+    )
+
+
+def test_services_refuse_what_the_forms_let_through_to_nobody(desk):
+    desk.draft()
+    own = {"actor": desk.actor, "row": queries.version(desk.session, 2018, 1), "version": None}
+    with pytest.raises(DomainError, match=r"budget\.no_meeting"):
+        adopting.propose(desk.session, meeting_id=99, **own)
+    with pytest.raises(DomainError, match=r"budget\.no_reference"):
+        adopting.enter_decision(desk.session, day=date(2017, 1, 1), reference=" ", **own)
+
+
+def test_the_board_reads_and_only_the_office_writes(desk, new_client, sign_in):
+    desk.draft()
+    desk.share()
+    reader = new_client()
+    sign_in(reader, Role.REGULAR)
+
+    for address in ("/ekonomi/2018", "/budget/2018", "/bidrag/2018", "/samrad/2018", "/budget"):
+        assert reader.get(address).tree.find(".//main//form") is None
+    assert reader.get(WRITE).status_code == 403
+    assert reader.get("/budget/2999").status_code == 404

@@ -1,0 +1,359 @@
+"""Three associations set up forms of their own in the pages alone, and applicants answer them."""
+
+from __future__ import annotations
+
+import json
+from datetime import date
+from io import BytesIO
+
+import pytest
+from sqlalchemy import select
+
+from app.funding.agreements.services import usual_terms
+from app.funding.applications import queries
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.differences import shown
+from app.funding.applications.domain.refusals import AnswersRefused
+from app.funding.applications.domain.tailoring import Start, sections
+from app.funding.applications.models import Application, Call
+from app.funding.applying.services import drafts
+from app.funding.applying.services.submissions import lacks_of
+from app.funding.calls.services.questions import change_form
+from app.funding.casework.exchange import export_application, import_application
+from app.funding.preparation.services.agenda import application_paper
+from app.kernel.core.actor import Actor
+from tests.factories.applications import create_application, full_answers
+from tests.factories.meetings import create_meeting
+from tests.integration.funding.applying.applicant_acts import PDF, open_call
+
+ALL = "/ansokningar/utlysningar"
+
+
+def change(browser, address, action=None, **values):
+    """Change some fields of a form on a page, and keep the others as they are shown."""
+    page = browser.get(address)
+    answer = browser.post(action or address, data={**page.form(action), **values})
+    assert answer.status_code == 303, answer.words
+    return answer
+
+
+def written(office, db_session, start: str, **values) -> Call:
+    """Write a call in the pages."""
+    change(
+        office,
+        f"{ALL}/ny",
+        title=f"Utlysning {start}",
+        text="Insatser.",
+        opens_on="2017-01-01",
+        closes_on="2017-03-31",
+        open_to_all="y",
+        start=start,
+        **values,
+    )
+    call = db_session.scalars(select(Call).order_by(Call.id.desc())).first()
+    office.post(f"{ALL}/{call.id}/publicera")
+    return call
+
+
+def begun(client, db_session, call: Call) -> Application:
+    change(client, f"/ansokningar/ny?utlysning={call.id}", kind="new", call_id=str(call.id))
+    return db_session.scalars(select(Application).order_by(Application.id.desc())).first()
+
+
+def answer(session, application: Application, **own) -> None:
+    """Answer pages as the service keeps them, with the whole form's sample where they have it."""
+    sample = full_answers()
+    for page in sections(application.form):
+        given = {one.name: sample.get(page.key, {}).get(one.name) for one in page.fields}
+        if page.key == "budget":
+            given = sample["budget"]
+        drafts.save_section(
+            session,
+            actor=Actor(1, queries.collaborators(session, application.id)[0].person_id, "Fatima"),
+            application_id=application.id,
+            key=page.key,
+            version=0,
+            content={k: v for k, v in given.items() if v is not None} | own.get(page.key, {}),
+        )
+
+
+def test_a_small_association_takes_the_short_form(client, office, db_session, fatima):
+    call = written(office, db_session, "short")
+    assert "Kort formulär, 9 delar" in office.get(f"{ALL}/{call.id}").words
+
+    application = begun(client, db_session, call)
+    page = client.get(f"/ansokningar/{application.id}")
+    assert "Risker" not in page.words
+    assert "Analys" not in client.get(f"/ansokningar/{application.id}/del/need").words
+    budget = client.get(f"/ansokningar/{application.id}/del/budget").words
+    assert "Söks av förbundet" in budget
+    assert "Andra som betalar" not in budget
+
+    answer(
+        db_session,
+        application,
+        budget={
+            "periods": ["2017"],
+            "costs": [{"category": "staff", "amounts": {"2017": 3_000_000}}],
+            "financing": [],
+            "applied": {"2017": 3_000_000},
+        },
+    )
+    assert "Inget saknas" in client.get(f"/ansokningar/{application.id}/kontroll").words
+    sent = client.post(
+        f"/ansokningar/{application.id}/skicka-in",
+        data={**client.get(f"/ansokningar/{application.id}/skicka-in").form(), "confirmed": "y"},
+    )
+    assert sent.status_code == 303
+    words = office.get(f"/ansokningar/{application.id}").words
+    assert "Risker" not in words
+    assert "Kostnader" in words
+
+
+def test_another_asks_its_own_questions_and_sets_its_own_terms(client, office, db_session, fatima):
+    call = written(office, db_session, "whole", criteria="Nytta för flera parter.")
+    questions = f"{ALL}/{call.id}/fragor"
+    change(
+        office,
+        questions,
+        parts=["need", "target_group", "goals", "parties", "contacts"],
+        categories="Löner\nLokalhyra",
+        reports="quarter",
+        terms="Medlen betalas ut i efterskott.",
+    )
+    change(
+        office,
+        f"{questions}/need",
+        **{
+            "ask_background": "off",
+            "ask_experience": "required",
+            "own-0-label": "Vilka har ni frågat?",
+            "own-0-sort": "choices",
+            "own-0-choices": "Deltagare\nHandläggare",
+            "own-0-help": "Flera kan vara rätt.",
+            "own-0-required": "yes",
+            "own-1-label": "Antal möten",
+            "own-1-sort": "whole",
+            "own-1-required": "no",
+        },
+    )
+    change(
+        office,
+        f"{questions}/files",
+        **{"own-0-label": "Avsiktsförklaring", "own-0-required": "yes"},
+    )
+    assert "varav 2 egna" in office.get(questions).words
+
+    application = begun(client, db_session, call)
+    one = f"/ansokningar/{application.id}"
+    need = client.get(f"{one}/del/need")
+    assert "Bakgrund" not in need.words
+    assert "Vilka har ni frågat?" in need.words
+    assert "Löner" in client.get(f"{one}/del/budget").words
+    assert "Avsiktsförklaring" in client.get(f"{one}/bilagor").words
+    words = client.get(f"{one}/kontroll").words
+    assert "Gör ett val under ”Vilka har ni frågat?”." in words
+    assert "Lägg till bilagan ”Avsiktsförklaring”." in words
+
+    # What has been begun keeps the questions that it had.
+    change(office, f"{questions}/need", **{"own-0-label": "Vem har ni frågat?"})
+    assert "Vilka har ni frågat?" in client.get(f"{one}/del/need").words
+    again = begun(client, db_session, call)
+    assert "Vem har ni frågat?" in client.get(f"/ansokningar/{again.id}/del/need").words
+
+    terms = usual_terms(db_session, application)
+    assert terms.terms == "Medlen betalas ut i efterskott."
+
+
+def test_a_third_takes_ideas_that_become_applications(
+    client, office, db_session, fatima, world, outbox
+):
+    create_meeting(db_session, world, held_on=date(2017, 5, 19))
+    call = written(office, db_session, "idea")
+    idea = begun(client, db_session, call)
+    one = f"/ansokningar/{idea.id}"
+    answer(
+        db_session,
+        idea,
+        budget={"periods": [], "costs": [], "financing": [], "applied": {"2017": 500_000}},
+    )
+    form = client.get(f"{one}/skicka-in").form()
+    assert client.post(f"{one}/skicka-in", data={**form, "confirmed": "y"}).status_code == 303
+    number = idea.case.number
+    assert "väntas tas upp" not in client.get(one).words
+    assert "Det här är en idé" in office.get(one).words
+
+    change(office, f"{one}/hela-ansokan", asks="whole")
+    assert "Det här är en idé" not in office.get(one).words
+    assert outbox()[-1].heading.startswith("Skriv hela ansökan")
+    assert "låst" not in outbox()[-1].body
+    client.get(one)
+    need = client.get(f"{one}/del/need")
+    assert "Analys" in need.words
+    assert full_answers()["need"]["need"][:40] in need.words
+    assert "Risker" in client.get(f"{one}/komplettering/1").words
+    change(client, f"{one}/bilagor", file=(BytesIO(PDF), "plan.pdf"))
+
+    # Taken back, it is the idea that it was.
+    office.post(f"{one}/komplettering/1/ta-tillbaka")
+    assert "Det här är en idé" in office.get(one).words
+    assert 'id="del-risks"' not in office.get(one).text
+
+    change(office, f"{one}/hela-ansokan", asks="whole")
+    answer_again(db_session, idea)
+    assert client.post(f"{one}/komplettering/2/svara").status_code == 303
+    words = office.get(f"{one}/skillnad/2").words
+    assert "Analys" in words
+    assert idea.case.number == number
+    sent = queries.submissions(db_session, idea.id)
+    assert [found.form.start for found in sent] == [Start.WHOLE, Start.IDEA]
+
+
+def answer_again(session, application):
+    actor = Actor(1, queries.collaborators(session, application.id)[0].person_id, "Fatima")
+    for key, content in full_answers().items():
+        row = queries.section_row(session, application.id, key)
+        drafts.save_section(
+            session,
+            actor=actor,
+            application_id=application.id,
+            key=key,
+            version=row.version_id if row else 0,
+            content=content,
+        )
+
+
+def test_what_came_by_mail_is_the_application_itself(office, db_session, world):
+    change(office, "/ansokningar/ny", kind="new", as_file="y")
+    application = db_session.scalars(select(Application)).one()
+    one = f"/ansokningar/{application.id}"
+    actor = Actor(1, world.director.person_id, "Helena")
+    sample = full_answers()
+    for page in sections(application.form):
+        names = {field.name for field in page.fields}
+        content = {name: value for name, value in sample[page.key].items() if name in names}
+        drafts.save_section(
+            db_session,
+            actor=actor,
+            application_id=application.id,
+            key=page.key,
+            version=0,
+            content=content,
+        )
+    form = office.get(f"{one}/skicka-in").form()
+    scan = (BytesIO(PDF), "ansokan.pdf")
+    sent = {**form, "received_on": "2017-02-14", "confirmed": "y", "scan": scan}
+    answered = office.post(f"{one}/skicka-in", data=sent, content_type="multipart/form-data")
+    assert answered.status_code == 303, answered.words
+    assert "Ansökan så som den kom in" in office.get(one).words
+    _cover, itself = application_paper(db_session, application)
+    assert itself.title.endswith("Ansökan så som den kom in")
+
+
+def test_a_form_of_ones_own_goes_along_in_the_json_file(client, office, db_session, fatima):
+    call = written(office, db_session, "short")
+    questions = f"{ALL}/{call.id}/fragor/more"
+    own = {"own-0-label": "Hur hörde ni talas om oss?", "own-0-sort": "line"}
+    change(office, questions, **own)
+    application = begun(client, db_session, call)
+    name = application.form.own_of("more")[0].name
+    answer(db_session, application, more={name: "På webben"}, budget={"financing": []})
+    db_session.commit()
+
+    content = export_application(db_session, application.name)
+
+    assert json.loads(content)["version"] == 2
+    made = import_application(db_session, actor=None, content=content)
+    assert made.form == application.form
+    found = {one.key: one for one in shown(made.form, queries.answers(db_session, made.id))}
+    assert found["more"].answers[0].words == "På webben"
+
+
+@pytest.mark.parametrize(
+    ("rows", "words"),
+    [
+        ({"own-0-sort": "line"}, "Skriv frågan, eller ta bort raden."),
+        ({"own-0-label": "Var?", "own-0-sort": "choice"}, "minst två alternativ"),
+        ({"own-0-label": "behov"}, "står två gånger"),
+    ],
+)
+def test_a_question_that_cannot_be_asked_is_refused(office, db_session, rows, words):
+    call = open_call(db_session)
+    address = f"{ALL}/{call.id}/fragor/need"
+    page = office.post(address, data={**office.get(address).form(), **rows})
+    assert page.status_code == 422
+    assert words in page.words
+
+
+def test_the_questions_of_the_budget_can_be_changed(office, db_session):
+    address = f"{ALL}/{open_call(db_session).id}/fragor/budget"
+
+    change(office, address, ask_financing="off")
+
+    assert office.get(address).form()["ask_financing"] == "off"
+
+
+def test_two_who_change_the_same_question_see_both(office, new_client, sign_in, db_session, world):
+    call = open_call(db_session)
+    address = f"{ALL}/{call.id}/fragor/need"
+    first, second = office.get(address).form(), office.get(address).form()
+    assert office.post(address, data={**first, "ask_need": "optional"}).status_code == 303
+    # Another question is put together with the first one's.
+    assert office.post(address, data={**second, "ask_analysis": "off"}).status_code == 303
+    assert {str(ask) for _, ask in call.form.asks} == {"optional", "off"}
+    assert office.post(address, data={**second, "ask_need": "off"}).status_code == 409
+
+
+def test_another_ready_form_takes_the_place_of_the_questions(office, db_session):
+    call = open_call(db_session)
+    questions = f"{ALL}/{call.id}/fragor"
+    change(office, questions, f"{questions}/borja-om", start="idea")
+    assert call.form.start is Start.IDEA
+    assert office.post(f"{questions}/borja-om", data={"start": ""}).status_code == 422
+    assert office.get(f"{questions}/nonsens").status_code == 404
+
+
+def test_an_application_from_before_opens_as_it_was(client, db_session, fatima):
+    old = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
+    assert old.own_form is None
+    page = client.get(f"/ansokningar/{old.id}/del/risks")
+    assert page.heading == "Risker"
+
+
+def test_an_idea_is_asked_for_a_required_attachment(client, office, db_session, fatima):
+    idea = begun(client, db_session, written(office, db_session, "idea"))
+    one, asks = f"/ansokningar/{idea.id}", str(written(office, db_session, "short").id)
+    change(office, f"{ALL}/{asks}/fragor/files", **{"own-0-label": "Stadgar"})
+    answer(db_session, idea)
+    change(client, f"{one}/skicka-in", confirmed="y")
+    form = {**office.get(f"{one}/hela-ansokan").form(), "asks": asks}
+    assert office.post(f"{one}/hela-ansokan", data=form).status_code == 303
+    assert office.post(f"{one}/hela-ansokan", data=form).status_code == 422
+
+    assert "Lägg till bilagan ”Stadgar”." in client.get(f"{one}/komplettering/1").words
+    assert "attachment" in {lack.code for lack in lacks_of(db_session, idea, {})}
+    change(client, f"{one}/bilagor", wanted="Stadgar", file=(BytesIO(PDF), "vår.pdf"))
+    assert "attachment" not in {lack.code for lack in lacks_of(db_session, idea, {})}
+
+
+def test_a_form_saved_as_it_is_or_wrongly_stays_as_it_is(office, db_session, world):
+    call = open_call(db_session)
+    change(office, f"{ALL}/{call.id}/fragor")
+    assert "ändrade delar" not in office.get(f"{ALL}/{call.id}").words
+    with pytest.raises(AnswersRefused):
+        change_form(
+            db_session,
+            actor=Actor(1, world.director.person_id, "Helena"),
+            call_id=call.id,
+            part=None,
+            version=call.version_id,
+            content={"reports": "weekly"},
+            seen=None,
+        )
+
+
+def test_a_call_asks_as_an_earlier_one_and_takes_paper_after_its_last_day(office, db_session):
+    first = written(office, db_session, "short")
+    assert written(office, db_session, str(first.id)).form == first.form
+    first.closes_on = date(2017, 2, 14)
+    assert begun(office, db_session, first).call == first

@@ -1,0 +1,211 @@
+"""The questions before an account, and the Word form on its way out and back."""
+
+from __future__ import annotations
+
+import subprocess
+from datetime import date
+from io import BytesIO
+
+import docx
+import pytest
+from docx.oxml import parse_xml
+from docx.oxml.ns import nsdecls, qn
+from pypdf import PdfReader
+from sqlalchemy import select
+
+from app.documents.pdf.libreoffice import find_executable
+from app.documents.sealing.models import PdfExport
+from app.documents.sealing.services.export_job import run_next_export
+from app.documents.word.reader import read_blocks
+from app.funding.applications import queries
+from app.funding.applications.domain.answers import read_answers
+from app.funding.applications.domain.budget import payer_words
+from app.funding.applications.domain.tailoring import TailoredForm, sections
+from app.funding.applying.queries import places
+from app.funding.calls.domain.word_form import printed
+from app.funding.calls.services.word_form import queue_pdfs
+from app.kernel.core.actor import Role
+from app.kernel.core.money import format_kronor
+from tests.factories.applications import full_answers
+from tests.integration.funding.applying.applicant_acts import PDF, open_call
+from tests.integration.funding.calls.test_own_forms import ALL, begun, change, written
+
+needs_libreoffice = pytest.mark.skipif(not find_executable(), reason="LibreOffice is not installed")
+
+
+@pytest.fixture
+def answers(db_session, world):
+    """The answers of a whole application, in one of this association's kommuner."""
+    found = full_answers()
+    found["initiative"]["municipalities"] = places(db_session, date(2017, 2, 15))[:1]
+    return found
+
+
+def saved(document) -> bytes:
+    file = BytesIO()
+    document.save(file)
+    return file.getvalue()
+
+
+def filled_in(blank: bytes, answers) -> bytes:
+    """Write the answers of the whole form in its boxes."""
+    document, pages = (
+        docx.Document(BytesIO(blank)),
+        {one.title: one for one in printed(TailoredForm(), [])},
+    )
+    for block in document.iter_inner_content():
+        if block.style.name == "Heading 2":
+            page = pages.get(block.text)
+        elif hasattr(block, "rows"):
+            given = answers[page.key]
+            _fill_table(block, page, _in_rows(given) if page.key == "budget" else given)
+    return saved(document)
+
+
+def _in_rows(budget):
+    return {
+        "costs": [
+            {**cost, "financier": payer_words(cost["financier"]), "period": period, "ore": ore}
+            for cost in budget["costs"]
+            for period, ore in cost["amounts"].items()
+        ],
+        "financing": budget["financing"],
+        "applied": [{"year": year, "ore": ore} for year, ore in budget["applied"].items()],
+    }
+
+
+def _fill_table(table, page, given):
+    cells = [cell for row in table.rows for cell in row.cells]
+    labels = [cell.paragraphs[0].text.removesuffix(" (valfritt)") for cell in cells]
+    for one in page.fields:
+        if one.fields and one.fields[0].label == labels[0]:
+            for row in given.get(one.name, ()):
+                for cell, column in zip(table.add_row().cells, one.fields, strict=True):
+                    _write(cell, column, row.get(column.name))
+        elif not one.fields and one.label in labels:
+            _write(cells[labels.index(one.label) + 1], one, given.get(one.name))
+
+
+def _write(cell, question, value):
+    if value is None:
+        return
+    values = value if isinstance(value, list) else [value]
+    words = [(question.choices or {}).get(one, str(one)) for one in values]
+    if not cell.text:
+        cell.text = format_kronor(value) if question.name == "ore" else ", ".join(words)
+        return
+    for line in cell.paragraphs:
+        if line.text.strip() in words:  # as a click in Word does
+            line._p.find(f".//{qn('w14:checked')}").set(qn("w14:val"), "1")
+            line._p.find(f".//{qn('w:t')}").text = "☒"
+
+
+def upload(browser, application, content, name="blankett.docx"):
+    address = f"/ansokningar/{application.id}/blankett"
+    data = {**browser.get(address).form(), "file": (BytesIO(content), name)}
+    return browser.post(address, data=data, content_type="multipart/form-data")
+
+
+@needs_libreoffice
+def test_everybody_reads_the_questions_as_page_word_and_pdf(client, office, db_session):
+    call = written(office, db_session, "short")
+    public, own = f"/sok-medel/{call.id}", f"{ALL}/{call.id}/fragor/more"
+    change(office, own, **{"own-0-label": "Vem tipsade er?"})
+    change(office, f"{ALL}/{call.id}/fragor/files", **{"own-0-label": "Stadgar"})
+    assert "Hämta som PDF" not in client.get(f"{public}/fragor").words
+
+    queue_pdfs(db_session)
+    queue_pdfs(db_session)
+    assert len(db_session.scalars(select(PdfExport)).all()) == 1
+    db_session.commit()
+    assert run_next_export()
+
+    page = client.get(f"{public}/fragor").words
+    word = str(read_blocks(client.get(f"{public}/blankett.docx").data))
+    sheets = PdfReader(BytesIO(client.get(f"{public}/blankett.pdf").data)).pages
+    pdf = " ".join(word for one in sheets for word in one.extract_text().split())
+    asked = [one.label for part in sections(call.form) for one in part.fields]
+    assert "Hämta som PDF" in page
+    for text in (page, word, pdf):
+        assert [one for one in (*asked, "Vem tipsade er?", "Stadgar") if one not in text] == []
+        assert "Risker" not in text
+
+    change(office, own, **{"own-0-label": "Varför nu?"})
+    assert client.get(f"{public}/blankett.pdf").location == f"{public}/fragor"
+    office.post(f"{ALL}/{call.id}/avpublicera")
+    for tail in ("fragor", "blankett.docx", "blankett.pdf"):
+        assert client.get(f"{public}/{tail}").status_code == 404
+    assert "Varför nu?" in office.get(f"{public}/fragor").words
+
+
+@needs_libreoffice
+def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(
+    office, db_session, tmp_path, answers
+):
+    call = open_call(db_session)
+    file = tmp_path / "ansokan.docx"
+    file.write_bytes(filled_in(office.get(f"/sok-medel/{call.id}/blankett.docx").data, answers))
+    program = [find_executable(), f"-env:UserInstallation={(tmp_path / 'profile').as_uri()}"]
+    how = ["--headless", "--convert-to", "docx", "--outdir", tmp_path / "saved"]
+    subprocess.run([*program, *how, file], check=True, capture_output=True)
+    mailed = (tmp_path / "saved" / file.name).read_bytes()
+    application = begun(office, db_session, call)
+    one = f"/ansokningar/{application.id}"
+    assert "Läs in en ifylld blankett" in office.get(one).words
+
+    answer = upload(office, application, mailed)
+
+    assert answer.location == f"{one}/kontroll", answer.words
+    kept = queries.answers(db_session, application.id)
+    answers["purpose"]["purposes"].sort(
+        key=kept["purpose"]["purposes"].index
+    )  # ticks have no order
+    assert kept == {
+        page.key: read_answers(page, answers[page.key])[0] for page in sections(TailoredForm())
+    }
+    scan = (BytesIO(mailed), file.name)
+    change(office, f"{one}/skicka-in", received_on="2017-02-14", confirmed="y", scan=scan)
+    assert office.get(f"{one}/blankett").status_code == 404
+
+
+def test_an_applicant_is_told_what_did_not_come_in(
+    client, new_client, sign_in, db_session, fatima, answers
+):
+    application = begun(client, db_session, open_call(db_session))
+    one = f"/ansokningar/{application.id}"
+    blank = client.get(f"{one}/blankett.docx").data
+    assert "Blanketten är tom" in upload(client, application, blank).words
+    assert "Bara Word-filer" in upload(client, application, PDF, "blankett.pdf").words
+    assert "inte blankettens rubriker" in upload(client, application, saved(docx.Document())).words
+
+    change(client, f"{one}/del/organisation", name="Förut", bankgiro="670-6600")
+    answers["organisation"] |= {"name": "Nytt", "bankgiro": "123"}
+    answers["initiative"]["direction"] = "structural"
+    page = upload(client, application, filled_in(blank, answers))
+
+    assert "Det här kom inte med Organisation: Bankgiro" in page.words
+    kept = queries.answers(db_session, application.id)["organisation"]
+    assert (kept["name"], kept["bankgiro"]) == ("Nytt", "670-6600")
+    assert "Antal kvinnor" not in client.get(f"{one}/del/target_group").words
+    change(client, f"{one}/del/target_group", description="Handläggare")
+    assert "Inget saknas" in client.get(f"{one}/kontroll").words
+
+    another = new_client()
+    sign_in(another, Role.APPLICANT)
+    assert another.get(f"{one}/blankett").status_code == 404
+
+
+def test_text_is_read_through_what_word_wraps_it_in():
+    document = docx.Document()
+    cell = document.add_table(1, 1).cell(0, 0)
+    point = f"""<w:p {nsdecls("w")}><w:pPr><w:numPr><w:numId w:val="1"/></w:numPr></w:pPr>
+        <w:r><w:t>ESF</w:t><w:noBreakHyphen/></w:r><w:proofErr w:type="spellStart"/>
+        <w:del><w:r><w:delText>bidrag</w:delText><w:br/></w:r></w:del>
+        <w:moveFrom><w:r><w:t>flyttat</w:t></w:r></w:moveFrom>
+        <w:ins><w:r><w:t>st</w:t></w:r></w:ins><w:hyperlink><w:r><w:t>öd</w:t></w:r></w:hyperlink>
+        <w:r><w:instrText>PAGE</w:instrText><w:sym w:font="Wingdings" w:char="F0FE"/></w:r></w:p>"""
+    cell._tc.append(parse_xml(point))
+    first, second = cell.add_table(1, 2).rows[0].cells
+    first.text, second.text = "Kvinnor", "12"
+    assert read_blocks(saved(document)) == [[["\n- ESF-stöd☒\nKvinnor\t12\n"]]]
+    assert read_blocks(saved(document)[:-100]) == []

@@ -1,0 +1,127 @@
+"""Who handles and who answers, and what waits for whom."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.queries import open_request
+from app.funding.applying.services import completions
+from app.kernel.core.actor import Role
+from app.kernel.core.hooks import sort_tasks, tasks
+from tests.factories.people import create_login, create_person, create_seat
+from tests.integration.funding.applications.handling import DUE, page_of
+
+S = ApplicationState
+
+
+class TestWhoMay:
+    ACTS = (
+        "registrera",
+        "avskriv",
+        "reservera",
+        "parter",
+        "komplettering/1/ta-tillbaka",
+        "komplettering/1/granskad",
+        "komplettering/ny",
+    )
+
+    @pytest.mark.parametrize("who", ["applicant", "chair", "member", "auditor", "stranger"])
+    def test_only_the_office_handles(self, browser_for, db_session, world, make, ask, fatima, who):
+        found = make()
+        ask(found)
+        stranger = create_login(
+            db_session, create_person(db_session, "Sven Främling", email="sven@annat.example")
+        )
+        create_seat(db_session, stranger.person, Role.APPLICANT)
+        users = {
+            "applicant": fatima,
+            "chair": world.chair,
+            "member": world.group_users[0],
+            "auditor": world.auditor,
+            "stranger": stranger,
+        }
+        browser = browser_for(users[who])
+        for act in self.ACTS:
+            answer = browser.post(f"{page_of(found)}/{act}", data={"reason": "Nej."})
+            assert answer.status_code in {403, 404}, act
+        assert found.state is S.SUBMITTED
+        assert open_request(db_session, found.id) is not None
+
+    def test_only_the_applicant_answers(self, browser_for, db_session, world, make, ask, change):
+        found = make()
+        ask(found)
+        change(found, men=77)
+        for who in (world.administrator, world.director, world.chair, world.auditor):
+            answer = browser_for(who).post(f"{page_of(found)}/komplettering/1/svara")
+            assert answer.status_code in {403, 404}, who.email
+        assert open_request(db_session, found.id) is not None
+
+    def test_another_applicant_finds_nothing(self, browser_for, db_session, make, ask):
+        found = make()
+        ask(found)
+        person = create_person(db_session, "Sven Främling", email="sven@annat.example")
+        create_seat(db_session, person, Role.APPLICANT)
+        other = browser_for(create_login(db_session, person))
+        for page in ("", "/komplettering/1", "/skillnad/2"):
+            assert other.get(f"{page_of(found)}{page}").status_code == 404, page
+
+    @pytest.mark.parametrize("number", ["0", "99999999999999999999"])
+    def test_a_number_that_no_row_can_have_is_not_found(self, office, make, number):
+        assert office.get(f"/ansokningar/{number}").status_code == 404
+        assert office.get(f"{page_of(make())}/komplettering/{number}").status_code == 404
+
+
+class TestTasks:
+    def todo(self, db_session, actor, day) -> list[tuple[str, str, bool]]:
+        found = sort_tasks([t for many in tasks(db_session, actor, day) for t in many])
+        return [
+            (task.text, task.due.isoformat() if task.due else "", task.is_overdue(day))
+            for task in found
+            if "/ansokningar/" in task.href
+        ]
+
+    def test_rule_o1_what_has_come_is_registered_the_next_working_day(
+        self, app, db_session, make, office_actor, clock
+    ):
+        clock.stop("2017-02-17 16:00")  # a Friday
+        make()
+        with app.test_request_context():
+            known = self.todo(db_session, office_actor, DUE.replace(month=2, day=20))
+            late = self.todo(db_session, office_actor, DUE.replace(month=2, day=21))
+        assert known == [("Registrera ansökan Vägen vidare", "2017-02-20", False)]
+        assert late[0][2]
+
+    def test_an_overdue_completion_is_late_at_the_office(
+        self, app, db_session, make, ask, office_actor
+    ):
+        ask(make(S.REGISTERED))
+        with app.test_request_context():
+            assert self.todo(db_session, office_actor, DUE) == []
+            late = self.todo(db_session, office_actor, DUE.replace(day=2))
+        assert late == [("Kompletteringen av Vägen vidare har inte kommit", "2017-03-01", True)]
+
+    def test_an_answer_waits_for_the_office(
+        self, app, db_session, make, ask, office_actor, fatima, world, change
+    ):
+        found = make(S.REGISTERED)
+        ask(found)
+        change(found, men=77)
+        completions.answer(
+            db_session, actor=world.actor(fatima, Role.APPLICANT), application_id=found.id
+        )
+        with app.test_request_context():
+            known = self.todo(db_session, office_actor, DUE)
+        assert known == [("Granska kompletteringen av Vägen vidare", "2017-02-16", True)]
+
+    def test_the_applicant_is_asked_and_nobody_else(
+        self, app, db_session, make, ask, fatima, world
+    ):
+        ask(make())
+        me = world.actor(fatima, Role.APPLICANT)
+        chair = world.actor(world.chair, Role.CHAIR)
+        with app.test_request_context():
+            assert ("Komplettera ansökan Vägen vidare", "2017-03-01", False) in self.todo(
+                db_session, me, DUE
+            )
+            assert self.todo(db_session, chair, DUE) == []

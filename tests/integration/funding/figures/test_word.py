@@ -1,0 +1,156 @@
+"""A paper in Word and as an archival PDF."""
+
+import re
+import shutil
+import zipfile
+from dataclasses import replace
+from datetime import date
+from io import BytesIO
+
+import docx
+import pikepdf
+import pypdf
+import pytest
+from docx.shared import RGBColor
+
+from app.documents.files import services as documents
+from app.documents.kinds import RAPPORT
+from app.documents.pdf import to_archival_pdf
+from app.funding.figures.domain.exhibits import (
+    Cell,
+    Chapter,
+    Chart,
+    DocumentSigner,
+    Row,
+    RowWeight,
+    Table,
+    WholeDocument,
+)
+from app.funding.figures.services import as_word
+from app.kernel.core.actor import Role
+from tests.factories.people import actor_for, create_association, create_login, create_person
+from tests.integration.documents.pdf.test_archival import faults
+from tests.support import letterheads
+
+
+def table(caption: str, rows: int = 2, columns: int = 2) -> Table:
+    def cells(row: int) -> tuple[Cell, ...]:
+        return tuple(Cell(f"{row + 10}\u00a0{at + 100}\u00a0000", row) for at in range(columns))
+
+    plain = (Row("", f"Insats {row}", cells(row), note="" if row else "1") for row in range(rows))
+    heads = ("Post", *(f"År {2010 + at}" for at in range(columns)))
+    return Table("", caption, heads, (*plain, Row("", "Summa", cells(rows), RowWeight.SUM)))
+
+
+PAPER = WholeDocument(
+    "Årsredovisning",
+    "Årsredovisning 2024",
+    date(2025, 3, 21),
+    (
+        Chapter("Berättelse", ("# Händelser\nText.", table("Alla insatser", rows=60))),
+        Chapter("Noter", (Chart(table("Not 1 Intäkter"), (0, 1), "Staten gav mest."),)),
+    ),
+    annexes=(Chapter("Indikatorer", ("Text.",)),),
+    signers=(DocumentSigner("Karin Åström", "ordförande"),),
+)
+
+
+@pytest.fixture
+def session(db_session):
+    create_association(db_session)
+    return db_session
+
+
+def office(session):
+    return actor_for(create_login(session, create_person(session)), (Role.DIRECTOR, None))
+
+
+def only(*parts) -> WholeDocument:
+    return replace(PAPER, chapters=(Chapter("Enda", parts),), annexes=(), signers=())
+
+
+def part(content: bytes, name: str = "word/document.xml") -> str:
+    return zipfile.ZipFile(BytesIO(content)).read(name).decode()
+
+
+def test_the_same_paper_gives_the_same_bytes_later(session, clock):
+    first = as_word(session, PAPER)
+    clock.move(days=3)
+
+    assert as_word(session, PAPER) == first
+
+
+def test_contents_and_notes_lead_to_places_that_are_there(session):
+    xml = part(as_word(session, PAPER))
+
+    places = dict(re.findall(r'w:name="(_Toc\d+)"/><w:r><w:t [^>]*>([^<]*)', xml))
+    assert [places[one] for one in re.findall(r'w:anchor="(\w+)"', xml)] == [
+        *("Berättelse", "Händelser", "Noter", "Underskrifter", "Indikatorer"),
+        *["Not 1 Intäkter"] * 2,
+    ]
+    assert re.search(r'w:dirty="true"/></w:r><w:r><w:instrText [^>]*> TOC ', xml)
+
+
+def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(session):
+    wide = table("Alla år", columns=14)
+
+    file = docx.Document(BytesIO(as_word(session, only(wide))))
+
+    sums = [[cell.text for cell in one.rows[-1].cells] for one in file.tables]
+    assert [row[0] for row in sums] == ["Summa"] * 3
+    assert [text for row in sums for text in row[1:] if text] == [
+        one.text for one in wide.rows[-1].cells
+    ]
+    assert max(sum(one.width.twips for one in piece.columns) for piece in file.tables) == 9070
+
+
+def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(session):
+    made = as_word(session, only(Chart(table("Tomt", rows=1), (0,), "Inget.")))
+
+    said = [one.text for one in docx.Document(BytesIO(made)).paragraphs if one.text]
+    assert said[1:] == ["Årsredovisning 2024", "Tomt"]
+    assert "<w:drawing>" not in part(made)
+
+
+def test_a_template_restyled_in_swedish_word_gives_tables_charts_and_contents_their_look(session):
+    file = docx.Document(BytesIO(documents.read_disk_template(RAPPORT)))
+    file.styles["Diagram"].font.color.rgb = RGBColor(0x7A, 0x1F, 0x3D)
+    file.styles["toc 1"].style_id, file.styles["Tabellsumma"].style_id = "Innehll1", "a3"
+    upload = "rapport.docx", letterheads.saved(file)
+    documents.upload_template(session, actor=office(session), kind=RAPPORT, file=upload)
+
+    made = as_word(session, PAPER)
+
+    assert {"Innehll1", "a3"} <= set(re.findall(r'pStyle w:val="(\w+)"', part(made)))
+    assert "7A1F3D" in part(made, "word/charts/diagram1.xml")
+
+
+@pytest.mark.libreoffice
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas")
+def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
+    files = {
+        "logotype": ("logga.png", letterheads.LOGOTYPE.read_bytes()),
+        "letterhead": ("brev.docx", letterheads.WITH_TABLE.read_bytes()),
+    }
+    documents.upload_branding(session, actor=office(session), files=files)
+
+    made = to_archival_pdf(as_word(session, PAPER))
+
+    pages = [one.extract_text() for one in pypdf.PdfReader(BytesIO(made)).pages]
+    listed = {name: int(at) for name, at in re.findall(r"([^\W\d]+) ?\.{5,} ?(\d+)", pages[1])}
+    assert list(listed) == ["Berättelse", "Händelser", "Noter", "Underskrifter", "Indikatorer"]
+    assert all(name in pages[at - 1] for name, at in listed.items() if at > 2)
+    assert min(listed.values()) == 3
+    assert all("År 2010" in text for text in pages if "Insats " in text)
+    assert faults(made) == []
+    with pikepdf.open(BytesIO(made)) as pdf:
+        said = [str(one.get("/Alt")) for one in pdf.objects if isinstance(one, pikepdf.Dictionary)]
+    assert "Staten gav mest." in said
+
+
+def test_word_is_shown_no_dots_before_it_has_counted_pages(session):
+    xml = part(as_word(session, PAPER))
+    in_word = re.sub(r"<mc:Fallback>.*?</mc:Fallback>", "", xml)
+    assert ("PAGEREF" in xml, "PAGEREF" in in_word) == (True, False)
+    assert not re.search(r"<w:tab/></w:r>(<[^>]*mc:[^>]*>)*</w:hyperlink>", in_word)

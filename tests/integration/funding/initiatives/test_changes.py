@@ -1,0 +1,587 @@
+"""Each kind of change, from the owner's pages through § and agreement to what then holds."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import replace
+from datetime import date, timedelta
+from types import MappingProxyType
+
+import pytest
+from docx import Document
+from sqlalchemy import select, text
+
+from app.funding.agreements import queries as agreement_queries
+from app.funding.agreements import services as agreement_services
+from app.funding.agreements.domain import SignedBy
+from app.funding.applications import services as application_services
+from app.funding.applications.domain import (
+    ApplicationEvent,
+    ApplicationKind,
+    DecisionKind,
+    WriterPart,
+)
+from app.funding.applications.domain.changes import Topic
+from app.funding.applications.models import Application
+from app.funding.applications.services import advance
+from app.funding.applying import queries as applying_queries
+from app.funding.applying.queries import declined_unnoted
+from app.funding.applying.services import changes, drafts
+from app.funding.casework import exchange
+from app.funding.casework.queries import after_decision
+from app.funding.initiatives import queries, services
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries as payments
+from app.funding.payments.models import LineChange
+from app.funding.preparation.services import agenda
+from app.funding.rulings.queries import frame as frame_queries
+from app.funding.rulings.queries import open_data as open_data_queries
+from app.funding.rulings.services import letters
+from app.kernel.core import clock as time
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.kernel.text.json_files import ImportRefused
+from tests.factories import board, cycle
+from tests.factories.applications import full_answers
+from tests.factories.meetings import PDF, create_meeting
+from tests.factories.people import create_login, create_person, create_seat, create_world
+from tests.support.kept import kept
+
+KR = 100
+FIRST = dict.fromkeys(range(2017, 2021), 150_000)
+
+
+def plain(words: str) -> str:
+    return " ".join(words.split())
+
+
+def word_text(response) -> str:
+    body = Document(io.BytesIO(response.data)).element.body
+    return plain(" ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t")))
+
+
+@kept
+def asked(session):
+    """Return the association, the owner, and her application as it is ready for the board."""
+    world = create_world(session)
+    session.execute(text("UPDATE seat SET valid_to = NULL"))
+    person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+    user = create_login(session, person)
+    create_seat(session, person, Role.APPLICANT).valid_to = None
+    return world, user, board.ready(session, world, applicant=person)
+
+
+def decided(session, world, made, kind=DecisionKind.GRANT, **values):
+    """Take an application through a meeting in nine days, and return the meeting."""
+    meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
+    board.propose(session, world, made)
+    agenda.call_up(session, cycle.office(world), made.case_id, meeting.id)
+    board.opened(session, world, meeting)
+    board.state(session, world, made, kind, **values)
+    board.attested(session, world, meeting)
+    return meeting
+
+
+@kept
+def agreed(session):
+    """Return the same when it is granted and its agreement signed, on 24 February."""
+    world, user, first = asked(session)
+    decided(session, world, first, conditions=["Styrgruppen möts varje kvartal."])
+    own = {"actor": cycle.office(world), "application_id": first.id}
+    with time.frozen_at(time.now() + timedelta(days=9)):
+        row = agreement_services.begin_agreement(session, **own)
+        terms = replace(agreement_services.terms_of(row), our_signatory="Maj Ek")
+        agreement_services.save_agreement(session, version=row.version_id, terms=terms, **own)
+        agreement_services.offer_agreement(session, **own)
+        paper = {"signed_by": SignedBy.ON_PAPER, "filename": "sida.pdf", "content": PDF}
+        agreement_services.sign_agreement(session, signed_on=time.today(), **paper, **own)
+    return world, user, first
+
+
+class Story:
+    """Vägen vidare, granted 150 000 kr a year 2017–2020, with its owner and the office."""
+
+    signatories = MappingProxyType({"our_signatory": "Maj Ek"})
+
+    def __init__(self, session, clock, new_client, sign_in, begun=agreed, day="2017-02-24"):
+        self.session, self.clock, self.sign_in = session, clock, sign_in
+        self.world, self.user, self.first = begun(session)
+        self.actor = cycle.office(self.world)
+        self.owner, self.office = new_client(), new_client()
+        self.on(day)
+
+    def on(self, day):
+        self.clock.stop(f"{day}T12:00")
+        self.sign_in(self.owner, self.user)
+        self.sign_in(self.office, self.world.director)
+
+    def run(self, day):
+        self.on(day)
+        services.start(self.session, actor=self.actor, initiative_id=self.initiative.id)
+
+    @property
+    def initiative(self) -> Initiative:
+        return self.session.scalars(select(Initiative)).one()
+
+    @property
+    def frame(self) -> dict[int, int]:
+        decided = frame_queries.frame_facts(self.session).decided
+        return {year: ore // KR for year, ore in decided.items() if ore}
+
+    def write(self, topic, amounts=None, **told) -> Application:
+        self.owner.post(f"/ansokningar/{self.first.id}/andra", data={"topic": topic})
+        made = self.session.scalars(select(Application).order_by(Application.id.desc())).first()
+        parts = {"change": {"reason": "Rekryteringen tog tid.", **told}, "amounts": amounts}
+        for key, typed in parts.items():
+            if typed:
+                address = f"/ansokningar/{made.id}/del/{key}"
+                shown = self.owner.get(address).tree.iter("input")
+                kept = {one.get("name"): one.get("value") or "" for one in shown}
+                assert self.owner.post(address, data=kept | typed).status_code == 303
+        return made
+
+    def check(self, made) -> str:
+        return plain(self.owner.get(f"/ansokningar/{made.id}/kontroll").words)
+
+    def send(self, made) -> Application:
+        sent = self.owner.post(f"/ansokningar/{made.id}/skicka-in", data={"confirmed": "y"})
+        assert sent.status_code == 303, sent.words
+        for event in (ApplicationEvent.REGISTER, ApplicationEvent.MAKE_READY):
+            advance(self.session, self.actor, made, event, "gick vidare")
+        return made
+
+    def decide(self, made, kind=DecisionKind.GRANT, **values) -> list[str]:
+        """Take it through a meeting, and return the att-satser of the §."""
+        self.meeting = decided(self.session, self.world, made, kind, **values)
+        self.on(self.meeting.held_on)
+        return list(map(plain, board.clauses_of(self.session, self.meeting, made.case_id)))
+
+    def offer(self, made):
+        own = {"actor": self.actor, "application_id": made.id}
+        row = agreement_services.begin_agreement(self.session, **own)
+        assert self.office.get(f"/ansokningar/{made.id}/overenskommelse").status_code == 200
+        terms = replace(agreement_services.terms_of(row), **self.signatories)
+        agreement_services.save_agreement(self.session, version=row.version_id, terms=terms, **own)
+        return agreement_services.offer_agreement(self.session, **own)
+
+    def sign(self, made):
+        data = {"signed_on": str(time.today()), "signed_by": "on_paper"}
+        address = f"/ansokningar/{made.id}/overenskommelse/underskrift"
+        return self.office.post(address, data={**data, "file": (io.BytesIO(PDF), "sida.pdf")})
+
+    def agree(self, made):
+        row = self.offer(made)
+        signed = self.sign(made)
+        assert signed.status_code == 303, signed.words
+        return row
+
+    def holds(self, kronor: dict[int, int]) -> None:
+        """Every place that counts the money has the same sums."""
+        found, total = self.initiative, sum(kronor.values()) * KR
+        assert self.frame == kronor
+        by_year = queries.granted_by_year(self.session, found)
+        assert by_year == {year: amount * KR for year, amount in kronor.items()}
+        assert found.granted_ore == total
+        assert sum(one.ore for one in queries.granted_lines(self.session, found)) == total
+        assert sum(one.ore for one in queries.planned_payments(self.session, found)) == total
+        assert sum(one.granted_ore for one in open_data_queries.granted(self.session)) == total
+
+
+@pytest.fixture
+def applied(db_session, clock, new_client, sign_in) -> Story:
+    return Story(db_session, clock, new_client, sign_in, asked, "2017-02-15")
+
+
+@pytest.fixture
+def story(db_session, clock, new_client, sign_in) -> Story:
+    return Story(db_session, clock, new_client, sign_in)
+
+
+# What is typed, a row of the table, an att-sats, the kronor of each year, the final report.
+KINDS = {
+    "time": (
+        {"ends_on": "2020-12-31"},
+        "Tid 2017-04-03 – 2020-03-31 2017-04-03 – 2020-12-31",
+        "det sammanlagda beviljade beloppet, 600 000 kr, är oförändrat",
+        FIRST,
+        ["2021-03-01"],
+    ),
+    "money": (
+        {"amounts": {"ore_2018_1": "200 000 kr"}},
+        "Beviljat sammanlagt 600 000 kr 650 000 kr (50 000 kr mer)",
+        "bevilja Medlefors folkhögskola ytterligare högst 50 000 kr för insatsen Vägen vidare",
+        FIRST | {2018: 200_000},
+        ["2020-05-30"],
+    ),
+    "years": (
+        {
+            "starts_on": "2018-01-08",
+            "ends_on": "2021-03-31",
+            "amounts": {"ore_2017_1": "", "ore_2021_1": "150000"},
+        },
+        "Medfinansiering, 2021 0 kr 150 000 kr",
+        "flytta starten för insatsen Vägen vidare från den 3 april 2017 till den 8 januari 2018",
+        dict.fromkeys(range(2018, 2022), 150_000),
+        ["2021-05-30"],
+    ),
+    "lines": (
+        {"amounts": {"ore_2018_1": "110 000", "text_2": "Tolk", "ore_2018_2": "40 000"}},
+        "Tolk, 2018 0 kr 40 000 kr",
+        "Medfinansiering 2018 från 150 000 kr till 110 000 kr och Tolk 2018 från 0 kr till 40 000",
+        FIRST,
+        ["2020-05-30"],
+    ),
+    "end": (
+        {"ends_on": "2019-06-30", "amounts": {"ore_2019_1": "75 000", "ore_2020_1": "0"}},
+        "Beviljat sammanlagt 600 000 kr 375 000 kr (225 000 kr mindre)",
+        "återföra 225 000 kr till ramen för insatser",
+        {2017: 150_000, 2018: 150_000, 2019: 75_000},
+        ["2019-08-29"],
+    ),
+    "cancel": (
+        {},
+        "Tid 2017-04-03 – 2020-03-31 Genomförs inte",
+        "insatsen Vägen vidare, som skulle ha börjat den 3 april 2017, ställs in",
+        {},
+        [],
+    ),
+}
+
+
+def rows_of(page) -> list[str]:
+    return [plain(" ".join(row.itertext())) for row in page.tree.iter("tr")]
+
+
+@pytest.mark.parametrize("topic", KINDS)
+def test_rule_change_each_kind_is_told_everywhere_and_counted_once(story, topic, outbox):
+    """Rule CHANGE."""
+    typed, row, clause, kronor, final = KINDS[topic]
+    made = story.write(topic, **typed)
+    here, office = f"/ansokningar/{made.id}", story.office
+    for part in ("", "/kontroll", "/skicka-in", "/forhandsgranska"):
+        assert row in rows_of(story.owner.get(here + part)), part
+    assert row in word_text(story.owner.get(f"{here}/forhandsgranska.docx"))
+    story.send(made)
+    board.propose(story.session, story.world, made)
+    for part in ("", "/forslag"):
+        assert row in rows_of(office.get(here + part)), part
+    assert row in word_text(office.get(f"{here}/forslag/tjansteskrivelse"))
+    story.holds(FIRST)
+
+    assert clause in "\n".join(story.decide(made))
+    assert row in rows_of(office.get(f"/sammantraden/{story.meeting.held_on}/protokoll"))
+    agreement = story.agree(made)
+
+    for part in ("/beslutsmeddelande", "/overenskommelse"):
+        assert row in rows_of(office.get(here + part)), part
+        assert row in word_text(office.get(f"{here}{part}/word")), part
+    story.holds(kronor)
+    found = story.initiative
+    assert [str(r.due_on) for r in queries.report_days(story.session, found) if r.final] == final
+    assert all(found.starts_on <= one.due_on <= found.ends_on for one in agreement.payments)
+    cancelled = topic == "cancel"
+    assert (found.state == "cancelled") is cancelled
+    assert any("är inställd" in one.heading for one in outbox()) is cancelled
+    assert agreement.terms.count("Styrelsens villkor:") == (not cancelled)  # the first § only
+    for address in (here, f"/insatser/{found.id}", f"/beviljade-insatser/{found.id}"):
+        words = story.owner.get(address).words
+        assert ("Genomförs inte" in words) is cancelled
+    assert "Avslutad" not in story.owner.get(here).words
+    file = exchange.export_application(story.session, made.case.number)
+    with pytest.raises(ImportRefused) as refused:  # nothing else is wrong with the file
+        exchange.import_application(story.session, actor=story.actor, content=file)
+    assert [one.path for one in refused.value.problems] == ["$.application.case.number"]
+
+
+@pytest.mark.both_databases
+def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
+    made = story.write("owner")
+    answers = full_answers()
+    new = {"name": "Älvby kommun", "organisation_number": "222000-1933"}
+    tove = {"name": "Tove Lind", "email": "tove@alvby.example"}
+    people = [{"role": role, **tove} for role in ("contact", "signatory")]
+    assert "Organisationens namn" in story.check(made)
+    own = {"actor": story.actor, "application_id": made.id, "version": 0}
+    organisation = answers["organisation"] | new
+    drafts.save_section(story.session, key="organisation", content=organisation, **own)
+    drafts.save_section(story.session, key="contacts", content={"people": people}, **own)
+
+    assert story.decide(story.send(made))[0] == (
+        "godkänna Älvby kommun (222000-1933) som huvudman för insatsen Vägen vidare i stället för "
+        "Medlefors folkhögskola (894701-8480)"
+    )
+    assert story.initiative.owner == "Medlefors folkhögskola"
+    story.agree(made)
+
+    found = story.initiative
+    story.holds(FIRST)
+    assert (found.owner, queries.owners_application(found)) == ("Älvby kommun", made)
+    assert [one.name for one in queries.owners(story.session, found)] == ["Tove Lind"]
+    assert "Medlefors folkhögskola (894701-8480) Älvby kommun (222000-1933)" in word_text(
+        story.office.get(f"/ansokningar/{made.id}/overenskommelse/word")
+    )
+    to_tove = [one for one in outbox() if one.recipient == tove["email"]]
+    assert to_tove[0].heading == "Överenskommelse om insatsen Vägen vidare"
+    assert "tillbaka den till kansli@alvbygden.example" in to_tove[0].body
+    assert any("/inbjudan/" in one.body for one in to_tove)
+    assert f"/insatser/{found.id}" in to_tove[-1].body
+    assert "Inga insatser ännu" in story.owner.get("/insatser").words
+    assert "Vägen vidare" not in story.owner.get("/ansokningar/ny").words
+    for address in (
+        f"/insatser/{found.id}",
+        f"/ansokningar/{story.first.id}/andra",
+        f"/ansokningar/ny?utgar_fran={story.first.id}",
+    ):
+        assert story.owner.get(address).status_code == 404
+    assert "Älvby kommun har tagit över" in story.owner.get(f"/insatser/{found.id}").words
+    here = f"/ansokningar/{made.id}"
+    own_page = story.owner.get(here)
+    assert "Ni kan läsa er ansökan, men inte ändra" in own_page.words
+    links = {one.get("href") for one in own_page.tree.iter("a") if here in one.get("href")}
+    assert {story.owner.get(one).status_code for one in links} == {200}
+    assert story.owner.get(f"{here}/fragor").status_code == 404
+    public = plain(story.owner.get("/beviljade-insatser").words)
+    assert "Sökande Medlefors folkhögskola Ny huvudman Älvby kommun" in public
+    assert public.count("med Älvby kommun som huvudman") == 2
+    application_services.add(story.session, story.actor, made, story.user.person, WriterPart.WRITE)
+    assert story.owner.get(f"/insatser/{found.id}").status_code == 200
+
+
+def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
+    story.run("2018-05-02")
+    waiting = story.write("time", ends_on="2020-06-30")
+    more = story.send(story.write("money", {"ore_2019_1": "250 000"}, ends_on="2020-09-30"))
+    assert "En annan ändring av insatsen behandlas" in story.check(waiting)
+    page = story.owner.get(f"/insatser/{story.initiative.id}").words
+    assert "Ändringar som inte gäller ännu" in page
+    assert "Ansök om förlängning" not in page
+    with pytest.raises(DomainError):
+        services.end(story.session, actor=story.actor, initiative_id=story.initiative.id)
+
+    clauses = story.decide(more, DecisionKind.GRANT_IN_PART, amounts={(2019, 1): 30_000 * KR})
+    assert clauses[-1] == "i övrigt avslå ansökan"
+    story.agree(more)
+    story.holds(FIRST | {2019: 180_000})
+    assert "Insatsen har ändrats sedan" in story.owner.get(f"/ansokningar/{waiting.id}").words
+
+    whole = drafts.create_draft(
+        story.session,
+        actor=story.actor,
+        collaborator_id=story.user.person_id,
+        kind=ApplicationKind.CHANGE,
+        extends_id=story.first.id,
+    )
+    assert (whole.topic, whole.extends, whole.ends_on) == (None, more, date(2020, 9, 30))
+    assert applying_queries.changes_nothing(story.session, whole)
+    assert agreement_queries.last_report_before(story.session, whole) == date(2020, 11, 29)
+    assert "Inget saknas" in story.check(whole)
+
+    longer = story.send(story.write("time", ends_on="2020-12-31"))
+    assert "i stället för den 30 september 2020" in story.decide(longer)[0]
+    story.agree(longer)
+    story.holds(FIRST | {2019: 180_000})
+
+
+def test_a_draft_is_offered_before_another_is_begun(story):
+    made = story.write("money")
+    page = story.owner.get(f"/ansokningar/{story.first.id}/andra")
+    assert "Det finns redan utkast" in page.words
+    assert f'href="/ansokningar/{made.id}"' in page.text
+
+
+def test_the_board_gives_less_time_than_was_asked(story):
+    made = story.send(story.write("time", ends_on="2020-12-31"))
+    here = f"/ansokningar/{made.id}"
+    typed = {"kind": "grant", "ends_on": "2020-09-30", "do": "preview"}
+    assert "slutar den 30 september 2020" in story.office.post(f"{here}/forslag", data=typed).words
+
+    assert story.decide(made, ends_on=date(2020, 9, 30))[-1] == "i övrigt avslå ansökan"
+    assert "till en del" in story.office.get(f"{here}/beslutsmeddelande").words
+    agreement = story.agree(made)
+
+    assert story.initiative.ends_on == date(2020, 9, 30)
+    assert agreement.reports[-1].due_on == date(2020, 11, 29)
+    old = story.owner.get(f"/ansokningar/{story.first.id}/overenskommelse/las")
+    assert "ersatt av en senare" in old.words
+    case = story.first.case
+    case.confidentiality_provision = case.confidentiality_authority = "OSL"
+    case.confidentiality_marked_on = time.today()
+    assert "Vägen vidare" not in story.owner.get("/beviljade-insatser").words
+
+
+def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story):
+    session, found = story.session, story.initiative
+    story.run("2017-05-02")
+
+    def enter(year, kronor, target):
+        line = {"text": "Medfinansiering", "year": year, "ore": kronor * KR, "target": target}
+        by = {"note": "Enligt samtal", "made_on": time.today(), "made_by": "Maj"}
+        session.add(row := LineChange(initiative_id=found.id, **line, **by))
+        return row
+
+    enter(2019, 7, None)
+    moving = story.write("years", {"ore_2019_1": "0", "ore_2020_1": "300 000"})
+    assert "2019 är 7 kr redan utbetalt, flyttat eller återfört" in story.check(moving)
+    enter(2018, 5_000, "Tolk")
+    enter(2020, 9_000, "Tolk")
+    made = story.write("end", {"ore_2020_1": "0", "ore_2020_2": "0"}, ends_on="2019-12-31")
+    here = f"/ansokningar/{made.id}"
+    assert "Fortsätt på Vägen vidare: avslut i förtid" in story.owner.get(f"{here}/andra").words
+    typed = {"ore_2018_1": "+200"}
+    assert "inte ökningen" in story.owner.post(f"{here}/del/amounts", data=typed).words
+    assert "Tolk 2020 från 9 000 kr till 0 kr" in story.decide(story.send(made))[1]
+    assert "Kontakta kansliet" in story.owner.post(f"{here}/avsta", data={"reason": "Nej"}).words
+    story.offer(made)
+    meanwhile = enter(2020, 1, "Resor")
+    assert "är 1 kr redan utbetalt, flyttat eller återfört" in plain(story.sign(made).words)
+    meanwhile.struck_on = time.today()
+    assert story.sign(made).status_code == 303
+
+    assert story.frame == {2017: 150_000, 2018: 150_000, 2019: 149_993}
+    lines = {one.key: one.granted // KR for one in payments.account(session, found).lines}
+    assert (lines["Tolk", 2018], lines["Medfinansiering", 2018], len(lines)) == (5_000, 145_000, 4)
+    assert [one.target for one in payments.strikable(session, found).values()] == [None]
+    public = plain(story.owner.get("/beviljade-insatser").words)
+    assert "beviljades 600 000 kr till 1 insats" in public
+    assert "återfördes 150 000 kr" in public
+    assert "450 000 kr till och med 2019-12-31" in public
+
+
+def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
+    session, own = story.session, {"actor": story.actor, "application_id": story.first.id}
+    cancel, late = story.write("cancel"), story.write("time", ends_on="2021-03-31")
+    on_paper = changes.begin_change(session, topic=Topic.END, on_paper=True, **own)
+    assert story.owner.get(f"/ansokningar/{on_paper.id}").status_code == 200
+    story.run("2020-09-30")
+    assert "kan inte ställas in" in story.check(cancel)
+    with pytest.raises(DomainError, match=r"change\.begun"):
+        changes.begin_change(session, topic=Topic.CANCEL, **own)
+    assert "Inget saknas" in story.check(late)
+
+    story.on("2020-10-01")
+    assert "för mer än ett halvår sedan" in story.check(late)
+    typed = {"topic": "time", "kind": "extension", "call_id": "0"}
+    choose = f"/ansokningar/{story.first.id}/andra"
+    for client in (story.owner, story.office):
+        for address in (choose, f"/ansokningar/ny?utgar_fran={story.first.id}"):
+            page = client.post(address, data=typed, follow_redirects=True)
+            assert "Insatsen slutade 2020-03-31" in page.words
+    with pytest.raises(DomainError, match=r"change\.too_late"):
+        changes.begin_change(session, topic=Topic.TIME, **own)
+    assert len(session.scalars(select(Application)).all()) == 4
+
+    services.end(session, actor=story.actor, initiative_id=story.initiative.id)
+    assert "Insatsen är avslutad" in story.owner.get(choose).words
+    queries.owner_side(session, story.initiative)[0].part = WriterPart.COMMENT
+    assert story.owner.get(choose).status_code == 404
+
+
+@pytest.mark.both_databases
+def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox):
+    cancel = story.send(story.write("cancel"))
+    story.on("2017-04-03")
+    with pytest.raises(DomainError):
+        services.start(story.session, actor=story.actor, initiative_id=story.initiative.id)
+    (clause,) = story.decide(cancel, DecisionKind.REJECT, reasons="Insatsen behövs.")
+    assert clause.startswith("avslå ansökan från Medlefors folkhögskola om ändring av insatsen")
+    letters.send_letter(story.session, actor=story.actor, application_id=cancel.id)
+    words = story.owner.get(f"/ansokningar/{cancel.id}").words
+    assert "söktes men genomförs inte" in words
+    assert "Överenskommelsen gäller oförändrad" in words
+
+    more = story.send(story.write("money", {"ore_2018_1": "200 000"}))
+    story.decide(more)
+    assert story.frame[2018] == 200_000
+    story.office.post(f"/ansokningar/{more.id}/avsta", data={"reason": "Behövs inte längre."})
+    story.holds(FIRST)
+    assert any("Insatsen fortsätter som förut" in one.body for one in outbox())
+
+    story.initiative.unused = {"2017": 10_000 * KR}
+    assert story.frame == FIRST | {2017: 140_000}
+    rows = rows_of(story.office.get("/ansokningar/ram"))
+    assert "Oanvänt och återfört till ramen −10 000 kr" in rows
+
+
+def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(applied, outbox):
+    """Rule FRAME."""
+    story, made = applied, applied.first
+    here, own = f"/ansokningar/{made.id}", {"actor": story.actor, "application_id": made.id}
+    story.decide(made, DecisionKind.REFER_BACK, refer_to="för att beskriva målgruppen")
+    assert "Återremitterad" in story.owner.get("/ansokningar").words
+    assert "återremittera ärendet för att beskriva målgruppen" in story.owner.get(here).words
+    assert story.owner.post(f"{here}/avsta", data={"reason": "Nej."}).status_code == 422
+    letters.send_letter(story.session, **own)
+    advance(story.session, story.actor, made, ApplicationEvent.MAKE_READY, "gick vidare")
+    story.decide(made)
+    assert "Läs beslutet" not in story.owner.get(here).words  # only the referral has been sent
+    with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
+        changes.begin_change(story.session, topic=Topic.TIME, **own)
+    agreement = story.offer(made)
+    assert story.frame == FIRST
+
+    assert "Beviljat i det här beslutet 600 000 kr 0 kr" in rows_of(
+        story.owner.get(f"{here}/avsta")
+    )
+    story.owner.post(f"{here}/avsta", data={"reason": "ESF sade nej."})
+
+    assert (story.frame, agreement.state) == ({}, "given_up")
+    for client in (story.owner, story.office):
+        for address in (here, "/ansokningar?vy=tabell"):
+            assert "Avstådd" in client.get(address).words
+    assert "Sökanden avstod" in story.owner.get("/beviljade-insatser").words
+    (mail,) = (one for one in outbox() if one.heading == "Ni har avstått: Vägen vidare")
+    assert mail.attachments[0]["filename"] == "Anmälan om avstående Vägen vidare.docx"
+    assert (
+        after_decision.without_letter(story.session) == after_decision.to_agree(story.session) == []
+    )
+    with pytest.raises(DomainError, match=r"change\.declined"):
+        agreement_services.begin_agreement(story.session, **own)
+
+
+@pytest.mark.both_databases
+def test_a_declined_grant_is_told_to_the_board_once(applied):
+    story, made, session = applied, applied.first, applied.session
+    story.decide(made)
+    story.owner.post(f"/ansokningar/{made.id}/avsta", data={"reason": "ESF sade nej."})
+    meeting = create_meeting(session, story.world, held_on=time.today() + timedelta(days=9))
+    agenda = story.office.get(f"/sammantraden/{meeting.held_on}/dagordning")
+    assert "Meddelande om avstående, Vägen vidare" in agenda.words
+    address = f"/sammantraden/{meeting.held_on}/dagordning/vantar"
+
+    taken = [story.office.post(address, data={"do": f"case:{made.case_id}"}) for _ in range(2)]
+
+    assert [one.status_code for one in taken] == [303, 404]
+    board.opened(session, story.world, meeting)
+    board.attested(session, story.world, meeting)
+    assert board.clauses_of(session, meeting, made.case_id) == (
+        "lägga meddelandet till handlingarna",
+    )
+    assert (declined_unnoted(session), story.frame, made.outcome) == ([], {}, "granted")
+    assert "Avstådd" in story.office.get(f"/ansokningar/{made.id}").words
+
+
+def test_the_public_reads_of_changes_without_new_money_unless_the_initiative_is_marked(story):
+    story.decide(story.send(story.write("time", ends_on="2020-12-31")))
+    headline = "Vägen vidare får ja till förlängning utan nya medel"
+    (link,) = (one for one in story.owner.get("/beslut").tree.iter("a") if one.text == headline)
+    assert "Nya medel 0 kr" in plain(story.owner.get(link.get("href")).words)
+
+    case = story.first.case
+    case.confidentiality_provision = case.confidentiality_authority = "OSL"
+    case.confidentiality_marked_on = time.today()
+    assert "Vägen vidare" not in story.owner.get("/beslut").words
+
+
+def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(story):
+    made = story.send(story.write("lines", **KINDS["lines"][0]))
+    story.decide(made)
+    row = agreement_services.begin_agreement(
+        story.session, actor=story.actor, application_id=made.id
+    )
+    row.budget = agreement_queries.agreement(story.session, story.first.id).budget
+    page = story.office.get(f"/ansokningar/{made.id}/overenskommelse")
+    assert "Tolk 2018 ska vara 40 000 kr" in plain(page.words)
+
+    made.extends_id = board.ready(story.session, story.world).id  # as after an import
+    with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
+        agreement_services.usual_terms(story.session, made)

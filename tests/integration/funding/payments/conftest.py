@@ -1,0 +1,92 @@
+"""An initiative's money as its owner, the office and the chair meet it in the pages."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.funding.payments import queries
+from app.funding.payments.domain import Asked
+from app.funding.payments.services import requesting
+from app.funding.rulings.queries import frame as frame_queries
+from tests.factories.economy import KR, RENT, STAFF, financed
+from tests.factories.people import create_world
+
+
+class Desk:
+    """Browsers for everybody, and short ways to send what their pages hold."""
+
+    def __init__(self, session, clock, new_client, sign_in):
+        self.session, self.clock, self.sign_in = session, clock, sign_in
+        self.world = world = create_world(session)
+        self.found, user = financed(session, world)
+        users = (user, world.administrator, world.director, world.chair)
+        self.users = {new_client(): one for one in users}
+        self.owner, self.clerk, self.director, self.chair = self.users
+        self.home = f"/insatser/{self.found.id}"
+        self.on("2017-04-03")
+
+    def on(self, day):
+        self.clock.stop(f"{day}T12:00")
+        self.actors = {client: self.sign_in(client, user) for client, user in self.users.items()}
+
+    @property
+    def row(self):
+        self.session.expire_all()
+        return queries.requests(self.session, self.found)[0]
+
+    @property
+    def money(self):
+        self.session.expire_all()
+        return queries.account(self.session, self.found)
+
+    @property
+    def frame(self) -> int:
+        """Kronor of the frame for 2017 that are spoken for."""
+        return frame_queries.frame_facts(self.session).decided[2017] // KR
+
+    def fill(self, client, address, staff=None, rent=None, **typed):
+        lines = {STAFF.field: staff, RENT.field: rent}
+        typed |= {name: value for name, value in lines.items() if value is not None}
+        self.sent = client.get(address).form() | typed
+        return client.post(address, data=self.sent, follow_redirects=True)
+
+    def write(self, client=None, **typed):
+        typed.setdefault("purpose", "Löner och hyra")
+        return self.fill(client or self.owner, f"{self.home}/rekvirera", **typed)
+
+    def enter(self, page, **typed) -> str:
+        typed.setdefault("note", "Enligt samtal")
+        return self.fill(self.clerk, f"{self.home}/pengar/{page}", **typed).words
+
+    def step(self, client, event, **typed):
+        row = self.row
+        data = {"version": row.version_id, "assured": "y", "note": "Fel period", **typed}
+        data = {f"{event}-{name}": value for name, value in data.items()}
+        return client.post(row.place, data={"do": event, **data}, follow_redirects=True)
+
+    def checked(self, staff=40_000, rent=10_000, purpose="Löner och hyra", uploads=()):
+        """Prepare a request that is sent and checked; tests of these steps use the pages."""
+        session, owner = self.session, self.actors[self.owner]
+        giro = queries.payee(session, self.found).giros[0].split()
+        asked = Asked({STAFF: staff * KR, RENT: rent * KR}, purpose, *giro, "Gunvor Hedlund")
+        row = requesting.save(
+            session, actor=owner, found=self.found, version=0, asked=asked, uploads=uploads
+        )
+        self.does(requesting.send, self.owner, row)
+        self.does(requesting.check, self.clerk, row)
+        return row
+
+    def approved(self, **values):
+        self.does(requesting.approve, self.director, self.checked(**values))
+
+    def does(self, act, client, row):
+        act(self.session, actor=self.actors[client], row=row, version=row.version_id)
+        self.session.commit()
+
+    def make_list(self):
+        return self.clerk.post("/utbetalningar/listor", follow_redirects=True)
+
+
+@pytest.fixture
+def desk(db_session, clock, new_client, sign_in) -> Desk:
+    return Desk(db_session, clock, new_client, sign_in)

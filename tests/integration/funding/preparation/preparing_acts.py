@@ -1,0 +1,81 @@
+"""What the tests of the preparation do over and over."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications.domain import ApplicationState, Stance
+from app.funding.applications.models import Application, Preparation
+from app.funding.preparation import queries
+from app.funding.preparation.services import opinions, rounds
+from app.kernel.core.actor import Actor, Role
+from tests.factories.applications import create_application
+from tests.factories.people import World, actor_for
+from tests.support.kept import kept
+
+
+def office(world: World) -> Actor:
+    """Return the director."""
+    return world.actor(world.director, Role.DIRECTOR)
+
+
+def member(world: World, index: int) -> Actor:
+    """Return the group's member of one of the five member organisations."""
+    return actor_for(world.group_users[index], (Role.MEMBER, world.group.id))
+
+
+@kept
+def in_preparation(session: Session, world: World, **values: Any) -> Application:
+    """Make an application that the group has been asked about."""
+    made = create_application(session, state=ApplicationState.REGISTERED)
+    rounds.assign(
+        session, actor=office(world), application_id=made.id, body_id=world.group.id, **values
+    )
+    session.flush()
+    return made
+
+
+def standing(session: Session, application: Application) -> Preparation:
+    """Return the latest round."""
+    session.flush()
+    session.expire_all()  # a browser may have written
+    found = queries.standing(session, application.id)
+    assert found is not None
+    return found
+
+
+def opinion_of(session: Session, application: Application, index: int) -> SimpleNamespace:
+    """Return the opinion of one of the member organisations as it stands now, and stays."""
+    found = standing(session, application).opinions[index]
+    return SimpleNamespace(**vars(found), organisation=found.organisation)
+
+
+def answer(
+    session: Session,
+    world: World,
+    application: Application,
+    index: int,
+    *,
+    stance: Stance = Stance.GRANT,
+    ore: int | None = None,
+    text: str = "Behovet är känt.",
+) -> None:
+    """Write and send the opinion of one member organisation."""
+    asked = opinion_of(session, application, index)
+    saved = opinions.save_opinion(
+        session,
+        actor=member(world, index),
+        opinion_id=asked.id,
+        version=asked.version_id,
+        stance=stance,
+        ore=ore,
+        text=text,
+    )
+    session.flush()
+    opinions.send_opinion(
+        session, actor=member(world, index), opinion_id=asked.id, version=saved.version_id
+    )
+    session.flush()

@@ -1,0 +1,51 @@
+"""What opens something, and what people write, is in no copy of the database and in no log."""
+
+from __future__ import annotations
+
+import secrets
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import text
+from sqlalchemy.exc import IntegrityError
+
+from app.kernel.mail import outbox as mail_outbox
+from app.kernel.mail.outbox import OutboxMessage
+
+
+def queue(session, body, heading="Din inloggning"):
+    made = mail_outbox.queue_mail(
+        session, recipient="bo@alvbygden.example", heading=heading, body=body,
+        subject_type="invitation", subject_id=1,
+    )  # fmt: skip
+    session.flush()
+    return made
+
+
+def test_a_secret_link_is_read_by_the_program_and_not_in_the_database(app, db_session):
+    token = secrets.token_urlsafe(32)
+    body = f"Hej Bo\n\nhttps://klubba.example/inbjudan/{token}\n\nHälsningar"
+    made = queue(db_session, body)
+    db_session.commit()
+
+    stored = db_session.scalar(text("SELECT body FROM outbox_message"))
+    assert token not in stored
+    assert stored.startswith("Hej Bo\n\nhttps://klubba.example/inbjudan/⟦")
+    db_session.expire_all()
+    assert db_session.get_one(OutboxMessage, made.id).body == body
+
+    before = app.extensions["settings"]
+    app.extensions["settings"] = replace(before, secret_key=secrets.token_urlsafe(48))
+    db_session.expire_all()
+    assert "hemliga nyckel är bytt" in db_session.get_one(OutboxMessage, made.id).body
+    app.extensions["settings"] = before
+
+
+def test_a_fault_of_the_database_tells_nothing_of_what_was_written(db_session):
+    with pytest.raises(IntegrityError) as fault:
+        queue(db_session, "Namnet på den som söker stöd", heading=None)
+
+    assert "heading" in str(fault.value)
+    for told in (str(fault.value), str(fault.value.orig)):
+        assert "söker stöd" not in told
+        assert "bo@alvbygden.example" not in told

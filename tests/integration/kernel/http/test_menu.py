@@ -1,0 +1,75 @@
+"""The six doors: who sees which, and what stands behind them."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.kernel.core.actor import Role
+from app.kernel.http.menu import SECTIONS
+from tests.factories.people import create_world
+
+
+def links(page, name):
+    """The links of one navigation, with those that are marked as present."""
+    (found,) = page.tree.xpath(f"//nav[@aria-label='{name}']") or [None]
+    if found is None:
+        return {}
+    return {a.text_content().strip(): a.get("aria-current") for a in found.iter("a")}
+
+
+@pytest.mark.parametrize(
+    ("role", "doors"),
+    [
+        (Role.DIRECTOR, SECTIONS),
+        (Role.AUDITOR, SECTIONS),
+        (Role.CHAIR, ("Översikt", "Möten", "Insatser", "Ekonomi", "Året")),
+        (Role.REGULAR, ("Översikt", "Möten", "Insatser", "Ekonomi", "Året")),
+        (Role.APPLICANT, ("Översikt", "Insatser")),
+    ],
+)
+def test_everybody_sees_the_doors_that_lead_somewhere(client, db_session, sign_in, role, doors):
+    create_world(db_session, logins=False)
+    sign_in(client, role)
+
+    assert tuple(links(client.get("/oversikt"), "Huvudmeny")) == doors
+
+
+def test_a_list_shows_the_others_behind_its_door_and_a_page_of_a_list_does_not(
+    client, db_session, sign_in
+):
+    create_world(db_session, logins=False)
+    sign_in(client, Role.DIRECTOR)
+
+    page = client.get("/uppdrag")
+    assert links(page, "Huvudmeny")["Möten"] == "page"
+    places = links(page, "Möten")
+    assert list(places) == ["Sammanträden", "Beslut", "Uppdrag", "Utanför sammanträde"]
+    assert [name for name, current in places.items() if current] == ["Uppdrag"]
+
+    page = client.get("/sammantraden/nytt")
+    assert links(page, "Huvudmeny")["Möten"] == "page"
+    assert links(page, "Möten") == {}
+
+
+def test_what_is_ones_own_is_under_ones_initials(client, db_session, sign_in):
+    create_world(db_session, logins=False)
+    sign_in(client, Role.REGULAR)
+    assert list(links(client.get("/oversikt"), "Min meny")) == ["Mitt konto", "Publika sidor"]
+
+    sign_in(client, Role.DIRECTOR)
+    own = ["Mitt konto", "Förbundet", "Flytta in", "Publika sidor"]
+    assert list(links(client.get("/oversikt"), "Min meny")) == own
+
+
+def test_visitors_have_the_public_pages(client, db_session):
+    create_world(db_session, logins=False)
+
+    page = client.get("/anslagstavla")
+    assert links(page, "Huvudmeny") == {
+        "Beslut": None,
+        "Sök medel": None,
+        "Beviljat": None,
+        "Anslagstavla": "page",
+        "Protokoll": None,
+        "Resultat": None,
+    }

@@ -1,0 +1,158 @@
+"""Logging in to the mail server: passwords as people choose them, and tokens of OAuth 2."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import select
+
+from app.kernel.jobs import worker
+from app.kernel.mail.outbox import OutboxMessage, queue_mail
+from app.kernel.mail.transport import create_mailer
+from tests.support import smtp
+from tests.support.smtp import settings_to
+from tests.support.tokens import giving_tokens
+
+MAILBOX = "klubba@klubba.se"
+
+
+@pytest.fixture
+def letter(db_session, clock):
+    """Queue one letter, and read how it is."""
+    facts = {"heading": "Kallelse", "body": "Välkommen.", "subject_type": "x", "subject_id": 1}
+    queue_mail(db_session, recipient="siv@example.se", **facts)
+    db_session.commit()
+
+    def read():
+        db_session.expire_all()
+        found = db_session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).first()
+        db_session.commit()
+        return found
+
+    return read
+
+
+def deliver(settings, mailer=None):
+    mailer = mailer or create_mailer(settings)
+    while worker.deliver_next(settings, mailer):
+        pass
+
+
+@pytest.mark.parametrize("only", ["PLAIN", "LOGIN"])
+def test_a_name_and_a_password_with_swedish_letters_are_let_in(app, letter, tmp_path, clock, only):
+    others = {"PLAIN", "LOGIN"} - {only}
+    with smtp.serving(tmp_path, security="starttls", auth_exclude_mechanism=others) as box:
+        box.login = ("förbundet".encode(), "blåbärsö €".encode())
+        # The ring comes as a sign of its own from some keyboards and files.
+        given = {"smtp_username": "fo\u0308rbundet", "smtp_password": "bla\u030abärsö €"}
+        deliver(settings_to(app, box, **given))
+
+    assert letter().sent_at
+
+
+def test_a_refused_password_is_shown_once_and_the_letter_waits(app, letter, tmp_path, clock):
+    with smtp.serving(tmp_path, security="starttls") as box:
+        given = {"smtp_username": "klubba", "smtp_password": "fel lösen"}
+        for _ in range(20):
+            deliver(settings_to(app, box, **given))
+            clock.move(minutes=1)
+        assert len(box.logins) == 1
+        waiting = letter()
+        assert (waiting.attempts, waiting.failed_at) == (0, None)
+        assert "Kontrollera SMTP_USERNAME och SMTP_PASSWORD" in waiting.last_error
+        assert "Lösenordet har å, ä, ö" in waiting.last_error
+        assert "Svaret var: 535" in waiting.last_error
+
+        clock.move(minutes=30)
+        deliver(settings_to(app, box, smtp_username="klubba", smtp_password="hemligt"))
+
+    assert letter().sent_at
+
+
+class TestTokens:
+    @pytest.fixture
+    def box(self, tmp_path):
+        with smtp.serving(tmp_path, security="starttls") as box:
+            yield box
+
+    @pytest.fixture
+    def office(self, box):
+        with giving_tokens(box) as office:
+            yield office
+
+    def settings(self, app, box, office, **oauth):
+        return settings_to(
+            app, box, smtp_username=MAILBOX, smtp_oauth=replace(office.settings, **oauth)
+        )
+
+    def test_a_letter_leaves_with_a_token_that_is_kept_while_it_holds(
+        self, app, letter, db_session, box, office, clock
+    ):
+        settings = self.settings(app, box, office)
+        mailer = create_mailer(settings)
+        deliver(settings, mailer)
+        (asked,) = office.asked
+        assert asked["grant_type"] == "client_credentials"
+        assert asked["scope"] == "https://outlook.office365.com/.default"
+
+        for minutes, fetched in ((50, 1), (6, 2)):
+            clock.move(minutes=minutes)
+            queue_mail(
+                db_session,
+                recipient="bo@example.se",
+                heading="x",
+                body="x",
+                subject_type="x",
+                subject_id=1,
+            )
+            db_session.commit()
+            deliver(settings, mailer)
+            assert len(office.asked) == fetched
+
+        assert len(box.received) == 3
+
+    def test_a_token_that_was_withdrawn_is_fetched_anew(self, app, letter, box, office, clock):
+        settings = self.settings(app, box, office)
+        mailer = create_mailer(settings)
+        mailer.open()
+        mailer.close()
+        box.tokens.clear()
+        deliver(settings, mailer)
+
+        assert letter().sent_at
+        assert len(office.asked) == 2
+
+    @pytest.mark.parametrize(
+        ("answer", "told"),
+        [
+            ("AADSTS7000215: Invalid client secret provided.", "hemlighetens värde, inte dess id"),
+            ("AADSTS7000222: The provided client secret keys are expired.", "har gått ut"),
+        ],
+    )
+    def test_a_refused_secret_is_told_and_the_letter_waits(
+        self, app, letter, box, office, clock, answer, told
+    ):
+        office.refusal = answer
+        deliver(self.settings(app, box, office))
+
+        waiting = letter()
+        assert (waiting.attempts, waiting.failed_at) == (0, None)
+        assert told in waiting.last_error
+        assert answer in waiting.last_error
+
+    def test_a_mailbox_that_the_application_may_not_use_is_told(
+        self, app, letter, box, office, clock
+    ):
+        settings = self.settings(app, box, office)
+        deliver(replace(settings, smtp_username="annan@klubba.se"))
+
+        assert "släpper inte in appen till brevlådan annan@klubba.se" in letter().last_error
+
+    def test_a_token_server_that_cannot_be_reached_is_told(self, app, letter, box, office, clock):
+        with smtp.silent() as port:
+            pass  # nobody listens there any more
+        closed = f"https://{smtp.HOST}:{port}/token"
+        deliver(self.settings(app, box, office, token_url=closed))
+
+        assert "Kontrollera SMTP_OAUTH_TOKEN_URL" in letter().last_error

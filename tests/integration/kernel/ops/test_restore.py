@@ -1,0 +1,116 @@
+"""Putting a backup back: only what is whole, only where there is nothing, and again if cut off."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from app.kernel.database.storage import get_storage
+from app.kernel.ops import backup, backup_database
+from app.kernel.ops.backup_database import BackupError
+from tests.support import tampering
+from tests.support.installations import empty_app, run
+
+
+def test_a_damaged_backup_is_not_put_back(kept, tmp_path, database_kind):
+    run(kept, "backup", tmp_path / "kopia")
+    manifest = backup.read_manifest(tmp_path / "kopia")
+    with (tmp_path / "kopia" / manifest.database).open("ab") as file:
+        file.write(b"x")
+    gone, changed = manifest.files[:2]
+    (tmp_path / "kopia" / "files" / gone[:2] / gone).unlink()
+    (tmp_path / "kopia" / "files" / changed[:2] / changed).write_bytes(b"annat")
+
+    with empty_app(database_kind, tmp_path) as other:
+        done = run(other, "restore", tmp_path / "kopia")
+
+    assert done.exit_code == 1
+    assert "Databasen i säkerhetskopian är skadad." in done.output
+    assert f"Filen {gone} saknas i säkerhetskopian." in done.output
+    assert f"Filen {changed} i säkerhetskopian är skadad." in done.output
+    assert not (tmp_path / "restored" / "files").exists()
+
+
+def test_what_is_no_backup_is_refused(tmp_path):
+    with pytest.raises(BackupError, match="ingen säkerhetskopia"):
+        backup.read_manifest(tmp_path)
+    (tmp_path / "manifest.json").write_text("[]")
+    with pytest.raises(BackupError, match="ingen säkerhetskopia"):
+        backup.read_manifest(tmp_path)
+
+
+def test_a_backup_of_another_format_is_refused(kept, tmp_path):
+    run(kept, "backup", tmp_path / "kopia")
+    path = tmp_path / "kopia" / "manifest.json"
+    path.write_text(json.dumps({**json.loads(path.read_text()), "format": 2}))
+
+    with pytest.raises(BackupError, match="annan version av programmet"):
+        backup.read_manifest(tmp_path / "kopia")
+
+
+@pytest.mark.slow
+def test_a_restored_copy_that_was_tampered_with_before_the_backup_says_so(
+    kept, db_session, tmp_path, database_kind
+):
+    tampering.execute(db_session, "UPDATE audit_entry SET sentence = 'annat'")
+    db_session.commit()
+    run(kept, "backup", tmp_path / "kopia")
+
+    with empty_app(database_kind, tmp_path) as other:
+        done = run(other, "restore", tmp_path / "kopia", "--verify")
+
+    assert done.exit_code == 1
+    assert "FEL audit_entry " in done.output
+
+
+def test_a_restoring_that_was_cut_off_can_be_run_again(kept, tmp_path, database_kind, monkeypatch):
+    run(kept, "backup", tmp_path / "kopia")
+
+    with empty_app(database_kind, tmp_path) as other:
+        with monkeypatch.context() as broken:
+            broken.setattr(backup_database, "count_rows", lambda _connection: {})
+            half = run(other, "restore", tmp_path / "kopia")
+        assert half.exit_code == 1
+        assert "inte lika många rader" in half.output
+        assert len(backup.list_stored_files(tmp_path / "restored" / "files")) == 10
+
+        done = run(other, "restore", tmp_path / "kopia", "--verify")
+        assert done.exit_code == 0, done.output
+
+
+def test_files_of_others_are_never_mixed_with_those_of_a_backup(kept, tmp_path, database_kind):
+    run(kept, "backup", tmp_path / "kopia")
+
+    with empty_app(database_kind, tmp_path) as other:
+        with other.app_context():
+            get_storage().put(b"annan")
+        refused = run(other, "restore", tmp_path / "kopia")
+
+    assert refused.exit_code == 1
+    assert "Det finns redan filer" in refused.output
+
+
+def test_a_database_that_is_only_migrated_is_empty(kept, tmp_path, database_kind):
+    run(kept, "backup", tmp_path / "kopia")
+
+    with empty_app(database_kind, tmp_path) as other:
+        assert run(other, "db", "upgrade").exit_code == 0
+        done = run(other, "restore", tmp_path / "kopia", "--verify")
+
+    assert done.exit_code == 0, done.output
+
+
+def test_word_templates_of_the_office_come_back(kept, tmp_path, database_kind, monkeypatch):
+    template = tmp_path / "old" / "docs_templates" / "minutes" / "protokoll.docx"
+    template.parent.mkdir(parents=True)
+    template.write_bytes(b"restyled")
+    monkeypatch.setenv("KLUBBA_HOME", str(tmp_path / "old"))
+    run(kept, "backup", tmp_path / "kopia")
+
+    monkeypatch.setenv("KLUBBA_HOME", str(tmp_path / "new"))
+    with empty_app(database_kind, tmp_path) as other:
+        assert run(other, "restore", tmp_path / "kopia").exit_code == 0
+
+    restored = tmp_path / "new" / "docs_templates" / "minutes" / "protokoll.docx"
+    assert restored.read_bytes() == b"restyled"

@@ -1,0 +1,125 @@
+"""A database that does not fit the program is told of, by name, and nothing starts on it."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+from sqlalchemy import text
+
+from app.kernel.database.db import make_engine
+from app.kernel.health.conditions import HealthState
+from app.kernel.ops import schema
+from tests.support import processes
+
+pytestmark = pytest.mark.slow
+FOREIGN = {
+    "ALTER TABLE counter RENAME TO counted": "tabellen counter saknas",
+    "ALTER TABLE counter ADD COLUMN more TEXT": "kolumnen counter.more är okänd",
+    "ALTER TABLE person RENAME COLUMN email TO mail": "kolumnen person.email saknas",
+}
+
+
+def change(url: str, *statements: str) -> None:
+    engine = make_engine(url)
+    with engine.begin() as connection:
+        for statement in statements:
+            connection.execute(text(statement))
+    engine.dispose()
+
+
+def numbered(number: str) -> tuple[str, ...]:
+    """Let the database say that it has come to a migration."""
+    return (
+        "CREATE TABLE IF NOT EXISTS alembic_version (version_num VARCHAR(32) NOT NULL PRIMARY KEY)",
+        f"INSERT INTO alembic_version VALUES ('{number}')",
+    )
+
+
+@pytest.mark.parametrize("statement", FOREIGN)
+def test_what_differs_is_named(app, statement: str):
+    engine = app.extensions["engine"]
+    with engine.connect() as connection:
+        assert schema.compare_with_models(connection) is None
+        connection.execute(text(statement))
+
+        fault = schema.compare_with_models(connection)
+
+        assert fault is not None
+        assert FOREIGN[statement] in fault.sentence
+
+
+def test_a_lost_guard_another_list_and_an_open_column_are_named(app):
+    engine = app.extensions["engine"]
+    postgresql = engine.dialect.name == "postgresql"
+    with engine.connect() as connection:
+        on_table = " ON audit_entry" if postgresql else ""
+        connection.execute(text(f"DROP TRIGGER audit_entry_no_delete{on_table}"))
+        wanted = ["spärren audit_entry_no_delete saknas"]
+        if postgresql:
+            connection.execute(
+                text("ALTER TABLE member_organisation ALTER COLUMN position DROP NOT NULL")
+            )
+            connection.execute(text("ALTER TABLE member_organisation ADD CHECK (name <> 'other')"))
+            wanted += [
+                "member_organisation.position får vara tom",
+                "tabellen member_organisation tillåter andra värden",
+            ]
+
+        fault = schema.compare_with_models(connection)
+
+        assert fault is not None
+        assert [words for words in wanted if words not in fault.sentence] == []
+
+
+@pytest.fixture
+def run(tmp_path: Path):
+    """Run a command of the program on a SQLite database of its own."""
+    url = f"sqlite:///{tmp_path}/some.sqlite3"
+    values = {"DATABASE_URL": url, "KLUBBA_HOME": str(tmp_path), "PORT": "0"}
+
+    def start(*words: str) -> subprocess.CompletedProcess[str]:
+        return processes.run(processes.KLUBBA, *words, env=os.environ | values)
+
+    assert start("db", "upgrade").returncode == 0
+    return url, start
+
+
+@pytest.mark.parametrize(
+    ("changes", "said"),
+    [
+        (["ALTER TABLE counter RENAME TO counted"], "tabellen counter saknas"),
+        (["UPDATE alembic_version SET version_num = '900'"], "har schema 900"),
+    ],
+)
+def test_nothing_starts_on_a_database_that_is_another(run, changes: list[str], said: str):
+    url, start = run
+    change(url, *changes)
+
+    for command in (["db", "upgrade"], ["worker"], ["web"]):
+        done = start(*command)
+
+        assert done.returncode != 0, command
+        assert said in done.stderr, command
+
+
+def said(app) -> list[tuple[HealthState, str]]:
+    """Return what the condition of the schema says."""
+    with app.app_context():
+        return [(found.state, found.sentence) for found in schema.check_health()]
+
+
+def test_the_health_page_tells_of_a_database_that_is_behind_or_ahead(make_app):
+    app = make_app()
+    client = app.test_client()
+    assert client.get("/halsa").status_code == 200
+    assert [state for state, _ in said(app)] == [HealthState.RIGHT]
+
+    change(app.extensions["settings"].database_url, *numbered("900"))
+
+    assert client.get("/halsa").status_code == 503
+    ((state, sentence),) = said(app)
+    assert state is HealthState.STOPPED
+    assert "har schema 900" in sentence

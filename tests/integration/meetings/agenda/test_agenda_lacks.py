@@ -1,0 +1,28 @@
+"""What the meeting's page says that an agenda lacks, with the fixed items of a new one."""
+
+from __future__ import annotations
+
+from app.meetings.agenda.services import agenda
+from tests.integration.meetings.agenda.samples import DAY
+
+ONLY_FIXED = "Dagordningen har bara de fasta ärendena"
+
+
+def test_an_item_with_only_a_heading_is_an_item(office, db_session, director, meeting):
+    assert ONLY_FIXED in office.get(DAY).words
+    agenda.add_item(db_session, actor=director, meeting=meeting, heading="Besök av revisorn")
+    assert ONLY_FIXED not in office.get(DAY).words
+
+
+def test_a_personnummer_in_a_heading_is_pointed_out(office, db_session, director, meeting):
+    agenda.add_item(
+        db_session, actor=director, meeting=meeting, heading="Begäran från 19121212-1212"
+    )
+    assert "ser ut att ha ett personnummer i rubriken" in office.get(DAY).words
+    assert "personnummer i rubriken" in office.get(f"{DAY}/dagordning").words
+
+    made = office.post(
+        "/diarium/nytt", data={"heading": "Begäran från 19121212-1212"}, follow_redirects=True
+    )
+    assert "Personnummer i ärendemeningen" in made.words
+    assert "19121212-… ser ut som ett personnummer" in made.words

@@ -1,0 +1,270 @@
+"""A board without logins reads by each one's own link, and can get the packet with the summons."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from datetime import date
+from io import BytesIO
+from urllib.parse import urlsplit
+
+import pytest
+from sqlalchemy import select
+
+from app.association.accounts import services as accounts
+from app.association.organisation import queries as association
+from app.association.organisation.models import Seat
+from app.association.organisation.services import change_settings
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
+from app.documents.files import services as documents
+from app.documents.screening.services.scanning import scan_next_file
+from app.kernel.core import clock as time
+from app.kernel.mail import outbox as mail_outbox
+from app.meetings.agenda.domain import ItemDetails
+from app.meetings.agenda.domain.by_link import LARGEST_PACKET
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.services import agenda, annexes, by_link, summoning
+from app.meetings.packets import services as packets
+from app.meetings.packets.models import Packet
+from app.meetings.packets.services import making
+from tests.factories import meetings as make
+from tests.integration.meetings.packets.conftest import SOFFICE
+from tests.unit.meetings.packets.test_joining import drawn
+
+SUMMONS = "/sammantraden/2017-02-24/kallelse"
+PROVISION = "28 kap. 12 § OSL"
+
+
+def turn(session, director, *, on):
+    charter = replace(association.charter(session), papers_by_link=on)
+    change_settings(session, actor=director, charter=charter)
+
+
+@pytest.fixture
+def add(db_session, director, meeting):
+    """``add("Budget")`` makes an item with an annex of the same name."""
+
+    def one(name, *, item="", annex="", content=b"", case_id=None):
+        own = {"actor": director, "meeting": meeting}
+        details = ItemDetails(secrecy=item)
+        made = agenda.add_item(
+            db_session, heading=f"Om {name}", details=details, case_id=case_id, **own
+        )
+        file = {"filename": f"{name}.pdf", "content": content or drawn(name), "secrecy": annex}
+        return annexes.add_annex(db_session, item_id=made.id, **file, **own)
+
+    return one
+
+
+def link_of(outbox, user):
+    letter = [one for one in outbox() if one.recipient == user.person.email][-1]
+    return urlsplit(re.search(r"Läs handlingarna: (\S+)", letter.body)[1]).path
+
+
+def test_the_link_opens_all_but_what_is_secret_then_or_later(
+    db_session, world, director, meeting, add, client, outbox
+):
+    turn(db_session, director, on=True)
+    case = register.open_case(db_session, actor=director, heading="Tvist")
+    add("budgeten")
+    add("Sjukskrivning", item=PROVISION)
+    add("Anbudet", annex=PROVISION)
+    later = add("Utlåtandet")
+    add("Tvisten", case_id=case.id)
+    make.send_summons(db_session, world, meeting, release_reason="Går i säker e-post")
+    add("Listan", content=drawn("Anna 121212-1212"))
+    make.send_summons(db_session, world, meeting, link="http://localhost/inloggad")
+    add("Osänt")
+    later.secrecy = PROVISION
+    mark = Confidentiality(PROVISION, "Förbundet", time.today())
+    register.mark_case(db_session, actor=director, case_id=case.id, mark=mark)
+    db_session.commit()
+    while scan_next_file():
+        pass
+
+    link = link_of(outbox, world.chair)
+    assert link != link_of(outbox, world.vice_chair)
+    assert link_of(outbox, world.director) == "/inloggad"
+    assert all(link not in one.calendar.replace("\r\n ", "") for one in outbox())
+    page = client.get(link)
+    assert page.headers["X-Robots-Tag"] == "noindex, nofollow"
+    assert "Bilaga 1, budgeten" in page.words
+    for kept in ("Sjukskrivning", "3, Anbudet", "4, Utlåtandet", "Tvisten", "6, Listan", "Osänt"):
+        assert kept not in page.text
+    opened = [client.get(f"{link}/bilaga/{number}").status_code for number in range(1, 8)]
+    assert opened == [200, *[404] * 6]
+    shown = client.get(f"{link}/bilaga/1").headers
+    assert shown["Content-Disposition"].startswith("inline")
+    assert shown["Content-Security-Policy"].startswith("default-src 'none'")
+
+
+def test_the_link_ends_with_setting_seat_login_and_time(
+    db_session, world, director, meeting, add, client, outbox, clock
+):
+    add("budgeten")
+    turn(db_session, director, on=True)
+    make.send_summons(db_session, world, meeting)
+    stays, leaves, closed = (link_of(outbox, one) for one in world.board_users[:3])
+
+    def answers():
+        return [client.get(f"{one}/bilaga/1").status_code for one in (stays, leaves, closed)]
+
+    assert answers() == [200] * 3
+    for wrong in (stays[:-1], f"{stays}å", stays.replace(f"/{meeting.id}/", "/99/")):
+        assert "gäller inte längre" in client.get(wrong).words
+    turn(db_session, director, on=False)
+    assert answers() == [410] * 3
+    turn(db_session, director, on=True)
+    seat = db_session.scalar(select(Seat).filter_by(person_id=world.vice_chair.person_id))
+    seat.valid_to = date(2017, 2, 28)
+    again = {"person_id": seat.person_id, "role": seat.role, "body_id": seat.body_id}
+    db_session.add(Seat(valid_from=date(2017, 4, 1), **again))  # after a gap
+    accounts.close_user(db_session, actor=director, person_id=world.board_users[2].person_id)
+    assert answers() == [200, 200, 410]
+    assert "till och med den 26 mars 2017" in client.get(stays).words
+    assert "till och med den 28 februari 2017" in client.get(leaves).words
+    clock.stop("2017-03-26T12:00")
+    assert answers() == [200, 410, 410]
+    clock.move(days=1)
+    assert answers() == [410] * 3
+
+
+def href_of(page, words):
+    (link,) = (one for one in page.tree.iter("a") if words in "".join(one.itertext()))
+    return urlsplit(link.get("href")).path
+
+
+def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move(
+    db_session, world, director, meeting, add, client, outbox, clock
+):
+    add("budgeten")
+    turn(db_session, director, on=True)
+    make.send_summons(db_session, world, meeting)
+    link = link_of(outbox, world.chair)
+    world.chair.person.email = "rattad@klubba.example"
+    summoning.set_reminder(db_session, actor=director, meeting=meeting, wanted=True)
+    clock.stop("2017-02-21T12:00")
+    meeting.held_on, before = date(2017, 2, 23), len(outbox())
+    summoning.remind_unopened(db_session)
+    assert len(outbox()) == before  # not of a day that no longer holds
+    meeting.held_on = date(2017, 2, 24)
+    summoning.remind_unopened(db_session)
+    assert "Du har inte öppnat den" in outbox()[-1].body
+    assert link_of(outbox, world.chair) == link
+
+    page = client.get(link)
+    assert "flyttas" not in page.words
+    client.post(href_of(page, "Svara om du kommer"), data={"answer": "attends"})
+    assert "Ditt svar: Kommer." in client.get(link).words
+    meeting.held_on = date(2017, 3, 3)
+    words = client.get(link).words
+    assert "Sammanträdet flyttas till en annan dag" in words
+    assert "Ditt svar" not in words
+
+
+def test_whoever_is_called_before_the_seat_begins_answers_and_reads_when_logged_in(
+    db_session, world, director, meeting, add, browser_for
+):
+    add("budgeten")
+    turn(db_session, director, on=True)
+    seat = db_session.scalar(select(Seat).filter_by(person_id=world.vice_chair.person_id))
+    seat.valid_from = date(2017, 2, 20)
+    make.send_summons(db_session, world, meeting)
+    elected = browser_for(world.vice_chair)
+
+    begins = "Ditt uppdrag som vice ordförande i styrelsen börjar den 20 februari 2017."
+    assert begins in elected.get("/oversikt").words
+    page = elected.get("/sammantraden/2017-02-24")
+    assert begins in page.words
+    assert "Kommer du till" in elected.get(href_of(page, "Svara om du kommer")).words
+    assert "Bilaga 1, budgeten" in elected.get(href_of(page, "din egen länk")).words
+
+
+def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, meeting, office):
+    assert "kan inte logga in" not in office.get(SUMMONS).words
+    for user in world.board_users[:3]:
+        user.password_hash = None  # invited, and never came
+    assert "3 av dem som kallas kan inte logga in och läsa" in office.get(SUMMONS).words
+    turn(db_session, director, on=True)
+    page = office.get(SUMMONS)
+    assert "men läser handlingarna genom länken" in page.words
+    assert world.chair.person.family_name in office.get(href_of(page, "Bjud in")).words
+
+
+def send(office):
+    return office.post(SUMMONS, data={"with_packet": "y", "after_version": "0"})
+
+
+@pytest.mark.libreoffice
+@pytest.mark.slow
+@pytest.mark.skipif(SOFFICE is None, reason="LibreOffice saknas")
+def test_the_letters_wait_for_the_packet_and_go_with_it(db_session, add, office, outbox):
+    add("budgeten")
+    assert send(office).status_code == 303
+    assert not mail_outbox.has_due_messages(db_session)
+    db_session.commit()
+    assert making.make_next()
+    db_session.expire_all()
+    assert mail_outbox.has_due_messages(db_session)
+    assert {tuple(file["filename"][-4:] for file in one.attachments) for one in outbox()} == {
+        ("docx", ".pdf")
+    }
+    assert "och alla handlingar som en PDF" in outbox()[0].body
+
+
+def test_a_packet_that_was_begun_before_the_summons_is_made_anew_for_the_letters(
+    db_session, world, director, meeting, add, outbox
+):
+    add("budgeten")
+    begun = packets.ask(db_session, actor=director, meeting=meeting)
+    draft = packets.contents_of(db_session, meeting)
+    db_session.commit()
+
+    def summons_goes_meanwhile(turn):
+        make.send_summons(db_session, world, meeting, with_packet=True)
+        db_session.commit()
+        making._finish(turn, draft, BytesIO(drawn("utkast")), pages=1, left_out=0)
+
+    assert making.packets.run_next(summons_goes_meanwhile)
+    db_session.expire_all()
+    first, anew = db_session.scalars(select(Packet).order_by(Packet.id))
+    assert (first, first.pages, anew.of_draft) == (begun, 1, False)
+    assert not mail_outbox.has_due_messages(db_session)
+    assert {len(one.attachments) for one in outbox()} == {1}
+
+
+@pytest.mark.parametrize(
+    ("paper", "why"),
+    [({"annex": PROVISION}, "sekretessmarkerat"), ({"large": True}, "gränsen är 10 MB")],
+)
+def test_no_packet_goes_with_what_is_secret_or_too_large(add, office, outbox, paper, why):
+    padding = b"\n" * LARGEST_PACKET * paper.get("large", False) + b"%%EOF"
+    add("Anbudet", annex=paper.get("annex", ""), content=drawn("Anbudet") + padding)
+    page = office.get(SUMMONS)
+    assert why in page.words
+    assert "Bifoga hela" not in page.words
+    assert (send(office).status_code, outbox()) == (422, [])
+
+
+@pytest.mark.parametrize("since", ["marked", "grown", "cancelled", "never made"])
+def test_the_letters_go_without_a_packet_that_cannot_be_had(
+    db_session, world, director, meeting, add, outbox, clock, since
+):
+    annex = add("budgeten")
+    make.send_summons(db_session, world, meeting, with_packet=True)
+    first = outbox()
+    if since == "cancelled":
+        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
+    elif since == "never made":
+        clock.move(minutes=15)
+    else:
+        annex.secrecy = PROVISION * (since == "marked")
+        content = b"%PDF" + b" " * LARGEST_PACKET * (since == "grown")
+        names = {"kind": "handlingspaket", "title": "Paket", "filename": "paket.pdf"}
+        file = documents.store(
+            db_session, actor=None, media_type="application/pdf", content=content, **names
+        )
+        by_link.attach(db_session, meeting, file)
+        assert "utan handlingspaketet" in sending.story(db_session, meeting).events[0].sentence
+    assert {(one.next_try_at <= time.now(), len(one.attachments)) for one in first} == {(True, 1)}

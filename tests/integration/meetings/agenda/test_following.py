@@ -1,0 +1,146 @@
+"""The agenda names the meeting that really comes before, whatever becomes of the others."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.association.organisation.domain import BodyKind
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.services import planning, summoning
+from app.meetings.agenda.services.agenda import add_item, edit_item
+from app.meetings.minutes import queries as minutes
+from tests.factories import cycle
+from tests.factories import meetings as make
+from tests.factories.people import create_body
+from tests.integration.meetings.agenda.samples import DAY
+
+JUNE, AUGUST, SEPTEMBER = date(2017, 6, 2), date(2017, 8, 25), date(2017, 9, 15)
+
+
+@pytest.fixture
+def autumn(db_session, world, meeting):
+    """The meeting of September, planned after those of February and June."""
+    make.create_meeting(db_session, world, held_on=JUNE)
+    return make.create_meeting(db_session, world, held_on=SEPTEMBER)
+
+
+def said(db_session, meeting):
+    rows = agenda.agenda(db_session, meeting.id)
+    return next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES).clauses[0]
+
+
+def move(db_session, director, meeting, day):
+    planning.edit_meeting(
+        db_session,
+        actor=director,
+        meeting=meeting,
+        version=meeting.version_id,
+        held_on=day,
+        starts_at=meeting.starts_at,
+        ends_at=meeting.ends_at,
+        place=meeting.place,
+    )
+
+
+def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
+    db_session, world, director, autumn
+):
+    june = queries.meeting_on(db_session, JUNE)
+    assert said(db_session, autumn) == "lägga protokollet från den 2 juni 2017 till handlingarna"
+
+    move(db_session, director, june, date(2017, 6, 9))
+    assert said(db_session, autumn) == "lägga protokollet från den 9 juni 2017 till handlingarna"
+
+    make.create_meeting(db_session, world, held_on=AUGUST)
+    assert "från den 25 augusti 2017" in said(db_session, autumn)
+
+    for day in (AUGUST, date(2017, 6, 9)):
+        summoning.cancel_meeting(
+            db_session,
+            actor=director,
+            meeting=queries.meeting_on(db_session, day),
+            reason="Inga ärenden",
+        )
+    assert "från den 24 februari 2017" in said(db_session, autumn)
+
+
+def test_what_somebody_has_written_otherwise_stays(db_session, world, director, autumn):
+    rows = agenda.agenda(db_session, autumn.id)
+    item = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
+    chosen = "lägga protokollet från den 24 februari 2017 till handlingarna"
+    edit_item(
+        db_session,
+        actor=director,
+        meeting=autumn,
+        item_id=item.id,
+        version=item.version,
+        heading=item.heading,
+        kind=item.kind,
+        clauses=[chosen, "tacka sekreteraren"],
+    )
+
+    make.create_meeting(db_session, world, held_on=AUGUST)
+
+    assert said(db_session, autumn) == chosen
+
+
+def test_a_summons_that_is_sent_already_asks_for_a_revised_one(
+    office, db_session, world, director, meeting
+):
+    january = make.create_meeting(db_session, world, held_on=date(2017, 2, 17))
+    make.send_summons(db_session, world, meeting)
+    summoning.cancel_meeting(db_session, actor=director, meeting=january, reason="Sjukdom")
+
+    assert "Skicka en reviderad kallelse" in office.get(DAY).words
+
+
+def test_the_minutes_that_are_being_written_follow_too(db_session, world):
+    held = cycle.drafted(db_session, world)
+    before = make.create_meeting(db_session, world, held_on=date(2016, 10, 7))
+
+    def decided():
+        rows = minutes.paragraphs_of(db_session, held.id)
+        one = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
+        return one.clauses[0].text
+
+    assert decided() == "lägga protokollet från den 7 oktober 2016 till handlingarna"
+    summoning.cancel_meeting(db_session, actor=None, meeting=before, reason="Hölls aldrig")
+    assert "7 oktober" not in decided()
+
+
+def test_what_was_a_committees_first_meeting_lays_the_minutes_of_a_newer_first_one_to_the_files(
+    db_session, world
+):
+    committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+
+    def planned(day):
+        return make.create_meeting(db_session, world, held_on=day, body_id=committee.id)
+
+    def headings(meeting):
+        return [row.heading for row in agenda.agenda(db_session, meeting.id)]
+
+    september = planned(SEPTEMBER)
+    assert "Föregående protokoll" not in headings(september)
+    august = planned(AUGUST)
+    assert "Föregående protokoll" not in headings(august)
+    assert said(db_session, september) == (
+        "lägga protokollet från den 25 augusti 2017 till handlingarna"
+    )
+    later = planned(date(2017, 10, 20))
+    assert headings(september) == headings(later)
+
+
+def test_a_committee_gets_no_second_item_on_the_previous_minutes(db_session, world, director):
+    body = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    later = make.create_meeting(db_session, world, body_id=body.id, held_on=SEPTEMBER)
+    own = StandingPart.PREVIOUS_MINUTES
+    add_item(db_session, actor=director, meeting=later, heading="Protokoll", standing=own)
+
+    make.create_meeting(db_session, world, body_id=body.id, held_on=JUNE)
+
+    rows = agenda.agenda(db_session, later.id)
+    assert [row.heading for row in rows if row.standing is own] == ["Protokoll"]

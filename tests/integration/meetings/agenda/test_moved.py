@@ -1,0 +1,103 @@
+"""Links in letters lead to the meeting also after it has been moved."""
+
+from __future__ import annotations
+
+from datetime import date, time
+
+import pytest
+
+from app.meetings.agenda.services import planning, summoning
+from tests.factories import meetings as make
+from tests.integration.meetings.agenda.samples import DAY
+
+MARCH, APRIL = date(2017, 3, 3), date(2017, 4, 7)
+NOW = "/sammantraden/2017-04-07"
+
+
+@pytest.fixture
+def moved(db_session, world, director, seed):
+    """The meeting of February, summoned to and then moved twice."""
+    make.send_summons(db_session, world, seed)
+    for day in (MARCH, APRIL):
+        planning.edit_meeting(
+            db_session,
+            actor=director,
+            meeting=seed,
+            version=seed.version_id,
+            held_on=day,
+            starts_at=seed.starts_at,
+            ends_at=seed.ends_at,
+            place=seed.place,
+        )
+    return seed
+
+
+@pytest.mark.parametrize("day", [DAY, "/sammantraden/2017-03-03"])
+@pytest.mark.parametrize("path", ["", "/kallelse", "/las-handlingar", "/bilaga/1?kallelse=1"])
+def test_every_link_in_a_letter_leads_to_the_meeting(browser_for, world, moved, day, path):
+    member = browser_for(world.board_users[2])
+
+    answer = member.get(f"{day}{path}")
+
+    assert (answer.status_code, answer.location) == (302, f"{NOW}{path}")
+    assert member.get(answer.location).status_code == 200
+
+
+def test_a_day_that_never_had_a_meeting_is_still_no_page(browser_for, world, moved):
+    assert browser_for(world.board_users[2]).get("/sammantraden/2017-03-04").status_code == 404
+
+
+def test_another_meeting_on_the_old_day_has_an_address_of_its_own(
+    browser_for, db_session, world, moved
+):
+    make.create_meeting(db_session, world)
+    member = browser_for(world.board_users[2])
+
+    assert member.get(DAY).location == NOW
+    assert member.get(f"{DAY}-2").status_code == 200
+
+
+def test_whoever_may_not_read_the_meeting_does_not_learn_its_new_day(browser_for, world, moved):
+    answer = browser_for(world.group_users[0]).get(DAY)
+
+    assert answer.status_code in {403, 404}
+    assert "2017-04-07" not in answer.text
+
+
+def test_a_cancellation_names_the_day_that_people_were_called_to(
+    db_session, director, moved, outbox
+):
+    summoning.cancel_meeting(db_session, actor=director, meeting=moved, reason="Snöstorm")
+
+    letter = outbox()[-1]
+    assert letter.heading == "Inställt: Styrelsens sammanträde fredag den 24 februari 2017"
+    assert "sammanträde fredag den 24 februari 2017 är inställt." in letter.body
+
+
+def test_the_new_day_is_never_shown_with_the_old_hours(
+    browser_for, db_session, world, director, moved
+):
+    planning.edit_meeting(
+        db_session,
+        actor=director,
+        meeting=moved,
+        version=moved.version_id,
+        held_on=APRIL,
+        starts_at=time(13),
+        ends_at=time(15, 30),
+        place="Stadshuset",
+    )
+    member = browser_for(world.board_users[2])
+
+    for page in (NOW, f"{NOW}/las-handlingar"):
+        assert "kl. 13.00–15.30, Stadshuset" in member.get(page).words
+
+
+def test_nobody_is_asked_to_answer_before_the_new_summons(browser_for, db_session, world, moved):
+    member = browser_for(world.board_users[2])
+    assert "Svara på kallelsen" not in member.get("/oversikt").words
+
+    make.send_summons(db_session, world, moved)
+    db_session.commit()
+
+    assert "Svara på kallelsen till sammanträdet fre 7 apr 2017" in member.get("/oversikt").words

@@ -1,0 +1,139 @@
+"""A meeting cancelled by mistake is held after all (fault W7)."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda import queries, services
+from app.meetings.agenda.domain import ItemKind, MeetingState, ReplyAnswer, WaitingReason
+from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.replies import reply_rows
+from app.meetings.agenda.services import planning, summoning, waiting
+from app.meetings.agenda.services.replying import give_answer
+from tests.factories import meetings as make
+from tests.integration.meetings.agenda.samples import DAY
+
+
+def cancel(session, director, meeting):
+    summoning.cancel_meeting(session, actor=director, meeting=meeting, reason="Fel dag")
+
+
+def reinstate(session, director, meeting):
+    return planning.reinstate_meeting(session, actor=director, meeting=meeting)
+
+
+def test_the_revised_summons_says_that_the_meeting_is_held(
+    db_session, world, director, seed, outbox
+):
+    make.send_summons(db_session, world, seed)
+    first = outbox()[-1]
+    cancel(db_session, director, seed)
+
+    assert reinstate(db_session, director, seed) == []
+    assert (seed.state, seed.cancelled_because) == (MeetingState.DRAFTING, "")
+    sent = len(outbox())
+    make.send_summons(db_session, world, seed)
+
+    letters = outbox()[sent:]
+    assert len(letters) == 12
+    assert all("- Sammanträdet hålls. Beskedet om att det är" in one.body for one in letters)
+    assert letters[-1].calendar_method == "REQUEST"
+    assert "SEQUENCE:2" in letters[-1].calendar
+    uid = next(line for line in first.calendar.splitlines() if line.startswith("UID"))
+    assert uid in letters[-1].calendar
+
+
+def test_everybody_is_asked_anew_whether_they_come(db_session, world, director, seed):
+    make.send_summons(db_session, world, seed)
+    person = reply_rows(db_session, seed.id)[0].person_id
+    give_answer(
+        db_session, actor=director, meeting=seed, person_id=person, answer=ReplyAnswer.ABSENT
+    )
+    cancel(db_session, director, seed)
+
+    reinstate(db_session, director, seed)
+
+    assert {row.answer for row in reply_rows(db_session, seed.id)} == {None}
+
+
+@pytest.fixture
+def matter(db_session, world, director, meeting):
+    made = services.wait(
+        db_session,
+        actor=director,
+        body_id=world.board.id,
+        reason=WaitingReason.WISHED,
+        kind=ItemKind.DECISION,
+        heading="Budget",
+    )
+    waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=made.id)
+    return made
+
+
+def headings(session, meeting):
+    return [item.heading for item in agenda.agenda(session, meeting.id)]
+
+
+def test_what_waited_again_is_taken_back(db_session, world, director, meeting, matter):
+    cancel(db_session, director, meeting)
+
+    assert reinstate(db_session, director, meeting) == []
+
+    assert "Budget" in headings(db_session, meeting)
+    assert not queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on)
+
+
+def test_what_has_been_taken_up_elsewhere_stays_there(db_session, world, director, meeting, matter):
+    cancel(db_session, director, meeting)
+    other = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    waiting.take_up(db_session, actor=director, meeting=other, waiting_id=matter.id)
+
+    assert reinstate(db_session, director, meeting) == ["Budget"]
+
+    assert "Budget" not in headings(db_session, meeting)
+    assert "Budget" in headings(db_session, other)
+
+
+def test_the_next_meeting_names_it_as_the_one_before(db_session, world, director, meeting):
+    later = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    cancel(db_session, director, meeting)
+    said = [item.clauses for item in agenda.agenda(db_session, later.id)]
+    assert ("lägga föregående protokoll till handlingarna",) in said
+
+    reinstate(db_session, director, meeting)
+
+    said = [item.clauses for item in agenda.agenda(db_session, later.id)]
+    assert ("lägga protokollet från den 24 februari 2017 till handlingarna",) in said
+
+
+def test_only_a_cancelled_meeting_is_reinstated(db_session, director, meeting):
+    with pytest.raises(DomainError):
+        reinstate(db_session, director, meeting)
+
+
+def test_the_office_does_it_with_one_button(office, db_session, world, seed):
+    make.send_summons(db_session, world, seed)
+    office.post(f"{DAY}/stall-in", data={"reason": "Fel dag"})
+    assert "Håll sammanträdet ändå" in office.get(DAY).words
+
+    office.post(f"{DAY}/hall-anda")
+
+    words = office.get(DAY).words
+    assert "Granska och skicka kallelsen" in words
+    assert "får veta att det hålls" in words
+    assert "Sammanträdet hålls." in office.get(f"{DAY}/kallelse").words
+
+
+def test_the_members_go_on_reading_what_was_sent(office, browser_for, db_session, world, seed):
+    make.send_summons(db_session, world, seed)
+    office.post(f"{DAY}/stall-in", data={"reason": "Fel dag"})
+    office.post(f"{DAY}/hall-anda")
+    member = browser_for(world.chair)
+
+    page = member.get(f"{DAY}/kallelse")
+
+    assert page.status_code == 200
+    assert "Håll sammanträdet ändå" not in member.get(DAY).words

@@ -1,0 +1,90 @@
+"""What is removed from an agenda or out of minutes can be read, and put back."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.services import annexes, summoning
+from app.meetings.minutes.services import writing
+from tests.factories import cycle
+from tests.factories.people import create_world
+
+DAY = "/sammantraden/2016-11-18"
+
+
+@pytest.fixture
+def world(db_session, clock):
+    clock.stop(cycle.AFTERNOON)
+    return create_world(db_session)
+
+
+@pytest.fixture
+def office(new_client, sign_in, world):
+    made = new_client()
+    sign_in(made, world.director)
+    return made
+
+
+def test_an_item_comes_back_with_its_text_proposal_case_and_annexes(db_session, world, office):
+    meeting = cycle.summoned(db_session, world)
+    item = next(row for row in agenda.agenda(db_session, meeting.id) if row.case_id)
+    annexes.add_annex(
+        db_session,
+        actor=cycle.office(world),
+        meeting=meeting,
+        item_id=item.id,
+        filename="Underlag.txt",
+        content=b"Underlag",
+    )
+    db_session.commit()
+    office.post(f"{DAY}/dagordning/{item.id}/ta-bort")
+
+    assert f"{DAY}/borttaget" in office.get(f"{DAY}/dagordning").text
+    page = office.get(f"{DAY}/borttaget")
+    assert "förlänga insatsen Aktivitetscoach" in page.words
+    assert "Bilaga: Underlag" in page.words
+    form = next(f for f in page.tree.find(".//main").iter("form"))
+    office.post(form.get("action"))
+
+    back = next(row for row in agenda.agenda(db_session, meeting.id) if row.case_id)
+    assert (back.heading, back.kind, back.clauses) == (item.heading, item.kind, item.clauses)
+    assert back.case_id == item.case_id
+    assert [paper.title for paper in back.annexes] == ["Underlag"]
+    assert "Inget är borttaget" in office.get(f"{DAY}/borttaget").words
+    assert office.post(form.get("action")).status_code == 404
+
+
+def test_a_paragraph_comes_back_with_what_was_written_in_it(db_session, world, office):
+    meeting = cycle.drafted(db_session, world)
+    one = next(p for p in cycle.facts(db_session, meeting).paragraphs if p.case_id)
+    writing.remove_paragraph(
+        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
+    )
+    db_session.commit()
+
+    page = office.get(f"{DAY}/borttaget")
+    assert one.clauses[0] in page.words
+    office.post(next(f for f in page.tree.find(".//main").iter("form")).get("action"))
+
+    back = next(p for p in cycle.facts(db_session, meeting).paragraphs if p.case_id)
+    assert (back.heading, back.clauses, back.annexes) == (one.heading, one.clauses, one.annexes)
+
+
+def test_an_item_that_was_summoned_to_comes_back_in_its_place_with_nothing_to_tell(
+    db_session, world, office
+):
+    meeting = cycle.summoned(db_session, world)
+    given = {"actor": cycle.office(world), "meeting": meeting}
+    item = agenda.agenda(db_session, meeting.id)[2]
+    annexes.add_annex(db_session, **given, item_id=item.id, filename="Skäl.txt", content=b"Text")
+    summoning.send_summons(db_session, **given, after_version=1, late_accepted=True)
+    before = [(row.label, row.heading) for row in agenda.agenda(db_session, meeting.id)]
+    db_session.commit()
+    office.post(f"{DAY}/dagordning/{item.id}/ta-bort")
+
+    page = office.get(f"{DAY}/borttaget")
+    office.post(next(f for f in page.tree.find(".//main").iter("form")).get("action"))
+
+    assert [(row.label, row.heading) for row in agenda.agenda(db_session, meeting.id)] == before
+    assert summoning.summons_data(db_session, meeting)["andringar"] == []

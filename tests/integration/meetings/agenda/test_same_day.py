@@ -1,0 +1,134 @@
+"""Two meetings in a day are two everywhere, and letters lead to theirs for ever (fault W7)."""
+
+from __future__ import annotations
+
+from datetime import date, time
+
+import pytest
+
+from app.kernel.core.days import MeetingDate
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda import queries
+from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.services import agenda, planning
+from app.meetings.agenda.services.waiting import ahead
+from tests.factories import meetings as make
+from tests.integration.meetings.agenda.samples import DAY, NEW
+
+SECOND = f"{DAY}-2"
+LATER = {"starts_at": time(16), "ends_at": time(17)}
+
+
+@pytest.fixture
+def second(db_session, world, meeting):
+    return make.create_meeting(db_session, world, **LATER)
+
+
+def test_the_office_plans_another_meeting_of_the_day(office, db_session, meeting):
+    answer = office.post("/sammantraden/nytt", data=NEW | {"starts_at": "16", "ends_at": "17"})
+
+    assert answer.headers["Location"] == SECOND
+    assert "kl. 16.00–17.00" in office.get(SECOND).words
+    assert "kl. 09.00–15.00" in office.get(DAY).words
+    listed = office.get("/sammantraden").words
+    assert "fre 24 feb 2017 (2)" in listed
+
+
+def test_each_page_leads_to_its_own_papers(office, db_session, meeting, second):
+    for page in (DAY, SECOND):
+        assert f'href="{page}/las-handlingar"' in office.get(page).text
+
+
+def test_what_is_done_to_one_is_not_done_to_the_other(office, db_session, meeting, second):
+    office.post(f"{SECOND}/stall-in", data={"reason": "Hann inte"})
+
+    assert "Sammanträdet är inställt" in office.get(SECOND).words
+    assert "Sammanträdet är inställt" not in office.get(DAY).words
+    assert second.case.heading == "Styrelsens sammanträde 2017-02-24 (2)"
+
+
+def test_their_files_have_names_of_their_own(db_session, world, second):
+    sent = make.send_summons(db_session, world, second)
+
+    assert sent.file_version.filename == "Kallelse 2017-02-24-2.docx"
+
+
+def test_the_letters_tell_them_apart(db_session, world, second, outbox):
+    make.send_summons(db_session, world, second)
+
+    assert outbox()[-1].heading == "Kallelse: Styrelsens sammanträde 2017-02-24 (2)"
+
+
+def test_the_second_one_names_the_first_as_the_one_before(db_session, world, meeting, second):
+    clauses = [item.clauses for item in agenda_queries.agenda(db_session, second.id)]
+
+    assert ("lägga protokollet från den 24 februari 2017 kl. 09.00 till handlingarna",) in clauses
+
+
+def test_the_next_one_says_which_meeting_of_the_day_came_before(db_session, world, meeting):
+    march = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
+
+    def said():
+        return agenda_queries.agenda(db_session, march.id)[2].clauses
+
+    assert said() == ("lägga protokollet från den 24 februari 2017 till handlingarna",)
+    make.create_meeting(db_session, world, **LATER)
+    assert said() == ("lägga protokollet från den 24 februari 2017 kl. 16.00 till handlingarna",)
+
+
+def test_a_body_does_not_meet_twice_at_the_same_time(db_session, world, meeting):
+    with pytest.raises(DomainError) as refusal:
+        make.create_meeting(db_session, world, starts_at=time(14), ends_at=time(16))
+
+    assert refusal.value.code == "meeting.same_day"
+
+
+@pytest.mark.parametrize(("told", "address"), [(True, "2017-02-24-2"), (False, "2017-02-24")])
+def test_a_letter_leads_to_its_meeting_after_a_move_and_a_new_meeting(
+    office, db_session, world, director, meeting, told, address
+):
+    if told:
+        make.send_summons(db_session, world, meeting)
+    planning.edit_meeting(
+        db_session,
+        actor=director,
+        meeting=meeting,
+        version=meeting.version_id,
+        held_on=date(2017, 3, 3),
+        starts_at=meeting.starts_at,
+        ends_at=meeting.ends_at,
+        place=meeting.place,
+    )
+    new = make.create_meeting(db_session, world)
+    db_session.commit()
+
+    assert new.day.slug == address
+    moved = "/sammantraden/2017-03-03/dagordning"
+    assert office.get(f"{DAY}/dagordning").location == (moved if told else None)
+
+
+def test_another_body_has_addresses_of_its_own(db_session, world, meeting):
+    other = make.create_meeting(db_session, world, body_id=world.group.id)
+
+    assert other.day.slug == "2017-02-24-lsg"
+    assert queries.meeting_on(db_session, MeetingDate.from_slug("2017-02-24-lsg")).id == other.id
+
+
+def test_a_case_leads_to_the_meeting_that_takes_it_up(db_session, meeting, second):
+    found = ahead(db_session, date(2017, 2, 1))
+
+    assert [one.held_on.address for one in found] == ["2017-02-24", "2017-02-24-2"]
+
+
+def test_an_item_is_copied_from_either_of_them(
+    office, db_session, world, director, meeting, second
+):
+    for one, heading in ((meeting, "Förmiddagens ärende"), (second, "Kvällens ärende")):
+        agenda.add_item(db_session, actor=director, meeting=one, heading=heading)
+    make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    path = "/sammantraden/2017-03-24/dagordning/kopiera"
+
+    offered = {one.text: one.get("value") for one in office.get(path).tree.iter("option")}
+
+    assert "Förmiddagens ärende" in office.get(f"{path}?fran={offered['fre 24 feb 2017']}").words
+    assert "Kvällens ärende" in office.get(f"{path}?fran={offered['fre 24 feb 2017 (2)']}").words

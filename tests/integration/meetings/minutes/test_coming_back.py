@@ -1,0 +1,85 @@
+"""What was put off comes back to a meeting whole: its words, its papers, whom it elects."""
+
+from __future__ import annotations
+
+from datetime import date, time
+
+import pytest
+from sqlalchemy import select
+
+from app.documents.files.models import FileVersion
+from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda.domain import ItemDetails
+from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter
+from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.services.agenda import details_of
+from app.meetings.agenda.services.waiting import take_up
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.services import outcomes, writing
+from tests.factories import cycle
+from tests.integration.meetings.minutes.outcome_help import Held
+
+NEXT = date(2017, 2, 24)
+
+
+@pytest.fixture
+def held(db_session, world):
+    return Held(db_session, world, cycle.drafted(db_session, world))
+
+
+def waiting(session):
+    return session.scalars(select(WaitingMatter).order_by(WaitingMatter.id)).all()
+
+
+def test_only_the_tabled_point_of_a_matter_waits_for_a_meeting(held):
+    approved, tabled = "godkänna planen", "anta budgeten"
+    one = held.about("Förlängning")
+    writing.save_paragraph(
+        held.session,
+        actor=held.actor,
+        meeting=held.meeting,
+        paragraph_id=one.id,
+        version=one.version,
+        heading=one.heading,
+        clauses=[approved, tabled],
+    )
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, part=[tabled])
+    assert held.about("Förlängning").clauses[0] == approved
+    held.attested()
+    [matter] = waiting(held.session)
+    assert (matter.clauses, matter.not_before) == ([tabled], NEXT)
+
+
+def test_a_tabled_election_comes_back_with_whom_how_many_how_long_and_its_papers(held):
+    item = held.session.get(AgendaItem, held.about("Förlängning").agenda_item_id)
+    whole = ItemDetails(15, "ersättare i styrelsen", 2, "för mandatperioden 2019–2022")
+    for name in ItemDetails.__slots__:
+        setattr(item, name, getattr(whole, name))
+    stored = held.session.scalars(select(FileVersion.id).limit(1)).one()
+    held.session.add(
+        Annex(
+            meeting_id=held.meeting.id,
+            agenda_item_id=item.id,
+            number=1,
+            title="Valberedningens förslag",
+            file_version_id=stored,
+        )
+    )
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
+    held.attested()
+    [matter] = waiting(held.session)
+    coming = meeting_services.create_meeting(
+        held.session,
+        actor=held.actor,
+        body_id=held.meeting.body_id,
+        held_on=NEXT,
+        starts_at=time(9),
+        ends_at=time(15),
+        place="Norrsele",
+    )
+    back = take_up(held.session, actor=held.actor, meeting=coming, waiting_id=matter.id)
+    assert details_of(back) == whole
+    again = agenda.papers_of(held.session, back)
+    assert [(one.title, one.file_version_id) for one in again] == [
+        ("Valberedningens förslag", stored)
+    ]

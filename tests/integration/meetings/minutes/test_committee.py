@@ -1,0 +1,103 @@
+"""A committee meets like the board, with seats, words and § numbers of its own (fault W7)."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from app.association.organisation import queries as association_queries
+from app.association.organisation import services as association
+from app.association.organisation.domain import BodyKind
+from app.kernel.core.actor import Role
+from app.meetings.agenda import queries as meetings
+from app.meetings.agenda.domain import WaitingReason
+from app.meetings.agenda.queries import agenda
+from app.meetings.minutes import queries
+from tests.factories import cycle
+from tests.factories import meetings as make
+from tests.factories.people import create_body, create_seat
+from tests.integration.meetings.agenda.samples import NEW
+
+PAGE = "/sammantraden/2017-02-24-arbetsutskottet"
+
+
+@pytest.fixture
+def committee(db_session, world, clock):
+    clock.stop("2017-02-01T12:00")
+    made = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    create_seat(db_session, world.chair.person, Role.CHAIR, body=made)
+    create_seat(db_session, world.director.person, Role.REGULAR, body=made)
+    charter = replace(association_queries.charter(db_session), decision_words="Styrelsen beslutar:")
+    association.change_settings(db_session, actor=make.director(world), charter=charter)
+    db_session.commit()
+    return made
+
+
+def test_the_form_asks_who_meets_only_when_there_is_a_choice(as_user, world):
+    assert "Vilka som sammanträder" not in as_user(world.director).get("/sammantraden/nytt").words
+
+
+def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(
+    as_user, db_session, world, committee
+):
+    make.create_meeting(db_session, world)
+    db_session.commit()
+    office = as_user(world.director)
+    assert "Vilka som sammanträder" in office.get("/sammantraden/nytt").words
+
+    answer = office.post("/sammantraden/nytt", data=NEW | {"body_id": str(committee.id)})
+    assert answer.headers["Location"] == PAGE
+    meeting = meetings.meeting_on(db_session, date(2017, 2, 24), committee.id)
+    make.send_summons(db_session, world, meeting)
+    db_session.commit()
+    office.post(f"{PAGE}/narvaro/oppna", data={"opened_at": "09.00"})
+
+    facts = queries.minutes_whole(db_session, meeting.id)
+    assert (facts.seats, facts.series) == (2, f"{committee.id}:2017")
+    assert facts.charter.decision_words == "Arbetsutskottet beslutar:"
+    assert "Kallelse till arbetsutskottets sammanträde" in office.get(f"{PAGE}/kallelse").words
+
+
+def test_its_first_agenda_has_no_earlier_minutes(db_session, world, committee):
+    first = make.create_meeting(db_session, world, body_id=committee.id)
+    second = make.create_meeting(db_session, world, body_id=committee.id, held_on=date(2017, 3, 24))
+
+    said = [[row.heading for row in agenda.agenda(db_session, one.id)] for one in (first, second)]
+    assert ["Föregående protokoll" in headings for headings in said] == [False, True]
+
+
+def test_only_its_own_members_read_about_it(as_user, db_session, world, committee):
+    make.create_meeting(db_session, world, body_id=committee.id)
+    db_session.commit()
+
+    assert "Arbetsutskottet" in as_user(world.chair).get("/sammantraden").words
+    other = as_user(world.board_users[2])
+    assert "Arbetsutskottet" not in other.get("/sammantraden").words
+    assert other.get(PAGE).status_code == 403
+
+
+def test_its_decisions_wait_to_be_notified_to_the_board(db_session, world, committee, clock):
+    clock.stop(cycle.AFTERNOON)
+    meeting, version = cycle.frozen(db_session, world)
+    meeting.body_id = committee.id
+    for user in cycle.signers(world):
+        cycle.sign(db_session, meeting, version, user)
+
+    (waiting,) = meetings.waiting(db_session, body_id=world.board.id, day=cycle.HELD)
+    assert waiting.heading.startswith("Arbetsutskottets protokoll den 18 november 2016, §§ ")
+    assert waiting.reason is WaitingReason.NOTIFICATION
+
+
+def test_things_to_do_name_the_body_when_there_are_several(as_user, db_session, world, committee):
+    make.create_meeting(db_session, world)
+    db_session.commit()
+    office = as_user(world.director)
+    assert "Styrelsen, 7 dagar före" not in office.get("/oversikt").words
+
+    make.create_meeting(db_session, world, body_id=committee.id)
+    db_session.commit()
+    words = office.get("/oversikt").words
+    assert "Styrelsen, 7 dagar före sammanträdet" in words
+    assert "Arbetsutskottet, 7 dagar före sammanträdet" in words

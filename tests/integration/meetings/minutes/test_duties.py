@@ -1,0 +1,159 @@
+"""Whoever led or wrote some §§ signs the frozen minutes, and the document says for which (ATT)."""
+
+from __future__ import annotations
+
+from datetime import date
+from io import BytesIO
+
+import pytest
+from docx import Document
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as documents
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes.domain.terms import ChangeKind, Mode, Ruling, SignerRole
+from app.meetings.minutes.services import attendance, changes, freezing, writing
+from app.meetings.minutes.services.attendance import ModeMark
+from app.meetings.minutes.services.session import set_duties
+from tests.factories.minutes import (
+    SeedMeeting,
+    add_change,
+    seed_minutes_closed,
+    seed_minutes_opened,
+)
+
+
+def played(session: Session) -> SeedMeeting:
+    """Return the closed meeting with another chair, another secretary, a trial and distance."""
+    made = seed_minutes_closed(session)
+    add_change(made, "karin", ChangeKind.CHAIRING, 66, last=66)
+    add_change(made, "osten", ChangeKind.WRITING, 67, last=67)
+    changes.recuse(
+        session,
+        actor=made.actor,
+        meeting=made.meeting,
+        attendance_id=made.attendee("karin"),
+        from_paragraph_id=made.paragraph(68),
+        to_paragraph_id=made.paragraph(68),
+        raised_by_id=made.attendee("osten"),
+        ruling=Ruling.NOT_RECUSED,
+    )
+    attendance.set_distance(
+        session,
+        actor=made.actor,
+        meeting=made.meeting,
+        basis="arbetsordningen, 7 §",
+        marks=[ModeMark(made.attendee("karin"), Mode.VIDEO)],
+    )
+    session.commit()
+    return made
+
+
+def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
+    db_session: Session,
+) -> None:
+    made = played(db_session)
+    version = freezing.freeze(db_session, actor=made.actor, meeting=made.meeting)
+    db_session.commit()
+    signed = {one.name: one.role for one in version.signers}
+    assert signed["Karin Wallmark"] in {SignerRole.CHAIR, SignerRole.ATTESTER}
+    assert signed["Östen Forsmark"] in {SignerRole.SECRETARY, SignerRole.ATTESTER}
+    data = version.file_version.data
+    assert data is not None
+    spans = {row["namn"]: row["paragrafer"] for row in data["underskrifter"]}
+    assert "66" not in spans["Ingrid Sandahl"]
+    assert "67" not in spans["Helena Rosvall"]
+    text = [
+        p.text for p in Document(BytesIO(documents.read_content(version.file_version))).paragraphs
+    ]
+    for sentence in (
+        "Karin Wallmark inträder som ordförande under § 66.",
+        "Östen Forsmark för protokollet vid § 67.",
+        (
+            "Fråga om jäv för Karin Wallmark väcks av Östen Forsmark. Styrelsen finner att jäv "
+            "inte föreligger."
+        ),
+        "Karin Wallmark deltar på distans med ljud och bild.",
+        "Deltagandet på distans sker med stöd av arbetsordningen, 7 §.",
+    ):
+        assert sentence in text
+
+
+@pytest.fixture
+def opened(db_session: Session) -> SeedMeeting:
+    return seed_minutes_opened(db_session)
+
+
+def test_rule_att_somebody_else_leads_and_writes_a_paragraph(opened: SeedMeeting) -> None:
+    add_change(opened, "karin", ChangeKind.CHAIRING, 64, last=64, partly=True)
+    add_change(opened, "goran", ChangeKind.WRITING, 65)
+    table = opened.facts.table
+    led, wrote = table.chair(8), [table.secretary(place) for place in (8, 9, 14)]
+    assert led is not None
+    assert led.name == "Karin Wallmark"
+    assert not led.changes[0].partly
+    assert [one and one.name for one in wrote] == [
+        "Helena Rosvall",
+        "Göran Lidgren",
+        "Göran Lidgren",
+    ]
+
+
+@pytest.mark.parametrize("kind", [ChangeKind.ABSENT, ChangeKind.RECUSED])
+def test_rule_att_nobody_is_set_to_lead_or_write_while_away_or_recused(
+    opened: SeedMeeting, kind: ChangeKind
+) -> None:
+    add_change(opened, "karin", kind, 64, last=65)
+    for duty in (ChangeKind.CHAIRING, ChangeKind.WRITING):
+        with pytest.raises(DomainError, match=r"attendance\.duty_while_away") as refused:
+            add_change(opened, "karin", duty, 63)
+        assert refused.value.details["span"] == "§§ 64–65"
+
+
+def test_rule_att_two_do_not_lead_the_same_paragraph_and_only_the_board_leads(
+    opened: SeedMeeting,
+) -> None:
+    add_change(opened, "karin", ChangeKind.CHAIRING, 64, last=66)
+    with pytest.raises(DomainError, match=r"attendance\.duty_taken") as refused:
+        add_change(opened, "goran", ChangeKind.CHAIRING, 66, last=68)
+    assert refused.value.details["other"] == "Karin Wallmark"
+    assert refused.value.details["span"] == "§ 66"
+    add_change(opened, "goran", ChangeKind.CHAIRING, 67, last=68)
+    with pytest.raises(DomainError, match=r"minutes\.only_board_attests"):
+        add_change(opened, "helena", ChangeKind.CHAIRING, 63)
+
+
+def test_an_attester_who_is_entered_late_is_named_in_a_paragraph_that_was_read_through(
+    db_session: Session,
+) -> None:
+    made = seed_minutes_opened(db_session)
+    read = made.facts.at(4)
+    writing.save_paragraph(
+        db_session,
+        actor=made.actor,
+        meeting=made.meeting,
+        paragraph_id=read.id,
+        version=read.version,
+        heading=read.heading,
+        background="Rolf har förhinder.",
+        clauses=read.clauses,
+        confirmed=True,
+    )
+    assert not made.facts.at(4).from_proposal
+
+    given = (("karin", "Karin Wallmark"), ("goran", "Göran Lidgren"), ("goran", "Göran Lidgren"))
+    for key, name in given:
+        set_duties(
+            db_session,
+            actor=made.actor,
+            meeting=made.meeting,
+            chair_id=made.attendee("ingrid"),
+            secretary_id=made.attendee("helena"),
+            attester_ids=[made.attendee(key)],
+            attestation_on=date(2016, 11, 28),
+        )
+        assert made.facts.at(4).clauses == (
+            f"utse {name} att tillsammans med ordföranden justera protokollet",
+        )
+    assert made.facts.at(4).background == "Rolf har förhinder."
+    assert made.facts.at(4).version > read.version

@@ -1,0 +1,121 @@
+"""A process that is killed in the middle of freezing leaves nothing half done (rule NUM)."""
+
+from __future__ import annotations
+
+import os
+import signal
+
+import pytest
+from sqlalchemy import event, func, select
+
+from app import create_app
+from app.association.register.models import Record
+from app.decisions.notice_board.models import Posting
+from app.documents.files.models import FileVersion
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import db
+from app.kernel.database.counters import Counter
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes import queries
+from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
+from app.meetings.minutes.services import freezing
+from app.meetings.signing import services as signing
+from tests.factories import cycle
+from tests.support import processes
+from tests.support.second_factor import code_for
+
+
+def freeze(session, meeting):
+    freezing.freeze(session, actor=None, meeting=meeting)
+
+
+def attest(session, meeting, actor):
+    version = queries.current_version(session, meeting.id)
+    signing.sign_in_tool(
+        session,
+        actor=actor,
+        version_id=version.id,
+        password=cycle.PASSWORD,
+        code=code_for(session, actor.user_id),
+        sha256=version.sha256,
+    )
+
+
+def act_and_die(settings, meeting_id, words, act, *arguments):
+    """Do what a request does; be killed, by a signal that nobody catches, at a statement."""
+    clock.start_from(cycle.AFTERNOON)
+    app = create_app(settings)
+
+    def die_at(statement):
+        if statement.startswith(words):
+            os.kill(os.getpid(), signal.SIGKILL)
+
+    engine = app.extensions["engine"]
+    event.listen(engine, "after_cursor_execute", lambda _, __, statement, *___: die_at(statement))
+    event.listen(engine, "commit", lambda _: die_at("COMMIT"))
+    with app.app_context(), db.new_session() as session, db.committing(session):
+        act(session, session.get_one(Meeting, meeting_id), *arguments)
+
+
+def kill_in(app, meeting, words, *act):
+    done = processes.run(act_and_die, app.extensions["settings"], meeting.id, words, *act)
+    assert done.returncode == -signal.SIGKILL, done.stdout + done.stderr
+
+
+def counts(session):
+    tables = (FileVersion, MinutesVersion, Signer, Attestation, Record, Posting)
+    rows = [session.scalar(select(func.count()).select_from(table)) for table in tables]
+    numbers = session.scalar(select(func.count(Paragraph.id)).where(Paragraph.number.is_not(None)))
+    counters = dict(session.execute(select(Counter.name, Counter.value)).all())
+    return [*rows, numbers, counters]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "words", ["UPDATE paragraph", "INSERT INTO minutes_version", "UPDATE meeting", "COMMIT"]
+)
+def test_rule_num_a_kill_during_freezing_leaves_nothing_and_freezing_again_is_whole(
+    app, db_session, world, words
+):
+    meeting = cycle.drafted(db_session, world)
+    db_session.commit()
+    before = counts(db_session)
+    db_session.commit()
+
+    kill_in(app, meeting, words, freeze)
+
+    db_session.expire_all()
+    assert counts(db_session) == before
+    assert db_session.get_one(Meeting, meeting.id).state is MeetingState.MINUTES_DRAFTING
+
+    version = freezing.freeze(db_session, actor=None, meeting=meeting)
+    db_session.commit()
+    assert [row.number for row in cycle.facts(db_session, meeting).paragraphs] == [*range(1, 9)]
+    assert (version.number, len(version.signers)) == (1, 3)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("words", ["INSERT INTO attestation", "INSERT INTO posting", "COMMIT"])
+def test_a_kill_during_the_last_signature_leaves_no_signature_no_notice_and_no_decision(
+    app, db_session, world, words
+):
+    meeting, version = cycle.frozen(db_session, world)
+    *first, last = cycle.signers(world)
+    for user in first:
+        cycle.sign(db_session, meeting, version, user)
+    db_session.commit()
+    before = counts(db_session)
+    db_session.commit()
+
+    kill_in(app, meeting, words, attest, Actor(last.id, last.person_id, "Sist"))
+
+    db_session.expire_all()
+    assert counts(db_session) == before
+    assert db_session.get_one(Meeting, meeting.id).state is MeetingState.FROZEN
+
+    cycle.sign(db_session, meeting, version, last)
+    db_session.commit()
+    assert db_session.scalar(select(func.count(Posting.id))) == 1
+    assert db_session.scalar(select(func.count(Attestation.id))) == 3

@@ -1,0 +1,303 @@
+"""The chair's page: the words to say, and what was found, seen at once on the wall."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from sqlalchemy import update
+
+from app.association.organisation.models import Seat
+from app.meetings.minutes.domain.facts import BallotFacts, MotionFacts
+from app.meetings.minutes.domain.terms import Choice, MotionKind, Outcome
+from app.meetings.minutes.models import Attendance
+from app.meetings.minutes.services import deliberating, outcomes
+from app.meetings.reader import services as reader
+from tests.factories import people as factory
+from tests.factories.minutes import seed_minutes_opened, seed_minutes_summoned
+
+PAGE = "/sammantraden/2016-11-18/motet/led"
+EDITOR = "/sammantraden/2016-11-18/protokoll/skriv/6"
+WALL = "/sammantraden/2016-11-18/motet/vagg"
+
+
+@pytest.fixture
+def opened(db_session, clock):
+    clock.stop("2016-11-18T09:00")
+    return seed_minutes_opened(db_session)
+
+
+@pytest.fixture
+def chair(client, sign_in, opened):
+    sign_in(client, opened.user("ingrid"))
+    return client
+
+
+def press(browser, what):
+    """Press a button of the page, as it stands."""
+    form = browser.get(PAGE).form(PAGE)
+    done = browser.post(PAGE, data=form | {"do": what})
+    assert done.location == PAGE
+    return browser.get(PAGE)
+
+
+def test_what_the_chair_finds_is_the_decision_and_stands_on_the_wall(chair, opened):
+    press(chair, f"go:{opened.paragraph(58)}")
+    assert "Kan styrelsen besluta enligt förslaget?" in chair.get(PAGE).words
+    assert "Beslutat" not in chair.get(WALL).words
+
+    words = press(chair, "yes").words
+
+    assert "Beslutat" in words
+    assert "Säg" not in words
+    assert "Beslutat" in chair.get(WALL).words
+
+
+def test_the_proposal_falls_and_the_question_stands_in_the_minutes(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    deliberating.save_motion(
+        opened.session,
+        actor=opened.actor,
+        meeting=opened.meeting,
+        paragraph_id=opened.paragraph(62),
+        motion=MotionFacts(0, MotionKind.REJECTION, (opened.attendee("karin"),)),
+    )
+    opened.session.commit()
+    assert "Styrelsen avslår förslaget" in chair.get(PAGE).words
+
+    press(chair, "no")
+
+    one = opened.facts.at(6)
+    (put,) = one.deliberation.propositions
+    assert (put.asked, put.found) == ("bifall respektive avslag", "styrelsen avslår förslaget")
+    assert one.clauses == ("avslå förslaget",)
+    assert "Beslutat att avslå förslaget" in chair.get(WALL).words
+
+
+def test_the_chairs_own_notes_are_beside_the_paragraph(chair, opened):
+    paragraph = opened.facts.at(6)
+    actor = factory.actor_for(opened.user("ingrid"))
+    reader.save_note(
+        opened.session,
+        actor=actor,
+        meeting=opened.meeting,
+        item_id=paragraph.agenda_item_id,
+        text="Fråga om samordnaren",
+        version=0,
+        sent={},
+    )
+    opened.session.commit()
+
+    assert "Fråga om samordnaren" in press(chair, f"go:{paragraph.id}").words
+    assert "Fråga om samordnaren" not in press(chair, "next").words
+
+
+def test_a_member_does_not_lead(new_client, sign_in, opened):
+    member = new_client()
+    sign_in(member, opened.user("anneli"))
+
+    assert member.get(PAGE).status_code in {403, 404}
+
+
+def save(opened, service, **what):
+    about = {"actor": opened.actor, "meeting": opened.meeting}
+    service(opened.session, paragraph_id=opened.paragraph(62), **about, **what)
+
+
+def move(opened, kind, text=""):
+    save(
+        opened,
+        deliberating.save_motion,
+        motion=MotionFacts(0, kind, (opened.attendee("karin"),), text),
+    )
+
+
+def vote(opened, yes, no, yes_means="bifall till förslaget", no_means="avslag på förslaget"):
+    ballot = BallotFacts(
+        0, secret=True, yes_means=yes_means, no_means=no_means, yes_count=yes, no_count=no
+    )
+    save(opened, deliberating.save_ballot, ballot=ballot)
+
+
+def test_a_vote_after_the_finding_takes_its_place(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    press(chair, "yes")
+
+    vote(opened, 1, 3)
+
+    assert "Beslutat" not in chair.get(WALL).words
+    assert "§ 62" in chair.get("/sammantraden/2016-11-18/narvaro/avsluta").words
+    assert "Omröstningen gav att styrelsen avslår förslaget" in chair.get(PAGE).words
+    assert "Ångra" not in press(chair, "no").words
+    press(chair, "undo")
+    assert "Beslutat att avslå förslaget" in chair.get(WALL).words
+
+
+def test_a_question_that_was_voted_on_is_not_put_again_and_keeps_its_place(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    move(opened, MotionKind.TABLING)
+    move(opened, MotionKind.REJECTION)
+    move(opened, MotionKind.ADDITION, "följa upp i maj")
+    vote(opened, 3, 1, "avgörande i dag", "bordläggning")
+
+    form = chair.get(PAGE).form(PAGE)
+    for _ in range(2):  # a double tap
+        chair.post(PAGE, data=form | {"do": "yes"})
+
+    assert "Styrelsen bifaller tillägget" in chair.get(PAGE).words
+    assert "Beslutat" in press(chair, "yes").words
+    voted, main, _added = opened.facts.at(6).deliberation.in_turn
+    assert (voted.no_means, main.asked) == ("bordläggning", "bifall respektive avslag")
+
+
+@pytest.mark.parametrize("kind", [None, MotionKind.REJECTION, MotionKind.TABLING])
+def test_a_wrong_tap_is_taken_back(chair, opened, kind):
+    press(chair, f"go:{opened.paragraph(62)}")
+    if kind:
+        move(opened, kind)
+    press(chair, "no" if kind else "yes")
+
+    assert "Säg" in press(chair, "undo").words
+    one = opened.facts.at(6)
+    assert (one.clauses, one.outcome) == (one.proposal, Outcome.NONE)
+    assert not one.deliberation.propositions
+    assert "§ 62" in press(chair, "next").words.partition("Inte avgjort än")[2]
+
+
+def test_an_amendment_that_won_is_pointed_out_until_the_decision_is_written_anew(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    move(opened, MotionKind.AMENDMENT, "beloppet ändras till 400 000 kr")
+
+    assert "Beslutet ska skrivas om" in press(chair, "no").words
+    assert "ett ändringsyrkande vann" in chair.get(EDITOR).words
+    save(opened, outcomes.write_decision, clauses=["bevilja 400 000 kr"])
+    assert "Så lyder beslutet" in chair.get(PAGE).words
+    assert "Beslutat att bevilja 400 000 kr" in press(chair, "decided").words
+
+
+def test_the_chair_comes_back_from_choosing_attesters(chair):
+    duties = "/sammantraden/2016-11-18/narvaro/uppdrag?fran=led"
+
+    assert chair.post(duties, data=chair.get(duties).form()).location == PAGE
+
+
+def test_another_attester_is_written_into_the_paragraph_beside_its_other_clauses(chair, opened):
+    duties = "/sammantraden/2016-11-18/narvaro/uppdrag"
+    chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("karin")]})
+    (one,) = (one for one in opened.facts.paragraphs if one.standing == "attesters")
+    at = {"actor": opened.actor, "meeting": opened.meeting, "paragraph_id": one.id}
+    outcomes.add_clause(opened.session, clause="justera digitalt", **at)
+
+    chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("goran")]})
+
+    elected, other = opened.facts.by_id(one.id).clauses
+    assert ("Göran Lidgren" in elected, other) == (True, "justera digitalt")
+
+
+def test_the_chair_reaches_every_paragraph_and_comes_back_from_a_recusal(chair, opened):
+    page = press(chair, f"go:{opened.paragraph(62)}").text
+    recusal = f"/sammantraden/2016-11-18/narvaro/jav?paragraf={opened.paragraph(62)}&fran=led"
+
+    assert f'value="go:{opened.paragraph(70)}"' in page
+    assert recusal.replace("&", "&amp;") in page
+    chosen = chair.get(recusal).form() | {"person": opened.attendee("karin")}
+    assert chair.post(recusal, data=chosen).location == PAGE
+
+
+def test_on_the_day_the_chair_is_led_to_open_the_meeting(client, sign_in, db_session, clock):
+    clock.stop("2016-11-11T09:00")
+    summoned = seed_minutes_summoned(db_session)
+    for moment, offered in (("2016-11-17T09:00", False), ("2016-11-18T08:50", True)):
+        clock.stop(moment)
+        sign_in(client, summoned.user("ingrid"))
+        for page in ("/oversikt", "/sammantraden/2016-11-18"):
+            assert (PAGE in client.get(page).text) is offered
+
+
+def test_a_matter_that_is_referred_back_is_so_when_the_reason_is_written(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    move(opened, MotionKind.REFERRAL_BACK)
+    why = chair.post(PAGE, data=chair.get(PAGE).form(PAGE) | {"do": "no"}).location
+
+    assert "Jag har funnit att ärendet ska återremitteras" in chair.get(PAGE).words
+    assert "beslutet är inte det som ordföranden fann" in chair.get(EDITOR).words.lower()
+    chair.post(why, data=chair.get(why).form() | {"reason": "för nya datum"})
+    assert "Återremitterat" in chair.get(WALL).words
+
+
+def test_the_vice_chair_leads_when_the_roster_says_so(chair, new_client, sign_in, opened):
+    vice, duties = new_client(), "/sammantraden/2016-11-18/narvaro/uppdrag"
+    sign_in(vice, opened.user("osten"))
+    assert vice.get(PAGE).status_code == 404
+
+    chair.post(duties, data=chair.get(duties).form() | {"chair": opened.attendee("osten")})
+
+    assert "§ 62" in press(vice, f"go:{opened.paragraph(62)}").words
+
+
+def test_the_vote_is_about_the_question_that_the_page_names_and_tells_what_it_lacks(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    move(opened, MotionKind.REFERRAL_BACK)
+    move(opened, MotionKind.REJECTION)
+    links = {a.text: a.get("href") for a in press(chair, "yes").tree.iter("a")}
+
+    assert chair.get(links["Votering om förra frågan"]).form()["no_means"] == "återremiss"
+    assert chair.get(links["Votering"]).form()["no_means"] == "avslag på förslaget"
+    votes = ((opened.attendee("karin"), Choice.YES),)
+    ballot = BallotFacts(0, yes_means="bifall till förslaget", no_means="avslag", votes=votes)
+    save(opened, deliberating.save_ballot, ballot=ballot)
+    words = chair.get(PAGE).words
+    assert "i omröstningen saknas hur" in words
+    assert "Ändra omröstningen" in words
+
+
+def test_what_the_secretary_wrote_stays_and_is_shown_when_the_finding_is_taken_back(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    press(chair, "yes")
+    save(opened, outcomes.write_decision, clauses=["bevilja 400 000 kr"])
+
+    assert "som det lyder nu att bevilja 400 000 kr" in press(chair, "undo").words
+    assert opened.facts.at(6).clauses == ("bevilja 400 000 kr",)
+
+
+def test_rule_f11_who_has_lost_the_seat_since_the_opening_is_pointed_out(client, sign_in, opened):
+    ended = update(Seat).filter_by(person_id=opened.user("karin").person_id)
+    opened.session.execute(ended.values(valid_to=date(2016, 11, 10)))
+    sign_in(client, opened.user("helena"))
+
+    for page in ("narvaro", "las"):
+        words = client.get(f"/sammantraden/2016-11-18/{page}").words
+        assert words.count("står som närvarande, men har inget uppdrag") == 1
+
+
+def test_rule_f11_the_roster_follows_seats_that_are_changed_after_the_opening(
+    client, sign_in, opened
+):
+    page, session = "/sammantraden/2016-11-18/narvaro", opened.session
+    sign_in(client, opened.user("helena"))
+    assert "Uppdragen har ändrats" not in client.get(page).words
+    successor = factory.create_person(session, "Nils Öst")
+    karins = update(Seat).filter_by(person_id=opened.user("karin").person_id)
+    session.execute(karins.values(person_id=successor.id))
+    rolf, karin = (session.get(Attendance, opened.attendee(one)) for one in ("rolf", "karin"))
+    rolf.replaces_id = karin.id
+
+    refused = client.post(f"{page}/ledamoter", follow_redirects=True)
+    assert "Karin Wallmark leder, justerar, tjänstgör" in refused.words
+    assert "Uppdragen har ändrats" in refused.words
+
+    rolf.replaces_id = None
+    followed = client.post(f"{page}/ledamoter", follow_redirects=True)
+
+    assert "Uppdragen har ändrats" not in followed.words
+    roster = {one.name: (one.capacity, one.present) for one in opened.facts.attendees}
+    assert roster["Nils Öst"] == ("regular", False)
+    assert roster["Karin Wallmark"] == ("guest", True)
+
+
+def test_the_attestation_is_not_planned_before_the_meeting(chair):
+    duties = "/sammantraden/2016-11-18/narvaro/uppdrag"
+
+    refused = chair.post(duties, data=chair.get(duties).form() | {"attestation_on": "2016-11-17"})
+
+    assert "Dagen ligger före sammanträdet" in refused.words

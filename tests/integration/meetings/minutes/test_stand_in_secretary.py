@@ -1,0 +1,108 @@
+"""Somebody who stands in as secretary of one meeting writes the minutes of that one."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.meetings.minutes.domain.terms import Capacity, ChangeKind
+from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
+from app.meetings.minutes.services import attendance, changes
+from app.meetings.minutes.services.session import open_meeting, set_duties
+from tests.factories import cycle
+from tests.factories.people import create_login, create_person
+
+PAGE = "/sammantraden/2016-11-18"
+
+
+@pytest.fixture
+def stand_in(db_session, world):
+    return create_login(db_session, create_person(db_session, "Märta Sundvall"))
+
+
+@pytest.fixture
+def meeting(db_session, world):
+    made = cycle.summoned(db_session, world)
+    open_meeting(db_session, actor=cycle.office(world), meeting=made)
+    return made
+
+
+@pytest.fixture
+def row(db_session, world, meeting, stand_in):
+    return attendance.add_person(
+        db_session,
+        actor=cycle.office(world),
+        meeting=meeting,
+        capacity=Capacity.OFFICIAL,
+        person_id=stand_in.person_id,
+    )
+
+
+def name_secretary(session, world, meeting, row):
+    chair = next(p for p in cycle.facts(session, meeting).attendees if p.chairs)
+    set_duties(
+        session,
+        actor=cycle.office(world),
+        meeting=meeting,
+        chair_id=chair.id,
+        secretary_id=row.id,
+    )
+    session.commit()
+
+
+def test_whoever_is_entered_as_secretary_finds_and_writes_the_minutes(
+    db_session, world, meeting, row, stand_in, as_user
+):
+    browser = as_user(stand_in)
+    assert browser.get(f"{PAGE}/protokoll/skriv").status_code == 403
+    name_secretary(db_session, world, meeting, row)
+
+    assert f"{PAGE}/protokoll/skriv" in browser.get("/oversikt/att-gora").text
+    page = browser.get(f"{PAGE}/protokoll/skriv/6")
+    form = page.form(f"{PAGE}/protokoll/skriv/6") | {"background": "Skrivet av en vikarie"}
+    browser.post(f"{PAGE}/protokoll/skriv/6", data=form)
+    assert cycle.facts(db_session, meeting).at(6).background == "Skrivet av en vikarie"
+    for link in page.tree.iter("a"):
+        address = link.get("href") or ""
+        if address.startswith("/"):
+            assert browser.get(address).status_code not in {403, 404}, address
+
+
+def test_a_secretary_of_some_paragraphs_writes_too_and_no_other_meeting(
+    db_session, world, meeting, row, stand_in, as_user
+):
+    changes.add_change(
+        db_session,
+        actor=cycle.office(world),
+        meeting=meeting,
+        attendance_id=row.id,
+        kind=ChangeKind.WRITING,
+        from_paragraph_id=cycle.facts(db_session, meeting).at(3).id,
+        to_paragraph_id=None,
+    )
+    cycle.drafted(db_session, world, date(2016, 12, 9))
+    db_session.commit()
+    browser = as_user(stand_in)
+    assert browser.get(f"{PAGE}/protokoll/skriv/3").status_code == 200
+    assert browser.get("/sammantraden/2016-12-09/protokoll/skriv/3").status_code == 403
+
+
+def test_every_page_of_writing_asks_whose_minutes_they_are(
+    app, db_session, meeting, stand_in, as_user
+):
+    db_session.commit()
+    browser = as_user(stand_in)
+    found = {"day": meeting.held_on, "place": 1, "number": 1, "path": "yrkande"}
+    asked = 0
+    for rule in app.url_map.iter_rules():
+        needed = getattr(app.view_functions[rule.endpoint], "permission", None)
+        if needed not in {WRITE_MINUTES, READ_MINUTES} or "day" not in rule.arguments:
+            continue
+        values = {name: found.get(name, 1) for name in rule.arguments}
+        with app.test_request_context():
+            address = app.url_for(rule.endpoint, **values)
+        for ask in (getattr(browser, way.lower()) for way in rule.methods & {"GET", "POST"}):
+            assert ask(address).status_code in {403, 404}, address
+            asked += 1
+    assert asked > 50

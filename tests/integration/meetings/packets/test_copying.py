@@ -1,0 +1,66 @@
+"""Office files of a sent summons become PDF by themselves, so that they are read on the page."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import select
+
+from app.devtools.seed_minutes_play import one_page_pdf
+from app.documents.files import services as documents
+from app.documents.kinds import KALLELSE
+from app.meetings.agenda.services import agenda, annexes
+from app.meetings.packets.models import PdfCopy
+from app.meetings.packets.services import making
+from tests.factories import meetings as make
+from tests.factories.people import create_world
+
+
+@pytest.mark.libreoffice
+def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, clock):
+    world = create_world(db_session)
+    meeting = make.create_meeting(db_session, world)
+    item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Underlaget")
+    for name, content in (
+        ("underlag.docx", documents.read_disk_template(KALLELSE)),
+        ("rapport.pdf", one_page_pdf("Rapport")),
+    ):
+        annexes.add_annex(
+            db_session,
+            actor=make.director(world),
+            meeting=meeting,
+            item_id=item.id,
+            filename=name,
+            content=content,
+        )
+    db_session.commit()
+    making.copy_next()
+    assert made(db_session) == 0, "nobody has been sent it yet"
+
+    make.send_summons(db_session, world, meeting)
+    db_session.commit()
+    for _ in range(2):
+        making.copy_next()
+        assert made(db_session) == 1
+
+
+def made(session):
+    found = len(session.scalars(select(PdfCopy)).all())
+    session.commit()
+    return found
+
+
+def test_a_file_that_cannot_become_pdf_is_told_of_once(db_session, clock, monkeypatch, caplog):
+    world = create_world(db_session)
+    meeting = make.create_meeting(db_session, world)
+    file = {"filename": "underlag.docx", "content": documents.read_disk_template(KALLELSE)}
+    annexes.add_annex(db_session, actor=make.director(world), meeting=meeting, item_id=None, **file)
+    make.send_summons(db_session, world, meeting)
+    db_session.commit()
+    monkeypatch.setattr(making, "_left_alone", {})
+    monkeypatch.setenv("PATH", "")  # a machine without LibreOffice
+
+    for _ in range(2):
+        making.copy_next()
+
+    assert made(db_session) == 0
+    assert caplog.text.count("En bilaga kan inte visas") == 1

@@ -1,0 +1,295 @@
+"""The worker makes packets: whole, once, step by step, and again after it was killed."""
+
+from __future__ import annotations
+
+import shutil
+from io import BytesIO
+from zipfile import ZipFile
+
+import pypdf
+import pytest
+from PIL import Image
+from sqlalchemy import func, select
+
+from app.documents.files import services as documents
+from app.kernel.core.state_machine import MAX_ATTEMPTS, RETRY_DELAY, JobState
+from app.kernel.database import db
+from app.kernel.database.storage import get_storage
+from app.kernel.jobs import worker
+from app.kernel.jobs.job_queue import LEASE_DURATION
+from app.meetings.agenda.services.annexes import add_annex
+from app.meetings.packets import queries, services
+from app.meetings.packets.models import Packet, PdfCopy
+from app.meetings.packets.services import making
+from tests.factories import meetings as make
+from tests.integration.meetings.packets.conftest import SOFFICE, word
+from tests.unit.documents.pdf.test_shown import form, layer, layered
+from tests.unit.meetings.packets.test_joining import drawn
+
+pytestmark = [
+    pytest.mark.libreoffice,
+    pytest.mark.slow,
+    pytest.mark.skipif(SOFFICE is None, reason="LibreOffice saknas"),
+]
+
+
+def texts(packet: Packet) -> list[str]:
+    content = documents.read_content(packet.file_version)
+    return [page.extract_text() for page in pypdf.PdfReader(BytesIO(content)).pages]
+
+
+def made(db_session, packet: Packet) -> Packet:
+    db_session.commit()
+    assert making.make_next()
+    db_session.expire_all()
+    return packet
+
+
+def picture() -> bytes:
+    stream = BytesIO()
+    Image.new("RGB", (30, 20)).save(stream, "PNG")
+    return stream.getvalue()
+
+
+def broken_word() -> bytes:
+    """Return a file that says that it is a Word document, and is none inside."""
+    stream = BytesIO()
+    with ZipFile(BytesIO(word("Hel"))) as whole, ZipFile(stream, "w") as broken:
+        for name in whole.namelist():
+            if name == "[Content_Types].xml":
+                broken.writestr(name, whole.read(name))
+        broken.writestr("word/document.xml", "<inget")
+    return stream.getvalue()
+
+
+def locked() -> bytes:
+    writer = pypdf.PdfWriter(BytesIO(drawn("Hemlig")))
+    writer.encrypt("hemligt", algorithm="RC4-128")
+    stream = BytesIO()
+    writer.write(stream)
+    return stream.getvalue()
+
+
+def test_the_whole_packet_is_one_pdf(db_session, world, director, meeting, add):
+    add("Ansökan.pdf")
+    add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
+    add("Karta.png", picture())
+    add("Siffror.csv", "År;Antal\n2016;12\n".encode())
+    make.send_summons(db_session, world, meeting)
+
+    packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+
+    assert (packet.state, packet.done_papers, packet.total_papers) == (JobState.DONE, 5, 5)
+    assert (packet.tries, packet.left_out, packet.of_draft) == (1, 0, False)
+    assert packet.file_version.filename == "Handlingar 2017-02-24.pdf"
+    front, summons, *annexes = texts(packet)
+    assert packet.pages == 2 + len(annexes)
+    assert "Bilaga 2, Tjänsteskrivelse" in front
+    assert "Utkast" not in front
+    assert "Kallelse till styrelsens sammanträde" in summons
+    assert f"2 ({packet.pages})" in summons
+    expected = ["Innehållet i Ansökan.pdf", "Skrivet i Word", "", "2016;12"]
+    for number, (text, words) in enumerate(zip(annexes, expected, strict=True), 1):
+        assert words in text
+        assert f"Bilaga {number}" in text
+        assert f"{number + 2} ({packet.pages})" in text
+    outline = pypdf.PdfReader(BytesIO(documents.read_content(packet.file_version))).outline
+    assert [mark.title for mark in outline if not isinstance(mark, list)][:3] == [
+        "Innehåll",
+        "Kallelse",
+        "1. Sammanträdet öppnas",
+    ]
+
+
+def test_annexes_look_as_in_their_own_files(db_session, director, meeting, add):
+    add("Blankett.pdf", form(undrawn=True))
+    add("Karta.pdf", layered(layer("Karta", "Gata") + layer("Namn", "Boende")))
+
+    packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+
+    *_, filled_in, map_of_streets = texts(packet)
+    assert "Åsa Öberg" in filled_in
+    assert "Gata" in map_of_streets
+    assert "Boende" not in map_of_streets
+
+
+def test_what_cannot_be_shown_gets_a_page_that_says_where_it_is(
+    db_session, director, meeting, add, app
+):
+    add("Trasig.pdf", make.PDF)
+    add("Låst.pdf", locked())
+    add("Trasig.docx", broken_word())
+    add("Trasig.png", b"\x89PNG\r\n\x1a\n" + b"x" * 40)
+
+    packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+
+    assert (packet.state, packet.left_out, packet.of_draft) == (JobState.DONE, 4, True)
+    front, _, broken, closed, odd, image = texts(packet)
+    assert "Utkast. Kallelsen är inte skickad." in front
+    assert "Bilaga 1, Trasig" in broken
+    assert "skadad" in broken
+    with app.test_request_context():
+        from flask import url_for
+
+        assert url_for("meetings.annex", day=meeting.held_on, number=1) in broken
+    assert "skyddad med lösenord" in closed
+    assert "gick inte att göra om till PDF" in odd
+    assert "Bilden är skadad" in image
+
+
+def test_a_kind_that_is_not_known_and_a_file_that_is_gone_are_told(
+    db_session, director, meeting, add, app
+):
+    add("Ansökan.pdf")
+    add("Annan.pdf")
+    first, second = services.contents_of(db_session, meeting).papers
+    shutil.rmtree(app.extensions["settings"].storage_dir / first.sha256[:2])
+    from dataclasses import replace
+    from pathlib import Path
+    from tempfile import TemporaryDirectory
+
+    with TemporaryDirectory() as folder:
+        gone = making.part_of(first, meeting.held_on, Path(folder))
+        odd = replace(second, media_type="application/x-okand")
+        unknown = making.part_of(odd, meeting.held_on, Path(folder))
+        words = [pypdf.PdfReader(part.path).pages[0].extract_text() for part in (gone, unknown)]
+
+    assert gone.left_out
+    assert unknown.left_out
+    assert "kan inte läsas från lagringen" in words[0]
+    assert "Filer av det här slaget" in words[1]
+
+
+def test_progress_is_stored_as_it_goes(db_session, director, meeting, add, monkeypatch):
+    for number in range(3):
+        add(f"Bilaga {number}.pdf")
+    seen, part_of = [], making.part_of
+
+    def watched(*args):
+        with db.new_session(read_only=True) as other:
+            packet = other.scalars(select(Packet)).one()
+            seen.append((packet.state, packet.done_papers, packet.total_papers))
+        return part_of(*args)
+
+    monkeypatch.setattr(making, "part_of", watched)
+    made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+
+    assert seen == [(JobState.RUNNING, done, 4) for done in (1, 2, 3)]
+
+
+def test_an_office_file_is_made_once_and_kept_for_the_next_packet(
+    db_session, director, meeting, add, monkeypatch
+):
+    add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
+    first = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    assert db_session.scalar(select(func.count()).select_from(PdfCopy)) == 2
+
+    monkeypatch.setenv("PATH", "/finns/inte")
+    second = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+
+    assert second.state is JobState.DONE
+    assert texts(first) == texts(second)
+    assert second.file_version.document_id == first.file_version.document_id
+
+
+def test_two_who_make_the_same_copy_at_once_keep_one(db_session, app):
+    making._keep("a" * 64, "b" * 64)
+    making._keep("a" * 64, "b" * 64)
+
+    assert db_session.scalar(select(func.count()).select_from(PdfCopy)) == 1
+
+
+def test_without_libreoffice_it_waits_until_that_is_there(
+    db_session, director, meeting, add, monkeypatch, clock
+):
+    add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
+    with monkeypatch.context() as without:
+        without.setenv("PATH", "/finns/inte")
+        packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    assert packet.state is JobState.QUEUED
+    assert "LibreOffice inte är installerat" in packet.trouble
+
+    clock.move(minutes=2)
+    assert made(db_session, packet).state is JobState.DONE
+
+
+def test_an_annex_in_word_needs_libreoffice_too(
+    db_session, world, director, meeting, add, monkeypatch
+):
+    make.send_summons(db_session, world, meeting)
+    made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
+    sent = make.send_summons(db_session, world, meeting).file_version
+    db_session.add(
+        PdfCopy(source_sha256=sent.sha256, pdf_sha256=get_storage().put(drawn("Kallelse")))
+    )
+    monkeypatch.setenv("PATH", "/finns/inte")
+
+    packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+
+    assert packet.state is JobState.QUEUED
+
+
+def test_one_that_is_under_way_is_not_asked_for_twice(db_session, director, meeting, add):
+    first = services.ask(db_session, actor=director, meeting=meeting)
+
+    assert services.ask(db_session, actor=director, meeting=meeting) is first
+
+
+def test_a_killed_worker_is_followed_by_another(db_session, director, meeting, add, clock):
+    packet = services.ask(db_session, actor=director, meeting=meeting)
+    db_session.commit()
+    assert making.packets.claim_next()
+    assert not making.make_next()
+
+    clock.move(seconds=LEASE_DURATION.total_seconds() + 1)
+    assert making.make_next()
+
+    db_session.expire_all()
+    assert (packet.state, packet.tries) == (JobState.DONE, 2)
+
+
+def test_what_fails_is_tried_again_and_given_up_in_the_end(
+    db_session, director, meeting, add, clock, monkeypatch
+):
+    packet = services.ask(db_session, actor=director, meeting=meeting)
+    db_session.commit()
+
+    def broken(*_args, **_options):
+        raise RuntimeError("trasig")
+
+    monkeypatch.setattr(making, "contents_of", broken)
+    for number in range(MAX_ATTEMPTS):
+        assert making.make_next(), number
+        assert not making.make_next()
+        clock.move(seconds=RETRY_DELAY.total_seconds() + 1)
+
+    db_session.expire_all()
+    assert packet.state is JobState.FAILED
+    assert "avbröts flera gånger" in packet.failed_because
+    db_session.commit()
+    assert not making.make_next()
+
+
+def test_annexes_without_an_item_come_last(db_session, director, meeting, add):
+    add("Ansökan.pdf")
+    add_annex(
+        db_session, actor=director, meeting=meeting, item_id=None,
+        filename="Lös.pdf", content=drawn("Lös"),
+    )  # fmt: skip
+
+    chapters = services.contents_of(db_session, meeting).chapters
+
+    assert (chapters[-1].name, chapters[-1].papers[0].title) == ("Bilagor utan ärende", "Lös")
+
+
+def test_the_worker_does_it_in_its_round(app, db_session, director, meeting, add, tmp_path):
+    packet = services.ask(db_session, actor=director, meeting=meeting)
+    db_session.commit()
+
+    settings = app.extensions["settings"]
+    worker.run_round(settings, worker.create_mailer(settings))
+
+    db_session.expire_all()
+    assert packet.state is JobState.DONE
+    assert queries.newest(db_session, meeting.id, drafts=False, states={JobState.DONE}) is None

@@ -1,0 +1,94 @@
+"""The Word file with the signatures in, made once when the last one has signed (rule ATT)."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import pytest
+from docx import Document
+from sqlalchemy import func, insert, select
+from sqlalchemy.exc import DBAPIError
+
+from app.documents.files import services as documents
+from app.documents.sealing import queries as sealing
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes import services as minutes_services
+from app.meetings.signing import services
+from app.meetings.signing.models import AttestedDocument
+from app.meetings.signing.queries import attested_document
+from tests.factories import cycle
+
+
+def words(file_version):
+    document = Document(BytesIO(documents.read_content(file_version)))
+    cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
+    return "\n".join(cells)
+
+
+def test_rule_att_nothing_is_made_before_the_last_one_has_signed(db_session, world):
+    meeting, version = cycle.frozen(db_session, world)
+
+    for user in cycle.signers(world)[:2]:
+        cycle.sign(db_session, meeting, version, user)
+
+    assert attested_document(db_session, version.id) is None
+
+
+def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_session, world):
+    _, version = cycle.attested(db_session, world)
+
+    made = attested_document(db_session, version.id)
+
+    assert made.filename == "protokoll-2016-11-18-justerat.docx"
+    assert made.sha256 != version.sha256
+    text = words(made)
+    sha = " ".join(version.sha256[at : at + 8] for at in range(0, 64, 8))
+    assert text.count("Godkänt i Klubba 2016-11-21 kl. 14.00") == 3
+    assert text.count(f"SHA-256 {sha}") == 3
+    assert "Kontrollsumma" not in words(version.file_version)
+    assert "SHA-256" not in words(version.file_version)
+
+
+def test_the_sealed_pdf_of_the_document_is_asked_for_once(db_session, world):
+    _, version = cycle.attested(db_session, world)
+    made = attested_document(db_session, version.id)
+    told = minutes_services.attested_version(db_session, version)
+
+    services.make_attested_document(db_session, None, told)
+
+    asked = sealing.find_export(db_session, made.id, sealed=True)
+    assert asked.file_version_id is None
+    assert db_session.scalar(select(func.count(AttestedDocument.id))) == 1
+
+
+def test_rule_att_the_database_takes_no_document_of_a_version_that_not_all_have_signed(
+    db_session, world
+):
+    meeting, version = cycle.frozen(db_session, world)
+    cycle.sign(db_session, meeting, version, world.chair)
+    row = {"minutes_version_id": version.id, "file_version_id": version.file_version_id}
+
+    with pytest.raises(DBAPIError), db_session.begin_nested():
+        db_session.execute(insert(AttestedDocument).values(row))
+
+    assert minutes.current_version(db_session, meeting.id).id == version.id
+    assert attested_document(db_session, version.id) is None
+
+
+def test_the_register_hands_out_the_minutes_with_the_signatures_in(
+    client, sign_in, db_session, world
+):
+    meeting, version = cycle.attested(db_session, world)
+    made = attested_document(db_session, version.id)
+    sign_in(client, world.director)
+
+    case = client.get(f"/diarium/{meeting.case_id}")
+    links = [link.get("href") for link in case.tree.iter("a") if "/fil/" in link.get("href", "")]
+    link = next(link for link in links if link.endswith("/med-underskrifter"))
+
+    assert client.get(link).data == documents.read_content(made)
+    signed = client.get(link.removesuffix("/med-underskrifter")).data
+    assert signed == documents.read_content(version.file_version)
+    assert f"{made.filename} (med underskrifterna)" in case.words
+    unsigned = next(link for link in links if f"/fil/{version.file_version_id}" not in link)
+    assert client.get(f"{unsigned}/med-underskrifter").status_code == 404

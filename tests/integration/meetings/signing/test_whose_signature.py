@@ -1,0 +1,60 @@
+"""What a signer is asked to sign, and where older pages and letters lead."""
+
+from __future__ import annotations
+
+from app.meetings.minutes import services
+from app.meetings.minutes.services import changes, freezing
+from tests.factories import cycle
+from tests.factories.people import PASSWORD
+from tests.support.second_factor import enrol, strong
+
+DAY = "/sammantraden/2016-11-18"
+
+
+def test_rule_unl_a_signer_whose_page_is_older_than_the_unlocking_is_told_why(
+    db_session, world, as_user
+):
+    meeting, version = cycle.frozen(db_session, world)
+    enrol(db_session, world.chair)
+    signer, other = as_user(world.chair), as_user(world.board_users[3])
+    page = signer.get(f"{DAY}/justering")
+    services.unlock(db_session, actor=None, meeting=meeting, reason="Fel belopp i § 5")
+    data = page.form() | strong(db_session, world.chair, PASSWORD)
+
+    sent = signer.post(f"{DAY}/justering", data=data)
+
+    assert (sent.status_code, sent.location) == (303, f"{DAY}/granskning")
+    told = signer.get(sent.location).words
+    assert "Inget är sparat, för protokollet har låsts upp." in told
+    assert "Skäl: Fel belopp i § 5" in told
+    assert signer.get(f"{DAY}/justering").location == f"{DAY}/granskning"
+    assert other.get(f"{DAY}/justering").status_code == 404
+
+    again = freezing.freeze(db_session, actor=None, meeting=meeting)
+
+    old = signer.get(f"{DAY}/granskning/{version.id}")
+    assert "Det finns en nyare lydelse" in old.words
+    assert f"{DAY}/granskning/{again.id}" in old.text
+
+
+def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
+    db_session, world, as_user
+):
+    meeting = cycle.drafted(db_session, world)
+    fifth = cycle.facts(db_session, meeting).paragraphs[4]
+    chair = next(p for p in cycle.facts(db_session, meeting).attendees if p.chairs)
+    changes.recuse(
+        db_session,
+        actor=None,
+        meeting=meeting,
+        attendance_id=chair.id,
+        from_paragraph_id=fifth.id,
+        to_paragraph_id=fifth.id,
+    )
+    freezing.freeze(db_session, actor=None, meeting=meeting)
+    enrol(db_session, world.chair)
+
+    page = as_user(world.chair).get(f"{DAY}/justering").words
+
+    assert "Godkänn protokollet §§ 1–4, 6–8" in page
+    assert "ordförande, §§ 1–4, 6–8" in page

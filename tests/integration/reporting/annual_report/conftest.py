@@ -1,0 +1,54 @@
+"""An association on 2017-02-15, whose office writes the årsredovisning for 2016."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.kernel.core.errors import DomainError
+from tests.factories import cycle
+from tests.factories.people import create_world
+
+REPORT = "/aret/2016/arsredovisning"
+
+
+@pytest.fixture
+def world(db_session, clock):
+    """An association with office, board and auditor."""
+    return create_world(db_session)
+
+
+@pytest.fixture
+def director(world):
+    """The director as the one who acts."""
+    return cycle.office(world)
+
+
+@pytest.fixture
+def office(client, sign_in, world):
+    """The director's browser."""
+    sign_in(client, world.director)
+    return client
+
+
+@pytest.fixture
+def browser_of(new_client, sign_in):
+    """``browser_of(user)`` is somebody else's browser."""
+
+    def make(user):
+        made = new_client()
+        sign_in(made, user)
+        return made
+
+    return make
+
+
+@pytest.fixture
+def refusal(db_session, director):
+    """``refusal(service, document, …)`` returns the end of the code that the director is told."""
+
+    def ask(service, found, **values):
+        with pytest.raises(DomainError) as told, db_session.begin_nested():
+            service(db_session, **{"actor": director, "document_id": found.id} | values)
+        return told.value.code.removeprefix("year_document.")
+
+    return ask

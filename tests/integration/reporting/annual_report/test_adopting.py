@@ -1,0 +1,194 @@
+"""A document before the board: only an attested § adopts it, and only the file that it had."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.association.register import services as register
+from app.finance.books.domain.lines import STATE
+from app.finance.budget import queries as budgets
+from app.finance.budget import services as drafting
+from app.finance.budget.domain.plan import BudgetItem
+from app.kernel.core import clock as kernel_clock
+from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.queries.agenda import papers_of
+from app.meetings.agenda.services import agenda
+from app.meetings.calendar import queries as calendar
+from app.meetings.calendar.domain import DutyKind
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.domain import DocumentState, PaperKind
+from app.reporting.annual_report.services import adopting, sending
+from tests.factories import cycle
+from tests.factories import meetings as make_meetings
+from tests.factories import year_documents as make
+from tests.integration.reporting.annual_report.conftest import REPORT
+
+
+@pytest.fixture
+def proposal(db_session, world):
+    """A frozen årsredovisning on the agenda of a meeting of today."""
+    found = make.frozen(db_session, world)
+    make.place(db_session, world, found)
+    return found
+
+
+def annexes(session, found):
+    (meeting,) = meeting_queries.meetings_about(session, found.case_id)
+    item = meeting_queries.item_about(session, meeting_id=meeting.id, case_id=found.case_id)
+    return [one.file_version_id for one in papers_of(session, item)]
+
+
+def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, director, clock, outbox):
+    found = make.frozen(db_session, world)
+    assert "inget kommande sammanträde" in office.get(f"{REPORT}/dagordning").words
+    assert "Årsredovisning 2016: sätt upp på dagordningen" in office.get("/oversikt").words
+    meeting = make_meetings.create_meeting(db_session, world)
+    office.post(f"{REPORT}/dagordning", data=office.get(f"{REPORT}/dagordning").form())
+    assert "på dagordningen den 24 februari 2017" in office.get(REPORT).words
+    assert annexes(db_session, found) == [found.frozen_id]
+    make_meetings.send_summons(db_session, world, meeting)
+    clock.stop("2017-02-24T15:00")
+    cycle.hold(db_session, world, meeting)
+    assert found.state is DocumentState.PROPOSED
+    cycle.freeze_and_sign.__wrapped__(db_session, world, meeting)
+    assert (found.state, found.adopted_on) == (DocumentState.ADOPTED, date(2017, 2, 24))
+    asked = [one for one in outbox() if one.heading == "Skriv under: Årsredovisning 2016"]
+    assert len(asked) == 5
+    assert f"{REPORT}/skriv-under" in asked[0].body
+    make.decide(db_session, found, ["återremittera ärendet"])
+    assert found.state is DocumentState.ADOPTED
+    assert not adopting.returns_itself(db_session, found.case_id)
+
+
+def test_a_referral_back_reopens_it(office, browser_of, db_session, world, proposal):
+    make.decide(db_session, proposal, ["återremittera ärendet för att rätta not 2"])
+    assert (proposal.state, proposal.meeting_on) == (DocumentState.DRAFTING, None)
+    assert adopting.returns_itself(db_session, proposal.case_id)
+    why = "Styrelsen beslutade i § 7 den 15 februari 2017 att återremittera ärendet för att rätta"
+    assert why in office.get(proposal.path).words
+    assert why in browser_of(world.chair).get(proposal.path).words
+    assert "Årsredovisning 2016: gör klart och lås igen" in office.get("/oversikt").words
+
+
+def test_a_tabled_one_waits_for_the_next_meeting(db_session, world, director, proposal):
+    make.decide(db_session, proposal, ["bordlägga ärendet till nästa sammanträde"])
+    assert [one.heading for one in adopting.waiting(db_session)] == ["Årsredovisning 2016"]
+    later = make_meetings.create_meeting(db_session, world)
+    assert adopting.call_up(db_session, director, proposal.case_id, later.id)
+    assert not adopting.call_up(db_session, director, proposal.case_id, later.id)
+    make.decide(db_session, proposal)  # of the earlier day
+    make.decide(db_session, proposal, meeting_on=later.held_on, body_name="LSG")
+    assert (proposal.state, proposal.meeting_on) == (DocumentState.PROPOSED, later.held_on)
+
+
+def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposal, refusal):
+    at = {"actor": director, "document_id": proposal.id}
+    (meeting,) = meeting_queries.meetings_about(db_session, proposal.case_id)
+    adopting.reopen(db_session, **at)
+    adopting.freeze(db_session, **at)
+    adopting.place(db_session, **at, meeting_id=meeting.id)
+    assert (proposal.frozen.number, annexes(db_session, proposal)) == (2, [proposal.frozen_id])
+    register.matter_moved(db_session, proposal.case_id, date(2017, 3, 1))
+    assert proposal.meeting_on == date(2017, 3, 1)
+    item = meeting_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
+    agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
+    register.matter_moved(db_session, proposal.case_id, date(2017, 3, 2))
+    assert proposal.meeting_on is None
+    assert refusal(adopting.place, proposal, meeting_id=999) == "no_meeting"
+    assert refusal(adopting.state_decision, proposal, adopts=True) == "no_paragraph"
+
+
+@pytest.mark.parametrize(("said", "state"), [("yes", "Fastställd"), ("no", "Utkast")])
+def test_rule_dec_a_paragraph_in_other_words_is_read_by_the_office(
+    office, db_session, proposal, said, state
+):
+    make.decide(db_session, proposal, ["fastställa årsredovisningen med ändring av not 2"])
+    assert "Ange vad styrelsen beslutade" in office.get(REPORT).words
+    assert "med ändring av not 2" in office.get(f"{REPORT}/beslut").words
+    form = office.get(f"{REPORT}/beslut").form() | {"adopts": said}
+    earlier = form | {"version": proposal.frozen_id + 1}
+    assert (
+        "Inget är gjort"
+        in office.post(f"{REPORT}/beslut", data=earlier, follow_redirects=True).words
+    )
+    office.post(f"{REPORT}/beslut", data=form)
+    assert f"Årsredovisning 2016 {state}" in office.get(REPORT).words
+
+
+def test_rule_dec_a_version_that_the_board_never_had_is_not_adopted_by_itself(
+    db_session, director, proposal, clock
+):
+    held_on = kernel_clock.today()
+    clock.move(days=1)
+    adopting.reopen(db_session, actor=director, document_id=proposal.id)
+    adopting.freeze(db_session, actor=director, document_id=proposal.id)
+    make.decide(db_session, proposal, meeting_on=held_on)
+    assert (proposal.state, proposal.paragraph_label) == (DocumentState.PROPOSED, "§ 7")
+
+
+def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
+    office, db_session, world, director
+):
+    row = drafting.begin(db_session, actor=director, year=2018)
+    amounts = {BudgetItem(STATE): (100_000_000,) * 3}
+    version = drafting.locked(db_session, 2018).version_id
+    drafting.write(db_session, actor=director, row=row, version=version, amounts=amounts)
+    found = make.written(db_session, world, PaperKind.PLAN, 2018)
+    at = {"actor": director, "document_id": found.id}
+    adopting.freeze(db_session, **at)
+    assert row.held
+    adopting.reopen(db_session, **at)
+    assert not row.held
+    adopting.freeze(db_session, **at)
+    assert "Siffrorna har ändrats" not in office.get(found.path).words
+    make.place(db_session, world, found)
+    make.decide(db_session, found)
+    assert budgets.plan(db_session, 2018).adopted
+    assert calendar.duty_row(db_session, 2017, DutyKind.BUDGET) is not None
+    page = office.get(found.path).words
+    assert "PDF för arkivet" in page
+    assert "Skicka till medlemmarna" in page
+
+
+def test_a_delarsrapport_is_frozen_adopted_and_sent(
+    office, db_session, world, director, outbox, clock, sign_in
+):
+    make.book(db_session, world, 2016)
+    make.book(db_session, world, 2017, month=1, equity=300_000)
+    found = make.written(db_session, world, PaperKind.INTERIM, 2017)
+    clock.stop("2017-04-10T12:00")
+    make.book(db_session, world, 2017, month=3, equity=300_000)
+    sign_in(office, world.director)
+    assert "till och med den 31 januari 2017. Nyare" in office.get(found.path).words
+    assert office.post(f"{found.path}/period", data={"until": "2017-02-28"}).status_code == 404
+    office.post(f"{found.path}/period", data={"until": "2017-03-31"})
+    assert "jan–mar 2017" in office.get(f"{found.path}/text").words
+    office.post(f"{found.path}/period", data={"until": "2017-01-31"})
+    adopting.freeze(db_session, actor=director, document_id=found.id)
+    make.place(db_session, world, found)
+    make.decide(db_session, found)
+    assert found.final.data["underrubrik"] == "1 januari–31 januari 2017"
+    assert (found.final.data["underskrifter"], queries.awaited(db_session, found)) == ([], [])
+    to = [sending.Recipient("Revisorn", "revisor@example.org")]
+    sending.send(db_session, actor=director, document_id=found.id, recipients=to)
+    assert "Dokumentet är fastställt och skickat." in office.get(found.path).words
+    assert outbox()[-1].attachments[0]["filename"] == "Delårsrapport 2017.docx"
+
+
+def test_a_file_that_is_exchanged_after_the_kallelse_says_so_and_the_board_is_told(
+    db_session, world, director, proposal, outbox
+):
+    at = {"actor": director, "document_id": proposal.id}
+    (meeting,) = meeting_queries.meetings_about(db_session, proposal.case_id)
+    meeting.state = MeetingState.SUMMONED
+    adopting.reopen(db_session, **at)
+    adopting.freeze(db_session, **at)
+    item = meeting_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
+    ask = {"item_id": item.id, "file_version_id": proposal.frozen_id}
+    title = meeting_queries.annex_of_document(db_session, **ask).title
+    assert title == "Årsredovisning 2016 (version 2, utbytt den 15 februari 2017)"
+    told = {one.recipient for one in outbox() if one.heading == "Ny version: Årsredovisning 2016"}
+    assert world.chair.email in told

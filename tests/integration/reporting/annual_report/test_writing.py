@@ -1,0 +1,201 @@
+"""Writing a document of the year, and what stops it from being frozen."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import pytest
+from docx import Document
+
+from app.kernel.database import audit_log
+from app.reporting.annual_report import queries, services
+from app.reporting.annual_report.domain import DocumentState, PaperKind
+from app.reporting.annual_report.services import adopting, writing
+from tests.factories import year_documents as make
+from tests.integration.reporting.annual_report.conftest import REPORT
+
+JSON = {"Accept": "application/json"}
+
+
+def address(found, key):
+    return f"{found.path}/avsnitt/{next(one.id for one in found.sections if one.key == key)}"
+
+
+def printed(answer):
+    body = Document(BytesIO(answer.data)).element.body
+    words = "".join(node.text or "" for node in body.iter() if node.tag.endswith("}t"))
+    return " ".join(words.split())
+
+
+def test_a_document_is_begun_once_and_a_draft_is_the_offices_own(office, browser_of, world):
+    assert "Årsredovisning 2016 Inte påbörjad" in office.get("/aret/dokument").words
+    assert "de vanliga rubrikerna" in office.get(REPORT).words
+    assert office.post(REPORT).status_code == office.post(REPORT).status_code == 303
+    page = office.get(REPORT)
+    assert page.words.count("började på årsredovisning 2016") == 1
+    assert "Förväntad utveckling: Texten saknas." in page.words
+    assert "för tidigt" in office.post("/aret/2018/arsredovisning").words
+    chair = browser_of(world.chair)
+    assert "Dokumentet är inte klart" in chair.get(REPORT).words
+    for answer in (chair.get(f"{REPORT}/text"), chair.post("/aret/2017/delarsrapport")):
+        assert answer.status_code == 403
+    assert "All text" in office.get(f"{REPORT}/ta-bort").words
+    office.post(f"{REPORT}/ta-bort")
+    assert "Börja skriva" in office.get(REPORT).words
+
+
+def test_a_section_saves_itself_and_tells_of_fields_and_typed_figures(office, db_session, world):
+    make.book(db_session, world)
+    found = make.written(db_session, world)
+    here = address(found, "events")
+    form = office.get(here).form()
+    text = "Resultatet blev {{ Resultat }}, {{resultt}} eller 99 000 kr."
+    told = office.post(here, data=form | {"text": text}, headers=JSON).json["told"]
+    assert told["wrong"] == "Fältet {{resultt}} finns inte. Menar du {{resultat}}?"
+    assert told["typed"].startswith("Skrivet för hand: 99 000 kr.")
+    assert "Resultatet blev 100 000 kr" in office.get(here).words
+    assert "Rätta ett fält" in office.get(REPORT).words
+    assert "{{resultt}} finns inte" in office.post(f"{REPORT}/las").words
+
+    late = office.post(here, data=form | {"text": "Min text"})
+    assert late.status_code == 409
+    assert "Resultatet blev" in late.words
+    form = office.get(here).form()
+    kept = office.post(here, data=form | {"heading": "", "text": "Ny"}, headers=JSON).json
+    assert [one["name"] for one in kept["wrong"]] == ["heading"]
+    assert office.get(here).value("text") == "Ny"
+
+
+def test_the_log_has_one_row_for_a_sitting_and_keeps_a_text_that_is_lost(db_session, world):
+    found = make.written(db_session, world)
+    for text in ("En lång", "En lång och god text", "Kort"):
+        make.write(db_session, world, found, "foreword", text)
+    rows = audit_log.list_entries(db_session, found.sections[0])
+    assert [row.details["replaced"] for row in rows] == [
+        [["Text", "En lång och god text"]],
+        [["Text", ""]],
+    ]
+
+
+def test_own_sections_are_added_moved_and_removed(office, db_session, world, refusal):
+    found = make.written(db_session, world)
+    first = found.sections[0].id
+    open_elsewhere = office.get(address(found, "foreword")).form()
+    new = {"heading": "Goda exempel", "after_id": first, "level": "1"}
+    own = office.post(f"{REPORT}/avsnitt/nytt", data=new).location
+    assert "nyss sparat samma" in office.post(f"{REPORT}/avsnitt/nytt", data=new).words
+    office.post(own, data=office.get(own).form() | {"text": "Ett exempel.", "do": "save"})
+    office.post(f"{REPORT}/ordning", data={"do": f"down:{first}"})
+    saved = office.post(address(found, "foreword"), data=open_elsewhere | {"text": "Förord."})
+    assert saved.status_code == 303
+    assert "Goda exempel Ett exempel. Ordföranden har ordet" in office.get(f"{REPORT}/text").words
+    stale = office.post(f"{REPORT}/ordning", data={"order": f"{first}"}, headers=JSON)
+    assert stale.status_code == 422
+    assert "Goda exempel" in office.get(f"{own}/ta-bort").heading
+    office.post(f"{own}/ta-bort")
+    assert "Så här stod det innan Text Ett exempel." in office.get(REPORT).words
+    assert refusal(writing.remove_section, found, section_id=first) == "usual_section"
+    assert refusal(writing.add_section, found, heading=" ", level=1, after_id=first) == "no_heading"
+
+
+def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_session, world):
+    make.written(db_session, world, year=2015)
+    office.post(
+        "/aret/2015/arsredovisning/bilagor", data={"annexes": ["social", "indicators", "scorecard"]}
+    )
+    assert "Texten från 2015 följer med" in office.get(REPORT).words
+    office.post(REPORT)
+    found = queries.find(db_session, PaperKind.ANNUAL, 2016)
+    page = office.get(REPORT).words
+    assert page.count("Från 2015") == 9
+    assert "Tomma bilagor kommer inte med: Indikatorrapport, Socialt bokslut och Styrkort." in page
+    here = address(found, "events")
+    assert "Om händelser av väsentlig betydelse 2016." in office.get(here).words
+    office.post(here, data=office.get(here).form() | {"do": "save"})
+    assert office.get(REPORT).words.count("Från 2015") == 9
+    onward = office.post(here, data=office.get(here).form() | {"do": "next"})
+    assert onward.location == address(found, "governance")
+    assert office.get(REPORT).words.count("Från 2015") == 8
+    office.post(f"{REPORT}/bilagor", data=office.get(f"{REPORT}/bilagor").form() | {"annexes": []})
+    assert "Inga bilagor är valda" in office.get(REPORT).words
+
+
+def test_rule_add_nothing_is_frozen_without_books(db_session, world, refusal):
+    assert refusal(adopting.freeze, make.written(db_session, world)) == "flawed"
+
+
+def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
+    office, db_session, world, clock, refusal, sign_in
+):
+    make.signed(db_session, world)
+    clock.stop("2018-02-15T12:00")
+    make.book(db_session, world, costs=950_000)
+    make.book(db_session, world, 2017, equity=250_000)
+    found = make.written(db_session, world, year=2017)
+    sign_in(office, world.director)
+    page = office.get(f"{found.path}/avvikelser")
+    assert "950 000" in page.words
+    for text in ("Fel.", "", "En faktura för {{ar}} kom sent."):
+        form = office.get(f"{found.path}/avvikelser").form()
+        office.post(f"{found.path}/avvikelser", data=form | {"text": text})
+    older = office.post(f"{found.path}/avvikelser", data=page.form() | {"text": "Annat."})
+    assert "”Förklaring” har ändrats till ”En faktura" in older.words
+    assert "En faktura för 2017 kom sent." in printed(office.get(f"{found.path}/dokument.docx"))
+    assert refusal(writing.explain, found, key="annan", text="Nej") == "check_gone"
+
+
+def test_rule_gdpr_a_personnummer_is_not_frozen_without_a_reason(office, db_session, world):
+    make.book(db_session, world)
+    found = make.written(db_session, world)
+    make.write(db_session, world, found, "events", "Hon, 121212-1212, fick arbete.")
+    refused = office.post(f"{REPORT}/las")
+    assert refused.status_code == 422
+    (link,) = [a for a in refused.tree.iter("a") if "121212-…" in "".join(a.itertext())]
+    assert "121212-… ser ut som ett personnummer" in office.get(link.get("href")).words
+    assert (
+        office.post(f"{REPORT}/las", data={"release_reason": "Ett testnummer"}).status_code == 303
+    )
+
+
+@pytest.mark.both_databases
+def test_what_is_frozen_stands_until_it_is_reopened(office, browser_of, db_session, world, refusal):
+    found = make.frozen(db_session, world)
+    auditor = browser_of(world.auditor)
+    before = auditor.get(f"{REPORT}/dokument.docx")
+    assert "Resultatet blev 100 000 kr." in printed(before)
+    assert "Bo Almqvist" in printed(before)
+    assert "Siffrorna har ändrats" not in office.get(REPORT).words
+    assert auditor.get(f"{REPORT}/tabeller.xlsx").data.startswith(b"PK")
+    here = address(found, "events")
+    assert office.get(here).location == REPORT
+    late = office.post(here, data={"heading": "Händelser", "text": "Min sena text", "version": 3})
+    assert (late.status_code, late.value("text")) == (422, "Min sena text")
+
+    make.book(db_session, world, costs=950_000)
+    assert "Resultaträkning" in office.get(REPORT).words.partition("Siffrorna har ändrats")[2]
+    assert auditor.get(f"{REPORT}/dokument.docx").data == before.data
+    assert "Resultatet blev 100 000 kr." in auditor.get(f"{REPORT}/text").words
+    assert "blir ett utkast" in office.get(f"{REPORT}/las-upp").words
+    office.post(f"{REPORT}/las-upp")
+    assert "Resultatet blev 50 000 kr." in office.get(f"{REPORT}/text").words
+    assert refusal(writing.discard, found) == "has_case"
+    assert refusal(adopting.reopen, found) == "not_proposed"
+    assert found.state is DocumentState.DRAFTING
+
+
+def test_two_people_at_the_same_moment_begin_one_document(db_session, director, monkeypatch):
+    which = {"actor": director, "kind": PaperKind.ANNUAL, "year": 2016}
+    first = writing.begin(db_session, **which)
+    seen = iter([None, first])  # the second one looked before the first had saved
+    monkeypatch.setattr(queries, "find", lambda *_: next(seen))
+
+    assert writing.begin(db_session, **which) is first
+    assert len(audit_log.list_entries(db_session, first)) == 1
+
+
+def test_the_members_get_no_plan_that_is_unfinished_or_adopted(db_session, director):
+    found = writing.begin(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
+    assert services.plan_for_members(db_session, 2017) is None
+    found.state = DocumentState.ADOPTED
+    with db_session.no_autoflush:
+        assert services.plan_for_members(db_session, 2017) is None

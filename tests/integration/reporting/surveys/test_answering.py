@@ -1,0 +1,207 @@
+"""Answering by a link, and what is left of it."""
+
+import logging
+import re
+from copy import deepcopy
+from datetime import date
+
+import pytest
+from sqlalchemy import MetaData, select
+
+from app.funding.figures.domain import Gender
+from app.kernel.core.actor import Role
+from app.kernel.database import db
+from app.reporting.surveys import queries, services
+from tests.factories import surveys
+from tests.factories.surveys import FIRST, YES_OR_NO
+
+
+def answer(browser, link, page=None, **chosen):
+    page = page or browser.get(f"/svara/{link.code}")
+    data = page.form() | (chosen or {FIRST.key: "5", YES_OR_NO.key: "1", "kon": "women"})
+    return browser.post(page.request.full_path, data=data, without_token=True)
+
+
+def everything(session):
+    """Read every row of every table that the database itself says that it has."""
+    tables = MetaData()
+    tables.reflect(session.connection())
+    return {
+        name: sorted((dict(row._mapping) for row in session.execute(select(table))), key=repr)
+        for name, table in tables.tables.items()
+    }
+
+
+@pytest.mark.both_databases
+@pytest.mark.filterwarnings("ignore:(Skipped unsupported reflection|Did not recognize type)")
+def test_rule_anon_an_answer_changes_nothing_in_the_database_but_counts(
+    db_session, link, new_client, sign_in, clock, caplog, app
+):
+    stranger, member = new_client(), new_client()
+    sign_in(member, Role.REGULAR)
+    db_session.commit()
+    before, files = everything(db_session), set(app.extensions["settings"].storage_dir.rglob("*"))
+    clock.move(minutes=20)  # long enough for a login's use to be noted
+    caplog.clear()
+
+    with caplog.at_level(logging.DEBUG, logger="app"):
+        for browser in (stranger, member):
+            page = browser.get(f"/svara/{link.code}")
+            for fetched in re.findall(r'"(/static/[^"]+)"', page.text):
+                assert browser.get(fetched).status_code == 200
+            sent = answer(browser, link, page)
+            thanks = browser.get(sent.location)
+            assert thanks.heading == "Tack för dina svar!"
+            assert not any("Set-Cookie" in one.headers for one in (page, sent, thanks))
+
+    after, wanted = everything(db_session), deepcopy(before)
+    (row,) = wanted["survey_invitation"]
+    women = row["counts"]["women"]
+    women["sheets"][0] = women[FIRST.key][5] = women[YES_OR_NO.key][1] = 2
+    row["marks"] = after["survey_invitation"][0]["marks"]
+    assert after == wanted
+    assert [len(one) for one in row["marks"].split()] == [12, 12]
+    assert not [one for one in caplog.records if one.name.startswith("app")]
+    assert set(app.extensions["settings"].storage_dir.rglob("*")) == files
+
+
+def test_rule_anon_nothing_is_shown_until_it_closes_and_it_never_opens_again(
+    db_session, client, director, link, new_client
+):
+    survey, own = surveys.survey_page(link), surveys.page_of(link)
+    pages = ["/oversikt", "/enkater", survey, f"{survey}/steg/stang", own, f"{own}/bunt/ny"]
+    pages += ["/indikatorer/2017", f"/svara/{link.code}"]
+    before = [client.get(one).words for one in pages]
+    assert not [one for one in before if "Sidan finns inte" in one]
+
+    answer(new_client(), link)
+
+    assert [client.get(one).words for one in pages] == before
+    assert queries.counted(db_session, 2017) == queries.counted_years(db_session) == []
+    assert surveys.closed(db_session, director, link).answers(FIRST) == [0, 0, 0, 0, 0, 1]
+    assert link.marks == ""
+    client.post(f"{survey}/steg/oppna")
+    assert link.survey.state == "closed"
+
+
+def test_a_double_tap_counts_once_and_the_next_person_counts_too(
+    db_session, director, link, new_client
+):
+    tablet = new_client()
+    page = tablet.get(f"/svara/{link.code.upper()}.")
+
+    answer(tablet, link, page)
+    assert "De räknas en gång" in tablet.get(answer(tablet, link, page).location).words
+    answer(tablet, link)
+
+    assert surveys.closed(db_session, director, link).sheets(Gender.WOMEN) == 2
+
+
+def test_questions_may_be_skipped_but_not_all_of_them(db_session, director, link, new_client):
+    phone = new_client()
+
+    nothing = answer(phone, link, **{FIRST.key: "6", YES_OR_NO.key: "", "kon": "men"})
+    answer(phone, link, **{FIRST.key: "0", YES_OR_NO.key: "-1", "3.staff": "1", "kon": "all"})
+
+    assert (nothing.status_code, "minst en fråga" in nothing.words) == (422, True)
+    found = surveys.closed(db_session, director, link)
+    assert (found.sheets(), found.sheets(Gender.NOT_STATED)) == (1, 1)
+    assert (found.answers(FIRST), found.answers(YES_OR_NO)) == ([1, 0, 0, 0, 0, 0], [0, 0])
+
+
+def test_a_link_says_when_it_takes_no_answers(
+    db_session, client, director, link, new_client, clock
+):
+    phone, draft = new_client(), surveys.drafted(db_session, director, 2018)
+    link.survey.last_day = date(2017, 2, 15)
+    page = phone.get(f"/svara/{link.code}")
+    assert "har inte öppnat" in phone.get(f"/svara/{draft.code}").words
+    assert "felskriven" in phone.get("/svara/finnsinte").words
+    assert phone.post(f"/svara/{draft.code}%20", without_token=True).status_code == 409
+    assert "Stäng eller förläng" not in client.get("/oversikt").words
+
+    clock.stop("2017-02-16T00:01")
+    assert "kom inte med" in answer(phone, link, page).words
+    assert "är stängd" in phone.get(f"/svara/{link.code}").words
+    assert [one.id for one in queries.overdue(db_session)] == [link.survey_id]
+
+    link.survey.last_day = None
+    db_session.flush()
+    surveys.closed(db_session, director, link)
+    assert answer(phone, link, page).status_code == 409
+    assert queries.counted(db_session, 2017)[0].links[0].sheets() == 0
+
+
+def test_a_link_that_is_added_to_an_open_survey_counts_by_itself(
+    db_session, director, link, new_client
+):
+    staff = services.invite(db_session, actor=director, survey=link.survey, group="staff")
+    phone = new_client()
+
+    assert "kvinna" not in phone.get(f"/svara/{staff.code}").words
+    answer(phone, staff, **{"3.staff": "4", "kon": "men"})
+
+    assert surveys.closed(db_session, director, staff).sheets(Gender.ALL) == 1
+
+
+def test_a_translation_is_read_from_the_right_with_swedish_where_it_lacks(client, link, new_client):
+    address = f"{surveys.survey_page(link)}/sprak"
+    assert "Tigrinja" in client.get(address).words
+    page = client.get(f"{address}?sprak=ar")
+    names = {one.text.strip(): one.get("for") for one in page.tree.iter("label")}
+    typed = page.form() | {names[FIRST.text]: "سؤال <b>", names["Tack för dina svar!"]: "شكرا"}
+    client.post(f"{address}?sprak=ar", data=typed)
+
+    phone = new_client()
+    shown = phone.get(f"/svara/{link.code}?sprak=ar")
+
+    assert (shown.tree.get("lang"), shown.tree.get("dir")) == ("ar", "rtl")
+    assert "1. سؤال <b>" in shown.words
+    assert '<span lang="sv" dir="ltr">Alltid</span>' in shown.text
+    assert phone.get(answer(phone, link, shown).location).heading == "شكرا"
+    assert "Arabiska , 2 av" in client.get(surveys.survey_page(link)).words
+    assert client.post(f"{address}?sprak=ar", data=typed).status_code == 303  # the same again
+    client.post(f"{address}?sprak=ar", data=page.form() | {names["Alltid"]: "دائما"})
+    assert sorted(link.survey.translations["ar"].values()) == ["دائما", "سؤال <b>", "شكرا"]
+    stale = client.post(f"{address}?sprak=ar", data=page.form() | {"version": 1})
+    assert (stale.status_code, stale.value(names[FIRST.text])) == (409, "سؤال <b>")
+    client.post(f"{address}?sprak=ar", data=page.form() | {"version": link.survey.version_id})
+    assert link.survey.translations == {}
+
+
+@pytest.mark.both_databases
+def test_a_trial_is_thrown_away_and_its_forms_count_nowhere(
+    db_session, client, director, link, new_client
+):
+    phone, home = new_client(), surveys.survey_page(link)
+    wrong = services.invite(
+        db_session, actor=director, survey=link.survey, group="ongoing", name="Fel"
+    )
+    answer(phone, wrong)
+    page = phone.get(f"/svara/{wrong.code}")
+
+    client.post(f"{surveys.page_of(wrong)}/ta-bort")
+    right = services.invite(
+        db_session, actor=director, survey=link.survey, group="ongoing", name="Rätt"
+    )
+    assert answer(phone, wrong, page).heading == "Vi hittar inte enkäten"
+    assert surveys.closed(db_session, director, right).sheets() == 0
+    assert "är stängd" in client.post(f"{surveys.page_of(right)}/ta-bort").words
+
+    assert "alla svar" in client.get(f"{home}/ta-bort").words
+    client.post(f"{home}/ta-bort")
+    assert queries.counted_years(db_session) == []
+
+
+@pytest.mark.both_databases
+def test_rule_anon_the_closing_leaves_no_earlier_counts_in_sqlites_files(
+    app, db_session, client, link, new_client
+):
+    answer(new_client(), link)
+    answer(new_client(), link)
+
+    assert client.post(f"{surveys.survey_page(link)}/steg/stang").status_code == 303
+
+    if file := db.sqlite_path(app.extensions["engine"]):
+        kept = b"".join(one.read_bytes() for one in file.parent.glob(f"{file.name}*"))
+        assert (b'"sheets": [2]' in kept, b'"sheets": [1]' in kept) == (True, False)

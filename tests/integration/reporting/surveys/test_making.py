@@ -1,0 +1,253 @@
+"""Making a survey, and who reaches its links."""
+
+from dataclasses import replace
+from datetime import date
+from functools import partial
+
+import pytest
+import segno
+
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.settings import absolute_url
+from app.kernel.database import audit_log
+from app.reporting.surveys import queries, services
+from app.reporting.surveys.domain import SurveyEvent, catalogue
+from app.reporting.surveys.services import answering, designing
+from tests.factories import surveys
+from tests.factories.reports import create_initiative
+from tests.factories.surveys import FIRST, page_of, survey_page
+from tests.support import people
+
+
+def send(client, address, **typed):
+    page = client.get(address)
+    form = page.form() if "/fraga/" not in address else _question_form(page)
+    return client.post(address, data=form | typed, follow_redirects=True)
+
+
+def _question_form(page):
+    return {name: page.value(name) for name in ("version", "text", "indicator")} | {
+        "scale": "often"
+    }
+
+
+def links(survey):
+    return [(one.group, one.name) for one in survey.invitations]
+
+
+def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session, client, director):
+    create_initiative(db_session, director, "Vägen vidare", year=2016)
+    create_initiative(db_session, director, "Nya steg", year=2018)
+    assert "ingen enkät ännu" in client.get("/enkater").words
+
+    page = send(client, "/enkater/ny")
+    (first,) = queries.every(db_session)
+    assert first.questions == [*catalogue.QUESTIONS, *catalogue.SUGGESTED]
+    assert links(first)[:3] == [
+        ("ongoing", "Vägen vidare"),
+        ("ended", "Vägen vidare"),
+        ("staff", ""),
+    ]
+    assert "bilaga 4" in client.get(f"{page.request.path}/grupp/staff").words
+    assert "finns redan en enkät" in send(client, "/enkater/ny").words
+
+    send(client, f"{page.request.path}/grupp/referrers/fraga/ny", text="Fick du svar?")
+    send(client, f"{page.request.path}/uppgifter", intro="Hej!", last_day="1 mars 2017")
+    send(client, "/enkater/ny", start=first.id, year="2018", title="Nästa")
+    second = queries.every(db_session)[0]
+    assert (second.questions, second.intro, second.last_day) == (first.questions, "Hej!", None)
+    assert (links(second)[0], links(second)[-1]) == (("ongoing", "Nya steg"), ("referrers", ""))
+    assert not {one.code for one in first.invitations} & {one.code for one in second.invitations}
+    copied = client.get(f"/enkater/2018/{second.id}/grupp/ongoing/fraga/{FIRST.key}")
+    assert "ställdes också 2017" in copied.words
+    taken = send(client, f"{page.request.path}/uppgifter", year="2018", title="Nästa")
+    assert "finns redan en enkät" in taken.words
+    send(client, f"{page.request.path}/uppgifter")
+    assert [one.action for one in audit_log.list_entries(db_session, first)].count(
+        "survey.described"
+    ) == 1
+
+
+def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, client, director):
+    page = send(client, "/enkater/ny", start="empty", title="Frukostmöten")
+    home, (survey,) = page.request.path, queries.every(db_session)
+    assert "behöver minst en länk" in page.words
+    assert client.post(f"{home}/steg/oppna").status_code == 422
+    assert "finns redan en grupp" in send(client, f"{home}/grupp/ny/andra", name="personal").words
+
+    group = send(client, f"{home}/grupp/ny/andra", name="Arbetsgivare").request.path
+    new = f"{group}/fraga/ny"
+    assert "Välj Egna" in send(client, new, text="Mat?", answers="Dålig\nGod").words
+    send(client, new, text="Mat?", scale="own", answers="Dålig\r\n\r\n God ")
+    send(client, new, text="Kommer du igen?", scale="yes", indicator="10")
+    food, again = survey.questions
+    assert (food.answers, food.positive, again.indicator) == (("Dålig", "God"), 1, 10)
+    client.post(f"{group}/ordning", data={"do": f"up:{again.key}"})
+    assert survey.questions == [again, food]
+    client.post(f"{group}/ordning", data={"order": f"{food.key},{again.key}"})
+    assert "1. Mat? Dålig God" in client.get(f"{group}/prova").words
+
+    assert "Remittenter och Styrelse har inga frågor" in client.get(f"{home}/steg/oppna").words
+    assert "Enkäten är öppen" in send(client, f"{home}/steg/oppna").words
+    assert "går inte längre" in send(client, new, text="En till?").words
+    assert (survey.questions, links(survey)) == ([food, again], [(food.group, "")])
+
+
+def test_a_reworded_question_is_not_called_national_and_can_be_put_back(
+    db_session, client, director
+):
+    link = surveys.drafted(db_session, director)
+    address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
+    stale = _question_form(client.get(address))
+    assert "Ändrad av förbundet" not in send(client, address).words
+
+    assert "Hjälper det? Ändrad av förbundet" in send(client, address, text="Hjälper det?").words
+    assert client.post(address, data=stale | {"text": "Är det bra?"}).status_code == 409
+    client.post(address, data={"do": "national"})
+    assert link.survey.questions[0] == FIRST
+
+    assert (
+        "som inte är med"
+        in client.post(address, data={"do": "remove"}, follow_redirects=True).words
+    )
+    assert FIRST not in link.survey.questions
+    client.post(address, data={"do": "national"})
+    assert link.survey.questions[-1] == FIRST
+
+
+@pytest.mark.both_databases
+def test_links_groups_and_the_draft_itself_can_be_removed(db_session, client, director):
+    link = surveys.drafted(db_session, director)
+    survey, home = link.survey, survey_page(link)
+    assert "har redan den länken" in send(client, f"{home}/lank/ny", group="ongoing").words
+    running = create_initiative(db_session, director)
+    both = send(client, f"{home}/lank/ny", group="staff", name="Boden", initiative_id=running.id)
+    assert "antingen en insats eller" in both.words
+    send(client, f"{home}/lank/ny", group="staff", name="Boden", asked="12")
+    assert (links(survey)[1], survey.invitations[1].asked) == (("staff", "Boden"), 12)
+
+    assert (
+        "pågående har frågor men ingen länk"
+        in client.post(f"{page_of(link)}/ta-bort", follow_redirects=True).words
+    )
+    client.post(f"{home}/grupp/staff/andra", data={"do": "remove"})
+    assert (links(survey), len(survey.questions)) == ([], 30)
+    assert send(client, f"{home}/grupp/ny/andra", name="Personal").request.path.endswith("/staff")
+    send(client, f"{home}/grupp/staff/andra", name="Medarbetare", asks_gender="y")
+    assert survey.groups["staff"].asks_gender
+    with pytest.raises(DomainError, match="group_unasked"):
+        services.invite(db_session, actor=director, survey=survey, group="staff")
+
+    send(client, f"{home}/ta-bort")
+    assert client.get(home).status_code == 404
+
+
+def test_what_somebody_else_has_just_removed_is_not_found(db_session, director, link):
+    other = surveys.drafted(db_session, director, 2018)
+    counts = {"men": {"sheets": [2], FIRST.key: [0, 0, 0, 0, 1, 1]}}
+    bundle = answering.add_bundle(db_session, actor=director, link=link, counts=counts)
+    db_session.commit()
+
+    for row, remove in (
+        (bundle, partial(answering.remove_bundle, bundle=bundle)),
+        (other, partial(services.remove_link, link=other)),
+    ):
+        db_session.execute(row.__table__.delete().where(row.__table__.c.id == row.id))
+        with pytest.raises(NotFound):
+            remove(db_session, actor=director)
+
+
+def test_a_national_question_that_is_pasted_from_word_is_still_national(
+    db_session, client, director
+):
+    link = surveys.drafted(db_session, director)
+    address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
+    points = "\n".join(f"•\t{one}".replace(" ", "\u00a0") for one in FIRST.answers)
+
+    page = send(
+        client, address, text=FIRST.text.replace(" ", "\u202f"), scale="own", answers=points
+    )
+
+    assert link.survey.questions[0] == FIRST
+    assert "Nyckeltalet räknar ”För det mesta” och ”Alltid”." in page.words
+
+
+def test_those_who_do_not_know_are_never_counted_as_the_best_answer(db_session, client, director):
+    link = surveys.drafted(db_session, director)
+    address = f"{survey_page(link)}/grupp/staff/fraga/ny"
+    typed = {"text": "Hur var det?", "scale": "own", "answers": "Dåligt\nBra\nVet ej."}
+
+    assert "”Vet ej.” är varken bra eller dåligt" in send(client, address, **typed).words
+    assert "Den har inget nyckeltal" in send(client, address, positive="0", **typed).words
+
+
+@pytest.mark.parametrize("answers", ["Ja\nDelvis\nNej", "Mycket bra\nBra\nDåligt\nMycket dåligt"])
+def test_the_best_answer_first_is_refused_unless_it_is_meant(db_session, client, director, answers):
+    address = f"{survey_page(surveys.drafted(db_session, director))}/grupp/staff/fraga/ny"
+    typed = {"text": "Har du ont?", "scale": "own", "answers": answers}
+
+    assert "Ordningen är rätt" in send(client, address, **typed).words
+    assert "Frågan är sparad" in send(client, address, in_order="y", **typed).words
+
+
+def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(
+    db_session, client, director, link
+):
+    address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
+    assert address in client.get(f"{survey_page(link)}/grupp/ongoing").text
+
+    form = client.get(address).form() | {"positive": "3"}
+    reworded = client.post(address, data=form | {"text": "Annat?", "scale": "often"})
+    assert "går inte längre" in reworded.words
+    client.post(address, data=form)
+
+    assert link.survey.questions[0] == replace(FIRST, positive=3)
+    with pytest.raises(DomainError, match="not_draft"):
+        designing.save_question(
+            db_session,
+            actor=director,
+            survey=link.survey,
+            question=replace(FIRST, text="Annat?"),
+            version=link.survey.version_id,
+        )
+
+
+def test_an_owner_reaches_the_links_of_their_own_initiative_only(
+    db_session, director, new_client, sign_in
+):
+    owner, other, board = new_client(), new_client(), new_client()
+    user = people.make_user(db_session)
+    people.make_seat(db_session, user.person, Role.APPLICANT)
+    initiative = create_initiative(db_session, director, owner=user.person)
+    for browser, who in ((owner, user), (other, Role.APPLICANT), (board, Role.REGULAR)):
+        sign_in(browser, who)
+    link = surveys.drafted(db_session, director, initiative_id=initiative.id)
+    staff = services.invite(db_session, actor=director, survey=link.survey, group="staff")
+    assert owner.get(page_of(link)).status_code == 404
+
+    services.advance(db_session, actor=director, survey=link.survey, event=SurveyEvent.OPEN)
+
+    assert page_of(link) in owner.get("/oversikt").text
+    assert page_of(link) in owner.get(f"/insatser/{initiative.id}").text
+    target = absolute_url(f"/svara/{link.code}")
+    page = send(owner, page_of(link), asked="24")
+    assert (link.asked, target in page.words) == (24, True)
+    drawn = segno.make(target, error="m").svg_data_uri(scale=10, light="#fff")
+    assert page.tree.find(".//main//img").get("src") == drawn
+    assert page_of(link) not in owner.get("/oversikt").text
+    assert send(owner, page_of(link)).status_code == 200
+    assert owner.get(f"{page_of(link)}/blankett.docx").status_code == 200
+    assert owner.get(f"{page_of(link)}/bunt/ny").status_code == 403
+    assert owner.get(page_of(staff)).status_code == other.get(page_of(link)).status_code == 404
+    assert board.get(page_of(link)).status_code == 403
+    for address in (survey_page(link), f"/insatser/{initiative.id}"):
+        assert page_of(link) not in board.get(address).text
+
+
+def test_the_office_is_told_when_the_last_day_has_passed(client, link):
+    link.survey.last_day = date(2017, 2, 14)
+
+    assert "Stäng eller förläng enkäten Enkät 2017" in client.get("/oversikt").words
+    assert "tar inte längre emot svar" in client.get(page_of(link)).words
+    assert client.get(f"/enkater/2016/{link.survey_id}").status_code == 404

@@ -1,0 +1,58 @@
+"""The office is told first when something stands still, and can have everything looked at."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Role
+from app.kernel.health import heartbeat
+from app.kernel.health.conditions import CheckResult, HealthState
+from tests.conftest import Clock, SignIn
+from tests.factories.people import World, create_world
+from tests.support.health import ask_only
+from tests.support.html_client import HtmlClient
+
+STOPPED = CheckResult("LibreOffice", HealthState.STOPPED, "LibreOffice saknas.", "Installera det.")
+RIGHT = CheckResult("Disk", HealthState.RIGHT, "20 GB är ledigt.")
+
+
+@pytest.fixture
+def world(db_session: Session, clock: Clock) -> World:
+    return create_world(db_session, logins=False)
+
+
+def test_the_office_reads_first_what_stands_still_and_others_do_not(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
+) -> None:
+    heartbeat.save_report(db_session, [RIGHT, STOPPED])
+    sign_in(client, world.administrator)
+    words = client.get("/oversikt").words
+    assert words.index("LibreOffice saknas. Installera det.") < words.index("Inget väntar på dig")
+    assert "20 GB" not in words
+
+    sign_in(client, world.chair)
+    assert "LibreOffice" not in client.get("/oversikt").words
+
+
+def test_what_was_seen_long_ago_is_not_held_for_true(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
+) -> None:
+    heartbeat.save_report(db_session, [STOPPED])
+    clock.move(minutes=50)
+    sign_in(client, world.administrator)
+    assert "LibreOffice" in client.get("/oversikt").words
+    clock.move(minutes=20)
+    assert "LibreOffice" not in client.get("/oversikt").words
+
+
+def test_the_office_has_everything_looked_at_at_once(
+    client: HtmlClient, sign_in: SignIn, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ask_only(monkeypatch, lambda: [RIGHT], lambda: [STOPPED])
+    sign_in(client, Role.DIRECTOR)
+    assert "Inget har kontrollerats ännu" in client.get("/oversikt/kontroll").words
+
+    assert client.post("/oversikt/kontroll").location == "/oversikt/kontroll"
+    words = client.get("/oversikt/kontroll").words
+    assert words.index("LibreOffice saknas. Installera det.") < words.index("20 GB är ledigt.")

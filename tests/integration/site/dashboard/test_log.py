@@ -1,0 +1,58 @@
+"""What an auditor can read afterwards of who did what."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from io import BytesIO
+
+import pytest
+from openpyxl import load_workbook
+
+from app.association.organisation import queries, services
+from app.funding.rulings.services import frame
+from app.kernel.core.actor import Role
+from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.services import writing
+from app.site.dashboard.queries import log
+from tests.factories import cycle, year_documents
+from tests.factories.people import create_world
+
+
+def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, clock):
+    actor = cycle.office(create_world(db_session))
+    before = queries.charter(db_session)
+    raised = replace(before, move_percent=50, per_capsulam=True, closing_items="Övrigt")
+    for charter in (raised, raised, before):
+        services.change_settings(db_session, actor=actor, charter=charter)
+    frame.set_frame(db_session, actor=actor, year=2017, ore=100)
+    clock.stop("2018-01-01T00:30")
+    frame.set_frame(db_session, actor=actor, year=2018, ore=100)
+    sign_in(client, Role.AUDITOR)
+
+    assert "/oversikt/logg-2017.xlsx" in client.get("/oversikt/nytt").text
+    sheet = load_workbook(BytesIO(client.get("/oversikt/logg-2017.xlsx").data)).active
+    done = [what for _, who, what, _ in sheet.values if who == actor.name]
+
+    assert [one for one in done if "omfördela" in one] == [
+        "ändrade inställningen ”Kansliet får omfördela” från 10 till 50",
+        "ändrade inställningen ”Kansliet får omfördela” från 50 till 10",
+    ]
+    assert "ändrade inställningen ”Beslut per capsulam används” från nej till ja" in done
+    assert done[-1].startswith("satte ramen för 2017")
+    assert "Informationsärenden" in client.get("/forbundet").words  # the text that was replaced
+
+
+@pytest.mark.both_databases
+def test_the_log_names_the_document_and_the_file(db_session, clock):
+    world = create_world(db_session)
+    actor = cycle.office(world)
+    draft = writing.begin(db_session, actor=actor, kind=PaperKind.INTERIM, year=2016)
+    writing.discard(db_session, actor=actor, document_id=draft.id)
+    year_documents.book(db_session, world)
+    year_documents.written(db_session, world)
+
+    about = {one.sentence: one.about for one in log(db_session, 2017)}
+
+    assert about["började på delårsrapport 2016"] == ""
+    assert about["började använda bokföringen för 2016"] == "bok.se"
+    assert {what for did, what in about.items() if "skrev i" in did} == {"Årsredovisning 2016"}

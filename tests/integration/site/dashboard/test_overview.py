@@ -1,0 +1,309 @@
+"""The overview: what to do, what comes next, what has happened since last."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import date, time
+
+import pytest
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.organisation.models import Seat
+from app.association.register.models import Case
+from app.kernel.core import clock as kernel_clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.hooks import Hook, Task
+from app.kernel.database import audit_log
+from app.kernel.health import heartbeat
+from app.kernel.health.heartbeat import HeartbeatSource
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.services import agenda
+from app.site.dashboard import routes
+from tests.conftest import Clock, SignIn
+from tests.factories import meetings as make
+from tests.factories import people as factory
+from tests.factories.people import World
+from tests.support.html_client import HtmlClient
+
+
+@pytest.fixture
+def world(db_session: Session, clock: Clock) -> World:
+    made = factory.create_world(db_session, logins=False)
+    db_session.commit()
+    return made
+
+
+def create_meeting(session: Session, world: World, day: date, **values: object) -> Meeting:
+    number = day.strftime("%Y/%m%d") + str(values.get("body", ""))[-4:]
+    case = Case(number=number, heading="Styrelsemöte", opened_on=date(2016, 12, 1))
+    meeting = Meeting(
+        **{
+            "body": world.board,
+            "case": case,
+            "held_on": day,
+            "starts_at": time(9),
+            "ends_at": time(15),
+            "place": "Kansliet, Älvby",
+            "calendar_uid": f"{number}@klubba",
+            **values,
+        }
+    )
+    session.add_all([case, meeting])
+    session.flush()
+    return meeting
+
+
+def test_an_office_with_nothing_planned_is_told_what_to_do_first(
+    client: HtmlClient, sign_in: SignIn, world: World
+) -> None:
+    sign_in(client, world.director)
+    page = client.get("/oversikt")
+    assert page.heading == "Onsdag 15 februari 2017"
+    assert "Inget sammanträde är planerat" in page.words
+    assert "Inget har ändrats." in page.words
+
+
+def test_the_next_meetings_are_shown_with_how_far_they_have_come(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
+) -> None:
+    create_meeting(db_session, world, date(2017, 4, 21))
+    create_meeting(db_session, world, date(2017, 2, 24), state=MeetingState.DRAFTING)
+    create_meeting(db_session, world, date(2017, 2, 20), state=MeetingState.CANCELLED)
+    create_meeting(db_session, world, date(2017, 2, 14), state=MeetingState.IN_SESSION)
+    sign_in(client, world.director)
+    words = client.get("/oversikt").words
+    assert "Fre 24 feb 2017 Styrelsen, kl. 09.00–15.00. Dagordning skrivs." in words
+    assert words.index("Fre 24 feb 2017") < words.index("Fre 21 apr 2017")
+    assert "20 feb" not in words
+    assert "i dag" not in words
+
+
+def test_a_meeting_today_stands_first(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
+) -> None:
+    create_meeting(db_session, world, date(2017, 2, 15), state=MeetingState.SUMMONED)
+    sign_in(client, world.chair)
+    assert "I dag, styrelsen Kl. 09.00–15.00" in client.get("/oversikt").words
+    sign_in(client, world.director)
+    assert "Styrelsen sammanträder i dag kl. 09.00–15.00" in client.get("/oversikt").words
+
+
+def test_a_regular_sees_meetings_of_the_own_body_only(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
+) -> None:
+    create_meeting(db_session, world, date(2017, 2, 20), body=world.group)
+    create_meeting(db_session, world, date(2017, 2, 24))
+    sign_in(client, world.chair)
+    words = client.get("/oversikt").words
+    assert "Fredag 24 februari 2017, styrelsen" in words
+    assert "20 februari" not in words
+    sign_in(client, world.group_users[0])
+    words = client.get("/oversikt").words
+    assert "Kommande sammanträden" not in words
+    assert "Inget väntar på dig" in words
+
+
+def test_what_is_late_is_told_at_the_top_with_the_rule(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
+) -> None:
+    create_meeting(db_session, world, date(2017, 2, 20), state=MeetingState.DRAFTING)
+    sign_in(client, world.administrator)
+    words = client.get("/oversikt").words
+    assert "Försenat 1" in words
+    assert "Skicka kallelsen till sammanträdet" in words
+
+
+def test_rule_f11_terms_that_end_soon_and_what_is_missing_are_things_to_do(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
+) -> None:
+    clock.stop("2019-01-15T12:00")
+    sign_in(client, world.director)
+    words = client.get("/oversikt").words
+    assert "Låt utse 10 nya i styrelsen, deras mandat går ut" in words
+    assert "senast sön 31 mars" in words
+    seats = db_session.scalars(select(Seat).where(Seat.valid_to.is_not(None))).all()
+    for seat in seats[1:]:
+        seat.valid_to = date(2019, 1, 14)
+    words = client.get("/oversikt").words
+    assert "Låt utse någon efter" in words
+    assert "saker saknas bland medlemmar och platser i styrelsen" in words
+    sign_in(client, world.auditor)
+    assert "saknas bland medlemmar" not in client.get("/oversikt").words
+
+
+def test_one_missing_thing_is_told_in_the_singular(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
+) -> None:
+    world.members[0].left_on = date(2017, 1, 1)
+    sign_in(client, world.director)
+    assert "En sak saknas bland medlemmar" in client.get("/oversikt").words
+
+
+def told(session: Session, meeting: Meeting, action: str, sentence: str, who: object) -> None:
+    audit_log.record(session, actor=who, action=action, subject=meeting, sentence=sentence)  # type: ignore[arg-type]
+
+
+def test_what_others_did_since_last_time_is_told_once_and_ones_own_is_not(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
+) -> None:
+    director = factory.actor_for(world.director)
+    chair = factory.actor_for(world.chair)
+    meeting = create_meeting(db_session, world, date(2017, 2, 24))
+    told(db_session, meeting, "meeting.summon", "skickade en äldre kallelse", director)
+    clock.move(hours=1)
+    sign_in(client, world.chair)
+    clock.move(hours=1)
+    for _ in range(3):
+        told(db_session, meeting, "meeting.summon", "skickade kallelsen", director)
+    told(db_session, meeting, "meeting.edited", "ändrade utkastet", director)
+    told(db_session, meeting, "meeting.freeze", "låste protokollet", chair)
+    sign_in(client, world.chair)
+    page = client.get("/oversikt")
+    assert "Nytt sedan du var här senast" in page.words
+    assert page.words.count("skickade kallelsen ( fre 24 feb 2017 )") == 1
+    for untold in ("äldre kallelse", "utkastet", "låste"):
+        assert untold not in page.words
+
+
+def test_the_office_is_told_what_people_do_but_not_their_logins(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
+) -> None:
+    chair = factory.actor_for(world.chair)
+    meeting = create_meeting(db_session, world, date(2017, 2, 24))
+    told(db_session, meeting, "meeting.edited", "ändrade platsen", chair)
+    told(db_session, meeting, "accounts.login", "loggade in med Firefox", chair)
+    told(db_session, meeting, "publication.taken_down", "tog ned anslaget", None)
+    sign_in(client, world.director)
+    words = client.get("/oversikt").words
+    assert "Nytt den senaste veckan" in words
+    assert "Bo Almqvist ändrade platsen" in words
+    assert "tog ned anslaget" not in words  # follows by itself, and stands in the log
+    assert "loggade in med" not in words
+
+
+def test_a_person_whose_term_has_ended_is_told_why_the_page_is_empty(
+    client: HtmlClient, sign_in: SignIn, world: World, clock: Clock
+) -> None:
+    clock.stop("2019-04-01T12:00")
+    sign_in(client, world.chair)
+    words = client.get("/oversikt").words
+    assert "Du har inget uppdrag i förbundet just nu" in words
+    assert "Kommande sammanträden" not in words
+
+
+@pytest.mark.parametrize("role", list(Role))
+def test_every_role_has_an_overview(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, role: Role
+) -> None:
+    create_meeting(db_session, world, date(2017, 2, 24))
+    sign_in(client, role)
+    assert client.get("/oversikt").status_code == 200
+
+
+def test_nobody_sees_it_without_a_login(client: HtmlClient, world: World) -> None:
+    assert client.get("/oversikt").status_code == 303
+
+
+def test_the_page_costs_the_same_after_a_year_as_after_a_day(
+    client: HtmlClient,
+    db_session: Session,
+    sign_in: SignIn,
+    world: World,
+    counting: Callable[..., object],
+) -> None:
+    sign_in(client, world.director)
+
+    def statements() -> int:
+        with counting() as seen:  # type: ignore[attr-defined]
+            client.get("/oversikt")
+        return len(seen)
+
+    heartbeat.record(db_session, HeartbeatSource.WORKER)
+    meeting = create_meeting(db_session, world, date(2017, 2, 24))
+    before = statements()
+    for month in range(3, 13):
+        create_meeting(db_session, world, date(2017, month, 5))
+        told(db_session, meeting, "meeting.edited", f"ändrade {month}", None)
+    db_session.flush()
+    # Every capability asks one to three questions of its own for "Att göra".
+    assert statements() == before <= 51  # two of them while an association is new
+    assert kernel_clock.today() == date(2017, 2, 15)
+
+
+def test_thousands_of_late_things_are_taken_in_and_the_rest_is_paged(
+    client: HtmlClient, sign_in: SignIn, world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    late = [
+        Task(f"Redovisa uppdraget: sak {n:04}", f"/uppdrag?nummer={n}", date(2017, 1, 1))
+        for n in range(4000)
+    ]
+    hook: Hook[[Session, Actor, date], list[Task]] = Hook("tasks")
+    hook.subscribe(lambda *_: late)
+    monkeypatch.setattr(routes, "tasks", hook)
+    sign_in(client, world.director)
+
+    page = client.get("/oversikt")
+    assert "Försenat 4 000" in page.words.replace("\xa0", " ")
+    assert "sak 0004" in page.words
+    assert "sak 0005" not in page.words
+    assert len(page.data) < 20_000
+
+    rest = client.get("/oversikt/att-gora?som=Redovisa+uppdraget&sida=80")
+    assert "Sida 80 av 80" in rest.words
+    assert "sak 3999" in rest.words
+    assert "Inget väntar" in client.get("/oversikt/att-gora?som=Annat").words
+
+
+def test_a_meeting_that_is_over_makes_room_for_the_next_one_of_the_day(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
+) -> None:
+    create_meeting(db_session, world, date(2017, 2, 15), state=MeetingState.ATTESTED)
+    create_meeting(db_session, world, date(2017, 2, 24))
+    sign_in(client, world.chair)
+
+    assert "Fredag 24 februari 2017" in client.get("/oversikt").words
+    page = client.get("/sammantraden").words
+    assert page.index("Inte klara") < page.index("ons 15 feb 2017")
+
+
+def test_a_member_has_a_card_for_each_coming_meeting_with_what_is_her_own(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, clock: Clock
+) -> None:
+    world = factory.create_world(db_session)
+    meeting = make.create_seed_meeting(db_session, world)
+    create_meeting(db_session, world, date(2017, 4, 21))
+    make.send_summons(db_session, world, meeting)
+    sign_in(client, world.board_users[3])
+
+    words = client.get("/oversikt").words
+    assert "Fredag 24 februari 2017, styrelsen Inget svar än" in words
+    assert "Du har inte öppnat handlingarna än. Läs handlingarna" in words
+    assert "Fredag 21 april 2017, styrelsen" in words
+    assert "Kallelsen är inte skickad än." in words
+
+    client.get("/sammantraden/2017-02-24/las-handlingar")
+    assert "Du läste handlingarna ons 15 feb 2017" in client.get("/oversikt").words
+
+    agenda.add_item(db_session, actor=None, meeting=meeting, heading="Sent ärende")
+    make.send_summons(db_session, world, meeting)
+    assert "Ändrat sedan du läste" in (words := client.get("/oversikt").words)
+    assert "Sent ärende Se ändringen" in words
+
+
+def test_a_new_association_is_led_through_what_comes_first(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, clock: Clock
+) -> None:
+    world = factory.create_world(db_session)
+    sign_in(client, world.director)
+    page = client.get("/oversikt")
+    assert "Så kommer ni igång" in page.words
+    steps = {a.text: a.get("href") for a in page.tree.iter("a") if a.text}
+    assert steps["Planera det första sammanträdet"] == "/sammantraden/nytt"
+    assert steps["Ange nästa § och nästa diarienummer"] == "/forbundet/nummer"
+    assert steps["Ladda upp logotyp och brevmall"] == "/forbundet/brevpapper"
+
+    make.send_summons(db_session, world, make.create_seed_meeting(db_session, world))
+
+    assert "Så kommer ni igång" not in client.get("/oversikt").words

@@ -1,0 +1,202 @@
+"""What was granted before the move lives on as any initiative, and pretends nothing."""
+
+from __future__ import annotations
+
+import re
+from datetime import date
+from types import MappingProxyType
+from urllib.parse import urlsplit
+
+import pytest
+from sqlalchemy import func, select, text
+
+from app.association.register import queries as register
+from app.association.reminders.services import send_due
+from app.funding.applications.models import Application
+from app.funding.initiatives import queries
+from app.funding.payments import queries as payments
+from app.funding.payments.domain.account import Key
+from app.funding.reports import queries as reports
+from app.funding.rulings.queries import frame as frame_queries
+from app.kernel.core.actor import Role
+from app.kernel.database import counters
+from tests.factories import cycle
+from tests.factories.moving import DATA, bring, press
+from tests.factories.people import create_login, create_person, create_seat, create_world
+from tests.factories.reports import send_report
+from tests.integration.funding.initiatives.test_changes import Story
+
+LIST = DATA / "4-beviljade-insatser" / "beviljade_insatser.csv"
+TEXT = DATA / "4-beviljade-insatser" / "Pågående insatser.docx"
+KR = 100
+
+
+def frame(session):
+    session.expire_all()
+    return {year: ore // KR for year, ore in frame_queries.frame_facts(session).decided.items()}
+
+
+def take_back(office, done):
+    return office.post(f"{done.request.path}/ta-tillbaka", follow_redirects=True)
+
+
+@pytest.mark.both_databases
+def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
+    db_session, office, outbox, new_client
+):
+    done = press(office, bring(office, LIST))
+    granted = {2024: 1_100_000, 2025: 2_345_500, 2026: 500_000}
+    assert frame(db_session) == granted
+    road, _, _, door = queries.every(db_session)
+    assert (road.state, door.state, road.case.number) == ("running", "ended", "2024-31")
+    assert "§ 61, 2023-12-08" in office.get("/ansokningar/ram").words
+    assert "Gröna rummet" in office.get("/insatser").words
+    page = office.get(f"/insatser/{door.id}").words
+    assert "Delegationsbeslut, 2025-02-14" in page
+    assert "Undertecknad" not in page
+    assert "Vägval" not in office.get("/ansokningar?ar=alla").words
+    assert office.get(f"/ansokningar/{road.application_id}").location == f"/insatser/{road.id}"
+    assert office.get(f"/ansokningar/{road.application_id}/overenskommelse").status_code == 404
+    assert new_client().get(f"/beviljade-insatser/{road.id}").status_code == 404
+    assert "Inget är beviljat" not in new_client().get("/beviljade-insatser").words
+    assert "inflyttade insatser är inte med" in office.get("/ansokningar/statistik").words
+    assert "2024: 1 100 000 kr" in office.get("/ansokningar/ram").words
+    assert "kom tidigare: Öppen ingång." in office.get("/rapporter/laget?ar=2025").words
+    assert door not in payments.payments_missing(db_session)
+    send_due(db_session)
+    assert (outbox(), reports.behind(db_session, date(2025, 11, 3))) == ([], [])
+    assert "Vägval Björkå finns redan" in bring(office, TEXT).words
+
+    take_back(office, done)
+    told = office.get(done.request.path).words
+    assert "flyttade in beviljade insatser (4 nya rader)" in told
+    assert "tog tillbaka inflyttningen 2025-11-03 av beviljade insatser" in told
+    assert (frame(db_session), register.find_case(db_session, "2024-31")) == ({}, None)
+    assert db_session.scalar(select(func.count(Application.id))) == 0
+    press(office, bring(office, TEXT))
+    assert frame(db_session) == granted
+
+
+def test_the_paragraph_leads_to_the_minutes_that_came_along(db_session, office):
+    press(office, bring(office, LIST, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
+    own = f"/insatser/{queries.every(db_session)[0].id}"
+    page = office.get(own)
+    (way,) = (one.get("href") for one in page.tree.iter("a") if one.text == "§ 5")
+    assert "Vägval" in office.get(way).words
+    assert "flyttade in insatsen Vägval Björkå" in page.words
+    assert way in office.get(f"{own}/pengar").text
+    assert way in office.get("/ansokningar/ram").text
+
+
+def test_each_gets_a_case_of_its_own_and_no_number_of_the_series(db_session, office):
+    rows = [
+        "Insats;Ägare;2025;Dnr",
+        *(
+            f"{n};Björkå kommun;90 000;{d}"
+            for n, d in zip("ABCD", ("2025-01", "2025-01", "", ""), strict=True)
+        ),
+    ]
+    press(office, bring(office, text="\n".join(rows)))
+    every = queries.every(db_session)
+    assert [one.case.number for one in every] == ["2025-01", "2025-01-1", "Insats-1", "Insats-2"]
+    for page in (f"/insatser/{every[0].id}", f"/insatser/{every[0].id}/pengar", "/ansokningar/ram"):
+        assert "Tidigare beslut" in office.get(page).words
+
+
+def test_a_later_round_of_the_same_name_is_another_and_may_not_have_begun(db_session, office):
+    for period in ("2024-01-01–2024-12-31", "2026-01-01–2026-12-31"):
+        press(office, bring(office, text=f"Vägval, Björkå kommun. {period}. Beviljat 90 000 kr."))
+    assert [one.state for one in queries.every(db_session)] == ["ended", "agreed"]
+
+
+class Moved(Story):
+    """Vägen vidare, granted in 2016 and moved in a year later."""
+
+    signatories = MappingProxyType({"our_signatory": "Maj Ek", "owner_signatory": "Per Ek"})
+
+    def __init__(self, session, clock, new_client, sign_in):
+        self.session, self.clock, self.sign_in = session, clock, sign_in
+        self.world = create_world(session)
+        session.execute(text("UPDATE seat SET valid_to = NULL"))
+        self.actor = cycle.office(self.world)
+        person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+        self.user = create_login(session, person)
+        create_seat(session, person, Role.APPLICANT).valid_to = None
+        self.owner, self.office = new_client(), new_client()
+        self.on("2017-10-02")
+        pasted = (
+            "Vägen vidare, Älvby kommun. 1/3 2016–31/12 2018. Beviljat 150 tkr per år. "
+            "Styrelsen 12/2 2016 § 5, dnr 2016/0003."
+        )
+        self.done = press(self.office, bring(self.office, text=pasted))
+        self.first, self.home = self.initiative.application, f"/insatser/{self.initiative.id}"
+
+    def fill(self, client, address, **typed):
+        page = client.post(address, data=client.get(address).form() | typed, follow_redirects=True)
+        assert page.status_code == 200, page.words
+        return page
+
+
+def test_a_contact_reports_requests_and_changes(db_session, clock, new_client, sign_in, outbox):
+    story = Moved(db_session, clock, new_client, sign_in)
+    office, owner, home = story.office, story.owner, story.home
+    goal = {"goals-0-goal": "Fler i arbete", "goals-0-target": "40 %", "direction": "structural"}
+    assert "Skriv målet" in office.post(f"{home}/mal", data=goal | {"goals-1-target": "7"}).words
+    named = goal | {"goals-0-target": "121212-1212"}
+    assert "personnummer" in office.post(f"{home}/mal", data=named).words
+    story.fill(office, f"{home}/mal", **goal)
+    who = {"given_name": "Fatima", "family_name": "Hadad", "email": "fatima@medlefors.example"}
+    story.fill(office, f"/ansokningar/{story.first.id}/byt-kontakt", leaving="0", **who)
+    (letter,) = outbox()
+    assert "ansökan" not in letter.heading + letter.body
+    link = urlsplit(re.search(r"http\S+", letter.body)[0]).path
+    assert "Fler i arbete" in owner.get(link, follow_redirects=True).words
+
+    earlier, now = (Key("Medfinansiering", year).field for year in (2016, 2017))
+    story.fill(
+        office, f"{home}/pengar/tidigare", day="2016-04-01", note="Bokfört", **{earlier: "150 000"}
+    )
+    story.fill(
+        owner,
+        f"{home}/rekvirera",
+        purpose="Löner",
+        signatory="Per Ek",
+        giro="Bankgiro 5050-1055",
+        **{now: "150 000"},
+    )
+    assert payments.requests(db_session, story.initiative)[0].ore == 150_000 * KR
+
+    story.on("2018-01-10")
+    report = send_report(db_session, story.actor, story.initiative, accept=True)
+    assert (report.number, str(report.starts_on), str(report.ends_on)) == (
+        2,
+        "2017-07-01",
+        "2017-12-31",
+    )
+    assert office.post(f"{home}/mal", data=goal).status_code == 422
+
+    change = story.send(story.write("time", ends_on="2019-06-30"))
+    story.decide(change)
+    story.agree(change)
+    db_session.expire_all()
+    assert str(story.initiative.ends_on) == "2019-06-30"
+    assert story.initiative.goals[0]["goal"] == "Fler i arbete"
+    assert "2019-06-30" in new_client().get(f"/beviljade-insatser/{story.initiative.id}").words
+    take_back(office, story.done)
+    assert story.frame == dict.fromkeys((2016, 2017, 2018), 150_000)
+
+
+@pytest.mark.parametrize("register_first", [True, False])
+def test_an_initiative_and_the_register_share_a_case_however_its_number_is_written(
+    db_session, office, register_first
+):
+    grant = "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2025;100 000;2025-02-14 § 3;2025/7"
+    cases = "Dnr;Ärende;Datum;I/U;Från\n2025-07;Ansökan om Vägen;2025-01-02;In;Af"
+
+    for pasted in (cases, grant) if register_first else (grant, cases):
+        press(office, bring(office, text=pasted))
+        assert counters.get_last(db_session, "case:2025") == 7
+
+    (one,) = queries.every(db_session)
+    assert list(register.standing(db_session)) == [one.case]
+    assert one.case.heading == "Ansökan om Vägen"

@@ -1,0 +1,493 @@
+"""Flytta in: corrected on the page, all or nothing, in the background when long, taken back."""
+
+from __future__ import annotations
+
+import errno
+from datetime import date
+from io import BytesIO
+
+import pytest
+from reportlab.pdfgen.canvas import Canvas
+from sqlalchemy import event, select
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries as association
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import settings
+from app.kernel.database.db import Base
+from app.meetings.legacy_minutes.models import EarlierMinutes
+from app.site.imports.domain import moves
+from app.site.imports.models import Move
+from app.site.imports.services import KINDS, drafting, saving, taking_back
+from tests.factories import people
+from tests.factories.moving import BOARD_LIST, DATA, START, bring, press
+
+HEAD = "Namn\tUppdrag\tMedlem\tE-post\tFr.o.m.\n"
+ASA = "Åsa Ek\tOrdförande\tBjörkå\tasa@bjorka.example\t2025-01-01\n"
+BO = "Bo Alm\tLedamot\tFK\tbo@fk.example\t2025-01-01\n"
+
+
+def names(session) -> list[str]:
+    return [one.name for one in accounts.people(session) if one.name != "Tuva Lindelöf"]
+
+
+def test_the_board_is_seated_as_the_list_says_and_who_has_left_only_when_chosen(db_session, office):
+    review = bring(office, BOARD_LIST)
+    assert "Åkerblad, Ann-Sofi | Ordf. | 701740611" in review.words
+    assert "Bo Sandelin Tas inte med" in review.words
+    assert names(db_session) == []
+
+    assert "9 nya." in press(office, review).words
+
+    board = association.board(db_session).id
+    seats = {seat.name: seat for seat in association.seats_in(db_session, body_id=board)}
+    assert len(seats) == len(names(db_session)) == 9
+    kjell = seats["Kjell Ahlqvist"]
+    assert (kjell.role, kjell.member_organisation, kjell.order_of_call, kjell.valid_to) == (
+        Role.SUBSTITUTE,
+        "Tallviks kommun",
+        3,
+        date(2026, 12, 31),
+    )
+    assert bring(office, BOARD_LIST).words.count("Finns redan") == 9
+
+
+def test_every_refused_row_is_told_at_once_and_nothing_is_saved_until_all_is_right(
+    db_session, office
+):
+    second_chair = "Eva Lund\tOrdförande\tAF\teva@af.example\t2025-01-01\n"
+    bad_day = "Per Ås\tErs. 1\tFK\tper@fk.example\t31/2 2025\n"
+    stranger = "Ulf Ro\tLedamot\tFacket\tulf@x.example\t2025-01-01\n"
+    refused = press(office, bring(office, text=HEAD + ASA + second_chair + bad_day + stranger))
+
+    assert "Eva Lund: Åsa Ek är redan ordförande" in refused.words
+    assert "Per Ås: Datumet 31/2 2025 finns inte" in refused.words
+    assert "Ulf Ro: Facket finns inte bland förbundets medlemmar" in refused.words
+    assert names(db_session) == []
+
+    mended = {"1.role": "vice_chair", "2.valid_from": "1 mars 2025", "3.left_out": "y"}
+    assert "3 nya." in press(office, refused, **mended).words
+    assert names(db_session) == ["Åsa Ek", "Eva Lund", "Per Ås"]
+    assert "redan sparad" in press(office, refused).words
+
+
+def test_members_and_bodies_that_are_new_are_announced_and_added(db_session, office):
+    text = "Namn;Uppdrag;Medlem;Organ\nÅsa Ek;Ledamot;Forsby kommun;Beredningsgruppen\n"
+    review = bring(office, text=text + "Bo Alm;Revisor;;\nEva Lund;;;\n")
+    assert "Forsby kommun är inte medlem ännu" in review.words
+    assert "Beredningsgruppen finns inte ännu" in review.words
+
+    press(office, review)
+
+    seats = association.all_seats_at(db_session, date(2025, 11, 3))
+    assert {(s.name, s.role, s.body_name, s.member_organisation) for s in seats[1:]} == {
+        ("Åsa Ek", Role.MEMBER, "Beredningsgruppen", "Forsby kommun"),
+        ("Bo Alm", Role.AUDITOR, None, None),
+    }
+    assert (
+        "Inget nytt, 3 fanns redan"
+        in press(office, bring(office, text=text + "Bo Alm;Revisor;;\nEva Lund;;;\n")).words
+    )
+
+
+def test_rule_gdpr_no_personnummer_is_stored_in_a_draft_or_after_it(db_session, office):
+    text = "Namn;Personnummer;Mobil;E-post;Anm.\n"
+    text += "Åsa Ek;1212121212;0701740611;a@b.example;f. 19121212-1212\n"
+
+    def stored() -> str:
+        return str([db_session.execute(select(t)).all() for t in Base.metadata.tables.values()])
+
+    review = bring(office, ("lista 121212-1212.csv", text.encode()))
+    review = press(office, review, "keep", **{"0.family_name": "Ek 121212-1212"})
+    assert "121212" not in stored() + review.text
+    press(office, review, **{"0.family_name": "Ek"})
+    assert "121212" not in stored()
+    assert "070-174 06 11" in stored()
+
+
+def test_what_cannot_be_read_is_named_and_the_rest_goes_on(db_session, office):
+    old = ("Lista.xls", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
+    assert "Välj minst en fil" in bring(office, ("Thumbs.db", b"x")).words
+    assert "spara den som Excel-arbetsbok" in bring(office, old).words
+    assert "känner inte igen" in bring(office, text="hej på dig").words
+    assert "går inte att läsa som personer" in bring(office, text="hej", kind="people").words
+    assert db_session.scalar(select(Move)) is None
+
+    review = bring(office, old, text=HEAD + ASA)
+    assert "tas inte med Lista.xls" in review.words
+    more = press(office, review, "more")
+    review = office.post(more.request.path, data={"text": HEAD + BO}, follow_redirects=True)
+    review = press(office, review, f"without:{db_session.scalar(select(Move)).parts[1].id}")
+    nothing = press(office, review, **{"0.left_out": "y"})
+    assert "ingenting att spara" in nothing.words
+    unticked = {name: value for name, value in nothing.form().items() if "left_out" not in name}
+    office.post(nothing.request.path, data=unticked | {"do": "save"})
+    assert names(db_session) == ["Bo Alm"]
+
+
+def test_a_draft_is_gone_when_it_is_given_up_or_forgotten(db_session, clock, office):
+    given_up, forgotten = (bring(office, text=HEAD + ASA).request.path for _ in range(2))
+    office.post(f"{given_up}/avbryt")
+    drafting.discard_forgotten(db_session)
+    assert [office.get(one).status_code for one in (given_up, forgotten)] == [404, 200]
+
+    clock.move(days=moves.DRAFT_DAYS + 1)
+    drafting.discard_forgotten(db_session)
+    assert db_session.scalar(select(Move)) is None
+
+
+@pytest.fixture
+def soon_long(monkeypatch):
+    """Let a list be long at 25 rows, and a page full at 10: the same paths as with hundreds."""
+    monkeypatch.setattr(moves, "AT_ONCE", 25)
+    monkeypatch.setattr(moves, "_ON_A_PAGE", 10)
+
+
+@pytest.mark.both_databases
+def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office, soon_long):
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example;\n" for n in range(moves.AT_ONCE))
+    review = bring(office, text=f"Förnamn;Efternamn;E-post;Uppdrag\n{many}Bo;Alm;;Ledamot\n")
+    assert "Sida 1 av 3" in review.words
+    assert "Personer: 26." in review.words
+
+    waiting = press(office, review)
+    assert "Sparar: 0 av 26 rader" in waiting.words
+    db_session.commit()
+    saving.save_next()
+    refused = office.get(f"{waiting.request.path}?sida=3")
+    assert "Bo Alm: Välj vilken medlem" in refused.words
+    assert names(db_session) == []
+
+    press(office, refused, **{"25.member_organisation": "tallvik"})
+    db_session.commit()
+    saving.save_next()
+    assert "26 nya." in office.get(waiting.request.path).words
+
+
+def test_what_builds_on_an_import_is_named_and_keeps_it(db_session, office):
+    first = press(office, bring(office, text=HEAD + ASA + BO)).request.path
+    later = "Namn;Uppdrag;Organ\nÅsa Ek;Ordförande;Presidiet\n"
+    second = press(office, bring(office, ("presidiet.csv", later.encode()))).request.path
+    assert "Inflyttningen av presidiet.csv bygger på" in office.get(f"{first}/ta-tillbaka").words
+    office.post(f"{second}/ta-tillbaka")
+    assert office.get(f"{first}/ta-tillbaka").heading == "Ta tillbaka inflyttningen?"
+
+    bo, asa = (one.id for one in accounts.people(db_session)[:2])
+    office.post("/forbundet/personer/bjud-in", data={"people": [bo]})
+    change = f"/forbundet/personer/{asa}/andra"
+    office.post(change, data=office.get(change).form() | {"title": "rektor"})
+    refused = office.post(f"{first}/ta-tillbaka")
+
+    assert refused.status_code == 422
+    assert "Bo Alm har bjudits in att logga in." in refused.words
+    assert "Tuva Lindelöf ändrade uppgifterna om Åsa Ek." in refused.words
+    assert names(db_session) == ["Bo Alm", "Åsa Ek"]
+
+
+def test_the_next_person_does_not_inherit_the_events_of_one_who_was_taken_back(db_session, office):
+    office.post(f"{press(office, bring(office, text=HEAD + ASA)).request.path}/ta-tillbaka")
+    press(office, bring(office, text=HEAD + BO))
+
+    assert "Åsa" not in office.get(f"/forbundet/personer/{accounts.people(db_session)[0].id}").words
+    assert "Tillbakatagen" in office.get(START).words
+
+
+def test_the_command_tells_what_is_wrong_and_saves_nothing(app, db_session, office):
+    db_session.commit()
+    run = app.test_cli_runner().invoke
+    twice = run(args=["import", "people", "-"], input=HEAD + ASA + BO.replace("Ledamot", "Ordf"))
+    unread = run(
+        args=["import", "people", "-", "--check"], input=HEAD + ASA.replace("-01\n", "-41\n")
+    )
+
+    assert (twice.exit_code, unread.exit_code) == (1, 1)
+    assert "Rad 3, Bo Alm: Fel. Åsa Ek är redan ordförande" in twice.stderr
+    assert "Uppdrag: Ordförande; Medlem: Björkå kommun" in unread.stdout
+    assert "Fel. Från och med: Datumet 2025-01-41 finns inte" in unread.stderr
+    assert names(db_session) == []
+
+
+def test_a_file_is_checked_but_not_saved_before_there_is_an_association(app):
+    run = app.test_cli_runner().invoke
+    args = ["import", "people", str(BOARD_LIST)]
+
+    assert "Medlem: Tallviks kommun" in run(args=[*args, "--check"]).stdout
+    assert "Förbundet är inte upplagt" in run(args=args).stderr
+
+
+def test_everybody_with_a_seat_and_an_address_is_invited_at_once(db_session, office, outbox):
+    shared = "Eva Lund\tLedamot\tAF\tbo@fk.example\t2026-01-01\n"
+    press(office, bring(office, text=HEAD + ASA + BO + shared + "Per Ås\tErs 1\tFK\t\t\n"))
+    page = office.get("/forbundet/personer/bjud-in")
+    assert "e-postadress saknas Per Ås" in page.words
+
+    refused = office.post(page.request.path, data=page.form())
+    assert "Eva Lund har samma e-postadress som Bo Alm" in refused.words
+    assert outbox() == []
+
+    sent = office.post(page.request.path, data={"people": page.form()["people"][:2]})
+    assert sent.words.count("Länk till") == len(outbox()) == 2
+    assert office.get(page.request.path).form()["people"] == page.form()["people"][2]
+
+
+def test_one_form_a_person_suggests_the_seat_that_comes_next(db_session, office):
+    board = association.board(db_session).id
+    page = office.get(f"/forbundet/organ/{board}/personer/ny")
+    for name, changed in (
+        ("Ek", {"valid_from": "2023-01-01"}),
+        ("Alm", {}),
+        ("Ås", {"do": "done"}),
+    ):
+        data = page.form() | {"given_name": "Bo", "family_name": name} | changed
+        page = office.post(page.request.full_path, data=data, follow_redirects=True)
+
+    assert page.heading == "Styrelsen"
+    seats = association.seats_in(db_session, body_id=board)
+    assert {(s.name, s.role, s.member_organisation, s.order_of_call) for s in seats} == {
+        ("Bo Ek", Role.REGULAR, "Arbetsförmedlingen", 0),
+        ("Bo Alm", Role.SUBSTITUTE, "Arbetsförmedlingen", 1),
+        ("Bo Ås", Role.REGULAR, "Försäkringskassan", 0),
+    }
+    assert {seat.valid_from for seat in seats} == {date(2023, 1, 1)}
+
+
+def test_a_seat_that_somebody_has_worked_by_keeps_its_import_but_a_second_one_does_not(
+    db_session, office, new_client, sign_in
+):
+    login = people.create_login(db_session, people.create_person(db_session, "Bo Alm"))
+    own, others = (
+        press(office, bring(office, text=f"{name}, sekreterare")).request.path
+        for name in ("Tuva Lindelöf", "Bo Alm")
+    )
+    bo = new_client()
+    sign_in(bo, login)
+    bo.post("/forbundet/personer/ny", data={"given_name": "Åsa", "family_name": "Ek"})
+
+    assert "Bo Alm har kallats, deltagit eller arbetat" in office.get(f"{others}/ta-tillbaka").words
+    assert office.post(f"{own}/ta-tillbaka").status_code == 303
+    assert office.get(f"{own}/ta-tillbaka").location == own
+    with pytest.raises(DomainError, match="not_saved"):
+        taking_back.take_back(db_session, actor=None, move_id=int(own.rpartition("/")[2]))
+
+
+def test_a_scan_and_too_many_files_are_refused(db_session, office):
+    scan = Canvas(BytesIO())
+    scan.showPage()
+    assert "är inskannad" in bring(office, ("a.pdf", scan.getpdfdata()), kind="people").words
+
+    readings = [drafting.Reading("a", refusal="b")] * (moves.MOST_FILES + 1)
+    with pytest.raises(DomainError, match="too_many"):
+        drafting.add(db_session, actor=None, readings=readings)
+
+
+def test_a_page_keeps_its_corrections_and_leaves_the_other_pages_alone(office, soon_long):
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(11))
+    first = bring(office, text=f"Förnamn;Efternamn;E-post\n{many}")
+
+    second = press(office, first, "page:2", **{"0.given_name": "Ylva"})
+
+    assert "Åsa Ek10" in second.words
+    assert "Ylva Ek0" in press(office, second, "page:1").words
+
+
+def test_an_older_page_undoes_no_correction_in_fields_that_it_left_alone(office):
+    first = bring(office, text="Förnamn;Efternamn;E-post\nÅsa;Ek;a@b.example\nBo;Al;b@b.example\n")
+    press(office, first, "page:1", **{"0.given_name": "Ylva", "1.left_out": "y"})
+
+    both = press(office, first, "page:1", **{"0.family_name": "Lind"})
+
+    assert "Ylva Lind" in both.words
+    assert [name[-10:] for name in both.form() if name.endswith("left_out")] == ["1.left_out"]
+
+
+def test_the_command_takes_a_folder_and_names_the_file_that_stops_it(
+    app, db_session, office, tmp_path
+):
+    db_session.commit()
+    (tmp_path / "a.txt").write_text(HEAD + ASA)
+    (tmp_path / "b.txt").write_text("")
+    (tmp_path / ".DS_Store").write_text("")
+    args = ["import", "people", str(tmp_path)]
+
+    stopped = app.test_cli_runner().invoke(args=args)
+    (tmp_path / "b.txt").write_text(HEAD + BO)
+
+    assert (stopped.exit_code, "Filen b.txt är tom" in stopped.stderr) == (1, True)
+    assert app.test_cli_runner().invoke(args=args).stdout == "a.txt: 1 ny.\nb.txt: 1 ny.\n"
+
+
+def test_a_paragraph_that_was_missed_is_added_in_the_review(db_session, office):
+    text = "Protokoll styrelsen 2016-11-18\n§ 1 Öppnande\nMötet öppnas.\n§ 3 Avslutning\nSlut."
+    review = bring(office, text=text)
+    place = next(name for name in review.form() if name.endswith(".shown"))[1:-6]
+
+    assert press(office, review, f"add:minutes:{place}").form().keys() == review.form().keys()
+    longer = press(office, review, f"add:paragraph:{place}")
+    done = press(office, longer, **{"0-2.number": "§ 2", "0-2.heading": "Val av justerare"})
+
+    assert done.heading == "Inflyttningen är sparad"
+    saved = db_session.scalars(select(EarlierMinutes)).one()
+    assert [one.heading for one in saved.paragraphs] == [
+        "Öppnande",
+        "Val av justerare",
+        "Avslutning",
+    ]
+
+
+def test_the_command_says_what_a_file_or_a_folder_is_instead(app, tmp_path):
+    def told(*args):
+        return app.test_cli_runner().invoke(args=["import", *map(str, args)]).stderr
+
+    (tmp_path / ".hidden").mkdir()
+    (listed := tmp_path / ".hidden" / "a.txt").write_text(HEAD + ASA + BO)
+
+    assert "Det finns inga filer i" in told("people", tmp_path, "--json")
+    assert "ser ut att vara personer och platser" in told("register", listed, "--check")
+    assert "Say first what it holds" in told(listed)
+
+
+def test_progress_is_told_before_any_file_has_been_stored(db_session, office, soon_long):
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(moves.AT_ONCE + 1))
+    press(office, bring(office, text=f"Förnamn;Efternamn;E-post\n{many}"))
+    move_id, seen = db_session.scalars(select(Move.id)).one(), set()
+    db_session.commit()
+    settings().storage_dir.rmdir()
+
+    def look(*_given):
+        seen.add(saving.progress(move_id))
+
+    event.listen(Session, "before_commit", look)
+    saving.save_next()
+    event.remove(Session, "before_commit", look)
+
+    assert moves.AT_ONCE in seen
+
+
+def test_what_every_row_lacks_is_typed_once(office):
+    text = "2026\n13/2 kl 9-12 Styrelse\n24/4 kl 13-15 Styrelse\n12/6 kl 9-12 Styrelse, Teams"
+    review = bring(office, text=text)
+    place = next(name for name in review.form() if name.endswith(".shown"))[1:-6]
+    assert review.words.count("Fyll i samma för de andra") == 1
+
+    filled = press(office, review, f"same:{place}", **{"0.place": "Kansliet"}).form()
+
+    assert [text for name, text in filled.items() if name.endswith((".place", ".ends_at"))] == [
+        *("12:00", "Kansliet", "15:00", "Kansliet", "12:00", "Teams")
+    ]
+    assert press(office, review, "same:0-9").heading == review.heading
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Kallelse till styrelsen\nOrdförande: Eva Ek\nLedamot: Bo Alm",
+        "Ordförande: Eva Ek\nLedamot: Bo Alm\n" + "Året var gott.\n" * 200,
+    ],
+    ids=["a summons", "a long report"],
+)
+def test_a_paper_that_only_names_people_is_read_when_somebody_says_what_it_is(office, text):
+    assert "känner inte igen" in bring(office, text=text).words
+    assert "Eva Ek" in bring(office, text=text, kind="people").words
+
+
+def test_the_kronor_are_seen_without_unfolding_anything(office):
+    review = bring(office, text="Insats;Ägare;2025;2026\nVägval;Björkå kommun;720000;500000")
+
+    assert "Beviljat per år 2025: 720 000 kr 2026: 500 000 kr" in " ".join(review.words.split())
+
+
+def test_a_file_that_was_too_large_to_send_is_named_among_those_that_were_not_read(office):
+    sent = {"too_large": f"{30 * 1024**2} Skannat.pdf"}
+
+    answer = office.post("/forbundet/flytta-in", data=sent, headers={"Accept": "application/json"})
+
+    assert "Skannat.pdf är 30 MB" in office.get(answer.json["done"]).words
+
+
+def left_to_the_worker(session, office):
+    review = bring(office, text=HEAD + ASA)
+    move = session.scalars(select(Move)).one()
+    move.state = moves.MoveState.SAVING
+    session.commit()
+    return review.request.path, move.id
+
+
+def failing_once(error):
+    def fail(_session):
+        raise error
+
+    event.listen(Session, "before_commit", fail, once=True)
+
+
+def test_an_import_waits_out_a_full_disk_and_is_a_draft_again_after_a_fault(db_session, office):
+    path, _ = left_to_the_worker(db_session, office)
+
+    failing_once(OSError(errno.ENOSPC, "No space left on device"))
+    with pytest.raises(OSError, match="No space"):
+        saving.save_next()
+    assert "Sparar: 0 av 1" in office.get(path).words
+
+    db_session.commit()
+    failing_once(ZeroDivisionError())
+    saving.save_next()
+    assert office.get(path).heading == "Se över det som har lästs"
+    assert names(db_session) == []
+
+
+def test_a_second_worker_changes_nothing_in_an_import_that_is_saved(db_session, office):
+    path, move_id = left_to_the_worker(db_session, office)
+    saving.save_next()
+
+    saving.save_next()
+    saving._save_waiting(move_id)
+    saving.keep_refusals(db_session, move_id=move_id, error=DomainError("moving_in.failed"))
+
+    assert "1 ny." in office.get(path).words
+
+
+def test_corrections_touch_only_the_rows_that_were_sent(db_session, office):
+    cases = "Dnr;Ärende;Datum;I/U\n2025-1;Plan;2025-01-02;Uppr\n;;2025-01-03;Vem vet"
+    bring(office, ("diarium.csv", cases.encode()), text=HEAD + ASA)
+    move = db_session.scalars(select(Move)).one()
+    register, people = move.parts
+    before = people.rows
+
+    given = {
+        f"{register.id}-1": moves.RowCorrection({"heading": "Planen"}, left_out=False),
+        f"{register.id}-1-1": moves.RowCorrection({}, left_out=True),
+    }
+    drafting.correct(db_session, move_id=move.id, given=given)
+
+    case = moves.restored(KINDS["register"].by_name, register.rows[1])
+    assert (case["heading"], people.rows) == ("Planen", before)
+    assert [one.left_out for one in case.children] == [False, True]
+    assert not list(moves.faults(KINDS["register"].by_name, case))
+
+
+@pytest.mark.both_databases
+def test_one_file_is_taken_back_while_the_others_stand(db_session, office):
+    minutes = DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"
+    later = ("presidiet.csv", "Namn;Uppdrag;Organ\nÅsa Ek;Ordförande;Presidiet\n".encode())
+    done = press(office, bring(office, ("styrelsen.csv", (HEAD + ASA).encode()), later, minutes))
+    board, _, of_minutes = (
+        one.get("href") for one in done.tree.iter("a") if "/filer/" in one.get("href")
+    )
+
+    assert "presidiet.csv bygger på" in office.post(board).words
+    assert "Protokoll 2025-02-14.docx tas bort" in office.get(of_minutes).words
+    assert "är tillbakatagen" in office.post(of_minutes, follow_redirects=True).words
+    assert office.post(of_minutes).location == done.request.path
+    assert (db_session.scalar(select(EarlierMinutes)), len(names(db_session))) == (None, 1)
+
+    db_session.commit()
+    office.post(f"{done.request.path}/ta-tillbaka")
+    assert names(db_session) == []
+    assert "1 ny" in press(office, bring(office, minutes)).words
+
+
+def test_a_name_without_its_dots_is_the_one_who_has_the_same_address(office):
+    press(office, bring(office, text=HEAD + ASA))
+
+    assert "Åsa Ek är redan" in bring(office, text=HEAD + ASA.replace("Å", "A")).words

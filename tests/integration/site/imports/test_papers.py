@@ -1,0 +1,286 @@
+"""Earlier minutes and the register: kept as they came, found by the right people, taken back."""
+
+from __future__ import annotations
+
+from datetime import date
+from io import BytesIO
+
+import pytest
+from PIL import Image
+from sqlalchemy import select
+
+from app.association.organisation import queries as association
+from app.association.organisation.domain import BodyKind
+from app.association.register import queries as register
+from app.association.register import services as register_services
+from app.association.register.domain import Confidentiality
+from app.association.register.models import Case
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_chain, counters
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.legacy_minutes import queries as legacy_minutes
+from app.meetings.minutes.domain.terms import counter_name, series_of
+from app.site.archive import services as archive
+from tests.factories import cycle, people
+from tests.factories.moving import DATA, bring, press
+
+MINUTES = DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"
+SIGNED = DATA / "2-tidigare-protokoll" / "Styrelseprotokoll 250214 (justerat).pdf"
+REGISTER = DATA / "3-diarium" / "Diarium 2025.xlsx"
+PRINTED = DATA / "3-diarium" / "diarielista_utskrift.csv"
+GRANTS = DATA / "4-beviljade-insatser" / "beviljade_insatser.csv"
+CALENDAR = DATA / "5-sammantradesplan" / "Kalender.ics"
+DECISIONS = "/sammantraden/beslut"
+HEAD = "Dnr;Ärendemening;Innehåll;Datum;I/U;Från/till\n"
+
+
+def move_in(client, *files, text=""):
+    return press(client, bring(client, *files, text=text))
+
+
+def take_back(client, saved):
+    return client.post(f"{saved.request.path}/ta-tillbaka", follow_redirects=True)
+
+
+def next_paragraph(session) -> int:
+    return (
+        counters.get_last(session, counter_name(series_of(association.board(session).id, 2025))) + 1
+    )
+
+
+def page_of(session) -> str:
+    return f"/tidigare-protokoll/{legacy_minutes.listed(session)[0].id}"
+
+
+def files_on(page) -> list[str]:
+    return page.tree.xpath("//a[contains(@href, '/fil/')]/@href")
+
+
+@pytest.mark.both_databases
+def test_minutes_are_kept_as_they_came_and_stand_in_lists_and_search(db_session, office):
+    move_in(office, MINUTES)
+
+    address = page_of(db_session)
+    page = office.get(address)
+    assert "inte skrivet eller justerat i Klubba" in page.words
+    assert "Vice ordförande, jäv i § 5" in page.words
+    assert "att godkänna årsredovisningen för 2024" in page.words
+    assert [office.get(one).data for one in files_on(page)] == [MINUTES.read_bytes()]
+    assert office.get(f"{address}/fil/999").status_code == 404
+    assert "§§ 1–7, Kansliet" in office.get("/sammantraden").words
+    assert f"{address}#p5" in office.get(f"{DECISIONS}/2025").text
+    assert f"{address}#p5" in office.get("/sok?q=vägval").text
+    assert address in office.get("/sok?q=Bringsén").text
+    assert address in office.get("/diarium/nummer/Protokoll 2025-02-14", follow_redirects=True).text
+    assert next_paragraph(db_session) == 8
+    assert db_session.scalar(select(OutboxMessage)) is None
+    assert "feb" not in office.get("/oversikt").words + office.get("/anslagstavla").words
+
+
+def test_the_same_file_is_kept_once_and_a_signed_copy_beside_it(db_session, office):
+    first = move_in(office, MINUTES)
+    assert "Filen finns redan" in bring(office, ("kopia.docx", MINUTES.read_bytes())).words
+
+    second = move_in(office, SIGNED)
+
+    assert len(legacy_minutes.listed(db_session)) == 1
+    assert len(files_on(office.get(page_of(db_session)))) == 2
+    assert take_back(office, first).status_code == 422
+    take_back(office, second)
+    assert len(files_on(office.get(page_of(db_session)))) == 1
+    assert next_paragraph(db_session) == 8
+
+
+def test_only_those_who_read_the_bodys_minutes_find_them(db_session, office, new_client, sign_in):
+    people.create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    move_in(office, text="Protokoll, arbetsutskottet 2025-03-03\n§ 1 Lokalfrågan")
+    address, board = page_of(db_session), association.board(db_session)
+    person = people.create_person(db_session)
+    people.create_seat(db_session, person, Role.REGULAR, body=board)
+    member, auditor, anybody = new_client(), new_client(), new_client()
+    sign_in(member, people.create_login(db_session, person, password=None))
+    sign_in(auditor, Role.AUDITOR)
+
+    def finds(client) -> list[bool]:
+        lists = ("/sok?q=lokalfrågan", "/sammantraden", f"{DECISIONS}/2025")
+        return [
+            client.get(address).status_code == 200,
+            *(address in client.get(one).text for one in lists),
+        ]
+
+    assert finds(auditor) == [True] * 4
+    assert finds(member) == finds(anybody) == [False] * 4
+
+
+def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_get(
+    db_session, office, new_client, sign_in
+):
+    text = "Protokoll 2025-03-03\n§ 8 Klagomål, Eva (sekretess)\n§ 9 Lön\nFör 19121212-1212."
+    move_in(office, text=text)
+    person = people.create_person(db_session)
+    people.create_seat(db_session, person, Role.REGULAR, body=association.board(db_session))
+    member = new_client()
+    sign_in(member, people.create_login(db_session, person, password=None))
+
+    page, (file,) = member.get(page_of(db_session)), files_on(office.get(page_of(db_session)))
+
+    assert "§ 8 Sekretess" in page.words
+    assert not any(word in page.text for word in ("Eva", "1212-1212", file))
+    assert member.get(file).status_code == 404
+    assert office.get(file).data == text.encode()
+    assert "/tidigare-protokoll" not in office.get("/sok?q=klagomål").text
+
+    def reads_wages(who) -> list[bool]:
+        pages = page_of(db_session), "/sammantraden/beslut/2025", "/sok?q=9"
+        return ["Lön" in who.get(one).words for one in pages]
+
+    assert reads_wages(member) == [True] * 3
+    (minutes,) = legacy_minutes.of_year(db_session, 2025)
+    mark = Confidentiality("39 kap. 2 § OSL", "Förbundet", date(2025, 3, 4))
+    register_services.mark_case(
+        db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark
+    )
+    assert (reads_wages(member), reads_wages(office)) == ([False] * 3, [True] * 3)
+
+
+def test_a_scan_is_kept_with_what_is_typed(db_session, office):
+    scan = BytesIO()
+    Image.new("L", (20, 20)).save(scan, "PDF")
+    review = bring(office, ("Skannat 2025-02-14.pdf", scan.getvalue()))
+    assert "bild utan text" in review.words
+
+    for typed, refusal in (
+        ({"0.typed": "1–7\n7"}, "§ 7 står två gånger"),
+        ({"0.typed": "1", "0.held_on": "2026-02-14"}, "har inte varit ännu"),
+        ({"0.body": "Nämnden"}, "Organet Nämnden finns inte"),
+    ):
+        review = press(office, review, **typed)
+        assert refusal in review.words
+    press(office, review, **{"0.typed": "1–7", "0.held_on": "2025-02-14", "0.body": "styrelsen"})
+
+    assert office.get(files_on(office.get(page_of(db_session)))[0]).data == scan.getvalue()
+    assert next_paragraph(db_session) == 8
+
+
+def test_rule_num_a_paragraph_that_was_given_here_is_refused(db_session, clock, client, sign_in):
+    world = people.create_world(db_session)
+    meeting, _ = cycle.frozen(db_session, world)
+    sign_in(client, world.director)
+
+    refused = move_in(client, text=f"Protokoll styrelsen {meeting.held_on.year}-01-10\n§ 2 Budget")
+
+    assert "§ 2 har redan getts i Klubba, i Styrelsen" in refused.words
+    assert legacy_minutes.listed(db_session) == []
+
+
+def test_the_years_archive_has_the_file_as_it_came(db_session, office, tmp_path):
+    move_in(office, MINUTES)
+    db_session.commit()
+
+    assert archive.prepare(2025) == 0
+    made = archive.export(db_session, year=2025, out=tmp_path)
+
+    assert made.package.missing == ()
+    assert [one.read_bytes() for one in made.path.rglob("original.*")] == [MINUTES.read_bytes()]
+
+
+@pytest.mark.both_databases
+def test_the_register_keeps_its_numbers_and_the_next_one_follows(db_session, office):
+    move_in(office, MINUTES)
+    move_in(office, REGISTER)
+
+    listed = office.get("/diarium").words
+    assert "Sent registrerat" not in listed
+    page = office.get("/diarium/nummer/2025-02", follow_redirects=True).words
+    assert "där det avslutades 2025-05-20" in page
+    assert "för sent" not in page
+    assert "#p4" in office.get("/diarium/nummer/2025-07", follow_redirects=True).text
+    assert register.case_by_number(db_session, "2025-13").confidentiality_provision
+    assert "Inget nytt" in move_in(office, PRINTED).words
+    assert register_services.open_case(db_session, actor=None, heading="Nytt").number == "2025-14"
+
+
+def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refused(
+    db_session, office
+):
+    first = "2025/1;Remiss;Brev;2025-01-02;In;\n"
+    move_in(office, text=HEAD + first)
+    later = move_in(office, text=HEAD + first + "2025/1;Remiss;Svar;2025-02-02;Ut;Regionen\n")
+    case = register.case_by_number(db_session, "2025/1")
+    assert [one.counterpart for one in register.records(db_session, case.id)] == [
+        "Framgår inte",
+        "Regionen",
+    ]
+
+    refused = move_in(
+        office,
+        text=HEAD + "2025/1;Annat;Avtal;250302;Uppr;\n2025-22;A;;;;\n2025-23;B;;;;",
+    )
+    assert "2025/1 är redan ett annat ärende här: Remiss" in refused.words
+    assert "Fyll i när ärendet öppnades" in refused.words
+    assert "redan valt mönstret" in refused.words
+
+    take_back(office, later)
+    assert [one.content for one in register.records(db_session, case.id)] == ["Brev"]
+
+
+@pytest.mark.both_databases
+def test_rule_o7_what_is_taken_back_is_struck_and_can_come_again(db_session, office):
+    saved = move_in(office, REGISTER, MINUTES, GRANTS, CALENDAR)
+    address, case = page_of(db_session), register.case_by_number(db_session, "2025-02")
+    assert audit_chain.seal_new_rows(db_session)
+
+    assert take_back(office, saved).status_code == 200
+
+    assert not audit_chain.verify(db_session).findings
+    assert [office.get(one).status_code for one in (address, f"/diarium/{case.id}")] == [404, 404]
+    assert register.standing(db_session) == []
+    assert db_session.get_one(Case, case.id).struck_at
+    assert "makulerade det inflyttade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
+    assert "Remiss" not in office.get("/sok?q=översyn").words + office.get("/diarium").words
+    assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (1, 0)
+    assert association.charter(db_session).case_pattern == "{year}/{serial:04d}"
+    assert "från {år}-{nummer:2} till {år}/{nummer:4}" in office.get("/forbundet").words
+
+    move_in(office, PRINTED, MINUTES)
+    assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (8, 13)
+
+
+def test_numbers_given_since_stay_given_and_a_case_in_use_keeps_the_import(db_session, office):
+    saved = move_in(office, REGISTER)
+    register_services.open_case(db_session, actor=None, heading="Nytt")
+    take_back(office, saved)
+    assert counters.get_last(db_session, "case:2025") == 14
+
+    saved = move_in(office, REGISTER)
+    case = register.case_by_number(db_session, "2025-07")
+    register_services.register_record(
+        db_session, actor=None, case_id=case.id, content="Ny", dated=date(2025, 11, 3)
+    )
+
+    assert "2025-07 har fått en ny handling" in take_back(office, saved).words
+    with pytest.raises(DomainError, match="built_on"):
+        register_services.strike(db_session, actor=None, case_ids=[case.id])
+
+
+def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(db_session, office):
+    for number in (1, 2):
+        move_in(office, text=f"Protokoll styrelsen 2025-02-14\n§ {number} Val")
+    move_in(office, text=HEAD + "A;Avtal;Original;2025-01-02;Uppr;")
+
+    numbers = [case.number for case in register.standing(db_session)]
+    assert numbers == ["Protokoll 2025-02-14", "Protokoll 2025-02-14 (2)", "A"]
+    assert legacy_minutes.cited(db_session, [day := date(2025, 2, 14)])[day, 2].heading == "Val"
+
+
+def test_an_old_register_does_not_change_how_this_years_cases_are_numbered(db_session, office):
+    first = register_services.open_case(db_session, actor=None, heading="Årets första")
+
+    move_in(office, text="Dnr;Datum;I/U;Ärende\n19-006;2019-03-03;Uppr;Plan")
+
+    assert register.find_case(db_session, "19-006")
+    assert (
+        register_services.open_case(db_session, actor=None, heading="Nästa").number[:5]
+        == first.number[:5]
+    )

@@ -1,0 +1,190 @@
+"""Who is responsible for personal data, and the copy that everybody may have of their own."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import openpyxl
+import pytest
+
+from app.association.accounts.services import PersonFacts, edit_person
+from app.funding.applications.models import ApplicationSection
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log
+from app.kernel.mail.outbox import queue_mail
+from app.meetings.reader.models import PrivateNote
+from tests.factories import cycle
+from tests.factories import meetings as make
+from tests.factories.applications import create_application
+from tests.factories.people import create_person, create_world
+
+
+@pytest.fixture
+def world(db_session, clock):
+    return create_world(db_session)
+
+
+@pytest.fixture
+def member(db_session, world):
+    """Somebody in the board, who has been summoned and has written a note."""
+    user = world.board_users[2]
+    meeting = make.create_meeting(db_session, world)
+    make.send_summons(db_session, world, meeting)
+    db_session.add(
+        PrivateNote(
+            meeting_id=meeting.id,
+            person_id=user.person_id,
+            heading="Budget",
+            text="Fråga om hyran",
+            written_at=clock.now(),
+        )
+    )
+    return user
+
+
+def test_everybody_reads_who_is_responsible_and_whom_to_ask(
+    client, new_client, world, sign_in, db_session
+):
+    sign_in(client, world.director)
+    form = client.get("/forbundet/installningar").form()
+    typed = {"data_protection_officer": "Siv Ek\nombud@alvbygden.example"}
+    assert client.post("/forbundet/installningar", data=form | typed).status_code == 303
+
+    told = new_client().get("/personuppgifter").words
+
+    assert "är personuppgiftsansvarigt" in told
+    assert "Siv Ek" in told
+    assert "Integritetsskyddsmyndigheten" in told
+
+
+def test_somebody_reads_and_takes_home_all_that_is_stored_about_them(client, sign_in, member):
+    sign_in(client, member)
+
+    page = client.get("/personuppgifter/mina")
+    book = openpyxl.load_workbook(BytesIO(client.get("/personuppgifter/mina.xlsx").data))
+
+    told = [cell for row in book.active.iter_rows(values_only=True) for cell in row]
+    for words in (member.person.family_name, member.email, "Fråga om hyran", "ledamot"):
+        assert words in page.words
+        assert words in told
+    assert "Inte svarat på kallelsen till: 2017-02-24" in page.words
+
+
+@pytest.mark.both_databases
+def test_letters_to_a_former_address_are_in_the_copy_until_it_was_left(
+    db_session, world, clock, client, sign_in
+):
+    person, old = create_person(db_session, "Gun Gäst", email="gun@a.example"), "gun@a.example"
+    about = {"recipient": old, "body": "Hej", "subject_type": "person", "subject_id": person.id}
+    queue_mail(db_session, heading="Till Gun", **about).sent_at = clock.move(days=1)
+    facts = PersonFacts(given_name="Gun", family_name="Gäst", email="gun@b.example")
+    who = {"actor": cycle.office(world), "person_id": person.id, "version": person.version_id}
+    edit_person(db_session, **who, facts=facts)
+    clock.move(days=1)
+    queue_mail(db_session, heading="Till efterträdaren", **about)
+    sign_in(client, world.director)
+
+    told = client.post(f"/personuppgifter/om/{person.id}", data={"som": "sida"}).words
+
+    assert "Till Gun" in told
+    assert "ändrade uppgifterna om Gun Gäst" in told
+    assert "Till efterträdaren" not in told
+
+
+def test_the_office_takes_out_the_copy_for_one_without_login_and_the_log_says_so(
+    client, sign_in, db_session, world, member
+):
+    asks = create_person(db_session, "Gun Gäst", email="gun@alvbygden.example")
+    queue_mail(
+        db_session,
+        recipient="Gun@alvbygden.example",
+        heading="Svar på din fråga",
+        body="Hej",
+        subject_type="person",
+        subject_id=asks.id,
+    )
+    sign_in(client, world.director)
+    address = f"/personuppgifter/om/{asks.id}"
+
+    assert "Svar på din fråga" not in client.get(address).words
+    shown = client.post(address, data={"som": "sida"})
+    file = client.post(address, data={"som": "fil"})
+
+    assert "Svar på din fråga" in shown.words
+    assert file.data.startswith(b"PK")
+    said = "tog fram en kopia av det som finns lagrat om Gun Gäst"
+    assert [row.sentence for row in audit_log.list_entries(db_session, asks)][:2] == [said, said]
+    others = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
+    assert "Fråga om hyran" not in others.words
+
+
+def test_nobody_else_takes_out_a_copy(client, sign_in, world, member):
+    sign_in(client, member)
+
+    assert client.get(f"/personuppgifter/om/{world.director.person_id}").status_code == 403
+
+
+def test_the_copy_names_the_applications_where_somebody_is_a_contact(
+    client, sign_in, db_session, world, member
+):
+    made = create_application(db_session)
+    contact = {"role": "contact", "name": "K. Berg", "email": member.email, "telephone": "0920-1"}
+    contacts = db_session.query(ApplicationSection).filter_by(
+        application_id=made.id, key="contacts"
+    )
+    contacts.one().content = {"people": [contact]}
+    audit_log.record(
+        db_session,
+        actor=Actor(member.id, member.person_id, "K. Berg"),
+        action="application.section_saved",
+        subject=made,
+        sentence="skrev i delen Budget",
+    )
+    sign_in(client, member)
+
+    told = client.get("/personuppgifter/mina").words
+
+    assert "Ansökan Vägen vidare Uppgift Kontaktperson Namn K. Berg Telefon 0920-1" in told
+    assert "skrev i delen Budget Ansökan Vägen vidare" in told
+
+
+def test_the_office_finds_somebody_who_is_only_a_contact_in_an_application(
+    client, sign_in, db_session, world, member
+):
+    made = create_application(db_session)
+    contacts = db_session.query(ApplicationSection).filter_by(
+        application_id=made.id, key="contacts"
+    )
+    other = {"role": "contact", "name": "Åke Östberg", "email": "ake@kommun.example"}
+    own = {"role": "contact", "name": member.person.name, "email": "annan@kommun.example"}
+    contacts.one().content = {"people": [other, own]}
+    queue_mail(
+        db_session,
+        recipient="ake@kommun.example",
+        heading="Svar på din fråga",
+        body="Hej",
+        subject_type="application",
+        subject_id=made.id,
+    )
+    sign_in(client, world.director)
+    address = "/personuppgifter/om"
+    assert f'href="{address}"' in client.get("/forbundet/personer").text
+
+    by_name = client.post(address, data={"name": "åke  östberg", "email": ""})
+    by_address = client.post(address, data={"name": "Å. Ö", "email": "Ake@Kommun.example"})
+    as_file = client.post(address, data={"name": "Åke", "email": "", "som": "fil"})
+    in_list = client.post(address, data={"name": member.person.name, "email": ""})
+    nobody = client.post(address, data={"name": "Ingen Alls", "email": ""})
+
+    assert "Namn Åke Östberg" in by_name.words.replace(":", "")
+    assert "Svar på din fråga" not in by_name.words
+    assert "Svar på din fråga" in by_address.words
+    assert as_file.data.startswith(b"PK")
+    assert "Står i listan över personer" in in_list.words
+    assert "annan@kommun.example" in in_list.words
+    assert "Inget mer hittades" in nobody.words
+    said = "tog fram en kopia av det som finns lagrat om åke östberg"
+    assert said in [row.sentence for row in audit_log.list_entries(db_session, world.association)]
+    whole = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
+    assert "annan@kommun.example" in whole.words

@@ -1,0 +1,49 @@
+"""A grant that the board has decided, attested and announced, and the office that publishes it."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import select
+
+from app.decisions.public_minutes import services as public_minutes
+from app.decisions.public_minutes.domain import Verdict
+from app.meetings.agenda.models import Meeting
+from tests.factories import board, cycle
+from tests.factories.people import create_world
+
+
+@pytest.fixture
+def world(db_session, clock):
+    clock.stop("2017-02-15T12:00")
+    return create_world(db_session)
+
+
+@pytest.fixture
+def granted(db_session, world):
+    """An application that got 600 000 kr, in minutes that are attested and on the board."""
+    return board.decided(db_session, world)
+
+
+@pytest.fixture
+def meeting(db_session, granted):
+    """The meeting that decided it."""
+    return db_session.scalars(select(Meeting).where(Meeting.held_on == granted.decided_on)).one()
+
+
+@pytest.fixture
+def publish(db_session, world, meeting):
+    """Publish the minutes with everything masked that the program finds."""
+
+    def do(**by_hand):
+        office = cycle.office(world)
+        about = {"actor": office, "meeting_id": meeting.id}
+        if by_hand:
+            public_minutes.mask_by_hand(db_session, **about, **by_hand)
+        treatment = public_minutes.gather(db_session, meeting.id)
+        for one in treatment.left:
+            public_minutes.decide(db_session, key=one.key, verdict=Verdict.MASK, **about)
+        sha256 = public_minutes.gather(db_session, meeting.id).sha256
+        public_minutes.publish(db_session, sha256=sha256, unpublish_on=None, **about)
+        db_session.flush()
+
+    return do

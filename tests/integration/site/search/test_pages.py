@@ -1,0 +1,94 @@
+"""The page of the search and the field that leads to it."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.association.register import services as register
+from app.kernel.core.actor import Role
+from app.site.search import services
+from tests.factories import people
+
+
+@pytest.fixture
+def world(db_session, clock):
+    return people.create_world(db_session, logins=False)
+
+
+@pytest.fixture
+def office(client, sign_in, world):
+    """A browser of the director's."""
+    sign_in(client, world.director)
+    return client
+
+
+def case(session, heading: str):
+    return register.open_case(session, actor=None, heading=heading)
+
+
+def test_the_field_in_the_header_leads_to_the_page(office):
+    form = office.get("/oversikt").tree.find(".//header//form[@role='search']")
+
+    assert form is not None
+    assert (form.get("method"), form.get("action")) == ("get", "/sok")
+
+
+def test_a_hit_says_what_it_is_and_is_marked_in_the_form_that_stands_there(office, db_session):
+    found = case(db_session, "Förlängning av insatserna <b>nu</b>")
+
+    page = office.get("/sok?q=insats")
+
+    hit = page.tree.find(".//ol[@class='search-hits']/li")
+    assert hit.find("./span").text == "Ärende"
+    assert hit.find("./a").get("href") == f"/diarium/{found.id}"
+    assert [mark.text for mark in hit.iter("mark")] == ["insatserna"]
+    assert "<b>nu</b>" in page.words
+
+
+def test_kinds_are_links_with_their_numbers(office, db_session):
+    owner = case(db_session, "Språkkafé")
+    register.register_record(db_session, actor=None, case_id=owner.id, content="Om språkkaféet")
+
+    page = office.get("/sok?q=språkkafé")
+    narrowed = office.get("/sok?q=språkkafé&visa=handlingar")
+
+    links = {a.get("href"): "".join(a.itertext()) for a in page.tree.iterfind(".//nav[@class]//a")}
+    assert links["/sok?q=spr%C3%A5kkaf%C3%A9&visa=arenden"] == "Ärenden (1)"
+    assert "Allt (2)" in narrowed.words
+    assert "Om språkkaféet" in narrowed.words
+    assert len(narrowed.tree.findall(".//ol[@class='search-hits']/li")) == 1
+
+
+def test_an_empty_result_says_what_to_try(office, client, new_client):
+    assert "Inget hittades för ”hittepå”" in office.get("/sok?q=hittepå").words
+    assert "Ta bort något av orden" in office.get("/sok?q=hittepå").words
+    assert "begära ut" in new_client().get("/sok?q=hittepå").words
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize(
+    "typed",
+    ["", "%20", "?", "och", "%00%27%22--", "%F0%9F%92%A9", "a" * 500, "((((", "§", "1" * 99],
+)
+def test_whatever_is_typed_gets_a_page(office, typed):
+    assert office.get(f"/sok?q={typed}&visa=inget&sida=-3").status_code == 200
+
+
+def test_the_public_finds_nothing_that_is_not_published(new_client, sign_in, db_session, world):
+    case(db_session, "Hemlig överläggning")
+    citizen, applicant = new_client(), new_client()
+    sign_in(applicant, Role.APPLICANT)
+
+    for browser in (citizen, applicant):
+        page = browser.get("/sok?q=överläggningen")
+        assert "Inget hittades" in page.words
+        assert "Hemlig" not in page.text
+
+
+def test_the_page_says_so_while_the_index_is_being_filled(office, db_session):
+    assert "Allt går inte att hitta ännu" in office.get("/sok").words
+    db_session.commit()
+
+    services.fill()
+
+    assert "Allt går inte att hitta ännu" not in office.get("/sok").words

@@ -1,0 +1,21 @@
+"""How the names of bodies are said in sentences."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.association.organisation.domain import in_text, whose
+
+
+@pytest.mark.parametrize(
+    ("name", "said", "owner"),
+    [
+        ("Styrelsen", "styrelsen", "styrelsens"),
+        ("Arbetsutskottet (AU)", "arbetsutskottet", "arbetsutskottets"),
+        ("LSG", "LSG", "LSG:s"),
+        ("AU Väst", "AU Väst", "AU Västs"),
+        ("Presidiet för Norrsjö", "presidiet för Norrsjö", "presidiet för Norrsjös"),
+    ],
+)
+def test_a_body_is_said_without_its_short_name(name, said, owner):
+    assert (in_text(name), whose(in_text(name))) == (said, owner)

@@ -1,0 +1,60 @@
+"""When somebody is reminded, and when the office hears of what has come."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+
+import pytest
+
+from app.association.reminders.domain import is_time, is_time_for_news, next_day
+
+ASKED, DUE = date(2017, 2, 15), date(2017, 3, 1)
+BEFORE, AFTER = date(2017, 2, 26), date(2017, 3, 3)
+DAYS = (-3, 2)
+
+
+def due(today: date, last: date | None = None, since: date = ASKED) -> bool:
+    return is_time(DAYS, since=since, due_on=DUE, last=last, today=today)
+
+
+@pytest.mark.parametrize(
+    ("today", "last", "reminded"),
+    [
+        (date(2017, 2, 25), None, False),
+        (BEFORE, None, True),
+        (date(2017, 2, 27), BEFORE, False),
+        (DUE, BEFORE, False),
+        (AFTER, BEFORE, True),
+        (date(2017, 3, 4), AFTER, False),
+        (date(2017, 3, 6), BEFORE, True),  # after a weekend when nothing was sent
+        (date(2017, 3, 11), BEFORE, False),  # forgotten for too long: the office decides
+    ],
+)
+def test_each_planned_day_reminds_once(today, last, reminded):
+    assert due(today, last) is reminded
+
+
+def test_nobody_is_reminded_of_what_was_just_asked_or_just_reminded_of_by_hand():
+    assert not due(BEFORE, since=BEFORE)
+    assert not due(AFTER, last=DUE)
+
+
+def test_the_next_day_is_told_and_is_a_working_day():
+    def coming(today, last=None):
+        return next_day(DAYS, since=ASKED, due_on=DUE, last=last, today=today)
+
+    assert coming(ASKED) == date(2017, 2, 27)  # the 26th is a Sunday
+    assert coming(BEFORE) == date(2017, 2, 27)
+    assert coming(DUE, last=date(2017, 2, 27)) == AFTER
+    assert coming(AFTER, last=AFTER) is None
+
+
+def test_what_comes_together_is_told_together():
+    noon = datetime(2017, 2, 15, 12)  # noqa: DTZ001 -- only differences count
+
+    def at(minutes):
+        return noon + timedelta(minutes=minutes)
+
+    assert not is_time_for_news([noon, at(8)], at(12))
+    assert is_time_for_news([noon, at(8)], at(18))
+    assert is_time_for_news([noon, *(at(minute) for minute in range(5, 40, 5))], at(40))

@@ -1,0 +1,141 @@
+"""Files of every kind are looked through for what may have to stay inside."""
+
+from __future__ import annotations
+
+import zipfile
+from io import BytesIO
+
+import docx
+import openpyxl
+import pikepdf
+import pytest
+from docx.oxml import parse_xml
+from openpyxl.comments import Comment
+from pikepdf import Dictionary, Name
+
+from app.documents.files.domain import CSV, DOCX, PDF, PPTX, XLSX
+from app.documents.screening.services.scanning import scan_file
+from app.kernel.text.sensitive import SensitiveKind
+from tests.unit.documents.files.files import presentation
+from tests.unit.documents.pdf.test_shown import layer, layered, saved, words
+
+pytestmark = pytest.mark.slow  # the libraries that read files load slowly
+NUMBER = (SensitiveKind.PERSONAL_NUMBER, "", "811228-…")
+
+
+def word(change) -> bytes:
+    document = docx.Document()
+    change(document)
+    stream = BytesIO()
+    document.save(stream)
+    return stream.getvalue()
+
+
+def commented(document) -> None:
+    document.add_comment(document.add_paragraph("Text").runs, "Ring Anna", "Åsa")
+
+
+def changed(document) -> None:
+    space = 'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"'
+    taken = f'<w:del {space} w:id="1" w:author="Å"><w:r><w:delText>Anna</w:delText></w:r></w:del>'
+    document.add_paragraph("Text")._p.append(parse_xml(taken))
+
+
+def hidden(document) -> None:
+    document.add_paragraph().add_run("Anna").font.hidden = True
+
+
+def parted(document) -> None:
+    paragraph = document.add_paragraph("Anna 8112")
+    paragraph.add_run("28-98").bold = True
+    paragraph.add_run("74")
+
+
+@pytest.mark.parametrize(
+    ("change", "found"),
+    [
+        (commented, (SensitiveKind.COMMENT, "", "1 st.")),
+        (changed, (SensitiveKind.TRACKED, "", "")),
+        (hidden, (SensitiveKind.HIDDEN, "", "text")),
+        (parted, NUMBER),
+    ],
+)
+def test_word(change, found):
+    assert scan_file(word(change), DOCX) == [found]
+    assert scan_file(word(lambda document: document.add_paragraph("Text")), DOCX) == []
+
+
+def test_excel():
+    book = openpyxl.Workbook()
+    book.active["A1"] = "Anna 811228-9874"
+    book.active["A2"] = 198112289874
+    book.active["A3"].comment = Comment("Ring", "Åsa")
+    book.active.column_dimensions["C"].hidden = True
+    book.create_sheet("Löner").sheet_state = "hidden"
+    stream = BytesIO()
+    book.save(stream)
+
+    assert set(scan_file(stream.getvalue(), XLSX)) == {
+        NUMBER,
+        (SensitiveKind.PERSONAL_NUMBER, "", "19811228…"),
+        (SensitiveKind.COMMENT, "", "1 st."),
+        (SensitiveKind.HIDDEN, "", "rader eller kolumner"),
+        (SensitiveKind.HIDDEN, "", "bladet Löner"),
+    }
+
+
+def test_powerpoint():
+    shown = scan_file(presentation("Anna 811228-9874", notes="Säg inte detta"), PPTX)
+
+    assert set(shown) == {NUMBER, (SensitiveKind.HIDDEN, "", "anteckningar till en bild")}
+
+
+def test_pdf():
+    pdf = pikepdf.open(BytesIO(layered(layer("Namn", "Anna") + words("811228-9874"))))
+    note = Dictionary(Type=Name.Annot, Subtype=Name.Text, Contents="Ring", Rect=[0, 0, 9, 9])
+    pdf.pages[0].Annots = pikepdf.Array([note])
+
+    assert scan_file(saved(pdf), PDF) == [
+        (SensitiveKind.HIDDEN, "", "lagret Namn"),
+        (SensitiveKind.COMMENT, "sidan 1", ""),
+        (SensitiveKind.PERSONAL_NUMBER, "sidan 1", "811228-…"),
+    ]
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
+def test_text_in_every_encoding_that_is_taken_as_an_annex(encoding):
+    assert scan_file("Åsa;811228-9874\n".encode(encoding), CSV) == [NUMBER]
+
+
+def test_what_cannot_be_read():
+    assert scan_file(b"%PDF-1.7 trasig", PDF) == [(SensitiveKind.UNREAD, "", "")]
+    assert scan_file(b"", "image/png") == []
+
+
+def test_pages_past_the_limit_are_pointed_out_as_unread():
+    pdf = pikepdf.new()
+    for _ in range(501):
+        pdf.add_blank_page()
+
+    assert scan_file(saved(pdf), PDF) == [(SensitiveKind.UNREAD, "från sidan 501", "")]
+
+
+def packed(name: str, content: bytes) -> bytes:
+    stream = BytesIO()
+    with zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        archive.writestr(name, content)
+    return stream.getvalue()
+
+
+def test_a_part_past_the_limit_is_pointed_out_as_unread():
+    large = packed("word/document.xml", bytes(50 * 1024 * 1024 + 1))
+
+    assert scan_file(large, DOCX) == [(SensitiveKind.UNREAD, "", "")]
+
+
+def test_a_hidden_slide_is_pointed_out_and_notes_with_only_their_number_are_not():
+    slide = packed("ppt/slides/slide1.xml", b'<sld show="0"/>')
+    notes = packed("ppt/notesSlides/notesSlide1.xml", b"<notes><t>1</t></notes>")
+
+    assert scan_file(slide, PPTX) == [(SensitiveKind.HIDDEN, "", "en bild som inte visas")]
+    assert scan_file(notes, PPTX) == []

@@ -1,0 +1,19 @@
+"""Reading a file as the page and the command do, without an application."""
+
+import pytest
+
+from app.finance.books import documents
+from app.finance.books.domain import SENTENCES
+from app.kernel.core.errors import DomainError
+
+
+@pytest.fixture
+def refusal():
+    """Return a function that gives the sentence with which a file is refused."""
+
+    def told(content: bytes, read=documents.read) -> str:
+        with pytest.raises(DomainError) as caught:
+            read(content)
+        return " ".join(SENTENCES[caught.value.code].format_map(caught.value.details).split())
+
+    return told

@@ -1,0 +1,152 @@
+"""From accounts to lines."""
+
+from datetime import date
+
+import pytest
+
+from app.finance.books.documents import read
+from app.finance.books.domain import AccountChart, charts, showing
+from app.finance.books.domain.ledger import Balances, Ledger
+from app.finance.books.domain.lines import all_lines, member_line
+from app.finance.books.domain.outcome import (
+    Belonging,
+    BookOutcome,
+    KeyFigures,
+    Placing,
+    whole_kronor,
+)
+from tests.factories.books import BUREAU, DATA, OPEN, printed_rows, rows_of, sie
+
+MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Boden kommun", "Älvsbyns kommun")
+LINES = all_lines(member_line(number, name) for number, name in enumerate(MEMBERS))
+
+
+def outcome(
+    content: bytes, index: int = 0, chosen: dict[str, Belonging] | None = None
+) -> BookOutcome:
+    """Return a year as the suggestions place it."""
+    ledger = read(content)
+    chart, year = charts.chart_of(ledger), ledger.years[index]
+    keys = ledger.to_place(0, "6")
+    places = {key: Belonging(charts.suggested_line(ledger, chart, key, LINES)) for key in keys}
+    posts = Placing(places | (chosen or {}), LINES, ledger.names, "6").posts
+    opening = BookOutcome(
+        0, date.min, 0, compared=True, posts=posts(Balances(closing=year.opening))
+    )
+    return BookOutcome(0, year.ends_on, 0, compared=False, posts=posts(year), opening=opening)
+
+
+def test_the_suggestions_alone_give_the_printed_tables_of_2024():
+    members = ("region", "lulea", "pitea", "boden", "alvsbyn")
+    same = ("accounting", "administration", "audit", "individual", "rent", "structural")
+    notes = {
+        **{f"note_1.{name}": f"member-{number}" for number, name in enumerate(members)},
+        **{f"note_2.{name}": name for name in same},
+        "note_1.state": "state",
+        "note_1.other": "other_income",
+        "note_2.other": "other_cost",
+        "note_3.accrued": "accrued_income",
+        "note_3.other": "other_receivables",
+        "note_3.vat": "vat",
+        "note_4.consultants": "accrued_consultants",
+        "note_4.other": "other_accrued",
+        "note_4.prepaid": "prepaid",
+        "note_4.projects": "accrued_projects",
+        "note_4.suppliers": "suppliers",
+    }
+    years = [outcome((DATA / BUREAU).read_bytes(), index) for index in (0, -1)]
+
+    assert rows_of(years, notes) == printed_rows(BUREAU)
+
+
+@pytest.mark.parametrize(
+    "records",
+    [
+        OPEN,
+        OPEN.replace("-100.00", "-60.00"),
+        OPEN + "#RES 0 8999 300\n#UB 0 2069 -300",
+        OPEN + "#UB 0 2069 -300",
+        OPEN + "#KPTYP KOMMUNBAS\n#RES 0 8911 300\n#UB 0 2021 -300",
+    ],
+)
+def test_result_and_equity_are_the_same_however_the_year_is_closed(records):
+    found = outcome(sie(records))
+    behind = showing.accounts(
+        "", [found], lambda one: one.line.key == "equity_brought", equity=True
+    )
+
+    assert (found.result, found.lines["equity_brought"], found.equity) == (30_000, 10_000, 40_000)
+    assert behind.rows[-1].cells[0].text == "100,00"
+
+
+def test_an_object_takes_its_costs_to_its_line_and_initiative_and_leaves_its_income():
+    parts = (
+        "#OUB 0 4010 {6 a} 500\n#OUB 0 3980 {6 a} -80\n#OUB 0 4010 {6 b} 50\n#OUB 0 4010 {1 c} 9"
+    )
+    found = outcome(sie(OPEN + parts), chosen={"6:a": Belonging("structural", 7)})
+
+    assert [found.lines[key] for key in ("state", "structural", "individual")] == [
+        100_000,
+        50_000,
+        20_000,
+    ]
+    assert (found.initiatives, found.other_objects) == ({7: 50_000}, {"b": 5_000})
+
+
+def test_rule_place_an_account_without_a_place_meets_no_line():
+    found = outcome(sie(OPEN.replace("4010", "9010")))
+
+    assert [one.account for one in found.posts] == ["1930", "2067", "3980"]
+
+
+@pytest.mark.parametrize(
+    ("record", "key", "line"),
+    [
+        ('#KONTO 3980 "Bidrag Bodens kommun"', "3980", "member-3"),
+        ('#KONTO 3980 "Driftbidrag från region"', "3980", "member-0"),
+        ('#KONTO 3980 "Driftbidrag från kommun"', "3980", "contributions"),
+        ('#KONTO 3980 "Bidrag Umeå kommun"', "3980", "contributions"),
+        ('#KONTO 3980 "Försäkringskassan"', "3980", "state"),
+        ('#KONTO 4010 "Lokalhyra"', "4010", "rent"),
+        ('#KONTO 4010 "Inköp"', "4010", "other_cost"),
+        ('#KONTO 1930 "Bank för moms"', "1930", "cash"),
+        ("#OBJEKT 6 a Piteå\n#OUB 0 3980 {6 a} -5", "6:a", "member-2"),
+        ("#OBJEKT 6 a Staten\n#OUB 0 3980 {6 a} -5", "6:a", "state"),
+        ("#OBJEKT 6 a Piteå\n#OUB 0 4010 {6 a} 5", "6:a", None),
+    ],
+)
+def test_a_name_says_more_than_a_number_within_its_section(record, key, line):
+    assert charts.suggested_line(read(sie(OPEN + record)), AccountChart.BAS, key, LINES) == line
+
+
+def test_a_chart_without_a_name_is_known_by_its_contributions():
+    assert charts.chart_of(read(sie(OPEN.replace("3980", "3511")))) is AccountChart.KOMMUN_BAS
+
+
+def test_an_initiative_is_suggested_only_when_one_is_meant():
+    known = {1: "Steget", 2: "Steget fram", 3: "Arena"}
+    names = ("STEGET FRAM", "Projekt Arena", "Steget fram 2", "")
+
+    assert [charts.suggested_initiative(name, known) for name in names] == [2, 3, None, None]
+
+
+def test_kronor_are_rounded_from_ore_away_from_nothing():
+    assert [whole_kronor(ore) for ore in (149, 150, -150, 138_795_970)] == [1, 2, -2, 1_387_960]
+    assert KeyFigures(2018, equity=102_460_170, assets=152_625_390).solidity == 67
+    assert KeyFigures(2018, equity=5).solidity is None
+
+
+def test_initiatives_with_nothing_booked_or_paid_are_left_out_and_a_payment_alone_is_shown():
+    table = showing.by_initiative(
+        outcome(sie()), {1: "Vilar", 2: "Betald"}, {2: 500}, lambda *_: ""
+    )
+
+    assert [(row.label, row.cells[-1].text) for row in table.rows] == [
+        ("Betald", "5\u00a0kr mindre bokfört")
+    ]
+
+
+def test_a_kommuns_koncernkonto_is_suggested_as_cash():
+    ledger = Ledger("SIE 4", names={"1685": "Avräkning koncernkonto"})
+
+    assert charts.suggested_line(ledger, AccountChart.KOMMUN_BAS, "1685", LINES) == "cash"

@@ -1,0 +1,216 @@
+"""SIE in the shapes that programs write it."""
+
+import zlib
+from datetime import date
+
+import pytest
+
+from app.finance.books.documents import read
+from app.finance.books.domain import checks
+from app.finance.books.domain.checks import YearBalance
+from tests.factories.books import BUREAU, CHART, DATA, OPEN, sie
+
+PLAIN = read(sie())
+PROJECT = '#DIM 6 Projekt\n#OBJEKT 6 "1" Vägen vidare\n'
+VOUCHER = """#VER A 1 20160315 "Rekvisition"
+{
+  #TRANS 4010 {6 "1" 7 "anna"} 500.00
+  #BTRANS 4010 {6 "1"} 9.00
+  #RTRANS 4010 {} 200.00
+  #TRANS 4010 {} 200.00
+  #TRANS 3980 -1000.00
+  #TRANS 1930 {6 "1"} 300.00
+}
+"""
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        *(sie(encoding=one) for one in ("cp1252", "mac_roman", "utf-8", "utf-8-sig", "utf-16")),
+        sie().replace(b"\n", b"\r\n") + b"\x1a",
+        sie().replace(b"\n", b"\r"),
+        sie().replace(b" 0 ", b"\t0\t"),
+        b"\n\n" + sie().replace(b'"', b""),
+        sie().replace(b"1930 400.00", b'"1930" "400,0" 12 extra'),
+        sie().replace(b"700.00", b"+700").replace(b"-100.00", b"-100.000"),
+        sie().replace(b"#FLAGGA 0", b"#FLAGGA 1").replace(b"#RES", b"#res"),
+        sie(OPEN.replace("700.00", "650\n#RES 0 4010 50")),
+        sie(OPEN + "#UB 0 4010 700.00\n#RES 0 1930 300.00\n#RAR"),
+    ],
+)
+def test_the_same_books_are_read_however_they_are_written(content):
+    found = read(content)
+
+    assert (found.years, found.names) == (PLAIN.years, PLAIN.names)
+    assert found.years[0].results == {"3980": -100_000, "4010": 70_000}
+    assert found.names["1930"] == "Företagskonto"
+
+
+def test_what_a_file_says_of_itself_is_read_and_the_unknown_is_counted():
+    found = read(
+        b'#FLAGGA 0\n#FNAMN Norra f\x94rbundet\n#PROGRAM "Bok \\"ett\\"" 2\n#ORGNR\n#GEN 2017\n'
+        b"#VALUTA SEK\n#VALUTA EUR\n#NYHET 1\n#NYHET 2\nlos text\n#KONTO 4010 19121212-1212"
+        + OPEN.encode()
+    )
+
+    assert (found.form, found.company, found.program) == ("SIE 1", "Norra förbundet", 'Bok "ett" 2')
+    assert found.skipped == {"#NYHET": 2, "Rader utan #": 1}
+    assert found.remarks == ["Filens valuta är EUR, inte kronor."]
+    assert (found.organisation_number, found.made_on, checks.likely_end(found)) == ("", None, None)
+    assert "1212" not in found.names["4010"]
+
+
+def test_accounts_are_text_of_any_length():
+    found = read(sie(OPEN.replace("4010", "04010A").replace("1930", "193")))
+
+    assert found.to_place() == ["04010A", "193", "2067", "3980"]
+
+
+@pytest.mark.parametrize(
+    "records",
+    [
+        VOUCHER,
+        VOUCHER.replace("{\n ", "{").replace("00\n}", "00 }"),
+        '#PSALDO 0 201601 4010 {} 700\n#PSALDO 0 201601 4010 {6 "1"} 200\n'
+        "#PSALDO 0 201602 4010 {6 1} 300\n" + VOUCHER,
+        "#OUB 0 4010 {6 1} 500\n#OUB 0 1930 {6 1} 40",
+        '#PSALDO 0 201601 4010 {6 1 9 a 1 ""} 500\n#PBUDGET 0 201601 4010 {6 1} 900',
+    ],
+)
+def test_an_object_is_a_part_of_its_account_and_is_counted_once(records):
+    found = read(sie(f"{PROJECT}{OPEN}{records}\n"))
+
+    assert found.years[0].parts == {"6:1": {"4010": 50_000}}
+    assert (found.years[0].results["4010"], found.called("6:1")) == (70_000, "1 Vägen vidare")
+    assert not found.remarks
+
+
+def test_objects_of_two_dimensions_are_kept_apart():
+    found = read(sie(OPEN + '#UNDERDIM 21 "Del" 1\n#PSALDO 0 201601 4010 {1 a 21 b 6 c} 500'))
+
+    assert list(found.used_dimensions().values()) == ["Projekt", "Del", "Kostnadsställe"]
+    assert found.to_place(0, "21")[4:] == ["21:b"]
+
+
+def test_type_2_has_no_objects():
+    found = read(sie(OPEN + "#PSALDO 0 201601 4010 {6 1} 500").replace(b"TYP 4", b"TYP 2"))
+
+    assert (found.years[0].parts, found.skipped) == ({}, {"#PSALDO med objekt": 1})
+
+
+def test_vouchers_that_do_not_give_the_balances_are_told_of_and_other_years_left():
+    later = VOUCHER.replace("20160315", "20170105")
+    found = read(sie(OPEN + VOUCHER.replace("{} 200.00", "{} 1") + later))
+
+    assert (found.vouchers, found.years[0].parts) == (2, {"6:1": {"4010": 50_000}})
+    assert "konto 4010" in found.remarks[0]
+
+
+@pytest.mark.parametrize(
+    ("records", "day"),
+    [
+        ("#GEN 20170210\n" + VOUCHER, date(2016, 12, 31)),
+        ("#GEN 20160410\n" + VOUCHER, date(2016, 3, 31)),
+        ("#GEN 20160910\n#OMFATTN 20160831", date(2016, 8, 31)),
+        ("#GEN 20160910\n#OMFATTN 20151231", date(2016, 9, 10)),
+    ],
+)
+def test_the_day_that_the_books_reach_is_suggested(records, day):
+    assert checks.likely_end(read(sie(OPEN + records))) == day
+
+
+@pytest.mark.parametrize(
+    ("records", "standing"),
+    [
+        (OPEN, YearBalance.OPEN),
+        (OPEN.replace("-100.00", "-60.00"), YearBalance.UNMOVED),
+        (OPEN + "#RES 0 8999 300\n#UB 0 2069 -300", YearBalance.CLOSED),
+        (OPEN + "#UB 0 2069 -300", YearBalance.INTO_EQUITY),
+    ],
+)
+def test_rule_books_a_year_balances_in_four_ways(records, standing):
+    found = read(sie(records))
+
+    assert checks.standing(found.years[0]) is standing
+    assert any("40\u00a0kr" in one for one in found.remarks) == (standing is YearBalance.UNMOVED)
+
+
+def _summed(encoding: str) -> bytes:
+    fields = "".join((CHART + OPEN).replace('"', "").split())
+    names = fields.replace("Balanseratresultat", "Balanserat resultat")
+    names = names.replace("Driftbidragfrånstaten", "Driftbidrag från staten")
+    crc = zlib.crc32(names.replace("deinsatser", "de insatser").encode("cp437"))
+    return f"#FLAGGA 0\n#KSUMMA{CHART}{OPEN}#KSUMMA {crc}\n".encode(encoding)
+
+
+def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed():
+    assert read((DATA / BUREAU).read_bytes()).checksum == 2263581860
+    assert read(_summed("utf-8")).checksum == read(_summed("cp437")).checksum is not None
+
+    destroyed = read(_summed("cp437").decode(errors="replace").encode())
+    assert destroyed.checksum is None
+    assert "förstörda" in destroyed.remarks[0]
+
+
+@pytest.mark.parametrize(
+    ("content", "told"),
+    [
+        (sie(OPEN.replace("700.00", "733.25")), "det skiljer 33,25 kr"),
+        (sie(OPEN.replace("700.00", "700.005")), "700.005 på rad 15 har fler än två decimaler"),
+        (sie(OPEN.replace("700.00", "sju")), "Rad 15 i filen går inte att läsa: ”#RES 0 4010 sju”"),
+        (sie("#UB noll 1930 1\n"), "Rad 9 i filen"),
+        (sie("#UB 0\n"), "Rad 9 i filen"),
+        (sie(VOUCHER), "verifikationer men inga saldon. Be om SIE 4 export (4E)."),
+        (sie(""), "inga saldon"),
+        (sie(OPEN.partition("#RES")[0]), "inga resultatkonton, och då fattas 300 kr"),
+        (sie("#RES 0 3980 -5"), "inga balanskonton"),
+        (sie(OPEN + VOUCHER[:-3]), "slutar mitt i en verifikation"),
+        (_summed("cp437")[:-30], "slutar mitt i rad 13"),
+        (_summed("cp437").rpartition(b"#")[0], "slutar före sin kontrollsumma"),
+        (_summed("cp437").replace(b"Balanserat", b"Annat"), "kontrollsumman ska vara"),
+        (_summed("cp437")[:-1] + b"x\n", "i filen går inte att läsa"),
+        (sie("\r" * 1_000_000), "fler än en miljon rader"),
+        (sie() + sie(), "På rad 16 börjar en SIE-fil till"),
+        (sie(OPEN + "".join(f"#RES 0 5{n} 1\n#RES 0 6{n} -1\n" for n in range(500))), "1 000 kon"),
+        (sie(OPEN + "".join(f"#OUB 0 4010 {{6 {n}}} 1\n" for n in range(501))), "500 objekt"),
+        (b"<!DOCTYPE html><title>404</title>", "Det här är ingen SIE-fil utan en sparad webbsida"),
+        (b'<?xml version="1.0"?><Sie xmlns="x">', "SIE 5"),
+        (b"%PDF-1.7", "Det här är ingen SIE-fil och ingen saldolista"),
+        (b"# Anteckningar\nHej", "Det här är ingen SIE-fil"),
+        (bytes(range(256)) * 9, "Det här är ingen SIE-fil"),
+        (b" \n", "Filen är tom"),
+    ],
+    ids=lambda one: one[:25] if isinstance(one, str) else "",
+)
+def test_rule_books_a_refusal_names_cause_and_difference(refusal, content, told):
+    assert told in refusal(content)
+
+
+def test_a_broken_financial_year_is_read_but_makes_no_book(refusal):
+    content = sie().replace(b"20160101 20161231", b"20150701 20160630")
+
+    assert "2015-07-01–2016-06-30" in refusal(content, lambda one: checks.to_keep(read(one)))
+    assert checks.to_keep(read(content.replace(b"20160630", b"20161231"))).years[0].results
+
+
+def test_a_year_before_is_kept_only_when_it_is_sound():
+    before = OPEN.replace(" 0 ", " -1 ")
+    broken = read(sie(OPEN + before.replace("700", "7")))
+
+    assert list(checks.to_keep(read(sie(OPEN + before))).years) == [0, -1]
+    assert list(checks.to_keep(broken).years) == [0]
+    assert "Föregående år" in broken.remarks[0]
+
+
+def test_a_file_that_ends_before_its_results_and_balances_by_chance_is_told_of():
+    assert "varken intäkter" in read(sie("#IB 0 1930 5\n#UB 0 1930 5")).remarks[0]
+
+
+def test_a_checksum_that_was_never_opened_is_left():
+    assert read(sie(OPEN + "#KSUMMA 1")).checksum is None
+
+
+@pytest.mark.parametrize(("end", "remarks"), [("", 1), ("\n", 0)])
+def test_a_file_that_ends_within_a_projects_amount_is_remarked_on(end, remarks):
+    assert len(read(sie(f"{OPEN}#PSALDO 0 201606 4010 {{6 1}} 12{end}")).remarks) == remarks

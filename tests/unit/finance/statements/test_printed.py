@@ -1,0 +1,190 @@
+"""The books of two real årsredovisningar give their tables, and a check stops each misprint."""
+
+from __future__ import annotations
+
+import json
+from datetime import date
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from app.finance.books.domain import sie
+from app.finance.books.domain.lines import StatementSection
+from app.finance.books.domain.outcome import KeyFigures, whole_kronor
+from app.finance.books.models import Book, Placement
+from app.finance.books.queries import of_book
+from app.finance.budget.domain.plan import BudgetItem
+from app.finance.statements.domain import checks
+from app.finance.statements.domain.operations import Expected
+from app.funding.figures.domain.exhibits import Unit
+from tests.factories.statements import KR, LINES, plain, put_in, tables
+
+DATA = Path(__file__).parents[3] / "data" / "books"
+REPORTS = json.loads((DATA / "printed.json").read_text(encoding="utf-8"))
+FILES = {2024: ("forbund-2024-typ4.se", "6"), 2018: ("forbund-2018-kommunbas.se", "20")}
+PLACES = {
+    2024: (
+        "1650 vat, 1651 own-vat, 1680 other_receivables, 1790 accrued_income, 1930 cash, "
+        "2067 equity_brought, 2440 suppliers, 2971 prepaid, 2991 accrued_consultants, "
+        "2992 accrued_projects, 2999 other_accrued, 3980 state, 3981 other_income, 3982 member-1, "
+        "3983 member-2, 3984 member-3, 3985 member-4, 3986 member-5, 4010 individual, "
+        "4020 structural, 5010 rent, 6420 audit, 6530 accounting, 6550 administration, "
+        "6990 other_cost, 8310 fin_income, 8410 fin_cost"
+    ),
+    2018: (
+        "14711 own-vat, 14712 vat, 1951 cash, 2011 equity_brought, 251 suppliers, "
+        "2991 other_accrued, 2992 own-salaries, 3511 state, 3512 member-1, 3513 member-2, "
+        "4631 structural, 20:10 own-10, 20:20 own-20, 20:30 own-30, 5011 staff, 7052 education, "
+        "7421 audit, 7699 administration"
+    ),
+}
+BUDGETS = {
+    2024: {BudgetItem("state"): 7_500_352, BudgetItem("individual"): 7_020_988},
+    2018: {
+        BudgetItem("state"): 1_600_000,
+        BudgetItem("individual", "Arena Ungdom"): 462_100,
+        BudgetItem("individual", "Rehab Team 30+"): 141_800,
+        BudgetItem("individual", "På rätt väg"): 456_000,
+        BudgetItem("structural", "Strukturella insatser"): 441_650,
+        BudgetItem("administration"): 526_350,
+    },
+}
+# Typed from the print: income, cost, result, equity, and assets as its soliditet gives them.
+TYPED = {
+    2022: (6_572_617, 7_181_575, -605_111, 1_689_729, 3_595_168),
+    2021: (5_000_000, 6_378_093, -1_378_093, 2_294_840, 4_172_436),
+}
+# Where the print is wrong: the row, and its columns.
+MISPRINTS = {
+    2024: {
+        "overview.income": (0, 1),  # without the projects' income
+        "overview.cost": (0, 1, 2),  # net of it; and 2022 lacks its minus
+        "overview.financial": (0, 1, 2),  # left out
+        "overview.equity": (1,),
+        "overview.solidity": (0, 1),
+        "operating.net_cost": (3,),
+        "operating.financial": (0, 2, 3),  # left out
+        "operating.result": (2,),
+        "balance_sheet.result": (0,),
+        "cash_flow.before_working_capital": (0,),
+        "cash_flow.operating": (0,),
+        "note_1.member-1": (0,),
+        "note_2.other_cost": (1,),
+        "note_2.total": (1,),
+        "note_4.other_accrued": (0,),
+    },
+    2018: {
+        "operating.net_cost": (1, 2),  # another budget than the one of the annex
+        "operating.result": (1, 2),
+        "operating.cash": (3,),
+        "balance_sheet.assets": (0,),
+        "cash_flow.receivables_change": (0,),
+        "cash_flow.liabilities_change": (0,),
+        "cash_flow.operating": (0,),
+        "cash_flow.change": (0,),
+    },
+}
+# Where it is a krona off, since it added rounded parts or rounded a half downwards.
+ROUNDED = {
+    2024: {("operating.equity", 2), ("note_4.total", 1)},
+    2018: {("note_3.own-vat", 0), ("note_3.own-vat", 1), ("note_3.total", 1)},
+}
+WRONG = [
+    (year, name, place)
+    for year, rows in MISPRINTS.items()
+    for name, places in rows.items()
+    for place in places
+]
+
+
+@cache
+def computed(year):
+    name, dimension = FILES[year]
+    places = (one.split() for one in PLACES[year].split(", "))
+    book = Book(
+        content=sie.read((DATA / name).read_bytes()).stored(),
+        ends_on=date(year, 12, 31),
+        year_index=0,
+        dimension=dimension,
+        placements=[Placement(key=key, line=line) for key, line in places],
+    )
+    both = of_book(book, LINES), of_book(book, LINES, before=True)
+    years = [
+        KeyFigures(
+            one.year,
+            one.total(StatementSection.INCOME),
+            one.total(StatementSection.COST),
+            one.result,
+            one.equity,
+            one.assets,
+            0,
+            True,
+        )
+        for one in both
+    ]
+    years += [
+        KeyFigures(one, *(kronor * KR for kronor in TYPED[one]), 0) for one in TYPED if one < year
+    ]
+    budget = Expected(f"Budget {year}", {item: ore * KR for item, ore in BUDGETS[year].items()})
+    return tables(*both, budget=budget, years=years)
+
+
+def in_print(year):
+    rows = REPORTS[str(year)]["printed"].items()
+    return {(name, at): one for name, own in rows for at, one in enumerate(own) if one is not None}
+
+
+def ours(year):
+    return {
+        (f"{table.key}.{row.key}", at): whole_kronor(one.value)
+        if one.unit is Unit.ORE
+        else one.value
+        for table in computed(year)
+        for row in table.rows
+        for at, one in enumerate(row.cells)
+    }
+
+
+@pytest.mark.parametrize("year", FILES)
+def test_the_books_give_the_printed_tables_but_for_the_misprints(year):
+    given = ours(year)
+    off = {cell: abs(given[cell] - one) for cell, one in in_print(year).items()}
+    assert len(off) > 90
+    assert {cell for cell, by in off.items() if by > 1} == {w[1:] for w in WRONG if w[0] == year}
+    assert {cell for cell, by in off.items() if by == 1} == ROUNDED[year]
+
+
+@pytest.mark.parametrize("year", FILES)
+def test_rule_add_passes_whole_kronor_in_silence(year):
+    assert checks.added(computed(year)) == []
+    rounded = ours(year) | {cell: in_print(year)[cell] for cell in ROUNDED[year]}
+    known = {cell: one for cell, one in rounded.items() if one is not None}
+    assert checks.added(put_in(computed(year), known)) == []
+
+
+@pytest.mark.parametrize(("year", "name", "place"), WRONG)
+def test_rule_add_stops_each_misprint_by_itself(year, name, place):
+    wrong = put_in(computed(year), {(name, place): in_print(year)[name, place]})
+    label = checks.Cells(wrong).at(name, place).label
+    assert any(one.stops and f"”{label}”" in one.text for one in checks.added(wrong))
+
+
+@pytest.mark.parametrize("year", FILES)
+def test_rule_add_finds_every_known_fault_of_the_print_with_its_difference(year):
+    found = checks.added(put_in(computed(year), in_print(year)))
+    told = [abs(int(one.key.rpartition(":")[2])) for one in found if one.stops]
+    missed = [
+        what
+        for what, kronor in REPORTS[str(year)]["faults"].items()
+        if not any(abs(ore - kronor * KR) <= 2 * KR for ore in told)
+    ]
+    assert missed == []
+
+
+def test_a_fault_names_both_cells_and_the_difference():
+    wrong = put_in(computed(2024), {("balance_sheet.result", 0): -423_486})
+    assert plain(checks.added(wrong)[-1].text) == (
+        "”Årets resultat” (Resultaträkning, 2024) är 423 486 kr, men ”Årets resultat” "
+        "(Balansräkning, 2024-12-31) är −423 486 kr. Skillnaden är 846 972 kr."
+    )

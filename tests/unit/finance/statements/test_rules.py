@@ -1,0 +1,381 @@
+"""The tables of years unlike the printed ones, the other checks, the annex and the fields."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from app.finance.books.domain.checks import OpeningGap
+from app.finance.books.domain.outcome import KeyFigures
+from app.finance.budget.domain.plan import BudgetItem
+from app.finance.budget.domain.sharing import MemberShare
+from app.finance.statements.domain import (
+    Frozen,
+    PaperKind,
+    Statements,
+    accounts,
+    checks,
+    fields,
+    operations,
+)
+from app.finance.statements.domain.initiatives import (
+    Earlier,
+    Participation,
+    Reported,
+    annex,
+    unsettled,
+)
+from app.finance.statements.domain.operations import Expected
+from app.funding.figures.domain import FigureCount, Gender, Measure, with_usual
+from app.funding.figures.domain.goals import GoalVerdict
+from app.funding.figures.domain.goals import JudgedGoal as Goal
+from app.funding.reports.domain.results import results
+from tests.factories.statements import KR, LINES, booked, on_initiative, plain, printed, tables
+
+LAST = booked(2023, state=900, rent=800, cash=500)
+NOW = booked(2024, on_initiative(1, 600), state=1000, rent=100, cash=900, suppliers=100)
+NAMES = {1: "Växthuset", 2: "Samkraft"}
+
+
+def expected(heading, **named):
+    ore = {BudgetItem("individual", name): kronor * KR for name, kronor in named.items()}
+    return Expected(heading, {BudgetItem("state"): 1000 * KR, **ore})
+
+
+def texts(faults):
+    return [plain(one.text) for one in faults]
+
+
+def values(found):
+    return {one.name: one.value and plain(one.value) for one in found}
+
+
+def test_what_is_owned_and_borrowed_stands_in_cash_flow_and_investments():
+    before = booked(2023, fixed_assets=100, cash=500, provisions=10)
+    now = booked(
+        2024, state=1000, depreciation=30, fixed_assets=270, cash=1470, provisions=30, long_debt=50
+    )
+    made = tables(now, before)
+    rows = ("non_cash", "investing", "financing", "direct", "change")
+    assert [printed(made, f"cash_flow.{row}")[0] for row in rows] == [
+        "50",
+        "−200",
+        "50",
+        "100",
+        "970",
+    ]
+    assert printed(made, "investments.invested") == ["200", "–"]
+    assert printed(made, "note_5.direct") == ["100", "0"]
+    assert checks.added(made) == []
+
+
+def test_without_investments_there_is_one_sentence():
+    said = accounts.investments(accounts.Books(NOW, None, LINES))
+    assert said == "Förbundet har inte gjort några investeringar under 2024."
+
+
+def test_a_first_year_has_dashes_for_last_year_and_says_what_cannot_be_counted():
+    made = tables(NOW, names=NAMES)
+    assert printed(made, "income_statement.result") == ["300", "–"]
+    assert printed(made, "costs.initiative-1") == ["600", "–"]
+    assert "ingående balanser saknas" in checks.Cells(made).tables["cash_flow"].remark
+    assert checks.added(made) == []
+
+
+def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
+    part = booked(2024, on_initiative(1, 300), month=8, state=500, cash=700)
+    budget, forecast = (
+        expected("Budget 2024", växthuset=650, Ny=50),
+        expected("Prognos 2024", Växthuset=690),
+    )
+    made = tables(part, LAST, budget=budget, forecast=forecast, names=NAMES)
+    assert made[0].columns[1:] == (
+        "Utfall jan–aug 2024",
+        "Budget 2024",
+        "Prognos 2024",
+        "Avvikelse",
+        "Utfall 2023",
+    )
+    assert printed(made, "operating.result") == ["200", "300", "310", "10", "100"]
+    assert printed(made, "costs.initiative-1") == ["300", "650", "690", "−40", "0"]
+    assert printed(made, "costs.named-ny") == ["0", "50", "0", "50", "0"]
+    assert printed(made, "costs.initiative-2") == []
+    assert checks.added(made) == []
+
+
+def test_amounts_lead_to_their_accounts():
+    cells = checks.Cells(tables(NOW, LAST, names=NAMES))
+    assert cells.at("note_2.rent", 1).href == "/bokforing/2023/rader/rent"
+    assert cells.at("income_statement.cost").href == "/bokforing/2024/rader/cost"
+    assert cells.at("costs.initiative-1").href == "/bokforing/2024/insatser/1"
+    assert cells.at("income_statement.depreciation").href == ""
+
+
+def test_rule_add_stops_a_year_that_begins_with_other_cash_than_the_last_ended_with():
+    now = booked(2024, state=1000, cash=1400, opening=booked(2023, cash=400))
+    assert texts(checks.added(tables(now, LAST)))[0] == (
+        "”Likvida medel vid årets början” (Kassaflödesanalys, 2024) är 400 kr, men "
+        "”Kassa och bank” (Balansräkning, 2023-12-31) är 500 kr. Skillnaden är 100 kr."
+    )
+
+
+def test_typed_equity_that_does_not_follow_from_the_year_before_is_a_warning():
+    years = [KeyFigures(2022, result=-50 * KR, equity=400 * KR), KeyFigures(2021, equity=500 * KR)]
+    table = operations.overview([*years, KeyFigures(2020)])
+    (fault,) = checks.added([table])
+    assert table.columns[1:] == ("2022", "2021")
+    assert (fault.stops, fault.href) == (False, "/bokforing/nyckeltal")
+    assert plain(fault.text).endswith("blir 450 kr. Skillnaden är 50 kr.")
+
+
+def test_rule_last_tells_each_change_from_the_signed_report_once():
+    signed = tables(booked(2023, state=900, audit=40, rent=760, cash=500))
+    assert texts(checks.changed(tables(NOW, LAST, names=NAMES), signed, 2024)) == [
+        f"”{row}” (Not 2. Verksamhetens kostnader, 2023) är nu {now} kr, men i den underskrivna "
+        f"årsredovisningen för 2023 står {then} kr. Skillnaden är 40 kr."
+        for row, now, then in (("Lokalhyra", 800, 760), ("Revisionsarvoden", 0, 40))
+    ]
+    assert not [*checks.changed(tables(NOW, LAST, names=NAMES), tables(LAST), 2024)]
+    assert not [*checks.changed(tables(NOW, LAST, names=NAMES), [], 2024)]
+    assert not [*checks.changed(tables(NOW, names=NAMES), signed, 2024)]
+
+
+def test_rule_paid_sets_what_is_paid_against_what_is_booked():
+    assert not [*checks.unbooked(NOW, {1: 600 * KR + 40, 2: 0}, NAMES)]
+    assert not [*checks.unbooked(NOW, {2: 0}, NAMES)]  # nobody knows what the first was paid
+    assert texts(checks.unbooked(NOW, {1: 600 * KR, 2: 75 * KR}, NAMES)) == [
+        "Samkraft: 0 kr är bokfört, men 75 kr är utbetalt för 2024. Skillnaden är 75 kr."
+    ]
+    (fault,) = checks.unbooked(LAST, {1: KR, 2: KR}, NAMES)
+    assert "kan därför inte stämmas av" in fault.text
+
+
+def test_rule_books_and_rule_place_name_the_accounts():
+    (fault,) = checks.broken(2024, [OpeningGap("1930", "Bank", 500 * KR, 400 * KR)])
+    assert (fault.rule, fault.stops, "1930 Bank" in fault.text) == ("BOOKS", False, True)
+    many = checks.unplaced([*"abcdefg"], "/fil")
+    assert many.stops
+    assert many.text.endswith("a, b, c, d, e och 2 till.")
+    assert not checks.unplaced([], "/fil").stops
+
+
+def test_rule_eq_points_out_equity_over_its_share_of_the_contributions():
+    made = tables(NOW, LAST, names=NAMES)
+    assert not [*checks.large_equity(made, 80)]
+    assert texts(checks.large_equity(made, 20))[0].endswith("600 kr över förbundets gräns på 20 %.")
+    assert not [*checks.large_equity(tables(booked(2024, cash=5)), 20)]
+
+
+def test_fields_say_what_the_tables_say():
+    made = tables(NOW, LAST, budget=expected("Budget 2024", Växthuset=650), names=NAMES)
+    said = values([*fields.of_books(made), *fields.of_whole_year(made), *fields.of_year(2024)])
+    assert (
+        said.items()
+        >= {
+            "kostnader": "700 kr",
+            "resultat.i_fjol": "100 kr",
+            "soliditet": "89 %",
+            "andel.insatser": "86 % av verksamhetens kostnader",
+            "avvikelse": "−50 kr",
+            "anstallda": None,
+            "ar.nasta": "2025",
+        }.items()
+    )
+    assert set(values(fields.of_books([])).values()) == {None}
+
+
+def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
+    day = date(2024, 12, 31)
+    counts = [
+        FigureCount(Measure.NEW, day, day, women, Gender.WOMEN),
+        FigureCount(Measure.NEW, day, day, men, Gender.MEN),
+        FigureCount(Measure.ENDED, day, day, 10, Gender.WOMEN, "work"),
+    ]
+    goals = [Goal("Fler i arbete", "Andel", "40 %", *said, GoalVerdict.REACHED, "")]
+    initiatives = [
+        Reported(1, "Växthuset", "", goals, True),
+        Reported(2, "Samkraft", "", (), False),
+    ]
+    return Participation(
+        2024, initiatives, results({1: counts}, with_usual([]), year=2024, least=5), "", ()
+    )
+
+
+def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_reported():
+    parts = annex(reported(20, 8))
+    made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": parts}).tables
+    assert parts[0] == "Utan rapport för året: Samkraft."
+    assert printed(made, "participants.total") == ["28", "20", "8", "10", "10", "18"]
+    assert printed(made, "reasons.Arbete") == ["10"]
+    assert printed(made, "goals-1.goal-1") == ["Andel: 40 %", "10 av 10 (100 %)", "Uppnått"]
+    assert (
+        values(fields.of_reports(reported(20, 8)))["andel.kvinnor"] == "20 av 28 deltagare (71 %)"
+    )
+
+
+def test_rule_small_holds_in_the_annex_and_in_the_fields():
+    made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": annex(reported(20, 3))}).tables
+    assert printed(made, "participants.total")[:3] == ["23", "dolt", "dolt"]
+    assert checks.Cells(made).value("participants.total", 2) is None
+    said = values(fields.of_reports(reported(20, 3)))
+    assert [said[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [
+        None
+    ] * 3
+
+
+@pytest.mark.parametrize(
+    ("men", "said", "shown"),
+    [
+        (8, ("work", "10 av 10 avslutade (100 %)", 10, 10), "10 av 10 avslutade (100 %)"),
+        (3, ("work", "10 av 10 avslutade (100 %)", 10, 10), "dolt"),
+        (8, ("", "21 av 24 svarande", 21, 24), "dolt"),
+        (8, ("", "2", 2, None), "dolt"),
+        (8, ("", "12", 12, None), "12"),
+        (8, ("", "Åsa har fått arbete", None, None), "–"),
+    ],
+)
+def test_rule_small_no_goal_gives_away_what_the_table_hides(men, said, shown):
+    assert printed(annex(reported(20, men, said=said))[-1:], "goals-1.goal-1")[1] == shown
+
+
+@pytest.mark.parametrize(
+    "row",
+    [
+        *(f"operating.{one}" for one in ("initiatives", "administration", "fees", "other_income")),
+        *(f"cash_flow.{one}" for one in ("receivables_change", "liabilities_change", "financing")),
+        *("costs.total", "balance_sheet.equity", "note_5.total", "operating.equity"),
+    ],
+)
+def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
+    more = {"other_income": 7, "depreciation": 3, "other_receivables": 40, "long_debt": 9}
+    more |= {"administration": 11}
+    now = booked(2024, on_initiative(1, 600), state=1000, rent=100, suppliers=100, **more)
+    cell = checks.Cells(tables(now, LAST, names=NAMES)).at(row)
+    amount = operations.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
+    shown = operations.accounts(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
+    assert shown == (-cell.value if row == "costs.total" else cell.value)
+
+
+def test_the_assets_have_two_sums_only_when_they_differ():
+    def sums(before):
+        made = map(accounts.without_second_sum, tables(booked(2024, cash=5), before))
+        return printed(made, "balance_sheet.current_assets")
+
+    assert (sums(LAST), sums(booked(2023, fixed_assets=100, cash=500))) == ([], ["5", "500"])
+
+
+def test_without_last_years_books_the_balances_are_those_that_the_year_began_with():
+    made = tables(booked(2024, state=100, cash=600, opening=booked(2023, cash=500)))
+    assert printed(made, "balance_sheet.equity") == ["600", "500"]
+    assert printed(made, "balance_sheet.result") == ["100", "–"]
+    assert checks.added(made) == []
+
+
+def test_books_without_projects_do_not_say_that_an_initiative_cost_nothing():
+    made = tables(NOW, booked(2023, individual=450), names=NAMES)
+    assert printed(made, "costs.initiative-1") == ["600", "–"]
+    assert printed(made, "costs.total") == ["600", "450"]
+    assert made[-1].remark == "Bokföringen för 2023 är inte uppdelad på insatser."
+    assert values(fields.of_books(made))["insatser.med_kostnad"] == "1"
+
+
+def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
+    def said(**named):
+        now, budget = (
+            booked(2024, on_initiative(1, 600), individual=70),
+            expected("Budget", **named),
+        )
+        return texts(checks.unsplit(tables(now, budget=budget, names=NAMES), 2024))
+
+    assert said(Växthuset=650) == []
+    assert "70 kr av" in said(Växthuset=650, Samkraft=80)[0]
+    assert "på Samkraft är ingenting bokfört" in said(Samkraft=80)[0]
+
+
+def test_rule_paid_sets_the_decided_contributions_against_those_that_are_booked():
+    def said(books, kronor):
+        return texts(
+            checks.unreceived(books, [MemberShare(1, "FK", "", 0, kronor * KR, 0, "state")])
+        )
+
+    assert said(NOW, 1000) == said(booked(2024, contributions=400, state=600), 1000) == []
+    (told,) = said(NOW, 1200)
+    assert told.startswith("Bidrag från FK: 1 000 kr är bokfört, men 1 200 kr är beslutat för 2024")
+
+
+def test_the_chief_amounts_that_have_moved_since_the_freezing_are_told():
+    moved = checks.moved(tables(LAST), tables(booked(2023, state=900, rent=850, cash=500)))
+    assert [*map(plain, moved)] == [
+        "Verksamhetens kostnader: −800 kr i dokumentet, −850 kr i dag.",
+        "Årets resultat: 100 kr i dokumentet, 50 kr i dag.",
+    ]
+
+
+def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
+    both = [
+        Reported(1, "Bron", "Ingen rapport.", (), False, date(2024, 6, 30)),
+        *reported(20, 8).initiatives,
+    ]
+    found = replace(reported(20, 8), initiatives=both)
+    assert not [*unsettled(found, date(2024, 6, 30))]
+    assert "tiden till den 31 augusti" in next(unsettled(found, date(2024, 8, 31))).text
+    (lack,) = unsettled(found, date(2024, 12, 31))
+    assert (lack.text.startswith("Bron saknar godkänd rapport för hela 2024"), lack.stops) == (
+        True,
+        False,
+    )
+
+
+def test_a_table_says_when_its_kronor_are_rounded_apart():
+    def remark(ore):
+        more = booked(2023, rent=1, audit=1)
+        costs = replace(more, posts=tuple(one._replace(ore=one.ore + ore) for one in more.posts))
+        return checks.with_rounding(accounts.notes(accounts.Books(costs, None, LINES))[1]).remark
+
+    assert (remark(40), remark(10)) == (checks.ROUNDED, "")
+
+
+def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
+    part, same = booked(2024, month=8, state=500), booked(2023, month=8, state=450)
+    books = accounts.Books(part, LAST, LINES, same)
+    made = [accounts.income_statement(books), *accounts.notes(books)]
+    assert made[0].columns[1:] == ("jan–aug 2024", "jan–aug 2023", "Helår 2023")
+    assert printed(made, "note_1.total") == ["500", "450", "900"]
+    assert made[3].columns[1:] == ("2024-08-31", "2023-12-31")
+    link = checks.Cells(made).at("note_1.state", 1).href
+    assert link == "/bokforing/2023/rader/state?till=2023-08-31"
+
+
+def test_the_annex_has_last_years_participants_also_of_initiatives_that_ended_then():
+    day = date(2023, 12, 31)
+    counts = {
+        key: [FigureCount(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))
+    }
+    last = results(counts, with_usual([]), year=2023, least=5)
+    made = annex(replace(reported(20, 8), before=Earlier({**NAMES, 3: "Bron"}, last)))[1:2]
+    assert made[0].columns[-1] == "Deltagare 2023"
+    assert printed(made, "participants.initiative-3") == [*"––––––", "6"]
+    assert printed(made, "participants.total")[::6] == ["28", "15"]
+
+
+def test_contributions_that_are_booked_together_leave_each_members_unknown():
+    made = tables(booked(2024, contributions=900), LAST)
+    assert printed(made, "note_1.state") == ["–", "900"]
+
+
+def test_rule_last_tells_first_that_the_result_is_another():
+    signed = tables(booked(2023, state=900, rent=760, cash=540))
+    said = texts(checks.changed(tables(NOW, LAST, names=NAMES), signed, 2024))
+    assert [one.partition(" (")[0] for one in said[:2]] == [
+        "”Årets resultat”",
+        "”Summa eget kapital”",
+    ]
+
+
+def test_costs_that_are_moved_between_lines_overtake_a_frozen_document_and_a_lost_sum_does_not():
+    frozen = Frozen("Årsredovisning 2023", "/", tuple(tables(LAST)))
+    assert not [*checks.overtaken(frozen, [*map(accounts.without_second_sum, tables(LAST))])]
+    (fault,) = checks.overtaken(frozen, tables(booked(2023, state=900, audit=800, cash=500)))
+    assert fault.text.endswith("Det gäller Not 2. Verksamhetens kostnader.")

@@ -1,0 +1,68 @@
+"""What holds when several agreements about one initiative have been signed."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date
+
+from app.funding.agreements.domain import (
+    GrantedLine,
+    PlannedReport,
+    counting,
+    granted_lines,
+    report_days,
+)
+from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
+
+
+@dataclass(frozen=True)
+class Signed:
+    """An agreement as it counts beside others."""
+
+    signed_on: date
+    restates: bool = False
+
+
+FIRST, LATER = Signed(date(2017, 2, 27)), Signed(date(2018, 10, 1))
+HALFWAY, LAST = PlannedReport(date(2018, 8, 15)), PlannedReport(date(2019, 5, 30), final=True)
+
+
+def test_one_that_restates_takes_the_place_of_all_before_it():
+    instead = Signed(date(2018, 10, 1), restates=True)
+    assert counting([FIRST, LATER]) == [FIRST, LATER]
+    assert counting([FIRST, instead, LATER]) == [instead, LATER]
+    assert counting([]) == []
+
+
+def test_a_later_final_report_takes_the_place_of_the_one_to_come():
+    new = (PlannedReport(date(2019, 8, 15)), PlannedReport(date(2020, 5, 30), final=True))
+    assert report_days([(FIRST, (HALFWAY, LAST)), (LATER, new)]) == [HALFWAY, *new]
+    assert report_days([(FIRST, (HALFWAY, LAST)), (LATER, ())]) == [HALFWAY, LAST]
+
+
+def test_a_final_report_that_was_due_already_stays():
+    late = Signed(date(2019, 6, 15))
+    new = (PlannedReport(date(2020, 5, 30), final=True),)
+    assert report_days([(FIRST, (HALFWAY, LAST)), (late, new)]) == [HALFWAY, LAST, *new]
+
+
+def test_a_day_in_two_agreements_is_one_report():
+    assert report_days([(FIRST, (HALFWAY, LAST)), (LATER, (HALFWAY,))]) == [HALFWAY, LAST]
+
+
+def test_budgets_are_added_cost_by_cost():
+    first = ApplicationBudget(
+        costs=(
+            Cost("staff", "Samordnare", ASSOCIATION, {"2018": 300, "2019": 300}),
+            Cost("premises", "", ASSOCIATION, {"2018": 50}),
+        )
+    )
+    more = ApplicationBudget(
+        costs=(Cost("staff", "Samordnare", ASSOCIATION, {"2019": 100, "2020": 200}),)
+    )
+    assert granted_lines([first, more]) == (
+        GrantedLine("Samordnare", 2018, 300),
+        GrantedLine("Samordnare", 2019, 400),
+        GrantedLine("Samordnare", 2020, 200),
+        GrantedLine("Lokaler", 2018, 50),
+    )

@@ -1,0 +1,24 @@
+"""Who pays for a cost, as people type it."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.funding.applications.domain.budget import payer_of
+
+
+@pytest.mark.parametrize(
+    ("typed", "payer"),
+    [
+        ("Förbundet", "association"),
+        ("förbundet ", "association"),
+        ("Samordningsförbundet", "association"),
+        ("Samordningsförbundet Skellefteälven", "association"),
+        ("Gemensamt", ""),
+        ("", ""),
+        ("Norrsele kommun", "Norrsele kommun"),
+        ("Idrottsförbundet", "Idrottsförbundet"),
+    ],
+)
+def test_the_association_is_known_as_payer_however_it_is_called(typed, payer):
+    assert payer_of(typed) == payer

@@ -1,0 +1,148 @@
+"""A change: what is refused, and how the days of report and payment follow."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from app.funding.agreements.domain import (
+    PlannedPayment,
+    changed_payments,
+    changed_reports,
+    usual_reports,
+)
+from app.funding.applications.domain import DecisionKind, changes
+from app.funding.applications.domain.changes import Change, Grant, Topic
+from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.rulings.domain import Matter, Ruling, changed_lines, check_ruling, with_end
+from app.kernel.core.errors import DomainError
+
+LINES = ((("Personal", 2017), 30_000), (("Personal", 2018), 50_000), (("Resor", 2018), 20_000))
+BEFORE = Grant("Älvby kommun", "222000-1933", date(2017, 4, 3), date(2018, 12, 31), LINES)
+PLAN = (PlannedPayment(date(2017, 4, 3), 30_000), PlannedPayment(date(2018, 9, 1), 70_000))
+
+
+def lacks(topic, paid=None, **typed) -> list[str]:
+    change = Change(Topic(topic), BEFORE)
+    days = {name: typed.pop(name) for name in ("starts_on", "ends_on") if name in typed}
+    amounts = changes.first_amounts(change) | typed if change.has_amounts else {}
+    content = {"change": days, "amounts": amounts, "organisation": typed}
+    return [" ".join(one.text.split()) for one in changes.lacks(change, content, paid or {})]
+
+
+@pytest.mark.parametrize(
+    ("topic", "typed", "told"),
+    [
+        ("time", {"ends_on": "2018-12-31"}, "slutdatum efter 2018-12-31"),
+        ("time", {"ends_on": "2016-12-31"}, "ligger före startdatumet"),
+        ("time", {"ends_on": "2109-12-31"}, "inom åren 2017–2022"),
+        ("time", {"ends_on": "2019-06-30"}, "Inga pengar ligger på 2019"),
+        ("time", {"ore_2018_1": 60_000}, "Sänk med 100 kr"),
+        ("time", {"ore_2018_1": 40_000}, "Fördela 100 kr till"),
+        ("money", {}, "Höj de belopp"),
+        ("money", {"ore_2018_3": 100}, "Skriv vad den nya kostnaden är"),
+        ("money", {"ore_2019_1": 100}, "1 kr ligger på 2019"),
+        ("years", {}, "Inget är flyttat mellan åren"),
+        ("lines", {}, "Inget belopp är ändrat"),
+        ("lines", {"ore_2018_2": 0, "text_3": "RESOR", "ore_2018_3": 20_000}, "Inget belopp"),
+        ("lines", {"ore_2018_2": 0, "ore_2017_2": 20_000}, "Varje års summa"),
+        ("end", {"ends_on": "2018-12-31"}, "slutdatum före 2018-12-31"),
+        ("end", {"ends_on": "2017-12-31"}, "700 kr ligger på 2018"),
+        ("owner", {"name": "Älvby kommun", "organisation_number": "222000-1933"}, "redan huvudman"),
+    ],
+)
+def test_a_change_has_to_be_what_it_is_called(topic, typed, told):
+    assert told in lacks(topic, **typed)[0]
+
+
+def test_rule_change_what_is_paid_is_not_taken_away():
+    """Rule CHANGE."""
+    paid = {("Resor", 2018): 5_000}
+    early = {"ends_on": "2017-12-31", "ore_2018_1": 0}
+    assert lacks("end", paid, ore_2018_2=5_000, **early) == []
+    for (told,) in (lacks("end", paid, ore_2018_2=4_999, **early), lacks("cancel", paid)):
+        assert told.startswith("För Resor 2018 är 50 kr redan utbetalt")
+
+
+def test_the_whole_form_refuses_what_it_would_not_carry_out():
+    content = {
+        "initiative": {"kind": "change", "starts_on": "2017-05-01", "ends_on": "2018-06-30"},
+        "organisation": {"organisation_number": "894701-8480"},
+    }
+    found = changes.whole_form_lacks(BEFORE, content, starts_as=BEFORE.starts_on)
+    assert [one.field for one in found] == ["organisation_number", "starts_on", "ends_on"]
+
+
+def test_less_than_is_reported_as_used_is_pointed_out():
+    (one,) = changes.remarks(Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100})
+    assert (one.level, one.text[:16]) == ("warning", "Resor 2018 sänks")
+
+
+@pytest.mark.parametrize(
+    ("ends_on", "code"), [(date(2019, 7, 1), "end_outside"), (date(2018, 12, 31), "after_end")]
+)
+def test_the_boards_own_end_has_to_fit(ends_on, code):
+    matter = Matter("B", "A", ends_on=date(2019, 6, 30), change=Change(Topic.MONEY, BEFORE))
+    ruling = Ruling(DecisionKind.GRANT, {(2019, 1): 100})
+    assert with_end(ruling, matter) == ruling
+    with pytest.raises(DomainError, match=code):
+        with_end(replace(ruling, ends_on=ends_on), matter)
+
+
+def test_the_amounts_of_a_new_cost_are_shown_by_its_name():
+    _, page = changes.pages(Change(Topic.MONEY, BEFORE), ())
+    labels = {one.name: one.label for one in changes.named_costs(page, {"text_3": "Tolk"})}
+    assert labels["ore_2018_3"] == "Tolk, ny kostnad 1, 2018"
+    assert labels["ore_2018_1"] == "Personal, 2018"
+
+
+def test_half_a_move_cannot_be_granted():
+    lines = changed_lines({("Resor", 2018): -100, ("Personal", 2018): 300})
+    with pytest.raises(DomainError, match=r"change\.whole"):
+        check_ruling(Ruling(DecisionKind.GRANT_IN_PART, {(2018, 2): 150}), lines)
+
+
+@pytest.mark.parametrize(
+    ("ends_on", "today", "days"),
+    [
+        ("2019-09-30", "2018-10-01", "2018-01-15 2018-08-15 2019-01-15 2019-08-15 2019-11-29"),
+        ("2019-09-30", "2019-04-01", "2018-01-15 2018-08-15 2019-03-01 2019-08-15 2019-11-29"),
+        ("2017-12-31", "2017-10-01", "2018-03-01"),
+        ("2017-12-31", "2018-04-01", "2018-01-15 2018-05-01"),
+    ],
+)
+def test_reports_follow_the_end_and_none_is_born_late(ends_on, today, days):
+    first, *found = changed_reports(
+        usual_reports(BEFORE.starts_on, BEFORE.ends_on),
+        BEFORE,
+        replace(BEFORE, ends_on=date.fromisoformat(ends_on)),
+        today=date.fromisoformat(today),
+        rhythm=Rhythm.HALF_YEAR,
+    )
+    assert first.due_on == date(2017, 8, 15)
+    assert [str(one.due_on) for one in found] == days.split()
+    assert [one for one in found if one.final] == found[-1:]
+
+
+def test_payments_follow_an_early_end():
+    after = replace(BEFORE.plus({("Resor", 2018): -20_000}), ends_on=date(2018, 6, 30))
+    found = changed_payments(PLAN, BEFORE, after, today=date(2018, 3, 1))
+    assert found == (PLAN[0], PlannedPayment(date(2018, 6, 30), 50_000))
+
+
+@given(
+    st.dictionaries(
+        st.tuples(st.sampled_from(["Personal", "Tolk"]), st.integers(2017, 2020)),
+        st.integers(1, 200_000),
+    )
+)
+def test_differences_and_payments_always_add_up_to_what_is_asked(amounts):
+    after = replace(BEFORE, lines=tuple(amounts.items()))
+    assert BEFORE.plus(changes.difference(BEFORE, after)).amounts == amounts
+    found = changed_payments(PLAN, BEFORE, after, today=date(2017, 6, 1))
+    assert sum(one.ore for one in found) == after.total
+    assert all(one.ore > 0 for one in found)

@@ -1,0 +1,134 @@
+"""Reading a filled-in form, as people fill it in."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.funding.applications.domain.form import Sort
+from app.funding.applications.domain.tailoring import MORE, OwnQuestion, TailoredForm
+from app.funding.applying.domain.checks import missing
+from app.funding.calls.domain.word_form import bring_in, printed
+from app.kernel.core.errors import DomainError
+
+METHOD = OwnQuestion("Metod", Sort.CHOICE, choices=("Metod X", "Metod Y", "Annan"))
+PAGES = printed(TailoredForm(own=((MORE, METHOD),)), [])
+COSTS = ["Slag", "Vad kostnaden är (valfritt)", "Betalas av", "År eller fas", "Belopp i kronor"]
+YEARS = ["År", "Belopp i kronor"]
+
+
+def read(*blocks, **before):
+    found = bring_in(PAGES, blocks, blank=[page.title for page in PAGES], before=before)
+    return found.content, [f"{one.where}. {one.why}" for one in found.left]
+
+
+@pytest.mark.parametrize(
+    "line", ["☒ Annan", "x☐ Annan", "☐ X Annan", "☐ Annan x", "[x] Annan", "annan", "- Ann"]
+)
+def test_a_choice_is_made_in_any_usual_way(line):
+    cell = f"☐ Metod X\n☐ Metod Y\n{line}"
+    assert read("Fler frågor", [["Metod\nVälj ett.", cell]]) == ({MORE: {METHOD.name: "Annan"}}, [])
+
+
+def test_answers_are_laid_over_those_that_are_there():
+    table = [
+        ["Insatsens namn", ""],
+        ["Startdatum", "1 mars 2017"],
+        ["Slutdatum", "–"],
+        ["Kommuner där insatsen pågår", "Malå, Norsjö och Skellefteå"],
+    ]
+    before = {"name": "Steget", "starts_on": "2017-01-01"}
+    content, left = read("Hej!", [["Logotyp", "Vi"]], "INSATSEN ", table, initiative=before)
+    assert left == []
+    assert content["initiative"] == {
+        "name": "Steget",
+        "starts_on": "2017-03-01",
+        "municipalities": ["Malå", "Norsjö", "Skellefteå"],
+    }
+
+
+@pytest.mark.parametrize("between", [", ", " och ", "; ", " / "])
+def test_several_choices_may_be_listed_on_one_line(between):
+    content, left = read("Syfte", [["Insatsen ska", f"stödja samverkan{between}Ta fram mål"]])
+    assert left == []
+    assert content["purpose"] == {"purposes": ["support_cooperation", "goals_and_guidelines"]}
+
+
+@pytest.mark.parametrize(
+    ("title", "block", "told"),
+    [
+        ("Fler frågor", [["Metod", "☒ Metod X\n☒ Annan"]], "Metod. Välj ett av alternativen"),
+        ("Fler frågor", [["Metod", "Metod"]], "är inget av alternativen: Metod X; Metod Y"),
+        ("Fler frågor", [["Metod", "Metod X eller/och Z"]], "är inget av alternativen"),
+        ("Fler frågor", [["Metod", "Metod X och Metod Y"]], "Välj ett av alternativen"),
+        ("Fler frågor", [["Färg", "Blå"]], "”Färg”. Frågan eller tabellen finns inte"),
+        ("Fler frågor", "ord " * 20, "…”. Texten står utanför"),
+        ("Behov och analys", [["Behov"], ["Igen"]], "besvarad två gånger"),
+        ("Behov och analys", [["Analys"], ["Om 19811218-9876"]], "personnummer"),
+        ("Insatsen", [["Startdatum", "till våren"]], "Insatsen: Startdatum."),
+        ("Insatsen", [["Ansökan gäller", "Förlängning"]], "inget av alternativen"),
+        ("Risker", [["Risk", "Åtgärd"], ["Ihopslagen"]], "rad 1. Raden har fler eller färre"),
+        ("Budget", [COSTS, ["Personal", "", "", "", "5"]], "”År eller fas” saknas"),
+        ("Budget", [COSTS, ["Personal", "", "", "lång" * 20, "5"]], "Budget: Kostnader."),
+        ("Budget", [YEARS, ["2017", "1"], ["2017", "2"]], "Budget: Söks av förbundet."),
+    ],
+)
+def test_what_is_left_out_is_told_and_the_rest_comes_in(title, block, told):
+    content, [left] = read("Behov och analys", [["Behov"], ["Stort"]], title, block)
+    assert content == {"need": {"need": "Stort"}}
+    assert told in left
+
+
+def test_an_answer_never_throws_out_an_earlier_one_that_it_disagrees_with():
+    content, [left] = read("Målgrupp", [["Ålder från", "30 år"]], target_group={"age_to": 29})
+    assert content == {}
+    assert "går inte ihop med det som redan står" in left
+
+
+def test_costs_get_a_column_for_each_period_and_sums_are_not_costs():
+    rows = [
+        ["personal", "Coach", "Förbundet", "2017", "120 tkr"],
+        ["Personal", "Coach", "Förbundet", "2018", "1 000,50 kr"],
+        ["", "", "", "", ""],
+        ["", "Summa", "", "", "121 000,50"],
+    ]
+    content, left = read("Budget", [COSTS, *rows])
+    [cost] = content["budget"]["costs"]
+    assert (cost["category"], cost["financier"], left) == ("staff", "association", [])
+    assert cost["amounts"] == {"2017": 12_000_000, "2018": 100_050}
+
+
+@pytest.mark.parametrize(
+    ("block", "code"), [("Vi söker 5 kr.", "paper.not_the_form"), ([YEARS], "paper.empty")]
+)
+def test_another_document_and_an_empty_form_are_refused(block, code):
+    with pytest.raises(DomainError) as refused:
+        read("Budget", block)
+    assert refused.value.code == code
+
+
+def test_a_cost_without_a_known_kind_keeps_its_amount():
+    kinds = {"Personal": "Coach", "": "Chef", "Fika": ""}
+    rows = [[kind, text, "", "2017", "100"] for kind, text in kinds.items()]
+    content, left = read("Budget", [COSTS, *rows])
+    costs = [(one["category"], one["text"]) for one in content["budget"]["costs"]]
+    assert costs == [("staff", "Coach"), ("staff", "Chef"), ("other", "Fika")]
+    assert "Raden är med, som ”Övrigt”" in left[-1]
+
+
+@pytest.mark.parametrize(
+    ("title", "block"),
+    [
+        ("Behov och analys", [["Behov"], ["Många ord. " * 1000]]),
+        ("Insatsen", [["Insatsens namn", "Många ord. " * 100]]),
+        ("Risker", [["Risk", "Åtgärd"], ["Många ord. " * 100, "Inget"]]),
+        ("Budget", [COSTS, ["Personal", "Många ord. " * 100, "", "2017", "5"]]),
+    ],
+)
+def test_an_answer_that_is_too_long_comes_in_as_far_as_it_fits_and_is_not_sent_so(title, block):
+    content, [left] = read(title, block)
+    assert "Många ord. Många ord." in str(content)
+    assert "Början är med" in left
+    lacks = missing(TailoredForm(), content, today=date(2017, 2, 1), goes_on=False)
+    assert [one.level for one in lacks if one.code == "cut"] == ["error"]

@@ -1,0 +1,90 @@
+"""Tables and charts as data, and as a workbook."""
+
+from datetime import date
+from io import BytesIO
+
+import openpyxl
+import pytest
+
+from app.funding.figures.documents import workbook
+from app.funding.figures.domain.exhibits import (
+    Cell,
+    Chapter,
+    Chart,
+    Row,
+    RowWeight,
+    Table,
+    Unit,
+    as_annex,
+    tables_in,
+)
+
+DAY = date(2025, 3, 21)
+
+
+def column(*cells: Cell, caption: str = "Utfall") -> Table:
+    return Table("t", caption, ("Post", "2024"), tuple(Row("r", "Rad", (one,)) for one in cells))
+
+
+@pytest.mark.parametrize(
+    ("cells", "right"),
+    [
+        ([Cell("12", 12), Cell("för få svar")], True),
+        ([Cell("dolt"), Cell("–"), Cell("")], True),
+        ([Cell("minst 40 %")], False),
+        ([Cell("Uppnått", 1, mark="done")], False),
+    ],
+)
+def test_numbers_stand_to_the_right_and_words_do_not(cells, right):
+    assert column(*cells).numeric == (right,)
+
+
+@pytest.mark.parametrize(
+    ("cells", "spans"),
+    [
+        ([Cell("", 50), Cell("", 200), Cell("dolt")], [(0, 25), (0, 100), (0, 0)]),
+        ([Cell("", -100), Cell("", 300)], [(0, 25), (25, 75)]),
+        ([Cell("", 40, Unit.PER_CENT)], [(0, 40)]),
+        ([Cell("", 0)], [(0, 0)]),
+    ],
+)
+def test_bars_begin_at_zero_and_shares_are_drawn_against_the_whole(cells, spans):
+    chart = Chart(column(*cells), (0,), "")
+
+    assert [span for row in chart.spans for span in row] == spans
+    assert chart.drawn(Row("sum", "Summa", (Cell("", 9),), RowWeight.SUM)) == []
+
+
+def test_an_annex_keeps_its_tables_one_level_down():
+    plain, drawn = column(Cell("1", 1)), column(Cell("2", 2))
+
+    first = Chapter("Del", ("Text", plain, Chart(drawn, (0,), "")))
+
+    annex = as_annex("Bilaga", [first, Chapter("Mer")])
+
+    assert [one.level for one in annex] == [1, 2, 2]
+    assert as_annex("Bilaga", [first]) == (Chapter("Bilaga", first.parts),)
+    assert list(tables_in(annex)) == [plain, drawn]
+
+
+def test_a_workbook_has_real_numbers_and_no_formulas():
+    cells = Cell("−1 251", -125_050, Unit.ORE), Cell("30 %", 30, Unit.PER_CENT), Cell("dolt")
+    rows = Row("a", "=1+1", cells, note="2"), Row("b", "Rubrik", weight=RowWeight.HEADING)
+    table = Table("t", "Utfall", ("Post", "Kronor", "Andel", "Män"), rows, "Avrundat.")
+
+    made = workbook("Året", [table], DAY)
+
+    sheet = openpyxl.load_workbook(BytesIO(made))["Utfall"]
+    assert [one.value for one in sheet[3]] == ["Post", "Not", "Kronor", "Andel", "Män"]
+    assert [one.value for one in sheet[4]] == ["=1+1", "2", -1250.5, 0.3, "dolt"]
+    assert (sheet["A4"].data_type, sheet["A7"].value) == ("s", "Avrundat.")
+    assert made == workbook("Året", [table], DAY)
+
+
+def test_sheets_get_names_that_excel_takes():
+    long = "Kostnad per insats [kr]: 2024/2025 och därefter"
+    tables = [column(caption=one) for one in (long, long.upper(), "'?'")]
+
+    names = openpyxl.load_workbook(BytesIO(workbook("Året", tables, DAY))).sheetnames
+
+    assert names == ["Kostnad per insats  kr   2024 2", "KOSTNAD PER INSATS  KR   2 2", "Tabell"]

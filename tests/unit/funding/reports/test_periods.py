@@ -1,0 +1,85 @@
+"""Which reports an initiative owes, also after its days have been moved."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, timedelta
+from itertools import pairwise
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from app.funding.agreements.domain import PlannedReport, usual_reports
+from app.funding.reports.domain import ReportState, closed, periods
+
+FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)
+
+
+def until(last, settled=()):
+    return periods(settled, usual_reports(FIRST, last), starts_on=FIRST, ends_on=last)
+
+
+def spans(found):
+    return [(one.title, one.span) for one in found]
+
+
+def sent(found, state=ReportState.SENT):
+    return [replace(one, state=state) for one in found]
+
+
+def test_half_years_end_in_june_and_december():
+    assert spans(until(LAST)) == [
+        ("Lägesrapport 1", "2024-03-01 – 2024-06-30"),
+        ("Lägesrapport 2", "2024-07-01 – 2024-12-31"),
+        ("Slutrapport", "2025-01-01 – 2025-06-30"),
+    ]
+    assert periods([], [], starts_on=FIRST, ends_on=LAST) == []
+
+
+@given(st.sets(st.dates(FIRST, date(2025, 12, 31)), min_size=1, max_size=8), st.integers(0, 8))
+def test_whatever_the_days_each_day_is_reported_once_and_sending_moves_nothing(days, done):
+    reports = [PlannedReport(day, day == max(days)) for day in sorted(days)]
+    found = periods([], reports, starts_on=FIRST, ends_on=LAST)
+    assert (found[0].starts_on, found[-1].ends_on, found[-1].final) == (FIRST, LAST, True)
+    assert all(
+        a.starts_on <= a.ends_on == b.starts_on - timedelta(days=1) for a, b in pairwise(found)
+    )
+    assert spans(periods(sent(found[:done]), reports, starts_on=FIRST, ends_on=LAST)) == spans(
+        found
+    )
+
+
+def test_what_is_sent_stays_when_the_end_is_moved():
+    two, every = sent(until(LAST)[:2]), sent(until(LAST))
+    assert spans(until(date(2025, 12, 31), two))[2:] == [
+        ("Lägesrapport 3", "2025-01-01 – 2025-06-30"),
+        ("Slutrapport", "2025-07-01 – 2025-12-31"),
+    ]
+    assert spans(until(date(2025, 12, 31), every))[3:] == [
+        ("Slutrapport", "2025-07-01 – 2025-12-31")
+    ]
+    assert spans(until(date(2024, 11, 1), two))[2:] == [
+        ("Slutrapport", "tiden efter förra rapporten")
+    ]
+
+
+def test_the_time_of_a_waived_report_goes_to_the_next():
+    assert (
+        until(LAST, sent(until(LAST)[:1], ReportState.WAIVED))[1].span == "2024-03-01 – 2024-12-31"
+    )
+
+
+def test_reports_are_written_in_order_and_late_from_the_day_after():
+    first, second, _ = every = until(LAST)
+    assert closed(first, every, date(2024, 2, 29)) == "report.not_begun"
+    assert closed(first, every, FIRST) == ""
+    assert closed(second, every, LAST) == "report.in_order"
+    assert closed(sent(every)[0], every, LAST) == "report.closed"
+    assert [first.tag(date(2024, 8, day))[1] for day in (15, 16)] == ["Väntas", "Sen"]
+
+
+def test_time_from_before_the_upgrade_is_not_asked_for_again():
+    assert spans(until(LAST, sent(until(LAST)[:1], ReportState.BEFORE)))[:2] == [
+        ("Tidigare rapporter", "2024-03-01 – 2024-06-30"),
+        ("Lägesrapport 2", "2024-07-01 – 2024-12-31"),
+    ]

@@ -1,0 +1,180 @@
+"""What a report is refused for, and what is hidden."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from app.funding.agreements.domain import GrantedLine
+from app.funding.figures.domain import BreakdownChoice, Listing, with_usual
+from app.funding.figures.domain.goals import reaches, recounted, summary, typed
+from app.funding.figures.domain.showing import without_small
+from app.funding.reports.domain import SENTENCES, Period
+from app.funding.reports.domain.results import results
+from app.funding.reports.domain.sheet import Sheet, faults, money_remarks
+
+SPRING = Period(1, date(2024, 1, 1), date(2024, 6, 30), date(2024, 8, 15), final=False)
+USUAL = with_usual(())
+
+
+def sheet(answers, **around):
+    given = {"happened": "Mycket.", "new-women": 0, **answers}
+    return replace(Sheet(SPRING, True, USUAL, answers=given), **around)
+
+
+def wrong(one):
+    return [SENTENCES[fault.code].format_map(fault.details) for fault in faults(one)]
+
+
+def women(new=0, work=0, health=0):
+    return {
+        "new-women": new,
+        "from-af": new,
+        "ended-women": work + health,
+        "why-work-women": work,
+        "why-health-women": health,
+    }
+
+
+def test_rule_flow_nobody_ends_who_was_not_there():
+    earlier = [sheet({**women(5, 1), "carried-women": 2, "carried-men": 9}).counts]
+    assert wrong(sheet(women(1, 7), earlier=earlier)) == []
+    assert wrong(sheet({**women(1, 8), "carried-women": 50}, earlier=earlier)) == [
+        "Kvinnor: 8 har avslutats, men bara 7 har deltagit under perioden."
+    ]
+
+
+def test_rule_flow_a_correction_leaves_enough_for_each_later_report():
+    later = [sheet(women(0, 5)).counts, sheet(women(20)).counts]
+    assert wrong(sheet(women(5), later=later)) == []
+    assert "senare rapporter avslutar 2 fler" in wrong(sheet(women(3), later=later))[0]
+
+
+def test_rule_ends_reasons_add_up_for_each_gender():
+    assert wrong(sheet({**women(5, 2), "ended-women": 3, "why-work-men": 1})) == [
+        "Kvinnor: avslutade är 3, men orsakerna blir 2. Det fattas 1. Använd Okänd om ni inte vet.",
+        "Män: avslutade är 0, men orsakerna blir 1. Det är 1 för många.",
+    ]
+
+
+def test_a_breakdown_that_has_ended_is_asked_for_only_where_it_is_answered():
+    choices = with_usual([BreakdownChoice("work", Listing.REASON, "Arbete", last_year=2023)])
+    assert "why-work-men" not in sheet(women(1), choices=choices).questions
+    assert "why-work-men" in sheet(women(1, 1), choices=choices).questions
+
+
+@pytest.mark.parametrize(
+    ("text", "read"),
+    [
+        ("28 av 92 avslutade.", "28 av 92 avslutade (30 %)"),
+        ("1 st av 8 svar", "1 av 8 svar (13 %)"),
+        ("600 av 1 200 besök", "600 av 1 200 besök (50 %)"),
+        ("0 av 0 svar", "0 av 0 svar"),
+        ("1 av 2 män, 3 av 4 kvinnor", "1 av 2 män, 3 av 4 kvinnor"),
+        ("28 av 92 avslutade (30,4 %)", "28 av 92 avslutade (30 %)"),
+        ("70 % (14 av 20 svar)", "14 av 20 svar (70 %)"),
+        ("3/20 svar", "3 av 20 svar (15 %)"),
+        ("31 %", "goal.per_cent"),
+        ("28 av 92 avslutade (31 procent)", "goal.per_cent"),
+        ("28 av 92", "goal.no_whole"),
+        ("93 av 92 svar", "goal.over_whole"),
+    ],
+)
+def test_rule_share_per_cent_is_counted_from_a_named_whole(text, read):
+    assert (typed(text).fault or " ".join(typed(text).words.split())) == read
+
+
+@pytest.mark.parametrize(
+    ("target", "result", "met"),
+    [
+        ("40 %", "2 av 5 svar", True),
+        ("40 procent mår bättre", "2 av 18 svar", False),
+        ("Högst 85", "85", True),
+        ("högst 85", "86", False),
+        ("40 %", "50", None),
+        ("4 per år", "5", None),
+        ("10", "ja", None),
+    ],
+)
+def test_a_plain_target_is_compared_with_the_result(target, result, met):
+    assert reaches(target, typed(result)) is met
+
+
+def test_rule_goal_each_has_a_result_a_miss_a_comment_and_none_stays_open():
+    goals = [{"goal": "Fler i arbete", "target": "40 %"}]
+    [key] = sheet({}, agreed_goals=goals).goals
+
+    def of(period=SPRING, **said):
+        answers = {f"{key}-{name}": value for name, value in said.items()}
+        return sheet(women(20, 2, 16) | answers, agreed_goals=goals, period=period)
+
+    def codes(**said):
+        return [one.code for one in faults(of(**said))]
+
+    assert codes() == ["goal.no_result", "goal.no_verdict"]
+    assert codes(result="11 %", verdict="missed") == ["goal.per_cent", "goal.no_comment"]
+    assert codes(measure="work", verdict="reached") == ["goal.disagrees"]
+    assert (
+        codes(measure="work", verdict="missed", comment="Längre väg.")
+        == codes(verdict="open")
+        == []
+    )
+    assert "goal.no_verdict" in codes(period=replace(SPRING, final=True), verdict="open")
+    again = recounted(
+        of(measure="work", verdict="missed").outcome(key), sheet(women(20, 3, 15)).counts, USUAL
+    )
+    assert (again.value, again.verdict) == (3, "missed")
+    assert of(measure="participants").result(key).words == "20 deltagare"
+    assert summary([of(verdict="open").outcome(key)]) == "0 av 1 uppnådda, 1 återstår att bedöma"
+
+
+def test_money_that_was_used_stays_when_its_line_is_moved():
+    granted = [GrantedLine("Lokal", 2024, 500_00), GrantedLine("Lokal", 2025, 500_00)]
+    [name] = sheet({}, granted=granted).lines
+    first = sheet({name: 300_00, "forecast": 299_00}, granted=granted)
+    assert [one.code for one in faults(first)] == ["report.forecast"]
+    assert name in sheet({}, sent=first.counts).lines
+    over, lower = money_remarks(sheet({name: 200_00}, earlier=[first.counts]))
+    assert "200\xa0kr mer än beviljat" in over
+    assert "lägre än förra rapportens 300" in lower
+    assert first.carried_over(first.answers, date(2024, 6, 30)) == {}
+    assert first.carried_over(first.answers, date(2024, 12, 31)) == {name: 300_00}
+
+
+@pytest.mark.parametrize(
+    ("parts", "shown"),
+    [
+        ((5, 0, 20), (5, 0, 20, 25)),
+        ((4, 9, 20), (None, None, 20, 33)),
+        ((3, 3, 20), (None, None, 20, 26)),
+        ((1, 1, 20), (None, None, None, 22)),
+        ((2, 0, 0), (None, 0, 0, None)),
+    ],
+)
+def test_rule_small_hides_the_group_and_what_would_reveal_it(parts, shown):
+    cells = dict(enumerate((*parts, sum(parts))))
+    assert tuple(without_small(cells, [(3, [0, 1, 2])], 5).values()) == shown
+
+
+def test_rule_small_neither_the_total_nor_the_rest_gives_anybody_away():
+    counts = {1: sheet(women(40, 2, 16)).counts, 2: sheet(women(40, 10, 10)).counts}
+    found = results(counts, USUAL, least=5)
+    assert [one["to_work"] for one in (*found.lines.values(), found.whole)] == [None, None, 12]
+    all_but_one = results({1: sheet(women(40, 12, 1)).counts}, USUAL, least=5)
+    assert (all_but_one.whole["ended"], all_but_one.whole["to_work"]) == (13, None)
+    assert not all_but_one.reasons
+    assert "arbete" not in all_but_one.summary()
+
+
+def test_rule_small_a_nought_does_not_tell_how_it_went_for_a_few():
+    counts = {1: sheet(women(40, 0, 2)).counts, 2: sheet(women(40, 10, 10)).counts}
+    found = results(counts, USUAL, least=5)
+    assert [one["to_work"] for one in (*found.lines.values(), found.whole)] == [None, None, 10]
+
+
+def test_rule_small_the_sentences_say_no_more_than_the_table():
+    assert results({1: sheet(women(2)).counts}, USUAL, least=5).summary() == ""
+    one_man = results({1: sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5)
+    assert one_man.summary() == "Rapporterna omfattar 21 deltagare."

@@ -1,0 +1,40 @@
+"""Components are called by their names, and never stand in for a view's values."""
+
+from __future__ import annotations
+
+import pytest
+from jinja2 import DictLoader, Environment, TemplateSyntaxError
+
+from app.kernel.http.components import ComponentsExtension
+
+LIBRARY = {
+    "components/basics.html": "{% macro notice(text) %}[{{ text }}]{% endmacro %}",
+    "own/_parts.html": "{% macro notice(text) %}({{ text }}){% endmacro %}",
+}
+
+
+def page(source: str, **values: object) -> str:
+    loader = DictLoader({**LIBRARY, "own/page.html": source})
+    environment = Environment(loader=loader, autoescape=True, extensions=[ComponentsExtension])
+    return environment.get_template("own/page.html").render(values)
+
+
+@pytest.mark.parametrize(
+    ("source", "values", "shown"),
+    [
+        ("{{ notice(1) }}", {}, "[1]"),
+        ("{{ notice(1) }}", {"notice": "a value"}, "[1]"),
+        ("{{ notice }}{# notice(1) #}", {"notice": "a value"}, "a value"),
+        ("{{ notice is defined }}", {}, "False"),
+        ('{% from "own/_parts.html" import notice %}{{ notice(1) }}', {}, "(1)"),
+        ("{% macro notice(text) %}own{% endmacro %}{{ notice(1) }}", {}, "own"),
+    ],
+)
+def test_only_what_is_called_and_not_the_templates_own_is_a_component(source, values, shown):
+    assert page(source, **values) == shown
+
+
+def test_a_fault_is_told_at_its_own_line():
+    with pytest.raises(TemplateSyntaxError) as raised:
+        page("{{ notice(1) }}\n{% endif %}")
+    assert raised.value.lineno == 2

@@ -1,0 +1,177 @@
+"""The data of the minutes in the cases that an ordinary meeting does not show."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import UTC, date, datetime, time
+from types import SimpleNamespace
+
+import pytest
+
+from app.documents.kinds import PROTOKOLL
+from app.meetings.minutes.documents import extract_context, minutes_context
+from app.meetings.minutes.domain.terms import ChangeKind, Ruling
+from tests.unit.meetings.minutes.people import (
+    ANNELI,
+    CHAIR,
+    GORAN,
+    HELENA,
+    KARIN,
+    ULLA,
+    board,
+    change,
+    minutes,
+    paragraph,
+    person,
+)
+
+HEAD = SimpleNamespace(
+    name="Samordningsförbundet Älvbygden",
+    town="Älvby",
+    organisation_number="222000-0000",
+    postal_address="",
+    visiting_address="",
+    telephone="",
+    email="",
+    web_page="",
+)
+
+
+def facts(*others, **values):
+    people = [person(HELENA, takes_minutes=True), person(KARIN, attests=True), *others]
+    made = minutes(board(*people), paragraphs=[paragraph(1, clauses=("bevilja",))])
+    return replace(made, closed_at=time(14), **values)
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("Styrelsen", "Protokoll från styrelsens sammanträde den 18 november 2016"),
+        ("LSG", "Protokoll från LSG:s sammanträde den 18 november 2016"),
+        ("Utvecklingsgrupp Nords", "Protokoll från utvecklingsgrupp Nords sammanträde den 18"),
+    ],
+)
+def test_the_heading_names_the_body_in_swedish(name, words):
+    context = minutes_context(facts(body_name=name), HEAD)
+
+    assert context["rubrik"].startswith(words)
+
+
+@pytest.mark.parametrize(
+    ("values", "words"),
+    [
+        ({}, "Senast den 2 december 2016"),
+        ({"attestation_place": "Kansliet"}, "Kansliet, senast den 2 december 2016"),
+        ({"attestation_on": date(2016, 11, 28)}, "Måndagen den 28 november 2016"),
+        (
+            {
+                "attestation_place": "på kansliet",
+                "attestation_on": date(2016, 11, 28),
+                "attestation_time": time(13),
+            },
+            "På kansliet, måndagen den 28 november 2016 kl. 13.00",
+        ),
+    ],
+)
+def test_rule_k7_the_front_page_tells_when_the_minutes_are_attested(values, words):
+    context = minutes_context(facts(**values), HEAD)
+
+    assert context["justeringens_plats_och_tid"] == words
+    assert context["justeras_senast"] == "2016-12-02"
+
+
+def test_a_chair_who_took_the_minutes_has_one_line_for_both():
+    both = facts(person(CHAIR, takes_minutes=True), person(HELENA))
+
+    assert [row["roll"] for row in minutes_context(both, HEAD)["underskrifter"]] == [
+        "ordförande och sekreterare",
+        "justerare",
+    ]
+
+
+def test_minutes_without_an_attester_leave_a_gap_and_name_their_paragraphs():
+    nobody = facts(person(KARIN))
+
+    context = minutes_context(nobody, HEAD)
+
+    assert (context["justerare"], context["paragrafspann"]) == ("", "§ 57")
+
+
+def test_the_properties_name_the_case_and_the_moment():
+    moment = datetime(2016, 11, 21, 13, tzinfo=UTC)
+
+    found = PROTOKOLL.properties(minutes_context(facts(), HEAD), moment)
+
+    assert (found.title, found.identifier, found.created) == (
+        "Protokoll 2016-11-18",
+        "2016/0001",
+        moment,
+    )
+
+
+def test_rule_f13_the_quorum_of_each_paragraph_is_recorded_in_the_frozen_data():
+    away = [person(who, present=False) for who in (GORAN, ANNELI)]
+    context = minutes_context(facts(*away), HEAD)
+
+    assert [one["beslutsforhet"] for one in context["deltagande"]["paragrafer"]] == [
+        "3 av 5, beslutsför"
+    ]
+
+
+def test_rule_att_the_signatures_say_who_led_and_who_wrote_which_paragraphs():
+    made = facts(person(GORAN, change(ChangeKind.CHAIRING, 1, 1), change(ChangeKind.WRITING, 1, 1)))
+    context = minutes_context(made, HEAD)
+
+    assert [one["text"] for one in context["underskrifter"]] == [
+        "Göran Lidgren, ordförande och sekreterare",
+        "Karin Wallmark, justerare",
+    ]
+
+
+def extract(people):
+    """Return an extract of two of three §§."""
+    held = minutes(people, paragraphs=[paragraph(place) for place in (1, 2, 3)])
+    frozen = minutes_context(held, HEAD)
+    return extract_context(
+        frozen,
+        numbers=[57, 58],
+        pattern="§ {number}",
+        year=2016,
+        attested=[date(2016, 11, 28)] * len(frozen["underskrifter"]),
+        posted="",
+        certified_by=("Helena Rosvall", "förbundschef"),
+        town_and_day="",
+    )
+
+
+def test_an_extract_has_one_row_for_whoever_was_out_for_one_question():
+    out = change(ChangeKind.RECUSED, 2, 2, ruling=Ruling.UNDISPUTED, question="lokalen")
+    people = board(person(CHAIR, out), person(KARIN, attests=True))
+
+    taken = extract(people)
+
+    rows = [(one["namn"], one["roll"], one["paragrafer"]) for one in taken["beslutande"]]
+    assert rows[:2] == [
+        ("Ingrid Sandahl", "ordförande", "§ 57, del av § 58"),
+        ("Östen Forsmark", "vice ordförande, ordförande del av § 58", ""),
+    ]
+    assert len(rows) == len(people)
+
+
+def test_a_substitute_who_served_in_a_part_stands_in_one_list_of_an_extract():
+    serves = change(ChangeKind.SERVING, 2, 2, replaces_id=KARIN, question="lokalen")
+    out = change(ChangeKind.ABSENT, 2, 2, question="lokalen")
+
+    taken = extract(board(person(KARIN, out), person(ULLA, serves), person(CHAIR, attests=True)))
+
+    ulla = [one["paragrafer"] for one in taken["beslutande"] if one["namn"] == "Ulla Marklén"]
+    assert (ulla, taken["ej_tjanstgorande"]) == (["del av § 58"], [])
+
+
+def test_whoever_leaves_after_a_paragraph_is_told_of_after_its_text():
+    left = person(KARIN, change(ChangeKind.LEFT, 1, clock=time(14)))
+
+    (row,) = minutes_context(facts(left), HEAD)["paragrafer"]
+
+    assert row["narvaro"] == []
+    assert row["anteckningar"] == ["Karin Wallmark lämnar sammanträdet kl. 14.00, efter § 57."]

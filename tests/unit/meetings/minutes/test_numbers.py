@@ -1,0 +1,16 @@
+"""Spans of § numbers, written and read back."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.meetings.minutes.domain import terms
+
+
+@pytest.mark.parametrize("pattern", ["§ {number}", "§ {number}/{year}", "Nvsf {number}"])
+@pytest.mark.parametrize("found", [{57}, {57, 58, 60}, {1, 3}, {8, 9, 10}])
+def test_rule_num_a_span_is_read_back_as_its_numbers(pattern, found):
+    text = terms.runs_label(pattern, terms.runs(found), 2016)
+
+    assert terms.numbers_in(pattern, text, 2016) == found
+    assert found <= terms.numbers_in("Styrelsen {number}", text, 2016)

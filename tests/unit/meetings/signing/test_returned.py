@@ -1,0 +1,60 @@
+"""What is told of a signed PDF that came back."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+import pytest
+
+from app.meetings.signing.domain import Checked, as_returned, in_words
+
+
+class Page(NamedTuple):
+    number: int
+    come: tuple[str, ...] = ()
+    more: bool = False
+
+
+PEOPLE = {1: "Bo Almqvist", 2: "Maj Lindell"}
+SEAL = Checked("Underskrift AB", whole=True, valid=True, trusted=False, in_force=True, at=None)
+
+
+def test_what_was_sent_and_is_whole_is_confirmed_and_what_is_added_is_to_be_read():
+    found = as_returned(
+        [Page(1, ("Verifikat", "0912"), True), Page(2, ("Verifikat", "0912"), True), Page(3)],
+        ["Undertecknat av Bo Erik Almqvist med e-legitimation"],
+        [SEAL],
+        PEOPLE,
+    )
+
+    assert found.named == (1,)
+    assert found.confirmed == (
+        "Sidorna 1–3 har samma text och utseende som i den fil som låstes.",
+        "Filen är förseglad av Underskrift AB och har inte ändrats sedan dess.",
+        "Bo Almqvist är namngiven i det som är tillagt.",
+    )
+    assert found.look == (
+        "På sidorna 1–2 står också: ”Verifikat 0912”",
+        "Sidan 4 är tillagd. Där står: ”Undertecknat av Bo Erik Almqvist med e-legitimation”",
+        "Maj Lindell är inte namngiven i det som är tillagt.",
+    )
+
+
+def test_a_broken_or_missing_seal_and_a_drawing_are_to_be_looked_at():
+    broken = Checked("Bluff", whole=False, valid=True, trusted=False, in_force=True, at=None)
+
+    drawn = as_returned([Page(1, more=True)], ["x" * 30 + " y" * 400], [broken], {})
+    bare = as_returned([Page(1)], [], [], {})
+
+    assert drawn.look[0] == "På sidan 1 är något ritat som inte fanns där."
+    assert drawn.look[1].endswith(" …”")
+    assert "Sigillet från Bluff kunde inte bekräftas" in drawn.look[2]
+    assert bare.look == ("Filen har inget sigill som visar att den är oförändrad.",)
+
+
+@pytest.mark.parametrize(
+    ("numbers", "words"),
+    [([4], "sidan 4"), ([1, 2, 3, 5], "sidorna 1–3 och 5"), ([1, 3, 5], "sidorna 1, 3 och 5")],
+)
+def test_pages_are_told_in_words(numbers, words):
+    assert in_words(numbers) == words

@@ -1,0 +1,173 @@
+"""What a § means, who signs, what prose may hold, and what is printed."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from app.finance.statements.domain import FailedCheck, MissingInput, Statements
+from app.funding.figures.domain import keeping, prose
+from app.funding.figures.domain.exhibits import (
+    Cell,
+    Chapter,
+    Chart,
+    DocumentSigner,
+    Row,
+    Table,
+    Unit,
+    WholeDocument,
+)
+from app.funding.figures.domain.prose import ProseField
+from app.reporting.annual_report import domain
+from app.reporting.annual_report.domain import (
+    DocumentState,
+    Meaning,
+    PaperKind,
+    Signatory,
+    journey,
+    outline,
+)
+from app.reporting.annual_report.domain.outline import AnnexKind, Draft, Written
+
+FIELDS = {
+    "resultat": ProseField("resultat", "Årets resultat", "423 486 kr"),
+    "eget_kapital": ProseField("eget_kapital", "Eget kapital", "9 kr"),
+    "intakter": ProseField("intakter", "Intäkter", None),
+}
+TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Unit.ORE),)),))
+
+
+@pytest.mark.parametrize(
+    ("clauses", "meant"),
+    [
+        (domain.proposal(PaperKind.ANNUAL, 2024), Meaning.ADOPTS),
+        (["Godkänna  årsredovisning 2024."], Meaning.ADOPTS),
+        (["fastställa årsredovisningen", "justera paragrafen omedelbart"], Meaning.ADOPTS),
+        (["fastställa årsredovisningen för 2023"], Meaning.UNCLEAR),
+        (["fastställa årsredovisningen för 2024 med ändring av not 2"], Meaning.UNCLEAR),
+        (["lägga årsredovisningen till handlingarna"], Meaning.UNCLEAR),
+        (["fastställa årsredovisningen", "återremittera bilagan"], Meaning.UNCLEAR),
+        (["inte fastställa årsredovisningen för 2024"], Meaning.RETURNS),
+        (["avslå förslaget"], Meaning.RETURNS),
+        (["bordlägga ärendet"], Meaning.TABLES),
+    ],
+)
+def test_rule_dec_only_plain_words_adopt_a_document(clauses, meant):
+    assert domain.meaning(PaperKind.ANNUAL, 2024, clauses) is meant
+
+
+@pytest.mark.parametrize("kind", PaperKind)
+def test_what_is_proposed_adopts(kind):
+    assert domain.meaning(kind, 2024, domain.proposal(kind, 2024)) is Meaning.ADOPTS
+
+
+def test_rule_f22_those_who_decided_and_still_sit_are_awaited():
+    left, stays, new = (Signatory(n, f"Namn {n}", "ledamot") for n in range(3))
+    assert domain.awaited([left, stays], [stays, new], answered=[], signed=0) == [stays]
+    assert domain.awaited([left, stays], [stays, new], answered=[1], signed=1) == []
+    assert domain.awaited([left], [new], answered=[], signed=0) == [new]
+
+
+def test_fields_are_filled_however_they_are_typed():
+    text = "{{resultat}}, {{ Eget Kapital }}, {{intäkter}} och {{okänt}}"
+    assert prose.filled(text, FIELDS) == "423 486 kr, 9 kr, {{intäkter}} och {{okänt}}"
+    assert [one.text for one in prose.remarks(f"{text} {{{{resultat}}", FIELDS)] == [
+        "Fältet {{okänt}} finns inte. Välj ett fält ur listan.",
+        "Det finns inget värde för {{intäkter}} ännu.",
+        "”{{resultat}” är inget helt fält. Ett fält har två klamrar på varje sida.",
+    ]
+
+
+@pytest.mark.parametrize("typed", ["1\u00a0200 000 kr", "31%", "30,5 procent", "4,2 Mkr", "500:-"])
+def test_a_typed_figure_is_pointed_out_and_stops_nothing(typed):
+    (remark,) = prose.remarks(f"År 2024 blev det {typed}.", FIELDS)
+    assert (f": {typed}." in remark.text, remark.stops) == (True, False)
+
+
+def test_days_and_counts_are_no_typed_figures_and_many_are_cut_short():
+    assert prose.remarks("Den 3 mars 2024 fanns 12 kriterier i § 5.", FIELDS) == []
+    assert (
+        "4 kr och 2 till." in prose.remarks(" ".join(f"{n} kr" for n in range(7)), FIELDS)[0].text
+    )
+
+
+def draft(*sections: Written, **computed) -> Draft:
+    exhibits = dict.fromkeys(("income_statement", "balance_sheet", "notes"), (TABLE,))
+    made = Statements(PaperKind.ANNUAL, 2024, **{"exhibits": exhibits, "fields": FIELDS} | computed)
+    return Draft(sections, made, None, {}, {})
+
+
+def test_a_heading_over_nothing_is_left_out():
+    made = draft(
+        Written(1, "foreword", "Förord", 1),
+        Written(2, "administration", "Berättelse", 1),
+        Written(3, "balance", "Tom", 2),
+        Written(4, "", "Egen", 2, "{{resultat}}"),
+    )
+    assert made.chapters == (Chapter("Berättelse"), Chapter("Egen", ("423 486 kr",), 2))
+    assert made.numbers == {2: "1", 4: "1.1"}
+    assert replace(made, sections=made.sections[3:]).chapters[0].level == 1
+
+
+def test_rule_add_a_failed_check_stops_until_it_is_explained_after_the_notes():
+    sections = Written(1, "notes", "Noter", 1), Written(2, "", "Sist", 1, "Text")
+    made = draft(*sections, faults=(FailedCheck("k", "ADD", "Summan är 2 och 3.", stops=True),))
+    assert [(one.text, one.stops) for one in made.flaws] == [("Summan är 2 och 3.", True)]
+    explained = replace(made, explanations={"k": "Det är 1 kr.", "gone": "Gammal."})
+    assert explained.flaws == []
+    assert explained.chapters[1] == Chapter(
+        outline.EXPLAINED, ("Summan är 2 och 3. Det är 1 kr.",), 2
+    )
+    assert replace(made, explanations={"k": "{{fel}}"}).flaws[0].stops
+
+
+def test_no_note_stands_in_for_the_books():
+    made = draft(exhibits={}, lacks=(MissingInput("Bokföringen saknas.", "/bokforing"),))
+    explained = replace(made, explanations={"lack:Bokföringen saknas.": "Den kommer."})
+    assert [(one.stops, one.href) for one in explained.flaws] == [(True, "/bokforing")]
+    assert draft(exhibits={}).flaws[0].text == "Resultaträkning går inte att räkna fram."
+
+
+def test_an_empty_annex_is_told_of():
+    made = replace(
+        draft(), annexes={AnnexKind.SOCIAL: (), AnnexKind.SCORECARD: (Chapter("Styrkort"),)}
+    )
+    assert [one.stops for one in made.flaws] == [False]
+    assert made.annexed == (Chapter("Styrkort"),)
+
+
+def test_a_section_is_not_moved_past_an_end():
+    assert outline.moved([1, 2, 3], 1, -1) == outline.moved([1, 2, 3], 3, 1) == [1, 2, 3]
+
+
+def test_a_plan_that_is_sent_has_come_to_its_end():
+    plan = journey.DocumentProgress(PaperKind.PLAN, DocumentState.ADOPTED, sent=True)
+    assert journey.next_step(plan).stage is None
+
+
+def test_a_frozen_paper_is_read_as_it_was_written_and_only_numbers_count_as_changes():
+    chapters = (Chapter("Ett", ("Text", TABLE, Chart(TABLE, (0,), "Staplar"))),)
+    paper = WholeDocument(
+        "Slag", "Titel", date(2025, 3, 1), chapters, signers=(DocumentSigner("Bo", "Ordf."),)
+    )
+    assert keeping.read(keeping.written(paper)) == paper
+    reworded = replace(TABLE, caption="Annan")
+    other = replace(TABLE, rows=(Row("r", "Rad", (Cell("2", 200, Unit.ORE),)),))
+    assert keeping.changed([TABLE], [reworded]) == []
+    assert keeping.changed([TABLE], [other]) == ["Resultat"]
+
+
+def test_a_unit_after_a_field_is_printed_once_and_single_braces_are_pointed_out():
+    text = "{{resultat}} kr, {{resultat}} kronor, {{resultat}} kring {{intäkter}} kr"
+    assert prose.filled(text, FIELDS) == "423 486 kr, 423 486 kr, 423 486 kr kring {{intäkter}} kr"
+    assert prose.filled("{{resultat}} %", FIELDS) == "423 486 kr %"
+    (remark,) = prose.remarks("{resultat} och {annat}", FIELDS)
+    assert (remark.text.startswith("”{resultat}” är inget helt fält"), remark.stops) == (True, True)
+
+
+def test_a_whole_that_the_field_names_already_is_pointed_out():
+    known = {**FIELDS, "andel": ProseField("andel", "", "90 % av kostnaderna")}
+    (remark,) = prose.remarks("{{andel}} av allt och {{resultat}} av det", known)
+    assert ("blir ”90 % av kostnaderna”" in remark.text, remark.stops) == (True, False)

@@ -1,0 +1,107 @@
+"""The catalogue, what a question must be, and how counts add up."""
+
+from dataclasses import replace
+
+import pytest
+
+from app.funding.figures.domain import Gender
+from app.kernel.core.errors import DomainError
+from app.reporting.surveys.domain import (
+    SURVEY_MACHINE,
+    Readiness,
+    SurveyEvent,
+    SurveyState,
+    catalogue,
+    check_question,
+    counting,
+    wording,
+)
+
+FIRST, SECOND = catalogue.QUESTIONS[:2]
+
+
+def test_fifteen_indicators_are_measured_by_survey_and_the_eleventh_is_not():
+    assert {one.indicator for one in catalogue.QUESTIONS} == set(range(1, 17)) - {11}
+    assert len(catalogue.NATIONAL) == len(catalogue.QUESTIONS) == 41
+    assert {one.indicator for one in catalogue.QUESTIONS if one.positive == 3} == {7}
+    for one in catalogue.QUESTIONS:
+        check_question(one, catalogue.QUESTIONS)
+
+
+@pytest.mark.parametrize(
+    "change", [{"text": "Är det bra?"}, {"answers": ("Nej", "Ja")}, {"positive": 3}, {"key": "own"}]
+)
+def test_what_the_association_has_changed_is_not_called_national(change):
+    assert catalogue.is_national(replace(FIRST, help="Tänk på hösten."))
+    assert not catalogue.is_national(replace(FIRST, **change))
+
+
+@pytest.mark.parametrize(
+    ("change", "code"),
+    [
+        ({"answers": ("Ja",)}, "survey.answers"),
+        ({"answers": ("Ja", "Nej", "ja")}, "survey.answers"),
+        ({"answers": tuple("abcdefghijk")}, "survey.answers"),
+        ({"positive": 6}, "survey.positive"),
+        ({"text": SECOND.text.upper()}, "survey.question_twice"),
+    ],
+)
+def test_a_question_that_cannot_be_counted_is_refused(change, code):
+    with pytest.raises(DomainError, match=code):
+        check_question(replace(FIRST, **change), catalogue.QUESTIONS)
+
+
+def test_rule_anon_nothing_but_a_draft_can_be_opened():
+    assert [one.source for one in SURVEY_MACHINE if one.target == "open"] == [SurveyState.DRAFT]
+    assert not [one for one in SURVEY_MACHINE if one.target == "draft"]
+
+
+def test_a_survey_opens_with_questions_links_and_time():
+    def reasons(asked, linked, overdue=False):
+        facts = Readiness(frozenset(asked), frozenset(linked), overdue)
+        return SURVEY_MACHINE.blocking_reasons(SurveyState.DRAFT, SurveyEvent.OPEN, facts)
+
+    assert reasons("ab", "a") == []
+    assert reasons("a", "ab") == ["survey.no_questions"]
+    assert reasons("", "", overdue=True) == [
+        "survey.no_questions",
+        "survey.no_links",
+        "survey.overdue",
+    ]
+
+
+def test_rule_anon_the_counts_do_not_tell_who_came_first_or_what_went_together():
+    def counted(*sheets):
+        added = (counting.one_sheet(Gender.MEN, one) for one in sheets)
+        return repr(
+            counting.together(counting.nothing(catalogue.GROUPS[0], [FIRST, SECOND]), *added)
+        )
+
+    a, b = FIRST.key, SECOND.key
+    assert counted({a: 0, b: 0}, {a: 5, b: 5}) == counted({b: 0, a: 5}, {a: 0, b: 5})
+    assert counted({a: 0}) != counted({a: 1})
+
+
+def test_only_the_latest_forms_are_remembered():
+    marks = ""
+    for number in range(counting.REMEMBERED + 1):
+        marks = counting.marked(marks, str(number))
+
+    assert counting.marked(marks, "1") is None
+    assert counting.marked(marks, "0")
+
+
+@pytest.mark.parametrize("row", [[0, 0, 0, 0, 2, 2], [0, 0, 0, 0, -1, 1], [1, 1]])
+def test_counts_that_cannot_be_are_pointed_out(row):
+    right = {"sheets": [3], SECOND.key: [0, 0, 1, 0, 1, 1]}
+
+    assert counting.faults({"men": {**right, FIRST.key: row}}, [FIRST, SECOND]) == [
+        ("men", FIRST.key)
+    ]
+
+
+def test_a_language_is_offered_to_the_groups_that_have_a_question_in_it():
+    translations = {"ar": {FIRST.text: "سؤال"}, "fi": {"Ja": "Kyllä"}}
+
+    assert [one.code for one in wording.offered(translations, [FIRST])] == ["sv", "ar"]
+    assert [one.code for one in wording.offered(translations, [SECOND])] == ["sv"]

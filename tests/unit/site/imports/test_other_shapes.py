@@ -1,0 +1,309 @@
+"""The same facts, laid out as other offices have them, are recognised and read the same."""
+
+from __future__ import annotations
+
+import json
+from io import BytesIO
+from pathlib import Path
+
+import pytest
+from reportlab.pdfgen.canvas import Canvas
+
+from app.site.imports import documents
+from app.site.imports.domain.rows import Context
+from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, table_of
+from app.site.imports.services import KINDS, drafting
+from tests.factories.moving import as_pasted
+
+DATA = Path(__file__).parents[3] / "data" / "moving_in"
+FOLDERS = {"people": "1", "minutes": "2", "register": "3", "initiatives": "4", "calendar": "5"}
+FILES = sorted(DATA.glob("other-shapes/*/*"))
+
+
+def alike(data):
+    """Return data without what may differ: capitals, and the order of initiatives."""
+    data = json.loads(json.dumps(data, ensure_ascii=False).lower())
+    data.get("initiatives", []).sort(key=lambda one: one["name"])
+    return data
+
+
+def told(kind: str, text: str):
+    return KINDS[kind].rows(as_pasted(text), Context())
+
+
+@pytest.mark.parametrize("path", FILES, ids=lambda path: f"{path.parent.name}/{path.name}")
+def test_a_file_of_another_shape_says_the_same(path):
+    (expected,) = DATA.glob(f"{FOLDERS[path.parent.name]}-*/forvantat.json")
+
+    found = drafting.read(path.name, path.read_bytes(), Context())
+
+    assert found.kind is KINDS[path.parent.name], found.refusal
+    assert alike(found.kind.as_json(found.rows)) == alike(json.loads(expected.read_text()))
+
+
+def test_a_column_for_each_month_gives_days_with_their_own_hours_or_those_of_the_row():
+    rows = told(
+        "calendar",
+        "Plan 2026\nOrgan;Tid;Jan;Feb;Mar;Apr\nStyrelsen;9-12;;13;;24 (kl 13-15)\nPresidiet;;16;;;",
+    )
+
+    assert [(row.group, *map(str, list(row.values.values())[:2])) for row in rows] == [
+        ("other", "2026-01-16", "Presidiet"),
+        ("meeting", "2026-02-13", "09:00:00"),
+        ("meeting", "2026-04-24", "13:00:00"),
+    ]
+
+
+def test_hours_that_are_said_in_two_ways_are_not_given_to_a_day_without_any():
+    (row,) = told("calendar", "Våren kl 9-12\nHösten kl 13-15\nStyrelsemöte 2026-02-13")
+
+    assert set(row.faults) == {"starts_at", "ends_at", "place"}
+
+
+def test_a_ditto_mark_repeats_and_a_column_that_was_not_read_is_asked_about():
+    _, case = told(
+        "register",
+        "Dnr;Ärende;Datum;I/U;Vad\n2025-1;Plan;2025-01-02;Uppr;Ett utkast\n”;”;2025-01-03;”;",
+    )
+
+    assert [(one["direction"], list(one.doubts)) for one in case.children] == [
+        ("made", ["content"]),
+        ("made", []),
+    ]
+
+
+def test_crosses_say_who_was_there_and_a_column_what_was_decided():
+    path = DATA / "minutes-in-one-table.docx"
+
+    (row,) = KINDS["minutes"].rows(documents.read(path.name, path.read_bytes()), Context())
+
+    assert [one["name"] for one in row.of("attendee") if one["absent"]] == ["Lars-Erik von Heland"]
+    assert [len(one["clauses"]) for one in row.of("paragraph")] == [0, 1, 1, 2, 2, 0, 0]
+    assert (row["place"], list(row.doubts)) == ("Kansliet, Storgatan 4, Björkå", ["place"])
+
+
+def test_two_lists_that_were_copied_into_one_leave_those_without_a_role_in_doubt():
+    (row,) = told(
+        "minutes",
+        "Protokoll 2025-02-14\nUnderskrifter\nBiblioteket kl. 09.00 – 14.00\n"
+        "Beslutande Övriga deltagande\nEva Ek, ledamot Tuva Lind, förbundschef\nBo Alm, Rektor\n"
+        "§ 1\nÖppnande\nMötet öppnas.\n§ 2\nAvslutning\nMötet avslutas.",
+    )
+
+    assert [(one["name"], one["capacity"], bool(one.doubts)) for one in row.of("attendee")] == [
+        ("Eva Ek", "regular", False),
+        ("Bo Alm", "regular", True),
+        ("Tuva Lind", "official", False),
+    ]
+    assert (row["place"], str(row["closed_at"])) == ("Biblioteket", "14:00:00")
+
+
+def test_a_substitute_beside_a_no_serves_for_the_one_who_was_absent():
+    people = table_of(
+        [
+            ["Ledamöter", "Närvarande", "Tjänstgörande ersättare"],
+            ["Eva Ek, ordförande", "Ja", ""],
+            ["Bo Alm", "Nej", "Siv Lind"],
+        ]
+    )
+    source = Source(
+        "Protokoll 2025-02-14", SourceFormat.WORD, (people, SourceParagraph("§ 1 Öppnande"))
+    )
+
+    (row,) = KINDS["minutes"].rows(source, Context())
+
+    assert [(one["name"], one["absent"], one["replaces"]) for one in row.of("attendee")] == [
+        ("Eva Ek", False, ""),
+        ("Bo Alm", True, ""),
+        ("Siv Lind", False, "Bo Alm"),
+    ]
+
+
+def test_a_table_that_word_has_ruled_goes_on_overleaf_in_the_middle_of_a_row():
+    canvas = Canvas(BytesIO())
+    head = ("Dnr", "Ärende", "Datum")
+    for rows in (
+        [head, ("2025-01", "Ansökan om", "2025-01-15")],
+        [head, ("", "medel", ""), ("2025-02", "Remiss", "")],
+    ):
+        for n, row in enumerate(rows):
+            bottom = 600 - 20 * n
+            for left, text in zip((50, 150, 250), row, strict=True):
+                canvas.drawString(left + 5, bottom + 6, text)
+                for x, y, width, height in (
+                    (0, 0, 100, 0.5), (0, 20, 100, 0.5), (0, 0, 0.5, 20), (100, 0, 0.5, 20)
+                ):  # fmt: skip
+                    canvas.rect(left + x, bottom + y, width, height, stroke=0, fill=1)
+        canvas.showPage()
+
+    (table,) = documents.read("x.pdf", canvas.getpdfdata()).tables
+
+    assert [line.text for line in table.lines[1:]] == [
+        "2025-01 | Ansökan om medel | 2025-01-15",
+        "2025-02 | Remiss",
+    ]
+
+
+def of_blocks(kind: str, *blocks):
+    made = (SourceParagraph(one) if isinstance(one, str) else table_of(one) for one in blocks)
+    return KINDS[kind].rows(Source("2025-02-14", SourceFormat.WORD, tuple(made)), Context())
+
+
+def test_the_days_may_stand_under_sammantrade_and_a_week_is_no_day():
+    rows = told("calendar", "Sammanträde;Tid;Plats;Vecka\n2026-02-13;9-12;Kansliet;9 feb")
+
+    assert [(row.group, str(row["held_on"])) for row in rows] == [("meeting", "2026-02-13")]
+
+
+def test_a_year_without_money_in_an_initiative_s_own_table_gives_no_amount():
+    years = [["År", "2025", "2026"], ["Tkr", "720", "–"]]
+
+    (row,) = of_blocks("initiatives", "Vägval", "Ägare: Björkå kommun", years)
+
+    assert [(one["year"], one["ore"]) for one in row.children] == [(2025, 72_000_000)]
+
+
+def test_names_under_narvarande_are_no_crosses_and_an_empty_box_is_an_absence():
+    people = [["Närvarande", "Ersättare"], ["Xenia Ek\n☐ Bo Alm", "Siv Lind"]]
+
+    (row,) = of_blocks("minutes", people, [["§", "Ärende"], ["1", "Öppnande"]])
+
+    assert [one["name"] for one in row.of("attendee") if one["absent"]] == ["Bo Alm"]
+    assert [(one["number"], one["heading"]) for one in row.of("paragraph")] == [(1, "Öppnande")]
+
+
+def test_minutes_in_plain_text_may_only_count_their_items():
+    (row,) = told("minutes", "Protokoll 2025-02-14\n1. Öppnande\nKlart.\n2. Avslutning\nSlut.")
+
+    assert [one["heading"] for one in row.of("paragraph")] == ["Öppnande", "Avslutning"]
+
+
+def roles(row):
+    return {one["name"]: (one["capacity"], bool(one.doubts)) for one in row.of("attendee")}
+
+
+def test_lists_side_by_side_in_a_pdf_keep_each_name_in_its_column():
+    canvas = Canvas(BytesIO())
+    canvas.drawString(50, 760, "Protokoll, styrelsen 2025-02-14")
+    columns = {
+        50: ["Eva Ek, ordförande", "Bo Alm"],
+        220: ["Siv Lind", "Ola Ask", "Gun Rönn"],
+        390: ["Tuva Hägg"],
+    }
+    for left, label in zip(columns, ("Ledamöter", "Ersättare", "Övriga"), strict=True):
+        canvas.drawString(left, 720, label)
+    for left, names in columns.items():  # cell by cell, as Word writes a table
+        for n, name in enumerate(names):
+            canvas.drawString(left, 700 - 14 * n, name)
+    canvas.drawString(50, 600, "§ 1 Öppnande")
+
+    (row,) = KINDS["minutes"].rows(documents.read("x.pdf", canvas.getpdfdata()), Context())
+
+    assert roles(row) == {
+        "Eva Ek": ("chair", False),
+        "Bo Alm": ("regular", False),
+        "Siv Lind": ("substitute", False),
+        "Ola Ask": ("substitute", False),
+        "Gun Rönn": ("substitute", False),
+        "Tuva Hägg": ("official", False),
+    }
+
+
+def test_a_name_whose_column_cannot_be_told_is_in_doubt():
+    (row,) = told(
+        "minutes",
+        "Protokoll 2025-02-14\nLedamöter\tErsättare\tÖvriga\nEva Ek\tSiv Lind\tTuva Hägg\n"
+        "Ola Ask\nBo Alm, ledamot\n§ 1 Öppnande",
+    )
+
+    assert [name for name, (_, unsure) in roles(row).items() if unsure] == ["Ola Ask"]
+
+
+@pytest.mark.parametrize(
+    ("written", "read"),
+    [
+        (["45689", "2025-13"], [("2025-02", False), ("2025-13", False)]),
+        (["45689", "45690"], [("45689", False), ("45690", False)]),
+        (["45702", "2025-13"], [("45702", True), ("2025-13", False)]),
+    ],
+)
+def test_a_number_that_excel_has_changed_is_put_right_or_asked_about(written, read):
+    lines = [f"{number};Plan {number[-1]};2025-01-02;Uppr" for number in written]
+
+    rows = told("register", "\n".join(["Dnr;Ärende;Datum;I/U", *lines]))
+
+    assert [(one["number"], bool(one.doubts)) for one in rows if one.group == "case"] == read
+
+
+def test_a_year_may_have_excel_s_space_and_a_paragraph_be_called_punkt():
+    (row,) = told(
+        "initiatives",
+        "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2 025;100 000;2025-02-14 punkt 3;45689",
+    )
+
+    assert (row["paragraph"], row["case"]) == (3, "2025-02")
+    assert [one["year"] for one in row.children] == [2025]
+
+
+@pytest.mark.parametrize(
+    ("state", "closed", "day", "unsure"),
+    [
+        ("Avslutat 2025-05-20", True, "2025-05-20", False),
+        ("Arkiverat", True, "None", False),
+        ("Ej avslutat", False, "None", False),
+        ("Väntar på svar", False, "None", False),
+        ("Hos Tuva", False, "None", True),
+    ],
+)
+def test_a_case_is_closed_only_when_the_file_says_so(state, closed, day, unsure):
+    _, case = told("register", f"Dnr;Ärende;Datum;Väg;Status\n2025-1;Plan;2025-01-02;Uppr;{state}")
+
+    assert (case["closed"], str(case["closed_on"]), bool(case.doubts)) == (closed, day, unsure)
+    assert case.children[0]["direction"] == "made"
+
+
+def test_an_address_is_read_beside_its_label_and_as_the_web_hides_it():
+    text = "First Name,Last Name,E-mail 1 - Label,E-mail 1 - Value\nEva,Ek,* Work,eva(at)ek.example"
+
+    assert [one["email"] for one in told("people", text)] == ["eva@ek.example"]
+
+
+def test_the_day_under_the_title_goes_before_one_in_a_sentence_and_a_page_s_head_names_nobody():
+    (row,) = told(
+        "minutes",
+        "Planen ska vara klar 28 april 2025.\nPROTOKOLL\n2025-02-14\nNärvarande\nEva Ek\n"
+        "Förbundet PROTOKOLL 2\n§ 1 Öppnande",
+    )
+
+    assert (str(row["held_on"]), row.of("attendee")[0]["takes_minutes"]) == ("2025-02-14", False)
+
+
+def test_an_order_above_a_name_is_that_person_s_alone():
+    rows = told("people", "Ersättare 2\nEva Ek\neva@ek.example\nBo Alm\nbo@alm.example")
+
+    assert [one["order_of_call"] for one in rows] == [2, None]
+
+
+def test_a_heading_for_both_sorts_gives_nobody_a_role():
+    (row,) = told("people", "Ledamöter och ersättare\nEva Ek, Björkå kommun, eva@ek.example")
+
+    assert (row["role"], list(row.doubts)) == (None, ["role"])
+
+
+def test_a_list_of_substitutes_alone_is_read():
+    (row,) = told("people", "Medlem;Ersättare\nBjörkå kommun;Eva Ek")
+
+    assert (row["given_name"], row["role"]) == ("Eva", "substitute")
+
+
+def test_a_row_without_name_role_or_address_is_nobody():
+    rows = told("people", "Namn;Medlem;Telefon\nEva Ek;Björkå kommun;\n;Region Norr;070-174 06 11")
+
+    assert [one["given_name"] for one in rows] == ["Eva"]
+
+
+def test_rule_gdpr_what_passes_for_a_personnummer_stays_only_as_a_telephone_number():
+    (row,) = told("people", "Namn;Telefon;Övrigt\nEva Ek;0701010019;0702020017")
+
+    assert row["telephone"] == "070-101 00 19"
+    assert ("0701010019" in row.read, "0702020017" in row.read) == (True, False)

@@ -1,0 +1,119 @@
+"""What the public is told of a decision (rules K20, GDPR)."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.decisions.public_minutes.domain import matters
+from app.funding.applications.domain import ApplicationOutcome
+from app.site.public.domain import Appeal, Award, appeal, awards_in, note_of, place_of, title_of
+
+WHOLE = Award(
+    "Växtplats", "Norsjö kommun", ApplicationOutcome.GRANTED, 45_000_000, 45_000_000, "Odling"
+)
+PART = WHOLE._replace(outcome=ApplicationOutcome.GRANTED_IN_PART, applied_ore=60_000_000)
+NO = WHOLE._replace(outcome=ApplicationOutcome.REJECTED, granted_ore=0, summary="")
+
+
+def paragraph(*clauses: str, background: str = "") -> dict[str, object]:
+    return {"rubrik": "Ansökan", "bakgrund": [{"stycke": background}], "beslut": list(clauses)}
+
+
+@pytest.mark.parametrize(
+    ("awards", "title"),
+    [
+        ([WHOLE], "Växtplats får 450\u00a0000\u00a0kr"),
+        ([PART], "Växtplats får 450\u00a0000\u00a0kr av sökta 600\u00a0000\u00a0kr"),
+        ([NO], "Växtplats får nej"),
+        ([WHOLE._replace(granted_ore=0)], "Ansökan"),  # more time without money
+        ([WHOLE, NO], "Ansökan"),
+        ([], "Ansökan"),
+    ],
+)
+def test_a_decision_is_called_by_who_got_what(awards, title):
+    assert title_of("Ansökan", awards) == title
+
+
+def test_under_the_title_stands_who_applied_and_why_it_was_a_no():
+    refusal = "avslå ansökan med motiveringen att behovet inte delas av flera parter"
+
+    assert note_of(["bevilja ansökan"], [PART]) == "Norsjö kommun. Odling."
+    assert (
+        note_of([refusal], [NO])
+        == "Norsjö kommun. Skälet är att behovet inte delas av flera parter."
+    )
+    assert (
+        note_of(["fastställa planen", "anta budgeten."], []) == "Fastställa planen; anta budgeten."
+    )
+    long = note_of(["fastställa " + "mycket " * 60], [])
+    assert long.endswith("mycket …")
+    assert len(long) < 180
+
+
+def test_rule_gdpr_names_that_are_masked_in_the_paragraph_are_told_nowhere():
+    open_one = paragraph("bevilja Norsjö kommun medel för\u00a0insatsen Växtplats")
+    masked = paragraph("bevilja Norsjö kommun medel för insatsen [maskat: personuppgift]")
+
+    told = paragraph("bevilja Norsjö kommun medel för insatsen Växtplats", background="Odling")
+    amount = paragraph("bevilja Norsjö kommun [maskat: sekretess] för insatsen Växtplats")
+
+    assert awards_in(told, [WHOLE]) == [WHOLE]
+    assert awards_in(open_one, [WHOLE]) == [WHOLE._replace(summary="")]
+    assert awards_in(masked, [WHOLE]) == []
+    assert awards_in(amount, [WHOLE]) == []
+
+
+@pytest.mark.parametrize(
+    ("amounts", "told"),
+    [
+        ("450 000 kronor av 600000", [PART]),
+        ("450\u00a0000 kr av [maskat: sekretess]", [PART._replace(applied_ore=0)]),
+        ("1 450 000 kr", []),
+    ],
+)
+def test_rule_gdpr_of_a_masked_paragraph_only_the_amounts_that_stand_are_told(amounts, told):
+    clause = f"bevilja Norsjö kommun {amounts} för Växtplats"
+
+    assert awards_in(paragraph(clause, background="Odling [maskat: sekretess]"), [PART]) == told
+
+
+def test_what_a_meeting_decides_about_itself_is_left_out():
+    formal = (
+        "godkänna dagordningen med tillägget att två ärenden tas upp",
+        "lägga protokollet från den 20 mars 2026 till handlingarna",
+        "utse Karin Wallmark att tillsammans med ordföranden justera protokollet",
+        "anteckna informationen till protokollet",
+        "förklara paragrafen omedelbart justerad",
+    )
+
+    assert matters(paragraph(*formal)) == []
+    assert matters(paragraph(*formal, "uppdra till förbundschefen att lägga protokollet ut")) == [
+        "uppdra till förbundschefen att lägga protokollet ut"
+    ]
+    assert matters(paragraph("godkänna årsredovisningen")) == ["godkänna årsredovisningen"]
+
+
+@pytest.mark.parametrize(
+    ("last_day", "posted", "told"),
+    [
+        (date(2026, 12, 28), True, Appeal("Kan överklagas till 28 dec", "current")),
+        (date(2026, 12, 24), True, Appeal("Sista dagen att överklaga är i dag", "warning")),
+        (date(2026, 12, 23), True, Appeal("Tiden att överklaga är slut")),
+        (None, True, Appeal("Tiden att överklaga börjar om", "warning")),
+        (None, False, Appeal()),
+    ],
+)
+def test_rule_k20_the_public_is_told_until_when_it_can_appeal(last_day, posted, told):
+    found = appeal(last_day, date(2026, 12, 24), posted=posted, written="28 dec")
+
+    assert found == told
+
+
+def test_a_paragraph_has_an_address_whatever_its_number_looks_like():
+    assert [place_of(one) for one in ("§ 62", "§ 63/2026", "Nvsf 88")] == [
+        "62",
+        "63-2026",
+        "Nvsf-88",
+    ]
