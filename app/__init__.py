@@ -6,9 +6,9 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from app.factory import CAPABILITIES, create_app
+    from app.factory import PACKAGES, create_app
 
-__all__ = ["CAPABILITIES", "__version__", "create_app"]
+__all__ = ["PACKAGES", "__version__", "create_app"]
 __version__ = "0.2.0"
 
 

@@ -1,4 +1,4 @@
-"""Makes the application of its capabilities."""
+"""The application factory."""
 
 import os
 from datetime import timedelta
@@ -7,52 +7,64 @@ from flask import Flask
 from werkzeug.middleware.proxy_fix import ProxyFix
 
 from app import environment
-from app.association import accounts, bounces, organisation, register, reminders
+from app.association.accounts import wiring as accounts
+from app.association.bounces import wiring as bounces
+from app.association.organisation import wiring as organisation
+from app.association.register import wiring as register
+from app.association.reminders import wiring as reminders
 from app.config import ROOT, Settings
-from app.decisions import (
-    assignments,
-    delegated,
-    extracts,
-    notice_board,
-    per_capsulam,
-    public_minutes,
-)
-from app.documents import files, screening, sealing
-from app.finance import books, budget, statements
-from app.funding import (
-    agreements,
-    applications,
-    applying,
-    calls,
-    casework,
-    figures,
-    initiatives,
-    payments,
-    preparation,
-    reports,
-    rulings,
-)
+from app.decisions.assignments import wiring as assignments
+from app.decisions.delegated import wiring as delegated
+from app.decisions.extracts import wiring as extracts
+from app.decisions.notice_board import wiring as notice_board
+from app.decisions.per_capsulam import wiring as per_capsulam
+from app.decisions.public_minutes import wiring as public_minutes
+from app.documents.files import wiring as files
+from app.documents.screening import wiring as screening
+from app.documents.sealing import wiring as sealing
+from app.finance.books import wiring as books
+from app.finance.budget import wiring as budget
+from app.finance.statements import wiring as statements
+from app.funding.agreements import wiring as agreements
+from app.funding.applications import wiring as applications
+from app.funding.applying import wiring as applying
+from app.funding.calls import wiring as calls
+from app.funding.casework import wiring as casework
+from app.funding.figures import wiring as figures
+from app.funding.initiatives import wiring as initiatives
+from app.funding.payments import wiring as payments
+from app.funding.preparation import wiring as preparation
+from app.funding.reports import wiring as reports
+from app.funding.rulings import wiring as rulings
 from app.kernel import cli
 from app.kernel.core import clock, errors, money
 from app.kernel.database import db, storage
 from app.kernel.database.db import RetryingFlask
 from app.kernel.http import authz, base_url, menu, ui, web
 from app.kernel.ops import startup
-from app.meetings import (
-    agenda,
-    calendar,
-    corrections,
-    legacy_minutes,
-    minutes,
-    packets,
-    reader,
-    review,
-    signing,
-)
-from app.reporting import annual_report, goals, indicators, surveys, year_end
-from app.site import archive, dashboard, imports, personal_data, public, search
+from app.meetings.agenda import wiring as agenda
+from app.meetings.calendar import wiring as calendar
+from app.meetings.corrections import wiring as corrections
+from app.meetings.legacy_minutes import wiring as legacy_minutes
+from app.meetings.minutes import wiring as minutes
+from app.meetings.packets import wiring as packets
+from app.meetings.reader import wiring as reader
+from app.meetings.review import wiring as review
+from app.meetings.signing import wiring as signing
+from app.reporting.annual_report import wiring as annual_report
+from app.reporting.goals import wiring as goals
+from app.reporting.indicators import wiring as indicators
+from app.reporting.surveys import wiring as surveys
+from app.reporting.year_end import wiring as year_end
+from app.site.archive import wiring as archive
+from app.site.dashboard import wiring as dashboard
+from app.site.imports import wiring as imports
+from app.site.personal_data import wiring as personal_data
+from app.site.public import wiring as public
+from app.site.search import wiring as search
 
-CAPABILITIES = (
+# The order is visible: subscribers to a hook, such as the panels of a page, are called in it.
+PACKAGES = (
     accounts,
     bounces,
     files,
@@ -133,8 +145,8 @@ def create_app(settings: Settings | None = None) -> Flask:
     web.init_app(app)
     base_url.init_app(app)
     cli.init_app(app)
-    for capability in CAPABILITIES:
-        capability.init_app(app)
+    for package in PACKAGES:
+        package.init_app(app)
     _developer_tools(app, settings)
     return app
 

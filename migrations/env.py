@@ -7,7 +7,7 @@ from typing import Any
 from alembic import context
 from sqlalchemy import Connection, Enum
 
-from app import CAPABILITIES
+from app import PACKAGES
 from app.kernel.database import append_only
 from app.kernel.database.db import UTCDateTime, make_engine
 from app.kernel.ops import schema
@@ -45,7 +45,7 @@ def _migrate(connection: Connection) -> None:
         connection.exec_driver_sql("BEGIN IMMEDIATE")
     context.configure(
         connection=connection,
-        target_metadata=schema.load_metadata(CAPABILITIES),
+        target_metadata=schema.load_metadata(PACKAGES),
         render_as_batch=sqlite,
         compare_type=_same_type,
         render_item=_render,

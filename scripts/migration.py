@@ -18,7 +18,7 @@ ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT))
 os.chdir(ROOT)
 
-from app import CAPABILITIES  # noqa: E402 -- the root must be on the path first
+from app import PACKAGES  # noqa: E402 -- the root must be on the path first
 from app.devtools import migrations  # noqa: E402
 from app.kernel.database import append_only  # noqa: E402
 from app.kernel.database.db import make_engine  # noqa: E402
@@ -33,7 +33,7 @@ def main(message: str, renamed: Sequence[str]) -> None:
     """Write the migration against an empty database that has all the earlier ones."""
     if not message:
         sys.exit('Say what it does: make migration m="add the number of a case"')
-    models = schema.load_metadata(CAPABILITIES)
+    models = schema.load_metadata(PACKAGES)
     said: list[str] = []
     risks: list[str] = []
 
@@ -92,7 +92,7 @@ def _with_triggers(text: str, earlier: list[append_only.MigrationTriggers]) -> s
     lines = []
     for dialect in append_only.DRIVERS:
         before = append_only.ddl_from_migrations(earlier, dialect)
-        after = append_only.ddl_from_models(schema.load_metadata(CAPABILITIES), dialect)
+        after = append_only.ddl_from_models(schema.load_metadata(PACKAGES), dialect)
         if changed := append_only.diff_ddl(before, after):
             lines += [f'    "{dialect}": [', *(f'        """{s}""",' for s in changed), "    ],"]
     if not lines:

@@ -11,7 +11,7 @@ from typing import Any
 
 from flask import Flask
 
-from app import CAPABILITIES, create_app
+from app import PACKAGES, create_app
 from app.config import ROOT, Settings
 from app.devtools.permission_matrix import as_csv
 from app.documents.kinds import KINDS, DocumentKind
@@ -66,9 +66,9 @@ def _name(path: str, entry: Entry) -> str:
 
 
 def machines() -> Iterator[tuple[str, StateMachine[Any, Any, Any]]]:
-    """Yield every state machine of the capabilities with the module that holds it."""
-    for capability in CAPABILITIES:
-        name = f"{capability.__name__}.domain"
+    """Yield every state machine of the packages with the module that holds it."""
+    for package in PACKAGES:
+        name = f"{package.__package__}.domain"
         if find_spec(name):
             for value in vars(import_module(name)).values():
                 if isinstance(value, StateMachine):

@@ -1,1 +1,1 @@
-"""What every capability stands on: database, time, money, authorisation, mail."""
+"""Infrastructure that every area uses: database, HTTP, mail, jobs, text and operations."""

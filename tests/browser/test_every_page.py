@@ -55,8 +55,8 @@ def browser_of(app: Flask, key: str) -> HtmlClient:
 
 def belongs(endpoint: str, part: str) -> bool:
     """Say whether a route belongs to a part of the pages."""
-    capability = endpoint.partition(".")[0]
-    return part in {ALL, capability if capability in PARTS else REST}
+    package = endpoint.partition(".")[0]
+    return part in {ALL, package if package in PARTS else REST}
 
 
 class Met(NamedTuple):

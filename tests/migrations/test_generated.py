@@ -167,9 +167,10 @@ def schema_of(engine: Engine) -> list[str]:
 
 MAKE = """
 import sys
-from app import CAPABILITIES
-from app.kernel import db, schema
-schema.metadata(CAPABILITIES).create_all(db.make_engine(sys.argv[1]))
+from app import PACKAGES
+from app.kernel.database import db
+from app.kernel.ops import schema
+schema.load_metadata(PACKAGES).create_all(db.make_engine(sys.argv[1]))
 """
 
 

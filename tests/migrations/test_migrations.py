@@ -14,7 +14,7 @@ from alembic import command
 from alembic.script import ScriptDirectory
 from sqlalchemy import Engine, text
 
-from app import CAPABILITIES
+from app import PACKAGES
 from app.config import ROOT
 from app.kernel.database.db import make_engine
 from app.kernel.ops import backup_database, schema
@@ -78,7 +78,7 @@ def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_
 
 
 def test_the_comparison_sees_a_changed_check_and_a_missing_trigger(empty: str, engine: Engine):
-    schema.load_metadata(CAPABILITIES).create_all(engine)
+    schema.load_metadata(PACKAGES).create_all(engine)
     whole = schema_of(engine)
     on_table = " ON audit_entry" if engine.dialect.name == "postgresql" else ""
 

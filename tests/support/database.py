@@ -11,7 +11,7 @@ from pathlib import Path
 from sqlalchemy import Engine, create_engine, text
 from sqlalchemy.engine import make_url
 
-from app import CAPABILITIES
+from app import PACKAGES
 from app.kernel.database.db import make_engine
 from app.kernel.ops import schema
 from tests.support import kept, postgres
@@ -71,7 +71,7 @@ def prepare_sqlite(folder: Path) -> TestDatabase:
     """Make the schema once, in a file that every test gets a copy of."""
     empty = folder / "klubba.empty"
     engine = make_engine(f"sqlite:///{empty}")
-    schema.load_metadata(CAPABILITIES).create_all(engine)
+    schema.load_metadata(PACKAGES).create_all(engine)
     with engine.connect() as connection:
         connection.exec_driver_sql("COMMIT")
         connection.exec_driver_sql("PRAGMA wal_checkpoint(TRUNCATE)")
@@ -84,7 +84,7 @@ def prepare_postgresql() -> TestDatabase:
     name = "klubba_" + os.environ.get("PYTEST_XDIST_WORKER", "main")
     address = create_postgresql(name)
     engine = make_engine(address)
-    schema.load_metadata(CAPABILITIES).create_all(engine)
+    schema.load_metadata(PACKAGES).create_all(engine)
     with engine.begin() as connection:
         connection.execute(text(_EMPTY))
     engine.dispose()

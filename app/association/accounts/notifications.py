@@ -1,4 +1,4 @@
-"""The mails that the capability sends."""
+"""The mails that the package sends."""
 
 import re
 

@@ -384,7 +384,7 @@ def _numbering_words(row: models.ParagraphPattern) -> str:
 
 
 number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook("association.number_series")
-"""Answers with the series that a capability takes numbers from in a year."""
+"""Answers with the series that a package takes numbers from in a year."""
 
 
 def series_of_year(session: Session, year: int) -> list[NumberSeries]:

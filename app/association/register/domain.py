@@ -285,7 +285,7 @@ class DecisionCited(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class CasePanel:
-    """What another capability shows on the case's page; without links it is not shown."""
+    """What another package shows on the case's page; without links it is not shown."""
 
     heading: str = ""
     links: tuple[PanelLink, ...] = ()

@@ -169,7 +169,7 @@ def counted(session: Session, *groups: ColumnElement[bool]) -> tuple[int, ...]:
 
 
 def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:
-    """Return the condition that a case is among those that other capabilities ask for."""
+    """Return the condition that a case is among those that other packages ask for."""
     return or_(false(), *map(Case.id.in_, asked))
 
 

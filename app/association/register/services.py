@@ -1,4 +1,4 @@
-"""What can be done in the register, where nothing is ever deleted (rule O7); the capabilities' hub.
+"""What can be done in the register, where nothing is ever deleted (rule O7); the packages' hub.
 
 Applications and meetings never import each other. The one asks here, and the other answers by
 subscribing in its ``init_app``, in the same transaction.
@@ -39,7 +39,7 @@ decision_recorded: Hook[[Session, Actor | None, domain.DecisionRecorded], None] 
 """Called when a board's decision has come back to its case, in the same transaction."""
 
 case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook("registry.case_panels")
-"""Answers with what other capabilities show a person on the case's page."""
+"""Answers with what other packages show a person on the case's page."""
 
 # Ask for the ids of the cases that keep a meeting's own records, and of those in which something
 # has come in that the office has yet to register.
@@ -148,7 +148,7 @@ def with_signatures(session: Session, files: Sequence[int]) -> dict[int, FileVer
 
 
 def beside(session: Session, case_id: int | None, actor: Actor) -> domain.Beside:
-    """Return what other capabilities show a person beside a case, and who may be recused in it."""
+    """Return what other packages show a person beside a case, and who may be recused in it."""
     if case_id is None:
         return domain.Beside()
     panels = matter_panels(session, case_id, actor)

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from sqlalchemy import and_, or_, select
 from sqlalchemy.orm import Session, joinedload, selectinload
+from sqlalchemy.orm.interfaces import ORMOption
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as association_queries
@@ -21,15 +22,6 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 
-_WHOLE = (
-    joinedload(PerCapsulamDecision.case),
-    joinedload(PerCapsulamDecision.body),
-    joinedload(PerCapsulamDecision.file_version),
-    selectinload(PerCapsulamDecision.papers).joinedload(PerCapsulamPaper.file_version),
-    selectinload(PerCapsulamDecision.voters),
-    selectinload(PerCapsulamDecision.answers).joinedload(PerCapsulamAnswer.voter),
-)
-
 
 def decision(session: Session, decision_id: int, *, locked: bool = False) -> PerCapsulamDecision:
     """Return one question with papers, voters and answers; raises NotFound.
@@ -39,7 +31,9 @@ def decision(session: Session, decision_id: int, *, locked: bool = False) -> Per
     if locked:
         own = PerCapsulamDecision.id == decision_id
         session.execute(select(PerCapsulamDecision.id).where(own).with_for_update())
-    found = session.get(PerCapsulamDecision, decision_id, options=_WHOLE, populate_existing=locked)
+    found = session.get(
+        PerCapsulamDecision, decision_id, options=_eager_options(), populate_existing=locked
+    )
     return db.or_404(found)
 
 
@@ -218,3 +212,15 @@ def answers_of(found: PerCapsulamDecision, *, led_by: int | None = None) -> list
     return [
         Answer(one.form, one.matter, leads=one.voter.person_id == led_by) for one in found.counted
     ]
+
+
+def _eager_options() -> tuple[ORMOption, ...]:
+    """Built on call: a loader option configures all mappers, so every model must be imported."""
+    return (
+        joinedload(PerCapsulamDecision.case),
+        joinedload(PerCapsulamDecision.body),
+        joinedload(PerCapsulamDecision.file_version),
+        selectinload(PerCapsulamDecision.papers).joinedload(PerCapsulamPaper.file_version),
+        selectinload(PerCapsulamDecision.voters),
+        selectinload(PerCapsulamDecision.answers).joinedload(PerCapsulamAnswer.voter),
+    )

@@ -12,7 +12,7 @@ from flask import Flask
 from flask.testing import FlaskClient
 from sqlalchemy.orm import Session
 
-from app import CAPABILITIES, create_app
+from app import PACKAGES, create_app
 from app.config import Settings
 from app.devtools import seed_people
 from app.devtools.demo.people import load_association
@@ -77,7 +77,7 @@ def app_in(folder: Path) -> Flask:
 @contextmanager
 def filling(app: Flask) -> Iterator[Session]:
     """Make the tables, and commit what the block puts into them."""
-    schema.load_metadata(CAPABILITIES).create_all(app.extensions["engine"])
+    schema.load_metadata(PACKAGES).create_all(app.extensions["engine"])
     with app.app_context(), db.new_transaction() as session:
         yield session
 

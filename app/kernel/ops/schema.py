@@ -226,7 +226,7 @@ _MODEL_MODULES = (
 def load_metadata(packages: Iterable[ModuleType]) -> MetaData:
     """Import the models of every package that has any, and return the complete metadata."""
     for package in packages:
-        name = f"{package.__name__}.models"
+        name = f"{package.__package__}.models"
         if find_spec(name):
             import_module(name)
     return db.Base.metadata

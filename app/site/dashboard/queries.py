@@ -1,4 +1,4 @@
-"""What the overview asks the other capabilities' rows."""
+"""What the overview asks the other packages' rows."""
 
 from collections.abc import Sequence
 from datetime import date, datetime

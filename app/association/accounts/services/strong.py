@@ -1,6 +1,6 @@
 """What proves who somebody is: passwords, codes, and a strong login asked for again.
 
-How a signature is confirmed, for any capability that asks for one:
+How a signature is confirmed, for any package that asks for one:
 
 1. The page shows ``strong_fields`` of ``templates/components/strong.html`` in its form, which is a
    ``kernel.forms.ReauthForm``; ``bound_to`` is the SHA-256 in hex of the bytes that are signed.

@@ -1,6 +1,6 @@
 """Reminding those who are awaited: by itself when it is time, or when the office says so.
 
-A capability tells what it waits for, and does nothing more::
+A package tells what it waits for, and does nothing more::
 
     def reports_awaited(session: Session, today: date) -> list[Awaited]:
         return [

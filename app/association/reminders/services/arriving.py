@@ -1,6 +1,6 @@
 """Telling the office by mail what has come, several things in one letter.
 
-A capability calls :func:`arrived` in the transaction that takes something in.
+A package calls :func:`arrived` in the transaction that takes something in.
 """
 
 from sqlalchemy.orm import Session

@@ -176,7 +176,7 @@ class Waiting:
 
 
 def waiting(session: Session, today: date) -> list[Waiting]:
-    """Return both kinds in one statement, since the overview asks every capability."""
+    """Return both kinds in one statement, since the overview asks every package."""
     return db.fetch_all(session, Waiting, _waiting(today=today))
 
 

@@ -360,7 +360,7 @@ def day_in_words(day: date) -> str:
 
 @dataclass(frozen=True, slots=True)
 class PanelLack:
-    """One thing that another capability misses; ``kind`` is missing, warning or late."""
+    """One thing that another package misses; ``kind`` is missing, warning or late."""
 
     text: str
     href: str
@@ -369,7 +369,7 @@ class PanelLack:
 
 @dataclass(frozen=True, slots=True)
 class Panel:
-    """What another capability shows on the meeting's page.
+    """What another package shows on the meeting's page.
 
     ``next_label`` and ``next_text`` take the place of what the button of the next step says, and
     of the sentence beside it, when they are not empty.
@@ -385,7 +385,7 @@ class Panel:
 
 @dataclass(frozen=True, slots=True)
 class PaperPanel:
-    """What another capability shows beside the summons: links, and one thing that can be done."""
+    """What another package shows beside the summons: links, and one thing that can be done."""
 
     heading: str
     links: tuple[PanelLink, ...] = ()

@@ -1,4 +1,4 @@
-"""What other capabilities may ask about meetings, agendas and summonses."""
+"""What other packages may ask about meetings, agendas and summonses."""
 
 from app.meetings.agenda.queries.agenda import (
     annex_of_document,

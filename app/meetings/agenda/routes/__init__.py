@@ -54,7 +54,7 @@ def meeting_for(day: date, needed: Permission) -> Meeting:
 
 
 def may_open(endpoint: str, meeting: Meeting | None = None) -> bool:
-    """Say whether there is such a page, maybe of a capability above, and the person may open it."""
+    """Say whether there is such a page, maybe of a package above, and the person may open it."""
     needed = getattr(current_app.view_functions.get(endpoint), "permission", None)
     return needed is not None and require_actor().may(needed, meeting)
 

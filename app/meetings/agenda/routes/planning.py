@@ -182,7 +182,7 @@ def _row(matter: WaitingMatter, day: date) -> dict[str, Any]:
 
 
 def _cases(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
-    """Return the cases that other capabilities hold ready for the board."""
+    """Return the cases that other packages hold ready for the board."""
     if meeting.body.kind is not BodyKind.BOARD:
         return []
     return [

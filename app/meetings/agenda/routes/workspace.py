@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 _SENT = f"meeting.{domain.MeetingEvent.SUMMON}"
-_PAPERS = "reading.papers"  # of a capability above
+_PAPERS = "reading.papers"  # of a package above
 
 
 def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:

@@ -1,4 +1,4 @@
-"""What other capabilities may do with meetings, agendas and summonses."""
+"""What other packages may do with meetings, agendas and summonses."""
 
 from sqlalchemy.orm import Session
 

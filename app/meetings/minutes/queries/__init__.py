@@ -1,4 +1,4 @@
-"""What other capabilities may ask about minutes."""
+"""What other packages may ask about minutes."""
 
 from app.meetings.minutes.queries.frozen import (
     attestation,

@@ -1,4 +1,4 @@
-"""What other capabilities may do with minutes."""
+"""What other packages may do with minutes."""
 
 from app.meetings.minutes.services.access import (
     frozen,

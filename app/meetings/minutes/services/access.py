@@ -1,4 +1,4 @@
-"""What every verb on minutes begins with, and where higher capabilities join in."""
+"""What every verb on minutes begins with, and where higher packages join in."""
 
 from __future__ import annotations
 

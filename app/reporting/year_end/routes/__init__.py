@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 def opens(path: str, obj: object = None) -> str:
-    """Return a path of another capability's, or nothing for one who may not open it."""
+    """Return a path of another package's, or nothing for one who may not open it."""
     try:
         endpoint, values = current_app.url_map.bind("").match(path)
     except HTTPException:

@@ -96,7 +96,7 @@ def test_asking_again_is_the_same_and_those_who_wait_are_told_in_the_same_commit
 
 
 def test_the_worker_makes_it_in_its_round(db_session, app, store, monkeypatch):
-    # Another capability's work may not run here: it has its own tests.
+    # Another package's work may not run here: it has its own tests.
     monkeypatch.setattr(worker, "long_jobs", [f for f in worker.long_jobs if "pdf" in f.__name__])
     monkeypatch.setattr(worker, "periodic_tasks", [])
     export = services.request_pdf(db_session, source=store(), sealed=True)

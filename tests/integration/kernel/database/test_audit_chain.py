@@ -250,7 +250,7 @@ def subscribed():
     audit_chain.verifications._subscribers[:] = before
 
 
-def test_what_capabilities_verify_is_part_of_the_report(db_session, subscribed):
+def test_what_packages_verify_is_part_of_the_report(db_session, subscribed):
     subscribed(lambda _session: [Verification("3 underskrifter", (Finding("x 1", "Fel."),))])
 
     report = audit_chain.verify(db_session)

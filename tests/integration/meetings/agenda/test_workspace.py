@@ -24,7 +24,7 @@ class TestWorkspace:
         assert office.get(DAY).status_code == 200
         assert member.get(DAY).status_code == 200
 
-    def test_what_other_capabilities_have_is_shown(self, office, seed):
+    def test_what_other_packages_have_is_shown(self, office, seed):
         from app.meetings.agenda.domain import Panel, PanelLack, PanelLink
 
         panel = Panel(

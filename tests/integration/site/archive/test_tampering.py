@@ -216,7 +216,7 @@ def test_what_was_changed_is_named_before_it_is_sealed(app, held, name):
 
 @pytest.mark.parametrize("table", ["attestation", "signer", "posting", "file_version", "record"])
 def test_every_row_that_stands_is_sealed_whatever_the_table(app, held, table):
-    """A row of any append-only table, changed in a way that no capability would see."""
+    """A row of any append-only table, changed in a way that no package would see."""
     columns = {
         "attestation": "registered_by",
         "signer": "name",

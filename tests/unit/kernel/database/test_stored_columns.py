@@ -1,8 +1,8 @@
-"""A backup finds the files of every capability: no column with a checksum is left undecided."""
+"""A backup finds the files of every package: no column with a checksum is left undecided."""
 
 from __future__ import annotations
 
-from app import CAPABILITIES
+from app import PACKAGES
 from app.kernel.database.storage import FILE_REFERENCE
 from app.kernel.ops import schema
 
@@ -29,7 +29,7 @@ OTHERS = {
 def test_every_column_with_a_checksum_says_whether_it_names_a_stored_file():
     columns = [
         column
-        for table in schema.load_metadata(CAPABILITIES).tables.values()
+        for table in schema.load_metadata(PACKAGES).tables.values()
         for column in table.columns
         if "sha256" in column.name and not column.info.get(FILE_REFERENCE)
     ]

@@ -1,0 +1,11 @@
+"""Registers the bounces package with the application."""
+
+from flask import Flask
+
+from app.association.bounces import routes
+from app.kernel.core.hooks import tasks
+
+
+def init_app(app: Flask) -> None:
+    app.register_blueprint(routes.pages)
+    tasks.subscribe(routes.letter_tasks)

@@ -1,0 +1,63 @@
+"""Registers the organisation package with the application."""
+
+import click
+from flask import Flask
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries, routes, services
+from app.association.organisation.domain import SEE_ASSOCIATION, SENTENCES
+from app.association.organisation.routes import numbers, papers, parts
+from app.documents.sealing.services import certificate_name
+from app.kernel.core import errors
+from app.kernel.core.hooks import tasks
+from app.kernel.core.settings import settings
+from app.kernel.database import db
+from app.kernel.http import menu, ui
+from app.kernel.ops import startup
+
+_PEOPLE = (
+    "people",
+    "person",
+    "new_person",
+    "edit_person",
+    "invite",
+    "invite_all",
+    "close_user",
+    "remove_person",
+)
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(SENTENCES)
+    accounts.seats_of.subscribe(queries.seats_of_person)
+    accounts.assignments.subscribe(queries.assignments)
+    accounts.login_factor.subscribe(queries.login_factor)
+    accounts.association_name.subscribe(services.name_of)
+    ui.association_of_page.subscribe(routes.association_of_page)
+    tasks.subscribe(routes.association_tasks)
+    certificate_name.subscribe(services.name_of)
+    app.before_request(routes.set_up_first)
+    app.register_blueprint(routes.pages)
+    app.cli.add_command(set_up_code)
+    menu.add_item(
+        app,
+        menu.USER_MENU,
+        "Förbundet",
+        "association.index",
+        order=72,
+        permission=SEE_ASSOCIATION,
+        covers=("association.", *(f"accounts.{name}" for name in _PEOPLE)),
+    )
+
+
+@click.command("set-up-code")
+def set_up_code() -> None:
+    """Print the code that lets somebody set up the association in production."""
+    with db.new_session(read_only=True) as session:
+        if queries.find_association(session) is not None:
+            raise click.ClickException("Förbundet är redan upplagt.")
+    if not settings().production:
+        raise click.ClickException(
+            "Utan KLUBBA_ENV=production behövs ingen kod. Kör kommandot med serverns inställningar."
+        )
+    click.echo(startup.format_set_up_message(settings()))

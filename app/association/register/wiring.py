@@ -1,0 +1,34 @@
+"""Registers the register package with the application."""
+
+from flask import Flask
+
+from app.association.organisation.services import number_series, settings_changing
+from app.association.register import domain, exchange, routes, services
+from app.kernel.core import errors
+from app.kernel.http import menu
+
+_TABS = (
+    ("Pågår", "registry.ongoing", ()),
+    ("Avslutade", "registry.closed", ()),
+    ("Sammanträden", "registry.of_meetings", ()),
+    ("Oregistrerat", "registry.unregistered", ()),
+    ("Alla ärenden", "registry.index", ("registry.",)),
+)
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(exchange.SENTENCES)
+    settings_changing.subscribe(services.check_settings)
+    number_series.subscribe(services.case_series)
+    app.register_blueprint(routes.pages)
+    for order, (label, endpoint, covers) in enumerate(_TABS, start=60):
+        menu.add_item(
+            app,
+            "Diarium",
+            label,
+            endpoint,
+            order=order,
+            permission=domain.READ_REGISTER,
+            covers=covers,
+        )

@@ -1,0 +1,24 @@
+"""Registers the reminders package with the application."""
+
+from flask import Flask
+
+from app.association.reminders import domain, routes, services
+from app.association.reminders.services import arriving
+from app.kernel.core import errors
+from app.kernel.http import menu
+from app.kernel.jobs import worker
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    worker.periodic_tasks.subscribe(services.send_due)
+    worker.periodic_tasks.subscribe(arriving.mail_office)
+    menu.add_item(
+        app,
+        "Insatser",
+        "Påminnelser",
+        "reminders.index",
+        order=33,
+        permission=domain.SEND_REMINDERS,
+    )

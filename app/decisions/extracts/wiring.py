@@ -1,0 +1,21 @@
+"""Registers the extracts package with the application."""
+
+from flask import Flask
+
+from app.association.bounces import services as bounces
+from app.association.register.services import case_panels
+from app.decisions.extracts import domain, routes, services
+from app.kernel.core import errors, hooks
+from app.meetings.agenda.services import workspace_panels
+from app.meetings.minutes.services import attested, attested_immediately
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    attested.subscribe(services.list_recipients)
+    attested_immediately.subscribe(services.list_recipients)
+    workspace_panels.subscribe(routes.dispatch_panel)
+    case_panels.subscribe(routes.case_panel)
+    hooks.tasks.subscribe(routes.dispatch_tasks)
+    bounces.addressed_at.subscribe(routes.addressed_at)

@@ -1,0 +1,45 @@
+"""Registers the notice board package with the application."""
+
+from flask import Flask
+
+from app.association.organisation.services import board_used
+from app.association.register.services import appeal_ends
+from app.decisions.notice_board import domain, queries, routes, services
+from app.decisions.notice_board.routes import public
+from app.decisions.notice_board.services import proving
+from app.documents.files.services import register_renderer
+from app.kernel.core import errors, hooks
+from app.kernel.database import audit_chain
+from app.kernel.http import menu
+from app.kernel.http.authz import PUBLIC
+from app.kernel.jobs import worker
+from app.meetings.agenda.services import workspace_panels
+from app.meetings.minutes.services import attested, attested_immediately, notice_sentence
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(public.site)
+    app.register_blueprint(public.notices)
+    app.register_blueprint(routes.pages)
+    attested.subscribe(services.announce)
+    attested_immediately.subscribe(services.announce)
+    notice_sentence.subscribe(services.announced_sentence)
+    board_used.subscribe(queries.has_notices)
+    appeal_ends.subscribe(services.appeal_ends)
+    worker.periodic_tasks.subscribe(services.take_down_due)
+    worker.periodic_tasks.subscribe(proving.queue_warning_when_unseen)
+    public.init_app(app)
+    register_renderer("anslagsbevis", proving.render_proof)
+    workspace_panels.subscribe(routes.notice_panel)
+    hooks.tasks.subscribe(routes.notice_tasks)
+    audit_chain.verifications.subscribe(services.verify_postings)
+    menu.add_item(
+        app,
+        menu.PUBLIC_PAGES,
+        "Anslagstavla",
+        "notices.index",
+        order=90,
+        permission=PUBLIC,
+        covers=("notices.",),
+    )

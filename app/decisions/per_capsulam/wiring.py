@@ -1,0 +1,25 @@
+"""Registers the per capsulam package with the application."""
+
+from flask import Flask
+
+from app.association.organisation.services import number_series
+from app.association.register.services import case_panels
+from app.decisions.per_capsulam import domain, routes, services
+from app.documents.sealing.services import may_read_pdf
+from app.kernel.core import errors
+from app.kernel.core.hooks import tasks
+from app.kernel.database import audit_chain
+from app.kernel.jobs import worker
+from app.meetings.minutes.services import attested
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    attested.subscribe(services.notified)
+    number_series.subscribe(services.decision_series)
+    tasks.subscribe(routes.answer_tasks)
+    case_panels.subscribe(routes.decisions_panel)
+    may_read_pdf.subscribe(routes.may_read_pdf)
+    audit_chain.verifications.subscribe(services.verify_answers)
+    worker.periodic_tasks.subscribe(services.watch_deadlines)

@@ -1,0 +1,34 @@
+"""Registers the public minutes package with the application."""
+
+from flask import Flask
+
+from app.association.register.services import case_panels, decisions_published
+from app.decisions.public_minutes import domain, routes, services
+from app.kernel.core import errors, hooks
+from app.kernel.database import audit_chain
+from app.kernel.http import menu
+from app.kernel.http.authz import PUBLIC
+from app.kernel.jobs import worker
+from app.meetings.agenda.services import workspace_panels
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.public)
+    app.register_blueprint(routes.pages)
+    worker.periodic_tasks.subscribe(services.unpublish_ended)
+    worker.periodic_tasks.subscribe(services.seal_published)
+    audit_chain.verifications.subscribe(services.verify_published)
+    workspace_panels.subscribe(routes.published_panel)
+    case_panels.subscribe(routes.marked_panel)
+    decisions_published.subscribe(routes.published_decisions)
+    hooks.tasks.subscribe(routes.publishing_tasks)
+    menu.add_item(
+        app,
+        menu.PUBLIC_PAGES,
+        "Protokoll",
+        "published.index",
+        order=91,
+        permission=PUBLIC,
+        covers=("published.",),
+    )

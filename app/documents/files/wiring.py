@@ -1,0 +1,22 @@
+"""Registers the files package with the application."""
+
+from flask import Flask
+
+from app.documents.files import cli, domain, services
+from app.documents.pdf import libreoffice
+from app.documents.word import parse_prose
+from app.documents.word.prose import layout_blocks
+from app.kernel.core import errors
+from app.kernel.database import audit_chain, storage
+from app.kernel.health import conditions
+from app.kernel.jobs import worker
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.cli.add_command(cli.commands)
+    app.jinja_env.filters.update(blocks=parse_prose, laid_out=layout_blocks)
+    audit_chain.verifications.subscribe(services.verify_files)
+    worker.long_jobs.subscribe(storage.clean_temp_directories)
+    conditions.health_checks.subscribe(libreoffice.check_libreoffice)
+    conditions.health_checks.subscribe(libreoffice.check_fonts)

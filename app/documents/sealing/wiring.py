@@ -1,0 +1,27 @@
+"""Registers the sealing package with the application."""
+
+from flask import Flask
+
+from app.documents.sealing import cli, domain, routes, services
+from app.kernel.core import errors, hooks
+from app.kernel.database import audit_chain
+from app.kernel.health import conditions
+from app.kernel.jobs import worker
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.cli.add_command(cli.commands)
+    worker.long_jobs.subscribe(make_pdfs)
+    hooks.tasks.subscribe(routes.sealing_tasks)
+    audit_chain.verifications.subscribe(services.verify_pdfs)
+    conditions.health_checks.subscribe(services.check_health)
+
+
+def make_pdfs() -> None:
+    """Worker step: generate the oldest queued PDF, if any."""
+    # Imported lazily: only the worker needs the PDF libraries, and they use a lot of memory.
+    from app.documents.sealing.services.export_job import run_next_export  # noqa: PLC0415
+
+    run_next_export()

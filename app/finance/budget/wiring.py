@@ -1,0 +1,42 @@
+"""Registers the budget package with the application."""
+
+from flask import Flask
+
+from app.association.register.services import case_panels, decision_recorded
+from app.finance.books.services import line_users, planned_initiatives
+from app.finance.budget import domain, queries, routes
+from app.finance.budget.routes import consulting, contributions, versions
+from app.finance.budget.services import adopting
+from app.funding.rulings.queries.frame import budgeted
+from app.kernel.core import errors
+from app.kernel.core.hooks import tasks
+from app.kernel.http import menu
+
+_PLACES = (
+    ("Läget", "outlook", 36, ()),
+    ("Budget", "budget", 37, ("consultation.",)),
+    ("Bidrag", "contributions", 38, ()),
+)
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    for part in (routes, versions, contributions, consulting):
+        app.register_blueprint(part.pages)
+    budgeted.subscribe(queries.adopted_words)
+    decision_recorded.subscribe(adopting.follow_decision)
+    line_users.subscribe(queries.line_used)
+    planned_initiatives.subscribe(queries.planned)
+    tasks.subscribe(versions.tasks)
+    case_panels.subscribe(versions.case_panel)
+    for label, name, order, more in _PLACES:
+        menu.add_item(
+            app,
+            "Ekonomi",
+            label,
+            f"{name}.index",
+            order=order,
+            permission=domain.SEE_BUDGET,
+            lists=(f"{name}.year",),
+            covers=(f"{name}.", *more),
+        )

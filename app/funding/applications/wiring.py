@@ -1,0 +1,16 @@
+"""Registers the applications package with the application."""
+
+from flask import Flask
+
+from app.funding.applications import routes
+from app.funding.applications.domain import changes, refusals
+from app.funding.applications.domain.changes import applied_words
+from app.kernel.core import errors
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(changes.SENTENCES)
+    errors.register_messages(refusals.SENTENCES)
+    # The parts add their pages on import, and the factory imports them all before it gets here.
+    app.register_blueprint(routes.pages)
+    app.add_template_filter(applied_words, "applied")

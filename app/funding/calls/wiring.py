@@ -1,0 +1,42 @@
+"""Registers the calls package with the application."""
+
+from flask import Flask
+
+from app.funding.applications import policies
+from app.funding.calls import domain
+from app.funding.calls.domain import questions as question_rules
+from app.funding.calls.domain import word_form as word_form_rules
+from app.funding.calls.routes import calls, questions, word_form
+from app.funding.calls.services import sign_ups
+from app.funding.calls.services.word_form import queue_pdfs
+from app.kernel.core import errors
+from app.kernel.http import menu
+from app.kernel.http.authz import PUBLIC
+from app.kernel.jobs import worker
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(question_rules.SENTENCES)
+    errors.register_messages(word_form_rules.SENTENCES)
+    app.register_blueprint(calls.funding)
+    worker.periodic_tasks.subscribe(sign_ups.tidy)
+    worker.periodic_tasks.subscribe(worker.throttle(queue_pdfs))
+    menu.add_item(
+        app,
+        "Insatser",
+        "Utlysningar",
+        "applications.calls",
+        order=32,
+        permission=policies.MANAGE_CALLS,
+        covers=("applications.call",),
+    )
+    menu.add_item(
+        app,
+        menu.PUBLIC_PAGES,
+        "Sök medel",
+        "funding.public_calls",
+        order=80,
+        permission=PUBLIC,
+        covers=("funding.",),
+    )

@@ -1,0 +1,55 @@
+"""Registers the casework package with the application."""
+
+from flask import Flask
+
+from app.association.register import services as register
+from app.association.reminders import services as reminders
+from app.funding.applications import policies
+from app.funding.casework import cli
+from app.funding.casework.queries.tasks import cases_to_register
+from app.funding.casework.routes import applicant_page, intake, lists, open_data, tasks, workspace
+from app.funding.casework.services.reminders import awaited
+from app.kernel.core import hooks
+from app.kernel.http import menu
+from app.kernel.http.authz import PUBLIC
+
+
+def init_app(app: Flask) -> None:
+    app.register_blueprint(open_data.grants)
+    cli.init_app(app)
+    register.decision_unstated.subscribe(workspace.unstated)
+    register.matter_panels.subscribe(workspace.matter_panel)
+    register.case_panels.subscribe(workspace.application_panel)
+    register.case_deadlines.subscribe(tasks.deadlines)
+    register.unregistered_cases.subscribe(cases_to_register)
+    hooks.tasks.subscribe(tasks.preparation_tasks)
+    hooks.tasks.subscribe(tasks.handling_tasks)
+    hooks.tasks.subscribe(tasks.board_tasks)
+    hooks.tasks.subscribe(tasks.applicant_tasks)
+    reminders.awaited.subscribe(awaited)
+    menu.add_item(
+        app,
+        "Insatser",
+        "Ansökningar",
+        "applications.index",
+        order=30,
+        permission=policies.SEE_APPLICATIONS,
+        covers=("applications.",),
+    )
+    menu.add_item(
+        app,
+        "Ekonomi",
+        "Statistik",
+        "applications.statistics",
+        order=41,
+        permission=policies.FOLLOW_MONEY,
+    )
+    menu.add_item(
+        app,
+        menu.PUBLIC_PAGES,
+        "Beviljat",
+        "grants.index",
+        order=85,
+        permission=PUBLIC,
+        covers=("grants.", "initiatives."),
+    )

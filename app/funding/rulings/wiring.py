@@ -1,0 +1,26 @@
+"""Registers the rulings package with the application."""
+
+from flask import Flask
+
+from app.association.register import services as register
+from app.decisions.extracts.queries import applicant_contacts, applicant_letters
+from app.funding.applications import policies
+from app.funding.rulings import domain
+from app.funding.rulings.domain import frame as frame_rules
+from app.funding.rulings.queries import extracts
+from app.funding.rulings.routes import board, frame
+from app.funding.rulings.services import decisions
+from app.kernel.core import errors
+from app.kernel.http import menu
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(frame_rules.SENTENCES)
+    register.decision_recorded.subscribe(decisions.record)
+    register.returns_itself.subscribe(decisions.returns_itself)
+    applicant_letters.subscribe(extracts.list_decision_letters)
+    applicant_contacts.subscribe(extracts.list_applicant_contacts)
+    menu.add_item(
+        app, "Ekonomi", "Ram", "applications.frame", order=40, permission=policies.FOLLOW_MONEY
+    )

@@ -1,0 +1,56 @@
+"""Registers the agenda package with the application."""
+
+from flask import Flask
+
+from app.association.organisation.services import seat_used
+from app.association.register import services as register
+from app.documents.files.services import register_renderer
+from app.kernel.core import errors, hooks
+from app.kernel.http import menu
+from app.kernel.jobs import worker
+from app.meetings.agenda import domain, policies, routes
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.meetings import MovedMeeting, own_cases
+from app.meetings.agenda.routes import (  # add pages
+    agenda,
+    by_link,
+    planning,
+    summons,
+    tasks,
+    workspace,
+)
+from app.meetings.agenda.services import replying, summoning, waiting
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.url_map.converters["day"] = routes.DayConverter
+    app.register_blueprint(routes.pages)
+    app.register_blueprint(by_link.pages)
+    app.add_template_global(routes.tabs_of, "meeting_tabs")
+    app.register_error_handler(MovedMeeting, routes.lead_on)
+    register_renderer("kallelse", summoning.render_summons)
+    register.case_panels.subscribe(workspace.meeting_panel)
+    register.meeting_cases.subscribe(own_cases)
+    register.meetings_ahead.subscribe(waiting.ahead)
+    register.matter_meetings.subscribe(waiting.meetings_of)
+    register.matter_placed.subscribe(waiting.place)
+    register.matter_taken_off.subscribe(waiting.take_off)
+    seat_used.subscribe(sending.called_by_seat)
+    hooks.tasks.subscribe(tasks.summons_tasks)
+    hooks.tasks.subscribe(agenda.author_tasks)
+    hooks.tasks.subscribe(tasks.reply_tasks)
+    worker.periodic_tasks.subscribe(summoning.remind_unopened)
+    worker.periodic_tasks.subscribe(worker.throttle(replying.ask_after_lost_seats))
+    menu.add_item(
+        app,
+        "Möten",
+        "Sammanträden",
+        "meetings.index",
+        order=20,
+        permission=policies.READ_MEETINGS,
+        covers=(  # their pages are parts of a meeting
+            *("meetings.", "minutes.", "packets.", "publication.", "dispatch.", "reading."),
+            *("review.", "signing.", "correction.", "disclosure.", "earlier."),
+        ),
+    )

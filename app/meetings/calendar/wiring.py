@@ -1,0 +1,23 @@
+"""Registers the calendar package with the application."""
+
+from flask import Flask
+
+from app.kernel.core import errors, hooks
+from app.kernel.http import menu
+from app.meetings.calendar import domain, routes
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    hooks.tasks.subscribe(routes.duty_tasks)
+    menu.add_item(
+        app,
+        "Året",
+        "Årsplan",
+        "planning.this_year",
+        order=50,
+        permission=domain.SEE_PLAN,
+        lists=("planning.year",),
+        covers=("planning.",),
+    )

@@ -1,0 +1,39 @@
+"""Registers the corrections package with the application."""
+
+from flask import Flask
+
+from app.association.register.exchange import FILES
+from app.association.register.services import case_panels
+from app.kernel.core import errors
+from app.kernel.database.audit_chain import verifications
+from app.kernel.database.exchange import FilePart, Omitted
+from app.meetings.agenda.services import workspace_panels
+from app.meetings.corrections import domain, routes, services
+from app.meetings.corrections.models import Correction
+from app.meetings.minutes.exchange import MEETING
+from app.meetings.minutes.services import paragraph_notes
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    _join_the_file()
+    app.register_blueprint(routes.pages)
+    paragraph_notes.subscribe(services.paragraph_notes)
+    workspace_panels.subscribe(routes.meeting_panel)
+    case_panels.subscribe(routes.case_panel)
+    verifications.subscribe(services.verify_corrections)
+
+
+def _join_the_file() -> None:
+    """Let the file of a meeting hold its rättelser."""
+    MEETING.add_part(
+        "corrections",
+        FilePart(
+            model=Correction,
+            parent="meeting_id",
+            order=("number",),
+            whole=True,  # after the versions, which have to be attested by all
+            left={"sha256": Omitted("the file's own", FILES.sha256)},
+        ),
+        since=2,
+    )

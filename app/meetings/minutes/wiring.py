@@ -1,0 +1,65 @@
+"""Registers the minutes package with the application."""
+
+from flask import Flask
+
+from app.association.organisation.services import number_series, numbers_given, seat_used
+from app.association.register.services import case_panels, decision_worded, decisions_read
+from app.documents.files.services import register_renderer
+from app.kernel.core import errors
+from app.kernel.core.hooks import tasks
+from app.kernel.database import audit_chain
+from app.kernel.http import menu
+from app.meetings.agenda.services import (
+    may_read_annex,
+    previous_changed,
+    put_back_other,
+    workspace_panels,
+)
+from app.meetings.minutes import cli, routes, services
+from app.meetings.minutes.domain import SENTENCES
+from app.meetings.minutes.policies import READ_DECISIONS
+from app.meetings.minutes.queries import frozen
+from app.meetings.minutes.queries import writing as writing_queries
+from app.meetings.minutes.routes import (  # they bring the others along
+    attendance,
+    panel,
+    reading,
+    room,
+)
+from app.meetings.minutes.routes.immediate import immediate_links
+from app.meetings.minutes.services import access, attestation, freezing, outcomes, writing
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.add_template_global(routes.inside, "inside_meeting")
+    cli.init_app(app)
+    register_renderer("protokoll", freezing.render_minutes)
+    register_renderer("protokollsutdrag", attestation.render_extract)
+    put_back_other.subscribe(writing.put_back)
+    previous_changed.subscribe(writing.follow)
+    may_read_annex.subscribe(frozen.signs_with_annex)
+    workspace_panels.subscribe(panel.minutes_panel)
+    workspace_panels.subscribe(immediate_links)
+    case_panels.subscribe(panel.treatment_panel)
+    decision_worded.subscribe(outcomes.word_decision)
+    decisions_read.subscribe(panel.decision_places)
+    services.attested.subscribe(outcomes.bring_back)
+    services.attested_immediately.subscribe(freezing.bring_back_immediate)
+    services.attested_immediately.subscribe(outcomes.bring_back)
+    services.paragraph_leaving.subscribe(access.leave)
+    numbers_given.subscribe(writing_queries.numbers_given)
+    number_series.subscribe(freezing.paragraph_series)
+    seat_used.subscribe(writing_queries.attended_by_seat)
+    tasks.subscribe(panel.minutes_tasks)
+    audit_chain.verifications.subscribe(attestation.verify_minutes)
+    menu.add_item(
+        app,
+        "Möten",
+        "Beslut",
+        "minutes.latest_decisions",
+        order=21,
+        permission=READ_DECISIONS,
+        lists=("minutes.decisions",),
+    )

@@ -1,0 +1,32 @@
+"""Registers the packets package with the application."""
+
+from flask import Flask
+
+from app.kernel.core import errors
+from app.kernel.jobs import worker
+from app.meetings.agenda.services import by_link, paper_panels
+from app.meetings.packets import domain, routes, services
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    worker.long_jobs.subscribe(make_packets)
+    worker.long_jobs.subscribe(copy_annexes)
+    by_link.packet_wanted.subscribe(services.for_letters)
+    paper_panels.subscribe(routes.paper_panel)
+
+
+def make_packets() -> None:
+    """Make the packet that has waited longest, if any waits."""
+    # Only the worker draws and reads PDFs; the libraries take 40 MB that pages do without.
+    from app.meetings.packets.services.making import make_next  # noqa: PLC0415
+
+    make_next()
+
+
+def copy_annexes() -> None:
+    """Make the next office file of a summons into PDF, if any lacks it."""
+    from app.meetings.packets.services.making import copy_next  # noqa: PLC0415 -- as above
+
+    copy_next()

@@ -1,0 +1,36 @@
+"""Registers the signing package with the application."""
+
+from flask import Flask
+
+from app.association.register.services import signed_copies
+from app.config import Settings
+from app.documents.sealing.services import may_read_pdf
+from app.kernel.core import errors
+from app.kernel.database.audit_chain import verifications
+from app.kernel.jobs import worker
+from app.meetings.minutes.services import attested, attested_immediately, signed_files, unlocked
+from app.meetings.signing import queries, routes, services
+from app.meetings.signing.domain import SENTENCES
+from app.meetings.signing.routes import outside as outside_pages  # adds its pages
+from app.meetings.signing.services import outside, returned, ways
+
+
+def init_app(app: Flask) -> None:
+    """Refuse to start if the file of signing services is faulty."""
+    found = app.extensions["settings"]
+    if isinstance(found, Settings):
+        ways.read(found)
+    errors.register_messages(SENTENCES)
+    app.register_blueprint(routes.pages)
+    attested.subscribe(services.make_attested_document)
+    signed_files.subscribe(queries.attested_document)
+    signed_copies.subscribe(queries.signed_copies)
+    attested_immediately.subscribe(services.make_attested_document)
+    unlocked.subscribe(services.cancel_all)
+    may_read_pdf.subscribe(routes.may_read_pdf)
+    verifications.subscribe(returned.verify)
+    worker.long_jobs.subscribe(_work)
+
+
+def _work() -> None:
+    outside.work_on_next()

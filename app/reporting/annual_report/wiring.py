@@ -1,0 +1,50 @@
+"""Registers the annual report package with the application."""
+
+from flask import Flask
+
+from app.association.register import services as register
+from app.association.reminders.services import awaited
+from app.documents.sealing.services import may_read_pdf
+from app.finance.books.services import book_users
+from app.finance.budget.services.consulting import plan_papers
+from app.finance.statements.queries import frozen_tables, signed_tables
+from app.kernel.core import errors
+from app.kernel.core.hooks import tasks
+from app.kernel.database import audit_chain
+from app.kernel.http import menu
+from app.kernel.jobs import worker
+from app.reporting.annual_report import notifications, queries, routes, services
+from app.reporting.annual_report.domain import READ_DOCUMENT, SENTENCES
+from app.reporting.annual_report.routes import deciding, writing  # their views join the blueprint
+from app.reporting.annual_report.services import adopting, sending, signing
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(SENTENCES)
+    app.register_blueprint(routes.pages)
+    register.decision_recorded.subscribe(adopting.record)
+    register.matters_waiting.subscribe(adopting.waiting)
+    register.matter_called.subscribe(adopting.call_up)
+    register.matter_lost.subscribe(adopting.lost)
+    register.matter_moved.subscribe(adopting.moved)
+    register.returns_itself.subscribe(adopting.returns_itself)
+    register.case_panels.subscribe(routes.case_panel)
+    plan_papers.subscribe(services.plan_for_members)
+    book_users.subscribe(queries.made_of)
+    signed_tables.subscribe(queries.signed_tables)
+    frozen_tables.subscribe(queries.frozen_tables)
+    audit_chain.verifications.subscribe(signing.verify)
+    tasks.subscribe(routes.tasks)
+    may_read_pdf.subscribe(routes.may_read_pdf)
+    awaited.subscribe(notifications.awaited)
+    worker.periodic_tasks.subscribe(worker.throttle(signing.finish_after_ended_terms))
+    worker.periodic_tasks.subscribe(worker.throttle(sending.close_answered))
+    menu.add_item(
+        app,
+        "Året",
+        "Dokument",
+        "annual_report.index",
+        order=49,
+        permission=READ_DOCUMENT,
+        covers=("annual_report.",),
+    )

@@ -1,0 +1,37 @@
+"""Registers the indicators package with the application."""
+
+from flask import Flask
+
+from app.kernel.core import errors
+from app.kernel.http import menu
+from app.kernel.http.authz import PUBLIC
+from app.reporting.indicators import documents, domain, routes, services
+from app.reporting.indicators.routes import entering, public
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.register_blueprint(entering.pages)
+    app.register_blueprint(public.site)
+    services.public_offers.subscribe(documents.result_offers)
+    services.public_offers.subscribe(documents.initiative_offers)
+    menu.add_item(
+        app,
+        "Året",
+        "Indikatorer",
+        "indicators.index",
+        order=54,
+        permission=domain.SEE_RESULTS,
+        lists=("indicators.year",),
+        covers=("indicators.", "indicator_figures."),
+    )
+    menu.add_item(
+        app,
+        menu.PUBLIC_PAGES,
+        "Resultat",
+        "public_results.index",
+        order=94,
+        permission=PUBLIC,
+        covers=("public_results.",),
+    )

@@ -1,0 +1,27 @@
+"""Registers the surveys package with the application."""
+
+from flask import Flask
+
+from app.funding.initiatives.services import initiative_panels
+from app.kernel.core import errors
+from app.kernel.core.hooks import tasks
+from app.kernel.http import menu
+from app.reporting.surveys import domain, routes
+from app.reporting.surveys.routes import answering, links, questions
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.register_blueprint(answering.pages)
+    tasks.subscribe(routes.tasks)
+    initiative_panels.subscribe(links.panel)
+    menu.add_item(
+        app,
+        "Året",
+        "Enkäter",
+        "surveys.index",
+        order=52,
+        permission=domain.SEE_SURVEYS,
+        covers=("surveys.",),
+    )

@@ -1,0 +1,26 @@
+"""Registers the imports package with the application."""
+
+from flask import Flask
+
+from app.kernel.core import errors
+from app.kernel.http import menu
+from app.kernel.jobs import worker
+from app.site.imports import cli, domain, routes
+from app.site.imports.services import drafting, saving
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.cli.add_command(cli.commands)
+    worker.long_jobs.subscribe(saving.save_next)
+    worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_forgotten, 3600))
+    menu.add_item(
+        app,
+        menu.USER_MENU,
+        "Flytta in",
+        "moving_in.index",
+        order=73,
+        permission=domain.MOVE_IN,
+        covers=("moving_in.",),
+    )

@@ -1,0 +1,40 @@
+"""Registers the public package with the application."""
+
+from flask import Flask
+
+from app.association.register.services import decisions_published
+from app.decisions.notice_board.services import decided_at, read_at
+from app.decisions.public_minutes.services import decided_in
+from app.kernel.core import errors
+from app.kernel.http import menu
+from app.kernel.http.authz import PUBLIC
+from app.kernel.jobs import worker
+from app.site.public import domain, routes, services
+from app.site.public.routes import by_mail  # adds its pages
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.front)
+    app.register_blueprint(routes.pages)
+    read_at.subscribe(routes.read_at)
+    decided_at.subscribe(routes.decided_at)
+    decided_in.subscribe(routes.decided_in)
+    decisions_published.subscribe(routes.granted_pages)
+    services.announced_grants.subscribe(routes.announced_grants)
+    worker.periodic_tasks.subscribe(services.queue_letters)
+    worker.periodic_tasks.subscribe(services.tidy)
+    for door, label, order in (
+        (menu.USER_MENU, menu.PUBLIC_PAGES, 74),
+        (menu.PUBLIC_PAGES, "Beslut", 75),
+    ):
+        menu.add_item(
+            app,
+            door,
+            label,
+            "decisions.index",
+            order=order,
+            permission=PUBLIC,
+            lists=("decisions.of_year",),
+            covers=("decisions.",),
+        )
