@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-WHOLE = re.compile(r"app/\w+/(domain|policies|services)(\.py|/)")
+WHOLE = re.compile(r"app/\w+/\w+/(domain|policies|services)(\.py|/)")
 ALL = 100.0
 REST = 90.0
 

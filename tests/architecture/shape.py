@@ -6,21 +6,27 @@ import ast
 import re
 import sys
 from collections.abc import Callable, Iterator
+from itertools import accumulate
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-NOT_CAPABILITIES = {"kernel", "devtools", "command"}
+DB_MODULE = "app/kernel/database/db.py"
+NOT_AREAS = {"kernel", "devtools", "command"}
 SHARED_TEMPLATES = {"layouts", "components", "errors", "emails", "devtools"}
 MODULES = {
-    "__init__", "domain", "models", "queries", "policies", "services", "forms", "routes", "cli",
-    "notifications", "documents", "exchange",
+    "__init__", "wiring", "domain", "models", "queries", "policies", "services", "forms", "routes",
+    "cli", "notifications", "documents", "exchange",
 }  # fmt: skip
-ALSO = {"documents": {"engine", "kinds", "pdf", "stationery"}, "archive": {"schemas"}}
+ALSO = {"site/archive": {"schemas"}}
+# These have no pages or tables, and name their modules freely.
+LIBRARIES = {"documents/kinds", "documents/letterhead", "documents/pdf", "documents/word"}
 PRIVATE = {"models", "forms", "routes"}
 MAY_SEE_MODELS = {"models", "queries", "exchange"}  # exchange moves whole rows as they are
-# The parts of a capability that is split may use the models, forms and routes of their base.
-SHARED_BASES = {
-    "applications": {"rulings", "preparation", "agreements", "applying", "calls", "casework"}
+# The parts of an application may use the models, forms and routes of their common base.
+APPLICATION_BASE = "funding/applications"
+APPLICATION_PARTS = {
+    f"funding/{name}"
+    for name in ("calls", "applying", "preparation", "rulings", "agreements", "casework")
 }
 MANY_LINES = 600
 MANY_LINES_OF_SCRIPT = 150
@@ -31,33 +37,66 @@ _ASKING = re.compile(r"(\w+\.execute|db\.fetch_rows|db\.execute)\(")
 _READ_AS_TEXT = {".py", ".html", ".css", ".js", ".md", ".txt", ".in", ".toml", ".json", ".sh"}
 
 
-def capabilities(root: Path = ROOT) -> list[str]:
-    """Return the names of the capabilities."""
-    found = (p for p in (root / "app").iterdir() if (p / "__init__.py").exists())
-    return sorted(p.name for p in found if p.name not in NOT_CAPABILITIES)
+def areas(root: Path = ROOT) -> list[str]:
+    return [name for name in _subpackages(root / "app") if name not in NOT_AREAS]
+
+
+def packages(root: Path = ROOT) -> list[str]:
+    """Return every package of every area, as "meetings/agenda"."""
+    return [f"{area}/{name}" for area in areas(root) for name in _subpackages(root / "app" / area)]
+
+
+def _subpackages(folder: Path) -> list[str]:
+    return sorted(path.parent.name for path in folder.glob("*/__init__.py"))
 
 
 def strange_template_folders(root: Path = ROOT) -> list[str]:
-    """Template folders mirror the capabilities."""
-    folders = {p.name for p in (root / "templates").iterdir() if p.is_dir()}
-    return sorted(folders - SHARED_TEMPLATES - set(capabilities(root)))
+    """A template lies in the folder of a package, or in a shared one."""
+    return _files_outside(root / "templates", "*.*", [*SHARED_TEMPLATES, *packages(root)])
+
+
+def strange_test_folders(root: Path = ROOT) -> list[str]:
+    """Unit and integration tests lie in the folder of the package that they test."""
+    return [
+        f"{kind}/{name}"
+        for kind in ("unit", "integration")
+        for name in _files_outside(
+            root / "tests" / kind, "test_*.py", [*NOT_AREAS, *packages(root)]
+        )
+    ]
+
+
+def _files_outside(folder: Path, pattern: str, allowed: list[str]) -> list[str]:
+    names = (path.relative_to(folder).as_posix() for path in sorted(folder.rglob(pattern)))
+    return [name for name in names if not name.startswith(tuple(f"{top}/" for top in allowed))]
+
+
+def loose_modules(root: Path = ROOT) -> list[str]:
+    """An area holds only packages."""
+    return [
+        f"{area}/{path.name}"
+        for area in areas(root)
+        for path in sorted((root / "app" / area).glob("*.py"))
+        if path.name != "__init__.py"
+    ]
 
 
 def strange_modules(root: Path = ROOT) -> list[str]:
-    """A capability holds the files of the architecture and no others."""
+    """A package holds the files of the architecture and no others."""
     return [
         f"{name}/{path.name}"
-        for name in capabilities(root)
+        for name in packages(root)
+        if name not in LIBRARIES
         for path in sorted((root / "app" / name).iterdir())
         if path.name != "__pycache__" and path.stem not in MODULES | ALSO.get(name, set())
     ]
 
 
 def foreign_templates(root: Path = ROOT) -> list[str]:
-    """A capability renders its own templates and mails, by names that stand in its own files."""
+    """A package renders its own templates and mails, by names that stand in its own files."""
     return [
         f"{path.relative_to(root)}:{line} {template}"
-        for name in capabilities(root)
+        for name in packages(root)
         for path in sorted((root / "app" / name).rglob("*.py"))
         for line, template in _templates_named(path)
         if not template.startswith((f"{name}/", "emails/"))
@@ -102,11 +141,11 @@ def long_files(root: Path = ROOT) -> list[str]:
 
 
 def other_committers(root: Path = ROOT) -> list[str]:
-    """Only kernel/db.py commits or rolls back."""
+    """Only the kernel's db.py commits or rolls back."""
     return [
         f"{path.relative_to(root)}:{node.lineno}"
         for path in sorted((root / "app").rglob("*.py"))
-        if path != root / "app" / "kernel" / "db.py"
+        if path != root / DB_MODULE
         for node in ast.walk(_tree(path, ".commit", ".rollback"))
         if isinstance(node, ast.Call)
         and isinstance(node.func, ast.Attribute)
@@ -115,22 +154,72 @@ def other_committers(root: Path = ROOT) -> list[str]:
 
 
 def trespassers(root: Path = ROOT) -> list[str]:
-    """Models, forms and routes are private; others' models and queries may refer to a model.
+    """Models, forms and routes are private to their package, with the exceptions of ``_may_see``.
 
     A name that only a type annotation needs gives nothing away.
     """
-    found, owners = [], capabilities(root)
+    violations, owners = [], packages(root)
     for path in sorted((root / "app").rglob("*.py")):
         parts = path.relative_to(root / "app").with_suffix("").parts
         if parts[0] in {"devtools", "factory"}:
             continue
         for line, module in _imports(path, *PRIVATE):
             match module.split("."):
-                case ["app", owner, part, *_] if owner in owners and part in PRIVATE:
-                    related = part == "models" and len(parts) > 1 and parts[1] in MAY_SEE_MODELS
-                    if parts[0] not in {owner, *SHARED_BASES.get(owner, ())} and not related:
-                        found.append(f"{path.relative_to(root)}:{line} imports {module}")
-    return found
+                case ["app", area, name, layer, *_] if layer in PRIVATE:
+                    owner = f"{area}/{name}"
+                    if owner in owners and not _may_see(parts, owner, layer):
+                        violations.append(f"{path.relative_to(root)}:{line} imports {module}")
+    return violations
+
+
+def _may_see(importer: tuple[str, ...], owner: str, layer: str) -> bool:
+    package, own_layer = "/".join(importer[:2]), "".join(importer[2:3])
+    return (
+        package == owner
+        or (owner == APPLICATION_BASE and package in APPLICATION_PARTS)
+        or (layer == "models" and own_layer in MAY_SEE_MODELS)
+        or (layer == own_layer == "routes" and owner.startswith(f"{importer[0]}/"))
+    )
+
+
+def import_cycles(root: Path = ROOT) -> list[str]:
+    """Packages of an area may call each other, but no module is led back to itself by that."""
+    cycles = []
+    for area in areas(root):
+        graph = _import_graph(root, area)
+        cycles += [
+            f"{module} imports {target}, which leads back to it"
+            for module, targets in graph.items()
+            for target in sorted(targets)
+            if target.split(".")[2] != module.split(".")[2] and module in _reachable(graph, target)
+        ]
+    return cycles
+
+
+def _import_graph(root: Path, area: str) -> dict[str, set[str]]:
+    """Map each module to those of its area that importing it runs, their parents included."""
+    paths = {
+        ".".join(path.relative_to(root).with_suffix("").parts).removesuffix(".__init__"): path
+        for path in sorted((root / "app" / area).glob("*/**/*.py"))
+    }
+    return {
+        module: {parent for _, name in _imports(path) for parent in _with_parents(name)}
+        & paths.keys()
+        for module, path in paths.items()
+    }
+
+
+def _with_parents(name: str) -> Iterator[str]:
+    return accumulate(name.split("."), lambda parent, child: f"{parent}.{child}")
+
+
+def _reachable(graph: dict[str, set[str]], start: str) -> set[str]:
+    seen, pending = set(), [start]
+    while pending:
+        unseen = graph[pending.pop()] - seen
+        seen |= unseen
+        pending += unseen
+    return seen
 
 
 def users_of_devtools(root: Path = ROOT) -> list[str]:
@@ -150,7 +239,7 @@ def read_by_place(root: Path = ROOT) -> list[str]:
     return [
         f"{path.relative_to(root)}:{place.lineno}"
         for path in sorted((root / "app").rglob("*.py"))
-        if path != root / "app" / "kernel" / "db.py" and _ASKING.search(path.read_text())
+        if path != root / DB_MODULE and _ASKING.search(path.read_text())
         for function in _tree(path).body
         for row in _rows_in(function)
         for place in _places(function, row)
@@ -277,10 +366,13 @@ def _running(node: ast.AST) -> Iterator[ast.AST]:
 
 RULES: tuple[Callable[[Path], list[str]], ...] = (
     strange_template_folders,
+    strange_test_folders,
+    loose_modules,
     strange_modules,
     foreign_templates,
     other_committers,
     trespassers,
+    import_cycles,
     users_of_devtools,
     read_by_place,
     left_behind,

@@ -7,13 +7,13 @@ import inspect
 import re
 import sys
 import textwrap
-from importlib import import_module
 from operator import attrgetter
 from pathlib import Path
 
 import pytest
 from flask import Flask
 
+from app.devtools import docs
 from app.kernel.core.errors import known_codes
 from app.kernel.core.state_machine import StateMachine, Transition
 from tests.architecture import shape
@@ -36,16 +36,7 @@ def test_a_form_that_is_filled_from_what_is_stored_carries_a_version(app: Flask)
 
 
 def machines() -> list[StateMachine]:
-    """Return every state machine of the capabilities' domains."""
-    found = {}
-    for name in shape.capabilities():
-        if (shape.ROOT / "app" / name / "domain.py").exists() or (
-            shape.ROOT / "app" / name / "domain"
-        ).is_dir():
-            for value in vars(import_module(f"app.{name}.domain")).values():
-                if isinstance(value, StateMachine):
-                    found[value.name] = value
-    return list(found.values())
+    return [machine for _, machine in docs.machines()]
 
 
 def reason_codes(machine: StateMachine) -> set[str]:
@@ -82,7 +73,7 @@ def test_every_raised_code_has_a_swedish_sentence(shared_app):
 
 
 def test_a_raised_code_without_a_sentence_is_found(shared_app, tmp_path):
-    planted = tmp_path / "app" / "meetings" / "services.py"
+    planted = tmp_path / "app/meetings/agenda/services.py"
     planted.parent.mkdir(parents=True)
     planted.write_text(
         "def do(day):\n"
@@ -97,6 +88,7 @@ def test_a_raised_code_without_a_sentence_is_found(shared_app, tmp_path):
 
 
 def test_every_guard_answers_with_a_code_that_has_a_sentence(shared_app):
+    assert {"meeting", "application", "agreement"} <= {machine.name for machine in machines()}
     assert {m.name: reason_codes(m) - known_codes() for m in machines()} == {
         m.name: set() for m in machines()
     }

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import fnmatch
 import importlib.util
+import re
 import shutil
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -18,6 +21,7 @@ from tests.support import page_lint, people
 
 BIN = Path(sys.executable).parent
 CONFIG = str(shape.ROOT / "pyproject.toml")
+TOOLS = tomllib.loads(Path(CONFIG).read_text("utf-8"))["tool"]
 
 GOOD = (
     '<!DOCTYPE html><html lang="sv"><head><meta charset="utf-8"><title>Kallelse – Klubba</title>'
@@ -140,26 +144,69 @@ def test_mypy_refuses_an_untyped_and_a_wrong_function(tmp_path):
     assert "return-value" in done.stdout
 
 
-@pytest.mark.slow
-def test_import_linter_refuses_the_wrong_direction(tmp_path):
-    shutil.copytree(shape.ROOT / "app", tmp_path / "app")
-    shutil.copy(CONFIG, tmp_path)
-    violations = {
-        "registry/queries": "from app.meetings import queries as upwards",
-        "meetings/domain": "import flask",
-        "association/queries": "from app.association import services as upwards",
-        "registry/services": "import flask",
-    }
-    for name, line in violations.items():
-        path = tmp_path / "app" / f"{name}.py"
-        path = path if path.exists() else tmp_path / "app" / name / "__init__.py"
-        path.write_text(path.read_text() + f"\n{line}\n")
+# The module, the import that is planted in it, and the contract that must name both.
+WRONG_IMPORTS = [
+    ("association.register.queries", "app.meetings.agenda.queries", "areas"),
+    ("decisions.extracts.queries", "app.funding.applications.queries", "areas"),
+    ("kernel.text.cleaning", "app.kernel.jobs.worker", "kernel"),
+    ("association.organisation.queries", "app.association.organisation.services", "package"),
+    ("meetings.agenda.domain", "flask", "pure"),
+    ("funding.rulings.domain.frame", "sqlalchemy", "pure"),
+    ("kernel.core.money", "wtforms", "pure"),
+    ("association.register.services", "flask_login", "no-http-below-routes"),
+    ("documents.word.renderer", "flask_wtf", "no-http-below-routes"),
+]
 
-    done = run("lint-imports", "--no-cache", cwd=tmp_path)
+
+@pytest.mark.slow
+@pytest.mark.parametrize("contract", [c["id"] for c in TOOLS["importlinter"]["contracts"]])
+def test_each_import_contract_refuses_a_planted_import(tmp_path, contract):
+    planted = [(module, target) for module, target, name in WRONG_IMPORTS if name == contract]
+    shutil.copytree(shape.ROOT / "app", tmp_path / "app", ignore=shutil.ignore_patterns("*.pyc"))
+    shutil.copy(CONFIG, tmp_path)
+    for module, target in planted:
+        path = tmp_path / "app" / module.replace(".", "/")
+        path = path / "__init__.py" if path.is_dir() else path.with_suffix(".py")
+        path.write_text(f"{path.read_text()}\nimport {target}\n")
+
+    done = run("lint-imports", "--no-cache", "--contract", contract, cwd=tmp_path)
 
     assert done.returncode == 1
-    broken = " ".join(done.stdout.split())
-    assert "4 broken" in broken, broken
+    report = " ".join(done.stdout.split())
+    assert [pair for pair in planted if "app.{} -> {} (".format(*pair) not in report] == []
+
+
+def source_files(*layers: str) -> set[str]:
+    """Return the files in some layers of every package, found without the gates' own patterns."""
+    paths = (path.relative_to(shape.ROOT) for path in (shape.ROOT / "app").rglob("*.py"))
+    return {path.as_posix() for path in paths if {*path.with_suffix("").parts} & {*layers}}
+
+
+def test_mutmut_changes_every_domain_and_nothing_else():
+    patterns = TOOLS["mutmut"]["only_mutate"]
+
+    chosen = {name for pattern in patterns for name in fnmatch.filter(source_files("app"), pattern)}
+
+    assert chosen == source_files("domain") != set()
+
+
+@pytest.mark.parametrize("name", ["register", "association"], ids=["package", "area"])
+def test_make_mutants_chooses_the_domains_of(name):
+    asked = ["make", "-n", "mutants", f"m={name}"]
+    done = subprocess.run(asked, cwd=shape.ROOT, capture_output=True, text=True, check=True)
+    (pattern,) = re.findall(r'mutmut run "(.+)"', done.stdout)
+    mutants = [
+        "app.association.register.domain.x_f__mutmut_1",
+        "app.site.search.domain.x_f__mutmut_1",
+    ]
+
+    assert fnmatch.filter(mutants, pattern) == mutants[:1]
+
+
+def test_the_coverage_gate_knows_every_file_of_the_rules():
+    chosen = set(filter(script("coverage_gate").WHOLE.match, source_files("app")))
+
+    assert chosen == source_files("domain", "policies", "services") != set()
 
 
 def test_djlint_refuses_a_picture_without_words(tmp_path):
@@ -177,9 +224,9 @@ def test_the_coverage_gate_wants_every_branch_of_the_rules():
     def report(domain: float, rest: int) -> dict:
         return {
             "files": {
-                "app/meetings/domain.py": {"summary": {"percent_covered": domain}},
-                "app/meetings/services/agenda.py": {"summary": {"percent_covered": 100.0}},
-                "app/meetings/routes.py": {
+                "app/meetings/agenda/domain.py": {"summary": {"percent_covered": domain}},
+                "app/meetings/agenda/services/agenda.py": {"summary": {"percent_covered": 100.0}},
+                "app/meetings/agenda/routes.py": {
                     "summary": {
                         "percent_covered": rest,
                         "covered_lines": rest,
@@ -190,7 +237,7 @@ def test_the_coverage_gate_wants_every_branch_of_the_rules():
         }
 
     assert gate.shortfalls(report(100.0, 90)) == []
-    assert "app/meetings/domain.py" in gate.shortfalls(report(99.9, 90))[0]
+    assert "app/meetings/agenda/domain.py" in gate.shortfalls(report(99.9, 90))[0]
     assert "the rest: 89.0 %" in gate.shortfalls(report(100.0, 89))[0]
 
 
