@@ -131,9 +131,20 @@ def test_the_glossary_names_classes_that_exist():
     assert named <= defined
 
 
-def test_the_patterns_name_every_layer_in_its_order():
+def test_the_map_names_every_package_under_its_area_and_the_areas_in_order():
     project = tomllib.loads((shape.ROOT / "pyproject.toml").read_text())
-    contracts = {one["id"]: one for one in project["tool"]["importlinter"]["contracts"]}
-    section = (shape.ROOT / "docs/patterns.md").read_text().split("## Layers")[1]
+    contracts = {
+        contract["id"]: contract for contract in project["tool"]["importlinter"]["contracts"]
+    }
+    page = (shape.ROOT / "docs/development/architecture.md").read_text()
+    area, listed = "", []
+    for new_area, package in re.findall(
+        r"^\| (?:\*\*(\w+)\*\* )?\| `(\w+)` \|", page, re.MULTILINE
+    ):
+        area = new_area or area
+        listed.append(f"{area}/{package}")
+    kernel = [f"kernel/{name}" for name in contracts["kernel"]["layers"]]
+    lowest_first = [name for name in contracts["areas"]["layers"][::-1] if name in shape.areas()]
 
-    assert section.split("```")[1].strip().splitlines() == contracts["capabilities"]["layers"]
+    assert sorted(listed) == sorted([*shape.packages(), *kernel])
+    assert re.findall(r"^\| \*\*(\w+)\*\*", page, re.MULTILINE) == ["kernel", *lowest_first]
