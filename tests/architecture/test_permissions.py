@@ -28,7 +28,7 @@ def address(rule) -> str:
 def value_of(name: str, converter) -> object:
     """Return a value that fits in the address and, unless it is a choice, belongs to nothing."""
     match type(converter).__name__:
-        case "NumberConverter":
+        case "BoundedIntConverter":
             return 2001 if name == "year" else min(NOT_THERE, converter.max or NOT_THERE)
         case "AnyConverter":
             return min(converter.items)
@@ -115,7 +115,7 @@ def test_a_door_other_than_the_matrix_is_found(make_app):
     app = make_app()
     app.add_url_rule("/prov", "unguarded", unguarded)
     app.before_request_funcs[None] = [
-        gate for gate in app.before_request_funcs[None] if gate.__name__ != "_gate"
+        gate for gate in app.before_request_funcs[None] if gate.__name__ != "_check_access"
     ]
     with app.app_context():
         client = browser_of(app, db.session())

@@ -61,7 +61,7 @@ CHANGES = (
     ('    __tablename__ = "minutes_version"\n', rf"\g<0>{COLUMNS}"),
     (
         r'UniqueConstraint\("id", "sha256"\),',
-        r'\g<0> in_enum("read_by", terms.SignerRole),',
+        r'\g<0> enum_check("read_by", terms.SignerRole),',
     ),
     ("from sqlalchemy.orm import", r"from typing import Any\n\g<0>"),
     (r"NOT \(chairs AND attests\)", "NOT (attests AND chairs)"),

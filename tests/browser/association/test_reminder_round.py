@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Role
 from app.kernel.mail.outbox import OutboxMessage
-from tests.browser.reporting import fill_and_send
+from tests.browser.report_filling import fill_and_send
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, create_login, create_person, create_seat, create_world
 from tests.factories.reports import create_initiative, send_report

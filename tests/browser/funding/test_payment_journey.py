@@ -9,7 +9,7 @@ from openpyxl import load_workbook
 from playwright.sync_api import Page, expect
 from sqlalchemy.orm import Session
 
-from tests.browser.reporting import fill_and_send
+from tests.browser.report_filling import fill_and_send
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.meetings import PDF
 from tests.factories.people import actor_for, create_world

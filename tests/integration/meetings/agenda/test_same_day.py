@@ -117,7 +117,7 @@ def test_another_body_has_addresses_of_its_own(db_session, world, meeting):
 def test_a_case_leads_to_the_meeting_that_takes_it_up(db_session, meeting, second):
     found = ahead(db_session, date(2017, 2, 1))
 
-    assert [one.held_on.address for one in found] == ["2017-02-24", "2017-02-24-2"]
+    assert [one.held_on.slug for one in found] == ["2017-02-24", "2017-02-24-2"]
 
 
 def test_an_item_is_copied_from_either_of_them(
