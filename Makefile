@@ -1,10 +1,11 @@
 .DEFAULT_GOAL := help
-.PHONY: help run backup test sure sure-static bench kills mutants lock docs migration first-migration release install base dev
+.PHONY: help run backup test test-system test-all sure sure-static bench kills mutants lock docs migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
 unexport PYTHONDONTWRITEBYTECODE  # without its cache every start of Python takes twice the time
 BIN := .venv/bin
+PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal
 
 help:  ## Show what there is
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 24
@@ -17,13 +18,18 @@ run: base  ## Start Klubba with a demonstration association (PORT, DATABASE_URL)
 backup: base  ## Copy database and files while people write (to=DIRECTORY, otherwise var/backup)
 	@$(BIN)/klubba backup $(to)
 
-test: dev  ## Install what the tests drive, then run every test, most on one of the two databases
+test: dev  ## Run the tests that need only Python
+	$(PYTEST) --tier python
+
+test-system: dev  ## Install PostgreSQL, a browser, LibreOffice and nginx, and run the tests that need them
 	@sh scripts/system_packages.sh
-	$(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal
+	$(PYTEST) --tier system
+
+test-all: test test-system  ## Run every test
 
 sure: sure-static  ## Format, lint, types, imports, templates, docs, then tests on both databases with coverage
 	@sh scripts/system_packages.sh
-	$(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal --databases both --cov --cov-report=json:.coverage.json --cov-report=
+	$(PYTEST) --databases both --cov --cov-report=json:.coverage.json --cov-report=
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
 
 sure-static: dev  ## The gates that run no tests
@@ -42,8 +48,8 @@ bench: dev  ## Measure pages and documents against their floors (docs/benchmarks
 kills: dev  ## Kill web, worker, backup and PDF making while people work, and look for losses
 	$(BIN)/python -m tests.kills
 
-mutants: dev  ## Measure what the unit tests of the domains miss: make mutants m="registry meetings"
-	$(BIN)/mutmut run $(foreach one,$(m),"app.$(one).domain*")
+mutants: dev  ## Measure what the unit tests of the domains miss: make mutants m="register agenda"
+	$(BIN)/mutmut run $(foreach name,$(m),"app.$(if $(wildcard app/$(name)/),$(name).*,*.$(name)).domain*")
 	@$(BIN)/mutmut results | grep -v "not checked" || echo "The unit tests notice every change."
 
 docs: dev  ## Write docs/rules.md, docs/permissions.csv and docs/state/ anew

@@ -32,7 +32,7 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.mail.outbox import OutboxMessage
-from tests.support import database, kept, people, postgres, statements
+from tests.support import database, kept, people, postgres, statements, tiers
 from tests.support.database import TestDatabase
 from tests.support.html_client import HtmlClient, watch_for_uncommitted
 
@@ -89,13 +89,14 @@ def _reason(report: Any) -> str:
     return reason.removeprefix("Skipped: ")
 
 
-def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let a run choose its databases."""
+def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginManager) -> None:
+    """Let a run choose its tier and its databases."""
+    pluginmanager.register(tiers)
     parser.addoption(
         "--databases",
         choices=("shared", "both", "sqlite", "postgresql"),
         default="shared",
-        help="where tests/integration runs: shared (each test on one of the two), both, or one",
+        help="where tests/integration runs; shared: all on SQLite, half also on PostgreSQL",
     )
 
 
@@ -110,8 +111,12 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 def _databases(metafunc: pytest.Metafunc) -> tuple[str, ...]:
-    """Return where a test runs: on both what is about databases, the rest on one by its name."""
-    folders = Path(metafunc.definition.path).parts
+    """Every test runs on SQLite. Half of them, and all about databases, also run on PostgreSQL.
+
+    The half is chosen by name, so it is always the same. A test that needs another program is slow,
+    and runs on one of the two.
+    """
+    folders = metafunc.definition.path.relative_to(Path(__file__).parent).parts
     chosen = metafunc.config.getoption("--databases")
     if "integration" not in folders:
         return ("sqlite",)
@@ -119,9 +124,14 @@ def _databases(metafunc: pytest.Metafunc) -> tuple[str, ...]:
         return (chosen,)
     asks = "database_kind" in signature(metafunc.function).parameters
     marked = metafunc.definition.get_closest_marker("both_databases") is not None
-    if chosen == "both" or asks or marked or "kernel" in folders:
+    about_databases = folders[1] == "kernel" and folders[2] != "http"
+    if chosen == "both" or asks or marked or about_databases:
         return ("sqlite", "postgresql")
-    return (("sqlite", "postgresql")[crc32(metafunc.function.__name__.encode()) % 2],)
+    if crc32(metafunc.function.__name__.encode()) % 2 == 0:
+        return ("sqlite",)
+    if tiers.required_markers(metafunc.definition):
+        return ("postgresql",)
+    return ("sqlite", "postgresql")
 
 
 @pytest.fixture(scope="session")
@@ -133,8 +143,6 @@ def prepared_sqlite(tmp_path_factory: pytest.TempPathFactory) -> TestDatabase:
 @pytest.fixture(scope="session")
 def prepared_postgresql() -> Iterator[TestDatabase]:
     """The PostgreSQL database of this worker process."""
-    if not postgres.available():
-        pytest.skip(postgres.MISSING)
     prepared = database.prepare_postgresql()
     yield prepared
     assert prepared.cleaner is not None

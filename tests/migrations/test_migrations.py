@@ -19,7 +19,6 @@ from app.config import ROOT
 from app.kernel.database.db import make_engine
 from app.kernel.ops import backup_database, schema
 from app.kernel.ops.schema import alembic_config
-from tests.support import postgres
 from tests.support.database import create_postgresql
 from tests.support.schema_dump import dump
 
@@ -33,8 +32,6 @@ def empty(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[str]:
     if request.param == "sqlite":
         yield f"sqlite:///{tmp_path / 'migrated.sqlite3'}"
         return
-    if not postgres.available():
-        pytest.skip(postgres.MISSING)
     yield create_postgresql("migrated_" + os.environ.get("PYTEST_XDIST_WORKER", "main"))
 
 

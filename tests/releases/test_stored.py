@@ -56,8 +56,6 @@ def restored(
 ) -> Iterator[tuple[Flask, backup.Manifest]]:
     """Today's program on the backup of a release, at the moment when that was taken."""
     taken_on, kind = request.param
-    if kind == "postgresql" and not postgres.available():
-        pytest.skip(postgres.MISSING)
     copy = unpacked / f"backup-{taken_on}"
     with empty_app(kind, tmp_path) as app:
         app.testing = True  # or the notice board is asked for at its public address

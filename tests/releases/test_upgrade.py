@@ -22,7 +22,7 @@ from app.kernel.core import clock
 from app.kernel.database import db, storage
 from app.kernel.ops import backup, backup_database, schema
 from tests.conftest import settings_for
-from tests.support import postgres, processes, releases
+from tests.support import processes, releases
 from tests.support.installations import empty_app, run, store
 
 pytestmark = pytest.mark.slow
@@ -215,8 +215,6 @@ def test_the_preparation_for_run_takes_the_copy_too(database: Path):
 
 @pytest.mark.postgres
 def test_postgresql_is_not_copied_and_the_upgrade_says_so(release_1: Path, tmp_path: Path):
-    if not postgres.available():
-        pytest.skip(postgres.MISSING)
     with empty_app("postgresql", tmp_path) as app:
         engine = app.extensions["engine"]
         backup_database.restore(engine, release_1 / "backup-postgresql" / "database.dump")

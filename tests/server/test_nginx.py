@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import http.client
 import re
-import shutil
 import socket
 import ssl
 import subprocess
@@ -19,7 +18,7 @@ from tests.support import gunicorn, people
 
 pytestmark = [
     pytest.mark.slow,
-    pytest.mark.skipif(shutil.which("nginx") is None, reason="no nginx was found on this machine"),
+    pytest.mark.nginx,
 ]
 NAME = "klubba.example"
 FRAME = """

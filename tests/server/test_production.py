@@ -6,7 +6,6 @@ import os
 import re
 import secrets
 import shlex
-import shutil
 import subprocess
 import sys
 import time
@@ -17,7 +16,7 @@ import pytest
 from app.config import ROOT
 from app.documents.pdf import libreoffice
 from tests.server.test_command import free_port
-from tests.support import database, postgres, processes
+from tests.support import database, processes
 
 FILES = ROOT / "docs" / "production"
 PROGRAM = f"{sys.executable} -P -m app.command"
@@ -44,8 +43,6 @@ def program(words: list[str]) -> tuple[object, ...]:
 @pytest.fixture
 def environment(tmp_path):
     """The manual's settings, for a database, a folder and a port of the test's own."""
-    if not postgres.available():
-        pytest.skip(postgres.MISSING)
     port = str(free_port())
     own = {
         "KLUBBA_HOME": str(tmp_path / "home"),
@@ -122,7 +119,7 @@ def test_the_page_installs_what_check_looks_for():
     assert {f"libreoffice-{name}-nogui" for name in libreoffice._COMPONENT_LABELS} <= set(installed)
 
 
-@pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="no systemd on this machine")
+@pytest.mark.systemd
 def test_systemd_understands_the_units(tmp_path):
     for path in FILES.glob("klubba-*.*"):
         text = path.read_text("utf-8").replace("/opt/klubba/bin/klubba", "/bin/true")

@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 RUN_DIRECTORY = "KLUBBA_TEST_RUN"
+PATH_ONLY = "KLUBBA_TEST_PATH_ONLY"  # when set, Debian's own folders are not searched
 MISSING = "PostgreSQL's programs (initdb, pg_ctl) were not found on this machine"
 _MEMORY = Path("/dev/shm")  # files that lie there are never waited for
 _ROOM = 8 * 2**30
@@ -19,6 +20,8 @@ _ROOM = 8 * 2**30
 
 def program(name: str) -> str | None:
     """Return the path of one of PostgreSQL's programs, the newest version first."""
+    if PATH_ONLY in os.environ:
+        return shutil.which(name)
     versions = sorted(
         Path("/usr/lib/postgresql").glob(f"*/bin/{name}"),
         key=lambda path: int(path.parts[-3]) if path.parts[-3].isdigit() else 0,

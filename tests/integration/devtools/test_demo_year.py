@@ -1,7 +1,6 @@
 """The demonstration's årsredovisning for 2024, as Word and as a sealed archival PDF."""
 
 import re
-import shutil
 from io import BytesIO
 
 import docx
@@ -26,7 +25,6 @@ def plain(text: str) -> str:
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-@pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas")
 def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, tmp_path):
     clock.stop("2026-10-14T09:30")
     loading.load(db_session)

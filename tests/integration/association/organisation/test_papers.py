@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import zipfile
 from io import BytesIO
 
@@ -152,7 +151,6 @@ def test_only_the_office_changes_the_look(world, client, sign_in):
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-@pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas")
 def test_the_logotype_is_seen_in_the_preview(world, client, sign_in):
     sign_in(client, world.director)
     upload(client, logotype=LOGOTYPE)
@@ -166,7 +164,6 @@ def test_the_logotype_is_seen_in_the_preview(world, client, sign_in):
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-@pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas")
 @pytest.mark.parametrize("worn", [{"logotype": LOGOTYPE}, {"letterhead": LETTERHEAD}])
 def test_the_logotype_is_read_as_the_name_in_the_pdf(world, client, sign_in, db_session, worn):
     sign_in(client, world.director)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import itertools
-import shutil
 import zipfile
 from datetime import UTC, datetime
 from functools import cache
@@ -29,7 +28,6 @@ from tests.support import letterheads
 pytestmark = [
     pytest.mark.libreoffice,
     pytest.mark.slow,
-    pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas"),
 ]
 CREATED = datetime(2016, 11, 28, 13, 5, 0, tzinfo=UTC)
 

@@ -34,7 +34,6 @@ from tests.unit.documents.files.files import presentation
 pytestmark = [
     pytest.mark.libreoffice,
     pytest.mark.slow,
-    pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas"),
 ]
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import dataclasses
-import shutil
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from pathlib import Path
@@ -22,7 +21,6 @@ from app.documents.sealing.services.keys import SealKey
 from app.documents.word import Properties, render
 from tests.factories.people import create_world
 
-SOFFICE = shutil.which("soffice")
 NOW = datetime(2017, 2, 15, 11, 0, tzinfo=UTC)
 NAME = "Samordningsförbundet Älvdalen"
 

@@ -24,12 +24,10 @@ from app.kernel.core.state_machine import JOB_FAILED_MESSAGE, MAX_ATTEMPTS, RETR
 from app.kernel.database import audit_log
 from app.kernel.jobs import worker
 from app.kernel.jobs.job_queue import LEASE_DURATION, LeaseLost
-from tests.integration.documents.sealing.conftest import SOFFICE
 
 pytestmark = [
     pytest.mark.libreoffice,
     pytest.mark.slow,
-    pytest.mark.skipif(SOFFICE is None, reason="LibreOffice saknas"),
 ]
 
 

@@ -17,12 +17,11 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import db
-from tests.integration.documents.sealing.conftest import NOW, SOFFICE, own_seal, pem
+from tests.integration.documents.sealing.conftest import NOW, own_seal, pem
 
 needs_libreoffice = [
     pytest.mark.libreoffice,
     pytest.mark.slow,
-    pytest.mark.skipif(SOFFICE is None, reason="LibreOffice saknas"),
 ]
 
 

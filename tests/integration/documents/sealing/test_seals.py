@@ -22,7 +22,7 @@ from app.documents.sealing.services.keys import SealKey
 from app.documents.sealing.services.pades import add_signature_field
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import JobState
-from tests.integration.documents.sealing.conftest import NOW, SOFFICE, pem, seal
+from tests.integration.documents.sealing.conftest import NOW, pem, seal
 
 pytestmark = pytest.mark.slow
 
@@ -216,7 +216,6 @@ def test_with_a_timestamp_authority_its_time_counts(own, tagged, authority):
 
 
 @pytest.mark.libreoffice
-@pytest.mark.skipif(SOFFICE is None, reason="LibreOffice saknas")
 def test_a_document_waits_while_the_timestamp_authority_is_away(
     configured, own, authority, store, db_session, clock, tmp_path
 ):

@@ -340,7 +340,6 @@ soffice = shutil.which("soffice")
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-@pytest.mark.skipif(soffice is None, reason="LibreOffice saknas, så dokumenten öppnas inte i det")
 def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
     wanted = {
         KALLELSE: ["Vägen vidare", "600 000 kr", "1 (5)", "Bilaga 5"],

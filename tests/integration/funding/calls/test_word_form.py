@@ -30,8 +30,6 @@ from tests.factories.applications import full_answers
 from tests.integration.funding.applying.applicant_acts import PDF, open_call
 from tests.integration.funding.calls.test_own_forms import ALL, begun, change, written
 
-needs_libreoffice = pytest.mark.skipif(not find_executable(), reason="LibreOffice is not installed")
-
 
 @pytest.fixture
 def answers(db_session, world):
@@ -106,7 +104,7 @@ def upload(browser, application, content, name="blankett.docx"):
     return browser.post(address, data=data, content_type="multipart/form-data")
 
 
-@needs_libreoffice
+@pytest.mark.libreoffice
 def test_everybody_reads_the_questions_as_page_word_and_pdf(client, office, db_session):
     call = written(office, db_session, "short")
     public, own = f"/sok-medel/{call.id}", f"{ALL}/{call.id}/fragor/more"
@@ -138,7 +136,7 @@ def test_everybody_reads_the_questions_as_page_word_and_pdf(client, office, db_s
     assert "Varför nu?" in office.get(f"{public}/fragor").words
 
 
-@needs_libreoffice
+@pytest.mark.libreoffice
 def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(
     office, db_session, tmp_path, answers
 ):

@@ -1,7 +1,6 @@
 """A paper in Word and as an archival PDF."""
 
 import re
-import shutil
 import zipfile
 from dataclasses import replace
 from datetime import date
@@ -127,7 +126,6 @@ def test_a_template_restyled_in_swedish_word_gives_tables_charts_and_contents_th
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-@pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas")
 def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
     files = {
         "logotype": ("logga.png", letterheads.LOGOTYPE.read_bytes()),

@@ -127,7 +127,6 @@ def test_the_worker_says_once_in_a_line_what_every_round_meets(unserved, caplog)
 
 
 @pytest.mark.postgres
-@pytest.mark.skipif(not postgres.available(), reason=postgres.MISSING)
 def test_a_server_that_lets_nobody_in_is_not_called_silent(make_app):
     """Without a code: while connecting, PostgreSQL tells only in words."""
     answer = make_app(database_url=postgres.url("finns_inte")).test_client().get("/")
@@ -156,7 +155,7 @@ def test_what_people_wrote_does_not_follow_a_fault_into_the_log(small, caplog):
     assert "ett brev" not in caplog.text
 
 
-@pytest.mark.skipif(not postgres.available(), reason=postgres.MISSING)
+@pytest.mark.postgres
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1"])
 def test_a_database_that_lacks_signs_of_swedish_text_is_refused_at_once(encoding):
     name = f"klubba_{encoding}_{os.environ.get('PYTEST_XDIST_WORKER', 'main')}".lower()

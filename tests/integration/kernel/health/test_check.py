@@ -88,6 +88,7 @@ def here(only):
     )
 
 
+@pytest.mark.libreoffice  # a new application checks for it too
 def test_without_a_database_the_other_parts_are_told_and_nothing_is_made(make_app, here, tmp_path):
     file = tmp_path / "borta.sqlite3"
     answer = checked(make_app(database_url=f"sqlite:///{file}"))
@@ -102,6 +103,7 @@ def test_without_a_database_the_other_parts_are_told_and_nothing_is_made(make_ap
 
 
 @pytest.mark.slow
+@pytest.mark.libreoffice  # a new application checks for it too
 def test_an_installation_is_right_once_it_is_migrated(make_app, here, tmp_path):
     app = make_app(database_url=f"sqlite:///{tmp_path / 'ny.sqlite3'}")
     (tmp_path / "ny.sqlite3").touch()
@@ -117,7 +119,6 @@ def test_an_installation_is_right_once_it_is_migrated(make_app, here, tmp_path):
 
 
 @pytest.mark.postgres
-@pytest.mark.skipif(not postgres.available(), reason=postgres.MISSING)
 def test_a_database_that_answers_no_is_not_called_silent(make_app, here):
     answer = checked(make_app(database_url=postgres.url("finns_inte")))
 

@@ -12,7 +12,6 @@ from app.kernel.database import db
 from app.kernel.mail.outbox import queue_mail
 from app.kernel.ops import backup, backup_convert
 from app.kernel.ops.schema import alembic_config
-from tests.support import postgres
 from tests.support.installations import empty_app, run, store
 from tests.support.schema_dump import dump
 
@@ -30,12 +29,10 @@ def numbered(kept):
     return kept
 
 
-@pytest.fixture
+@pytest.fixture(params=[pytest.param("moved", marks=pytest.mark.postgres)])
 def other(database_kind, tmp_path):
-    """An empty installation on the other kind of database."""
+    """An empty installation on the other kind of database, so both are needed."""
     kind = {"sqlite": "postgresql", "postgresql": "sqlite"}[database_kind]
-    if kind == "postgresql" and not postgres.available():
-        pytest.skip(postgres.MISSING)
     with empty_app(kind, tmp_path) as made:
         yield made
 

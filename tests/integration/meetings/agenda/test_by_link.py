@@ -29,7 +29,6 @@ from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
 from app.meetings.packets.services import making
 from tests.factories import meetings as make
-from tests.integration.meetings.packets.conftest import SOFFICE
 from tests.unit.meetings.packets.test_joining import drawn
 
 SUMMONS = "/sammantraden/2017-02-24/kallelse"
@@ -198,7 +197,6 @@ def send(office):
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-@pytest.mark.skipif(SOFFICE is None, reason="LibreOffice saknas")
 def test_the_letters_wait_for_the_packet_and_go_with_it(db_session, add, office, outbox):
     add("budgeten")
     assert send(office).status_code == 303

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 from io import BytesIO
 
 import pytest
@@ -12,8 +11,6 @@ from app.meetings.agenda.services import annexes
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 from tests.unit.meetings.packets.test_joining import drawn
-
-SOFFICE = shutil.which("soffice")
 
 
 @pytest.fixture

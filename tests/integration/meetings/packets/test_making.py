@@ -22,14 +22,13 @@ from app.meetings.packets import queries, services
 from app.meetings.packets.models import Packet, PdfCopy
 from app.meetings.packets.services import making
 from tests.factories import meetings as make
-from tests.integration.meetings.packets.conftest import SOFFICE, word
+from tests.integration.meetings.packets.conftest import word
 from tests.unit.documents.pdf.test_shown import form, layer, layered
 from tests.unit.meetings.packets.test_joining import drawn
 
 pytestmark = [
     pytest.mark.libreoffice,
     pytest.mark.slow,
-    pytest.mark.skipif(SOFFICE is None, reason="LibreOffice saknas"),
 ]
 
 

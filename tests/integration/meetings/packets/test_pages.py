@@ -14,7 +14,6 @@ from app.meetings.packets import queries, services
 from app.meetings.packets.models import Packet
 from app.meetings.packets.services.making import make_next
 from tests.factories import meetings as make
-from tests.integration.meetings.packets.conftest import SOFFICE
 
 DAY = "/sammantraden/2017-02-24"
 PACKET = f"{DAY}/handlingspaket"
@@ -22,7 +21,6 @@ PACKET = f"{DAY}/handlingspaket"
 needs_libreoffice = [
     pytest.mark.libreoffice,
     pytest.mark.slow,
-    pytest.mark.skipif(SOFFICE is None, reason="LibreOffice saknas"),
 ]
 
 

@@ -361,7 +361,6 @@ def test_the_command_tells_of_a_pdf_that_cannot_be_made(app, db_session, year, t
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-@pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas")
 def test_the_command_makes_the_pdfs_that_nobody_has_made(app, db_session, year, tmp_path):
     done = app.test_cli_runner().invoke(args=["archive", "export", "2016", "--out", str(tmp_path)])
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 import subprocess
 from io import BytesIO
 
@@ -98,7 +97,7 @@ def test_a_line_of_the_contents_leads_to_its_page():
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(shutil.which("pdftotext") is None, reason="poppler saknas")
+@pytest.mark.poppler
 @pytest.mark.parametrize("turned", [0, 90, 180, 270])
 @pytest.mark.parametrize("size", [A4, landscape(A4), (2384, 3370)])
 def test_turned_and_large_pages_are_stamped_in_the_corners_of_what_is_shown(turned, size, tmp_path):
