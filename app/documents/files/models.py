@@ -22,7 +22,7 @@ class Document(Base):
 
 
 class FileVersion(Base):
-    """One immutable version of a document; the bytes lie in the storage under their SHA-256."""
+    """One immutable version of a document; the bytes are stored under their SHA-256."""
 
     __tablename__ = "file_version"
     __table_args__ = (
@@ -50,7 +50,7 @@ append_only(FileVersion)
 
 
 class Stationery(Base):
-    """A logotype, a letterhead or a template from the office; the newest of each name holds."""
+    """A logotype, a letterhead or a template from the office; the newest of each name applies."""
 
     __tablename__ = "stationery"
 

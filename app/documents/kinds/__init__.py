@@ -1,7 +1,7 @@
 """The kinds of Word document: each one's template, fields and template requirements.
 
 A template context must follow the kind's vocabulary;
-``docs_templates/<package>/<kind>.sample.json`` is a full example of each. A value is a string, a
+``docs_templates/<folder>/<kind>.sample.json`` is a full example of each. A value is a string, a
 list, a mapping, a bool (flags only) or None. Field names are Swedish because the people who
 customise the templates are. A list of plain strings is read as ``[{"text": "…"}, …]``.
 

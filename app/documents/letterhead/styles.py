@@ -17,7 +17,7 @@ from app.documents.letterhead.wordxml import is_on, make_element, parse_length
 from app.documents.word.ooxml import Element, find, find_text, parse_part, qname, remove
 
 Typography: TypeAlias = dict[tuple[str, str], str]
-"""``look["heading 1", "colour"]``: "font", "size" in half points and "colour" of some styles."""
+"""By (style, property), as ``["heading 1", "colour"]``: "font", "size" (half points), "colour"."""
 
 _HEADINGS = ("heading 1", "heading 2", "heading 3")
 _DEFAULT_BLUES = {  # Word's default heading blues

@@ -94,7 +94,7 @@ def to_archival_pdf(
     checked: it must contain the file's title and first words.
 
     Raises:
-        PdfUnavailable: as :func:`to_pdf`, and ``documents.pdf_not_whole`` if that check fails.
+        ConversionError: as :func:`to_pdf`, and ``documents.pdf_not_whole`` if that check fails.
     """
     source, docx = _read_source(content), content
     if title and not source.title:

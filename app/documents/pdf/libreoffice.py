@@ -90,11 +90,11 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
     Safe to call from several threads and processes at once.
 
     Raises:
-        PdfLater: ``documents.pdf_no_program`` if LibreOffice is not installed,
+        ConverterUnavailableError: ``documents.pdf_no_program`` if LibreOffice is not installed,
             ``documents.pdf_no_part`` if its component for this file type is not,
             ``documents.pdf_program_down`` if it cannot convert anything.
-        PdfSlow: ``documents.pdf_too_slow`` on timeout.
-        PdfUnavailable: ``documents.pdf_failed`` if LibreOffice works but cannot read the file.
+        ConversionTimeoutError: ``documents.pdf_too_slow`` on timeout.
+        ConversionError: ``documents.pdf_failed`` if LibreOffice works but cannot read the file.
     """
     program = find_executable()
     if program is None:
@@ -193,7 +193,7 @@ def to_preview_pdf(content: bytes) -> bytes:
     """Convert a small Word file during a request. The last few results are cached.
 
     Raises:
-        PdfUnavailable: as :func:`to_pdf`.
+        ConversionError: as :func:`to_pdf`.
     """
     with _PREVIEW_LOCK:  # a document's pages are requested concurrently; convert it once
         return _cached_preview(content)

@@ -5,7 +5,7 @@ and cached by content (``preprocessor`` annotates the XML, ``compiler`` splits i
 steps). After that, rendering costs little more than writing the file.
 
     rendered = render(template, context, properties=properties, vocabulary=PROTOKOLL.vocabulary)
-    faults = check(template, PROTOKOLL.vocabulary, required=PROTOKOLL.required)
+    faults = validate_template(template, PROTOKOLL.vocabulary, required=PROTOKOLL.required)
 
 Depends on python-docx (for the container) and lxml, but not on Flask or SQLAlchemy.
 """

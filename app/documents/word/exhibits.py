@@ -1,6 +1,6 @@
 """Content that a template cannot express: tables of any width, and the table of contents.
 
-They are generated from data attached to a block (``uppstallning``, ``forteckning``). Styles are
+They are generated from data attached to a block (``uppstallning``, ``poster``). Styles are
 looked up by name, because Swedish Word changes their ids when it saves.
 """
 

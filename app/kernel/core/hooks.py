@@ -70,7 +70,7 @@ class Task:
 
 
 tasks: Hook[[Session, Actor, date], list[Task]] = Hook("tasks")
-"""Subscribers return the tasks that a user can act on, on a given day. Called by ``overview``."""
+"""Subscribers return the tasks that a user can act on, on a given day. Used by ``dashboard``."""
 
 
 def sort_tasks(all_tasks: list[Task]) -> list[Task]:

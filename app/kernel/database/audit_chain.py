@@ -49,7 +49,7 @@ class Verification:
 
 
 verifications: Hook[[Session], Iterable[Verification]] = Hook("audit.verifications")
-"""Called by ``flask audit verify``; subscribers must not write."""
+"""Called by ``klubba audit verify``; subscribers must not write."""
 
 
 SEAL_INTERVAL = timedelta(minutes=5)

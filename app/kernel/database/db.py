@@ -120,7 +120,7 @@ class UTCDateTime(TypeDecorator[datetime]):
 
 
 class OccasionType(TypeDecorator[MeetingDate]):
-    """Stores an occasion as the text that identifies it in URLs."""
+    """Stores a ``MeetingDate`` as the text that identifies it in URLs."""
 
     impl = sa.String
     cache_ok = True

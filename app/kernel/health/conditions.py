@@ -48,7 +48,7 @@ _component_names: dict[HealthCheck, str] = {}
 
 
 def component(name: str) -> Callable[[HealthCheck], HealthCheck]:
-    """Decorator that names the component a check covers: ``@health.component("Databas")``."""
+    """Decorator that names the component a check covers: ``@conditions.component("Databas")``."""
 
     def decorator(check: HealthCheck) -> HealthCheck:
         _component_names[check] = name

@@ -1,4 +1,4 @@
-"""The navigation menu: top-level sections ("doors") and their pages ("places")."""
+"""The navigation menu: top-level sections and the pages in each."""
 
 from dataclasses import dataclass
 from functools import cache, lru_cache

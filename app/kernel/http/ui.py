@@ -25,7 +25,7 @@ _DATE = re.compile(
 
 
 association_of_page: Hook[[], Any] = Hook("ui.association")
-"""Returns the association shown in the page header; ``association`` subscribes."""
+"""Returns the association shown in the page header; ``organisation`` subscribes."""
 
 
 def _format_day(value: date | datetime, pattern: str) -> str:

@@ -107,7 +107,7 @@ def _check_base_url(config: Settings) -> Iterator[SettingProblem]:
     is_local = environment.is_local(config.base_url)
     example = "Skriv KLUBBA_URL=https:// och det namn som besökare ska använda."
     if _is_unset(config, "KLUBBA_URL"):
-        if config.base_url and not is_local:  # learnt by ``base_url``
+        if config.base_url and not is_local:  # detected by ``base_url``
             sentence = f"KLUBBA_URL saknas: länkar i brev leder till {config.base_url}."
             example = f"Skriv KLUBBA_URL={config.base_url} om det är rätt adress."
         else:
