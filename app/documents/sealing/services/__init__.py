@@ -31,11 +31,6 @@ from app.kernel.health.conditions import CheckResult, HealthState
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
-pdf_stored: Hook[[Session, PdfExport], None] = Hook("sealing.sealed_now")
-"""Called when a requested PDF is stored, sealed or not, in the transaction that finishes the job.
-
-Subscribers recognise their documents by ``export.source_id``. They may write but not commit.
-"""
 
 may_read_pdf: Hook[[Session, Actor | None, PdfExport], bool] = Hook("sealing.may_read_pdf")
 """Returns True if the actor may read the PDF's source document.

@@ -13,7 +13,7 @@ from app.documents.files.domain import PDF
 from app.documents.pdf import ConversionError, to_archival_pdf
 from app.documents.sealing import queries
 from app.documents.sealing.models import PdfExport
-from app.documents.sealing.services import check_seal, get_association_name, pades, pdf_stored
+from app.documents.sealing.services import check_seal, get_association_name, pades
 from app.documents.sealing.services.keys import SealKey, get_seal_key
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -72,7 +72,7 @@ def _seal_and_verify(content: bytes, key: SealKey) -> bytes:
 
 
 def _finish(lease: Lease, content: bytes, sealed_by: str) -> None:
-    """Store the PDF and notify subscribers, in the transaction that sets the state to DONE."""
+    """Store the PDF in the transaction that sets the state to DONE."""
     with export_queue.locked(lease) as (session, export):
         source = export.source
         stored = documents.store(
@@ -93,5 +93,3 @@ def _finish(lease: Lease, content: bytes, sealed_by: str) -> None:
             message = f"förseglade {stored.filename} med sigill av {sealed_by}"
             checksums = {"sha256": stored.sha256, "source_sha256": source.sha256}
             audit_log.Recorder("sealing")(session, None, export, "sealed", message, **checksums)
-        session.flush()
-        pdf_stored(session, export)

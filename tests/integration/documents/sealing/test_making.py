@@ -77,18 +77,15 @@ def test_without_a_seal_it_is_only_made(db_session, store):
     assert not export_job.run_next_export()
 
 
-def test_asking_again_is_the_same_and_those_who_wait_are_told_in_the_same_commit(
-    db_session, store, monkeypatch
-):
-    told = []
-    monkeypatch.setattr(services.pdf_stored, "_subscribers", [lambda _, e: told.append(e.id)])
+def test_asking_again_gives_the_same_export_before_and_after_it_is_made(db_session, store):
     source = store()
     export = services.request_pdf(db_session, source=source, sealed=True)
 
     assert services.request_pdf(db_session, source=source, sealed=True) is export
     made(db_session, export)
 
-    assert told == [export.id]
+    assert export.state is JobState.DONE
+    assert export.file_version is not None
     assert services.request_pdf(db_session, source=source, sealed=True) is export
     assert db_session.scalar(select(func.count()).select_from(PdfExport)) == 1
 
