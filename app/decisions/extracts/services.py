@@ -15,6 +15,7 @@ from app.association.register.domain import RecordDirection
 from app.decisions.extracts import queries
 from app.decisions.extracts.domain import Decided, Letter, Way, letter
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
+from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -123,9 +124,8 @@ def send(
     if any(choice.way is Way.MAIL for choice, _ in picked):
         every = queries.numbered(session, meeting_id)  # also a § that has nobody left to go to
         finds = queries.finds(session, [one for at, one in every.items() if at in numbers])
-        if screening.approve_or_list_findings(
-            session, actor=actor, findings=finds, reason=release_reason
-        ):
+        screening.approve_findings(session, actor=actor, findings=finds, reason=release_reason)
+        if screening_queries.list_unapproved_findings(session, finds):
             raise DomainError("dispatch.secret", field="release_reason")
     _not_needed(session, actor, meeting, picked)
     if not goes:

@@ -82,7 +82,7 @@ def _let_out(application: Application, context: documents.Context) -> None:
     if form.validate_on_submit():
         finds, reason = _finds(application, context), form.release_reason.data or ""
         form.run_service(
-            screening.approve_or_list_findings, actor=require_actor(), findings=finds, reason=reason
+            screening.approve_findings, actor=require_actor(), findings=finds, reason=reason
         )
     form.flash_errors()
 

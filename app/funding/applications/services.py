@@ -197,7 +197,7 @@ def explain(
     """
     refuse_number_in_reason(reason)
     finds = sensitive.scan_data(dict(texts), place=place, where=where)
-    screening.approve_or_list_findings(
+    screening.approve_findings(
         session, actor=actor, findings=finds, reason=reason, is_false_positive=True
     )
 

@@ -13,15 +13,15 @@ from app.kernel.database import audit_log
 from app.kernel.text.sensitive import KIND_LABELS, SensitiveFinding, personal_number_spans
 
 
-def approve_or_list_findings(
+def approve_findings(
     session: Session,
     *,
     actor: Actor | None,
     findings: Iterable[SensitiveFinding],
-    reason: str = "",
+    reason: str,
     is_false_positive: bool = False,
-) -> list[SensitiveFinding]:
-    """Approve all findings if a reason is given; return those that remain unapproved.
+) -> None:
+    """Approve the findings that are not yet approved; without a reason, nothing is approved.
 
     Approvals are stored, so the user is not asked again. Set ``is_false_positive`` when the reason
     says that the finding is not what it looks like.
@@ -29,10 +29,10 @@ def approve_or_list_findings(
     Raises:
         DomainError: ``release.holds_number`` on ``release_reason``.
     """
+    if not reason.strip():
+        return
     unapproved = queries.list_unapproved_findings(session, findings)
-    if not unapproved or not reason.strip():
-        return unapproved
-    if personal_number_spans(reason):
+    if unapproved and personal_number_spans(reason):
         raise DomainError("release.holds_number", field="release_reason")
     for finding in unapproved:
         label = KIND_LABELS[finding.what]
@@ -53,4 +53,3 @@ def approve_or_list_findings(
         audit_log.Recorder("release")(
             session, actor, approval, "let_out", f"{message}: {approval.reason}"
         )
-    return []

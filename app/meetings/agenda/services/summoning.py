@@ -197,10 +197,8 @@ def _stays_inside(
     annexes = screening_queries.list_file_findings(
         session, annex_files(agenda.annexes(session, meeting.id))
     )
-    left = screening.approve_or_list_findings(
-        session, actor=actor, findings=[*mailed, *annexes], reason=reason
-    )
-    return any(one in mailed for one in left)
+    screening.approve_findings(session, actor=actor, findings=[*mailed, *annexes], reason=reason)
+    return bool(screening_queries.list_unapproved_findings(session, mailed))
 
 
 def _check_late(session: Session, meeting: Meeting, *, accepted: bool) -> bool:

@@ -11,6 +11,7 @@ from app.association.organisation import queries as association
 from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
 from app.association.reminders.services import queue_letter
+from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.finance.budget.queries import board_meetings
 from app.finance.budget.services import adopting as budget
@@ -45,9 +46,8 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
     if stopping := [one.text for one in draft.flaws if one.stops]:
         raise DomainError("year_document.flawed", flaws=" ".join(stopping))
     finds = draft.finds(found.path)
-    if screening.approve_or_list_findings(
-        session, actor=actor, findings=finds, reason=release_reason
-    ):
+    screening.approve_findings(session, actor=actor, findings=finds, reason=release_reason)
+    if screening_queries.list_unapproved_findings(session, finds):
         raise DomainError("year_document.holds_number", field="release_reason")
     if found.kind is PaperKind.PLAN:
         found.budget_id = budget.freeze(session, actor=actor, year=found.year)

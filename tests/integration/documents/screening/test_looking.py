@@ -52,12 +52,10 @@ def test_the_reason_that_lets_something_out_holds_no_personnummer(app, db_sessio
     finds = list(scan_text("Anna 811228-9874", place="agenda_item:1", where="Ärende 1"))
 
     with pytest.raises(DomainError, match=r"release\.holds_number"):
-        services.approve_or_list_findings(
+        services.approve_findings(
             db_session, actor=None, findings=finds, reason="Hon är 811228-9874"
         )
-    assert services.approve_or_list_findings(db_session, actor=None, findings=finds) == finds
-    assert (
-        services.approve_or_list_findings(db_session, actor=None, findings=finds, reason="Påhittat")
-        == []
-    )
-    assert services.approve_or_list_findings(db_session, actor=None, findings=finds) == []
+    services.approve_findings(db_session, actor=None, findings=finds, reason=" ")
+    assert queries.list_unapproved_findings(db_session, finds) == finds
+    services.approve_findings(db_session, actor=None, findings=finds, reason="Påhittat")
+    assert queries.list_unapproved_findings(db_session, finds) == []
