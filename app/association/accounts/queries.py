@@ -4,7 +4,7 @@ import re
 import unicodedata
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import datetime
 from enum import StrEnum
 from typing import Any
 
@@ -21,23 +21,10 @@ from app.association.accounts.models import (
     Totp,
     User,
 )
-from app.kernel.core.actor import Role
-from app.kernel.core.hooks import Hook
+from app.association.organisation import queries as organisation
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
-
-seats_of: Hook[[Session, int, date], frozenset[tuple[Role, int | None]]] = Hook("accounts.seats_of")
-"""Answers with a person's (role, body id) pairs on a day; subscribed by ``association``."""
-
-assignments: Hook[[Session, date], dict[int, list[str]]] = Hook("accounts.assignments")
-"""Answers with what each person is on a day, in words, by person id; from ``association``."""
-
-login_factor: Hook[[Session], domain.LoginFactor] = Hook("accounts.login_factor")
-"""Answers when a login asks for a second factor; subscribed by ``association`` (the charter)."""
-
-association_name: Hook[[Session], str] = Hook("accounts.association_name")
-"""Answers with what the association is called, empty before the set-up; from ``association``."""
 
 
 class LoginState(StrEnum):
@@ -350,17 +337,8 @@ def help_given(
 
 def sender_name(session: Session) -> str:
     """Return whom letters and authenticator apps name as the giver of a login."""
-    return next(filter(None, association_name(session)), "Klubba")
-
-
-def assignment_words(session: Session, day: date) -> dict[int, list[str]]:
-    """Return what each person is on a day, by person id."""
-    return next(iter(assignments(session, day)), {})
-
-
-def login_rule(session: Session) -> domain.LoginFactor:
-    """Return when a login asks for a second factor; those who have one, when nobody decided."""
-    return next(iter(login_factor(session)), domain.LoginFactor.ENROLLED)
+    head = organisation.page_head(session)
+    return head.name if head and head.name else "Klubba"
 
 
 def pending_login(session: Session, token: str, *, now: datetime) -> PendingLogin | None:

@@ -317,7 +317,7 @@ def _charter(session: Session) -> Charter:
 
 
 def login_factor(session: Session) -> LoginFactor:
-    """Return when a login asks for a second factor, for ``accounts``."""
+    """Return when a login asks for a second factor, as the charter has it."""
     return LoginFactor(charter(session).login_second_factor)
 
 

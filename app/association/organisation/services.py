@@ -13,6 +13,7 @@ from app.association.organisation import domain, models, queries
 from app.association.organisation.domain import Series, fields_in, settings
 from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next
 from app.association.organisation.domain.seats import SeatFacts, check_seat, organisation_number
+from app.association.register.domain import check_case_pattern
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
 from app.kernel.core.errors import DomainError
@@ -413,10 +414,6 @@ def set_next_numbers(
             _note(session, actor, association, "next_number", sentence, **facts)
 
 
-settings_changing: Hook[[domain.Charter], None] = Hook("association.settings_changing")
-"""Called before settings are kept, so that those who live by one can refuse it (DomainError)."""
-
-
 @dataclass(frozen=True, slots=True)
 class AssociationFacts:
     """What is known about the legal person; addresses are lines of text."""
@@ -514,7 +511,7 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
     """
     settings.check_charter(charter)
     keep_own_pattern(session, charter)
-    settings_changing(charter)
+    check_case_pattern(charter.case_pattern)
     told = list(settings.changes(queries.charter(session), charter))
     if not told:
         return

@@ -3,7 +3,6 @@
 import click
 from flask import Flask
 
-from app.association.accounts import queries as accounts
 from app.association.organisation import queries, routes, services
 from app.association.organisation.domain import SEE_ASSOCIATION, SENTENCES
 from app.association.organisation.routes import numbers, papers, parts
@@ -29,10 +28,6 @@ _PEOPLE = (
 
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
-    accounts.seats_of.subscribe(queries.seats_of_person)
-    accounts.assignments.subscribe(queries.assignments)
-    accounts.login_factor.subscribe(queries.login_factor)
-    accounts.association_name.subscribe(services.name_of)
     ui.association_of_page.subscribe(routes.association_of_page)
     tasks.subscribe(routes.association_tasks)
     certificate_name.subscribe(services.name_of)

@@ -17,7 +17,6 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as association
-from app.association.organisation.domain import Charter
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import domain, queries
 from app.association.register.models import Case, Record, RecordFile
@@ -165,15 +164,6 @@ _LABELS = {
     "counterpart": "Avsändare eller mottagare",
     "responsible_id": "Ansvarig",
 }
-
-
-def check_settings(charter: Charter) -> None:
-    """Refuse a pattern of case numbers that does not give unique numbers (rule O9).
-
-    Raises:
-        DomainError: on ``case_pattern``.
-    """
-    domain.check_case_pattern(charter.case_pattern)
 
 
 def open_case(

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.organisation.services import number_series, settings_changing
+from app.association.organisation.services import number_series
 from app.association.register import domain, exchange, routes, services
 from app.kernel.core import errors
 from app.kernel.http import menu
@@ -19,7 +19,6 @@ _TABS = (
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(exchange.SENTENCES)
-    settings_changing.subscribe(services.check_settings)
     number_series.subscribe(services.case_series)
     app.register_blueprint(routes.pages)
     for order, (label, endpoint, covers) in enumerate(_TABS, start=60):

@@ -22,6 +22,7 @@ from app.association.accounts import queries, services
 from app.association.accounts.domain import SEEN_EVERY, KnownBrowser, local_target
 from app.association.accounts.forms import InvitationForm, LoginForm, SecondStepForm
 from app.association.accounts.services import sessions
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
@@ -101,10 +102,9 @@ def load_signed_in(token: str) -> SessionUser | None:
         found = queries.open_session(session, token, now=now)
         if found is None:
             return None
-        held = queries.seats_of(session, found.person_id, clock.today())
+        seats = organisation.seats_of_person(session, found.person_id, clock.today())
     if now - found.last_seen_at >= SEEN_EVERY:
         _mark_seen(found.id)
-    seats = frozenset().union(*held)
     flask.g.limited_login = found.limited
     return SessionUser(token, Actor(found.user_id, found.person_id, found.name, seats))
 

@@ -10,6 +10,7 @@ from app.association.accounts.domain import Purpose
 from app.association.accounts.forms import AppCodeForm, AppPasswordForm, PasskeyForm, PasswordForm
 from app.association.accounts.routes import as_json, go, pages
 from app.association.accounts.services import factors, passkeys, sessions
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -73,7 +74,7 @@ def _page(form: PasswordForm) -> ViewResponse:
         "association/accounts/account.html",
         user=user,
         opened=opened,
-        assignments=queries.assignment_words(session, clock.today()).get(actor.person_id, []),
+        assignments=organisation.assignments(session, clock.today()).get(actor.person_id, []),
         enrolled=queries.has_second_factor(session, user.id),
     )
 
@@ -91,7 +92,7 @@ def second_factors() -> ViewResponse:
     return render_template(
         "association/accounts/second_factors.html",
         has=queries.second_factors(session, require_actor().user_id),
-        asked_at_login=queries.login_rule(session),
+        asked_at_login=organisation.login_factor(session),
         limited=g.get("limited_login", False),
     )
 

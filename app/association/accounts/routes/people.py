@@ -10,6 +10,7 @@ from app.association.accounts.forms import ForgottenForm, InviteAllForm, InviteF
 from app.association.accounts.queries import LoginState
 from app.association.accounts.routes import go, pages
 from app.association.accounts.services import PersonFacts
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db
@@ -27,7 +28,7 @@ _PERSON = f"{_PEOPLE}/<int:person_id>"
 def people() -> ViewResponse:
     """List everybody, by Swedish alphabet."""
     session = db.session()
-    words = queries.assignment_words(session, clock.today())
+    words = organisation.assignments(session, clock.today())
     rows = [(row, words.get(row.id, [])) for row in queries.people(session)]
     may_manage = require_actor().may(domain.MANAGE_PEOPLE)
     return render_template("association/accounts/people.html", rows=rows, may_manage=may_manage)
@@ -43,7 +44,7 @@ def person(person_id: int) -> ViewResponse:
     return render_template(
         "association/accounts/person.html",
         person=found,
-        assignments=queries.assignment_words(session, clock.today()).get(person_id, []),
+        assignments=organisation.assignments(session, clock.today()).get(person_id, []),
         entries=audit_log.list_entries(session, entity),
         may_manage=require_actor().may(domain.MANAGE_PEOPLE),
         has_factor=bool(found.user_id and queries.has_second_factor(session, found.user_id)),
@@ -113,7 +114,7 @@ def invite(person_id: int) -> ViewResponse:
 def invite_all() -> ViewResponse:
     """Invite everybody who has an assignment, or soon will, and cannot log in."""
     session, day = db.session(), clock.today()
-    words = queries.assignment_words(session, day + _SOON) | queries.assignment_words(session, day)
+    words = organisation.assignments(session, day + _SOON) | organisation.assignments(session, day)
     without = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
     found = [one for one in queries.people(session) if one.id in words and one.login in without]
     reached = [one for one in found if one.email]

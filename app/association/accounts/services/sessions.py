@@ -16,6 +16,7 @@ from app.association.accounts.models import (
     User,
 )
 from app.association.accounts.services import passkeys, strong
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError
@@ -73,12 +74,12 @@ def login(
 
 def admit(session: Session, user: User, *, user_agent: str) -> SignedInAs | SecondStep:
     """Let the one with the right password in, or ask for the second factor as the rules say."""
-    rule = queries.login_rule(session)
+    rule = organisation.login_factor(session)
     enrolled = queries.has_second_factor(session, user.id)
     if domain.second_factor_needed(rule, enrolled=enrolled):
         return _pend(session, user)
-    held = frozenset().union(*queries.seats_of(session, user.person_id, clock.today()))
-    office = any(role in OFFICE_ROLES for role, _ in held)
+    seats = organisation.seats_of_person(session, user.person_id, clock.today())
+    office = any(role in OFFICE_ROLES for role, _ in seats)
     limited = domain.must_enrol(rule, enrolled=enrolled, office=office)
     return open_for(session, user, user_agent=user_agent, limited=limited)
 
