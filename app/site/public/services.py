@@ -12,20 +12,15 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain import fold_email
 from app.association.organisation import queries as association
 from app.decisions.notice_board import queries as notice_board
-from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.notice_board.services.proving import board_address
 from app.kernel.core import clock, settings
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.mail import outbox
 from app.site.public import domain, notifications, queries
 from app.site.public.models import Subscription
 
 PATH = "/beslut/med-e-post/{key}"
-
-announced_grants: Hook[[Session], list[DecisionLine]] = Hook("decisions.announced_grants")
-"""Answers with the last year's grants that no published minutes tell of; the search asks."""
 
 
 def ask(session: Session, *, email: str, place: str) -> None:

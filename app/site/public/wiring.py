@@ -21,7 +21,6 @@ def init_app(app: Flask) -> None:
     decided_at.subscribe(routes.decided_at)
     decided_in.subscribe(routes.decided_in)
     decisions_published.subscribe(routes.granted_pages)
-    services.announced_grants.subscribe(routes.announced_grants)
     worker.periodic_tasks.subscribe(services.queue_letters)
     worker.periodic_tasks.subscribe(services.tidy)
     for door, label, order in (

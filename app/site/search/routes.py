@@ -12,7 +12,7 @@ from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse
 from app.kernel.text import cleaning
 from app.kernel.text.lemmas import WordToken
-from app.site.public.services import announced_grants
+from app.site.public.routes import announced_grants
 from app.site.search import queries
 from app.site.search.domain import GROUP_OF, GROUPS, Group, Kind, Piece, Told, marked, passage
 
@@ -67,8 +67,7 @@ def _announced(words: list[WordToken]) -> list[DecisionLine]:
     """Return the grants that the public reads of before any minutes are published."""
     return [
         line
-        for answer in announced_grants(db.session())
-        for line in answer
+        for line in announced_grants(db.session())
         if all(queries.spans(f"{line.when} {line.text} {line.note}", [word]) for word in words)
     ]
 
