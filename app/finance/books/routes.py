@@ -20,6 +20,7 @@ from app.finance.books.domain import (
 )
 from app.finance.books.domain.lines import EQUITY_BROUGHT, NOTES, SECTION_WORDS, StatementSection
 from app.finance.books.models import Book
+from app.finance.budget import queries as budget_queries
 from app.funding.figures.domain.exhibits import Table
 from app.funding.figures.services import as_workbook
 from app.kernel.core import clock
@@ -128,7 +129,7 @@ def place(book_id: int) -> ViewResponse:
     book = queries.book(session, book_id)
     if book.ends_on is None:
         return _onwards(book)
-    planned = services.planned(session, book)
+    planned = budget_queries.planned_initiative_lines(session, book.ends_on.year)
     form = forms.placing_form(
         book,
         queries.suggestions(session, book, planned),

@@ -17,6 +17,7 @@ from app.finance.books.domain.ledger import Ledger, dimension_of
 from app.finance.books.domain.lines import NOTES, StatementSection, as_read, own_key
 from app.finance.books.domain.sie import LOST
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
+from app.finance.budget import queries as budget_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -35,10 +36,6 @@ TYPED_WORDS = {
     "staff": "Antal anställda",
 }
 
-# Asked with the key of an own line: what else has amounts on it ("budgeten för 2027"), or nothing.
-line_users: Hook[[Session, str], str] = Hook("line_users")
-# Asked with a year: the line of each initiative that its budget has by name only.
-planned_initiatives: Hook[[Session, int], Mapping[str, str]] = Hook("planned_initiatives")
 # Asked with a book's last day: the title of a locked document that is made of it, or nothing.
 book_users: Hook[[Session, date], str] = Hook("book_users")
 _note = audit_log.Recorder("book")
@@ -59,12 +56,6 @@ def read(filename: str, content: bytes, *, keep: bool = True) -> Brought:
     ledger = checks.to_keep(documents.read(content))
     packed = zlib.compress(content) if keep else None
     return Brought(clean_filename(filename), hashlib.sha256(content).hexdigest(), ledger, packed)
-
-
-def planned(session: Session, book: Book) -> dict[str, str]:
-    """Return the line of each initiative that only the budget of a book's year has."""
-    answers = planned_initiatives(session, book.ends_on.year) if book.ends_on else ()
-    return {name: line for answer in answers for name, line in answer.items()}
 
 
 def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
@@ -287,7 +278,10 @@ def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:
     _lock(session)
     key = own_key(row.id)
     books = [one for one in queries.books(session) if key in {p.line for p in one.placements}]
-    if users := [*(one.called for one in books), *filter(None, line_users(session, key))]:
+    users = [book.called for book in books]
+    if budget := budget_queries.name_budget_using_line(session, key):
+        users.append(budget)
+    if users:
         raise DomainError("books.line_used", where=join_words(dict.fromkeys(users)))
     _note(session, actor, row, "line_removed", f"tog bort raden {row.name}", gone=True)
     session.delete(row)

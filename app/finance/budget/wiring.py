@@ -3,7 +3,6 @@
 from flask import Flask
 
 from app.association.register.services import case_panels, decision_recorded
-from app.finance.books.services import line_users, planned_initiatives
 from app.finance.budget import domain, queries, routes
 from app.finance.budget.routes import consulting, contributions, versions
 from app.finance.budget.services import adopting
@@ -25,8 +24,6 @@ def init_app(app: Flask) -> None:
         app.register_blueprint(part.pages)
     budgeted.subscribe(queries.adopted_words)
     decision_recorded.subscribe(adopting.follow_decision)
-    line_users.subscribe(queries.line_used)
-    planned_initiatives.subscribe(queries.planned)
     tasks.subscribe(versions.tasks)
     case_panels.subscribe(versions.case_panel)
     for label, name, order, more in _PLACES:

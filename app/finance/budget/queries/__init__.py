@@ -143,7 +143,7 @@ def adopted_words(session: Session, year: int) -> str:
     return f"{row.reference}, {row.decided_on}" if row else ""
 
 
-def line_used(session: Session, key: str) -> str:
+def name_budget_using_line(session: Session, key: str) -> str:
     """Return which budget has a line of the books, so that it is not removed; or nothing."""
     planned = select(Budget.year).join(models.BudgetLine).where(models.BudgetLine.line == key)
     year = min(
@@ -153,7 +153,7 @@ def line_used(session: Session, key: str) -> str:
     return f"budgeten för {year}" if year else ""
 
 
-def planned(session: Session, year: int) -> dict[str, str]:
+def planned_initiative_lines(session: Session, year: int) -> dict[str, str]:
     """Return the line of each initiative that a year's latest budget has only by its name."""
     found = plan(session, year, newest=True)
     return {one.name: one.line for one in (found.amounts if found else ()) if one.is_planned}

@@ -127,8 +127,8 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found
         "individual": 45_000 * KR,
         "rent": 7_000 * KR,
     }
-    assert queries.line_used(desk.session, "rent") == "budgeten för 2018"
-    assert queries.line_used(desk.session, "audit") == ""
+    assert queries.name_budget_using_line(desk.session, "rent") == "budgeten för 2018"
+    assert queries.name_budget_using_line(desk.session, "audit") == ""
 
 
 def test_the_statements_of_the_page_do_not_grow_with_years_or_rows(desk, found, counting):
