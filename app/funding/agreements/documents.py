@@ -13,7 +13,7 @@ from app.funding.applications.domain.budget import ApplicationBudget
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.documents import _by_year, _compared, _period
+from app.funding.rulings.documents import format_amounts_by_year, format_comparison, format_period
 from app.kernel.core import money
 from app.kernel.text.swedish import format_day, join_words
 
@@ -46,12 +46,12 @@ def agreement_context(
         },
         "insats": application.name,
         "inriktning": application.direction_words,
-        "period": "Genomförs inte" if cancels else _period(application),
+        "period": "Genomförs inte" if cancels else format_period(application),
         "beslutet": _decision(application),
         "beviljat": money.format_kronor(sum(granted.values())),
-        "beviljat_per_ar": _by_year(granted) or [nothing_new],
+        "beviljat_per_ar": format_amounts_by_year(granted) or [nothing_new],
         "forlanger": _follows(session, application) + _moves(moved),
-        "andring": _compared(table),
+        "andring": format_comparison(table),
         "mal": []
         if cancels
         else [_goal(one) for one in answers.get("goals", {}).get("goals") or ()],

@@ -18,7 +18,12 @@ from app.funding.applications.models import Application, GroupMeeting, Opinion, 
 from app.funding.preparation import queries
 from app.funding.preparation.domain import GROUND_WORDS, OPINION_WORDS, Ground
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.documents import _by_year, _compared, _period, _signed_by
+from app.funding.rulings.documents import (
+    format_amounts_by_year,
+    format_comparison,
+    format_period,
+    get_office_signatory,
+)
 from app.funding.rulings.domain import Ruling, clauses
 from app.funding.rulings.domain.frame import FrameYear, YearWith
 from app.kernel.core import clock, money
@@ -123,7 +128,7 @@ def _summary(session: Session, application: Application, answers: dict[str, Any]
         return parse_prose(answers.get("initiative", {}).get("summary") or "", pasted=True)
     return [
         {"mellanrubrik": "Det här ändras enligt ansökan"},
-        *_compared(table),
+        *format_comparison(table),
         {"mellanrubrik": "Huvudmannens skäl"},
         *parse_prose(answers.get(CHANGE, {}).get("reason") or "", pasted=True),
     ]
@@ -255,9 +260,9 @@ def official_letter_context(
         "sokande": application.applicant,
         "insats": application.name,
         "slag": application.kind_words,
-        "period": _period(application),
+        "period": format_period(application),
         "sokt": applied_words(application.applied_ore).capitalize(),
-        "sokt_per_ar": _by_year(budget_of(answers.get("budget")).applied),
+        "sokt_per_ar": format_amounts_by_year(budget_of(answers.get("budget")).applied),
         "sammanfattning": _summary(session, application, answers),
         "beredning": parse_prose(
             f"{prepared}\n\n{found.position_text if found else ''}".strip(), pasted=True
@@ -266,7 +271,7 @@ def official_letter_context(
         "skal": parse_prose(ruling.reasons, pasted=True),
         "foreslas_inledning": _lead(session),
         "forslag": list(clauses(ruling, ruling_queries.matter_of(application), lines)),
-        "underskrift": _signed_by(session),
+        "underskrift": get_office_signatory(session),
     }
 
 

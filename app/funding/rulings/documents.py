@@ -21,7 +21,7 @@ from app.kernel.core.actor import Role
 from app.kernel.text.swedish import format_day
 
 
-def _compared(table: ShownTable | None) -> list[Any]:
+def format_comparison(table: ShownTable | None) -> list[Any]:
     return parse_prose(as_text(table), marked=True) if table else []
 
 
@@ -53,7 +53,7 @@ _NEXT = {
 }
 
 
-def _signed_by(session: Session) -> dict[str, str]:
+def get_office_signatory(session: Session) -> dict[str, str]:
     """Return the director, who writes for the office."""
     seats = association.office_at(session, clock.today())
     found = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
@@ -62,14 +62,14 @@ def _signed_by(session: Session) -> dict[str, str]:
     return {"namn": found.name, "roll": found.title or found.role_word}
 
 
-def _by_year(amounts: Mapping[int, int]) -> list[dict[str, str]]:
+def format_amounts_by_year(amounts: Mapping[int, int]) -> list[dict[str, str]]:
     return [
         {"ar": str(year), "belopp": money.format_kronor(ore)}
         for year, ore in sorted(amounts.items())
     ]
 
 
-def _period(application: Application) -> str:
+def format_period(application: Application) -> str:
     if application.starts_on is None or application.ends_on is None:
         return ""
     return f"{application.starts_on.isoformat()} till {application.ends_on.isoformat()}"
@@ -106,16 +106,16 @@ def letter_context(
         "beslutet": where,
         "beslut_inledning": charter.decision_words.strip().rstrip(":"),
         "beslut": list(paragraph.clauses),  # the words that were attested
-        "belopp": _by_year(ruling.by_year) if ruling.total and not table else [],
+        "belopp": format_amounts_by_year(ruling.by_year) if ruling.total and not table else [],
         "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",
-        "andring": _compared(table),
+        "andring": format_comparison(table),
         "skal": parse_prose(" ".join(ruling.reasons.split())),
         "nu": list(_CHANGE_COMES if table else _NEXT[row.kind]),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
         "overklagande": _how_to_appeal(charter.how_to_appeal, appeal_ends)
         if row.kind in OUTCOMES
         else "",
-        "underskrift": _signed_by(session),
+        "underskrift": get_office_signatory(session),
     }
 
 
